@@ -170,6 +170,7 @@ describe("a restarted daemon", () => {
     await commandStarts(machine, "7.1");
     line.stop(attempt);
     await line.reported("stopped");
+    await expect.poll(() => machine.executor.list()).toEqual([]);
     agent.stop();
     // As if it had been killed before it forgot them.
     const part = { id: "7.1", dir: machine.dataDir, token: "token-of-attempt-7.1" };

@@ -61,7 +61,7 @@ export class ArchiveSender {
       packing.once("close", resolve);
     });
     response.setTimeout(idleTimeoutMs);
-    response.writeHead(200, { "content-type": "application/gzip" });
+    response.writeHead(200, { "content-type": "application/gzip" }).flushHeaders();
     const signal = AbortSignal.timeout(archiveTimeoutMs);
     const [code] = await Promise.all([ended, pipeline(packing.stdout, response, { signal, end: false })]);
     if (code !== 0) throw new Error(`cannot pack ${this.#folder}: ${said.trim()}`);

@@ -167,8 +167,12 @@ describe("a disk that fails", () => {
       openLog: async (folder, options) => (log = await LevelLog.open(folder, options)),
     });
     await group.leader();
-    // From now on every write fails, as after an EIO.
-    await log!.close();
+    // The write of the next entry fails, as after an EIO. Writes without entries may still be under way.
+    const append = log!.append.bind(log);
+    log!.append = async (batch) => {
+      if (batch.entries.length > 0) await log!.close();
+      return append(batch);
+    };
     await expect(founder.driver.propose(bytes("a"))).rejects.toMatchObject({ code: "unknown-outcome" });
     expect(founder.fatal).toHaveLength(1);
     expect(founder.fatal[0]).toMatchObject({ code: "storage" });

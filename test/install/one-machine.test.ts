@@ -82,7 +82,7 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
     before = second.changes();
     const at = (days: string): string =>
       `sudo env LD_PRELOAD=/srv/clock.so FAKETIME=${days}d FAKETIME_DONT_FAKE_MONOTONIC=1 sh /srv/gpumesh/install.sh join ${token}`;
-    await refused(at("-20000"), /The clock says 19\d\d-.* Have it set: apt-get install chrony/);
+    await refused(at("-20000"), /The clock says 19\d\d-.* What to do: apt-get install chrony/);
     await refused(at("-40"), /clock/);
     await refused(at("+400"), /clock/);
   });
