@@ -9,8 +9,8 @@ import type { Hello__Output } from "../../proto/gen/gpumesh/v1/Hello.ts";
 import type { PartActivity__Output } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus__Output } from "../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { Directory } from "../mesh/directory.ts";
-import { directoryMessage } from "../mesh/directory-wire.ts";
 import type { Store } from "../store/store.ts";
+import { DirectoryNews } from "./directory-news.ts";
 import type { Leases } from "./leases.ts";
 import { isNews, ordersFor } from "./orders.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
@@ -48,16 +48,18 @@ export class Sessions {
   readonly #streams = new Set<SessionStream>();
   /** The newest connection of each daemon. Messages of older ones are ignored, and nothing is sent to them. */
   readonly #lines = new Map<NodeId, Line>();
+  readonly #news: DirectoryNews<Line>;
   readonly #stops: (() => void)[] = [];
   #stopped = false;
 
   constructor(options: SessionsOptions) {
     this.#options = options;
+    this.#news = new DirectoryNews(options.directory, (line, directory) => this.#send(line, { directory }));
   }
 
   start(): void {
     this.#stops.push(this.#options.store.watch(() => this.#dispatchAll()));
-    this.#stops.push(this.#options.directory.onChange(() => this.#sendDirectory(this.#lines.values())));
+    this.#stops.push(this.#news.start());
   }
 
   stop(): void {
@@ -78,7 +80,7 @@ export class Sessions {
     const over = (): void => {
       clearTimeout(impatience);
       this.#streams.delete(stream);
-      if (line !== null && this.#isOpen(line)) this.#lines.delete(line.node);
+      if (line !== null) this.#forget(line);
     };
     stream.on("data", (message: FromAgent__Output) => {
       if (line !== null) {
@@ -130,16 +132,19 @@ export class Sessions {
   }
 
   async #greet(stream: SessionStream, name: string, hello: Hello__Output): Promise<Line> {
-    const { term } = this.#options;
+    const { store, term } = this.#options;
     const session = await this.#register(stream, name, hello);
     if (this.#stopped) throw new Error("the leadership ended");
     if (!this.#streams.has(stream)) throw new Error("it closed the connection");
     const quiet = { registering: null, activities: {} };
     const line: Line = { node: nodeId(name), stream, session, sent: new Set(), ...quiet };
-    this.#lines.get(line.node)?.stream.end();
+    const earlier = this.#lines.get(line.node);
+    if (earlier !== undefined) this.#close(earlier);
     this.#lines.set(line.node, line);
     this.#send(line, { welcome: { session, term, leaseMs: LEASE_MS } });
-    this.#sendDirectory([line]);
+    // This daemon's own directory is the source, and a copy that came back would be older.
+    if (store.view().nodes.get(line.node)?.number !== store.leadership().leader)
+      this.#news.add(line, hello.members);
     for (const status of hello.parts) this.#report(line, status);
     this.#stopForgotten(line, hello);
     this.#dispatch(line);
@@ -271,21 +276,14 @@ export class Sessions {
     for (const order of wanted) {
       if (line.sent.has(order.key)) continue;
       line.sent.add(order.key);
+      // The order may name a node that has just joined.
+      this.#news.tell(line);
       this.#send(line, order.message());
     }
+    if (line.sent.size === wanted.length) return;
     // Forgets orders that are no longer needed, so that the set stays as small as the node's work.
     const keys = new Set(wanted.map((order) => order.key));
     for (const key of line.sent) if (!keys.has(key)) line.sent.delete(key);
-  }
-
-  /** Skips this daemon's own connection: its directory is the source, and a copy that came back would be older. */
-  #sendDirectory(lines: Iterable<Line>): void {
-    const { directory, store } = this.#options;
-    const own = store.leadership().leader;
-    const message = directoryMessage(directory);
-    for (const line of lines) {
-      if (store.view().nodes.get(line.node)?.number !== own) this.#send(line, { directory: message });
-    }
   }
 
   #isOpen(line: Line): boolean {
@@ -298,8 +296,13 @@ export class Sessions {
 
   /** Called when the session has ended. The daemon then registers again and gets a new session. */
   #close(line: Line): void {
-    this.#lines.delete(line.node);
+    this.#forget(line);
     line.stream.end();
+  }
+
+  #forget(line: Line): void {
+    if (this.#isOpen(line)) this.#lines.delete(line.node);
+    this.#news.remove(line);
   }
 
   #refuse(stream: SessionStream, name: string, error: unknown): void {

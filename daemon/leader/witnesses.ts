@@ -50,8 +50,9 @@ function nextCommand(
   }
   const { generation } = next;
   const reliedOnBy = leases.reliedOnBy(generation);
-  const waiting = [...view.nodes.values()].some(
-    (node) => reliesOnWitnesses(view, node) && !reliedOnBy.includes(node.session),
-  );
+  const relying = new Set(reliedOnBy);
+  const waiting = view.nodes
+    .values()
+    .some((node) => reliesOnWitnesses(view, node) && !relying.has(node.session));
   return waiting ? null : { kind: "retireWitnesses", at: now, generation, reliedOnBy };
 }

@@ -6,14 +6,21 @@ import { RAFT_ROLES } from "./directory.ts";
 import type { PersonOfMesh } from "./people.ts";
 import type { Removed } from "./removed.ts";
 
-/** The members in a directory message. An unknown role comes from a newer version and is treated as `client`. */
-export function membersOf(message: Directory__Output): readonly Member[] {
-  return message.nodes.map((entry) => ({
+/**
+ * The members according to a directory message. An unknown role comes from a newer version and is treated as `client`.
+ *
+ * @param before the members according to the previous message
+ */
+export function membersOf(message: Directory__Output, before: readonly Member[] = []): readonly Member[] {
+  const named = message.nodes.map((entry): Member => ({
     name: entry.name,
     number: entry.number,
     address: entry.address,
     raftRole: isRaftRole(entry.raftRole) ? entry.raftRole : "client",
   }));
+  if (message.changes === null) return named;
+  const outdated = new Set([...message.changes.gone, ...named.map(({ number }) => number)]);
+  return [...before.filter(({ number }) => !outdated.has(number)), ...named];
 }
 
 /** The witnesses in a directory message; undefined if it names none. */
@@ -36,11 +43,12 @@ export function peopleOf({ people }: Directory__Output): readonly PersonOfMesh[]
   }));
 }
 
-export function directoryMessage(directory: Directory): DirectoryMessage {
+/** @param members those that the message names; by default all */
+export function directoryMessage(directory: Directory, members = directory.members()): DirectoryMessage {
   const witnesses = directory.nextWitnesses() ?? directory.witnesses();
   return {
     meshId: directory.meshId,
-    nodes: directory.members().map((member) => ({ ...member })),
+    nodes: members.map((member) => ({ ...member })),
     witnesses: { ...witnesses, members: [...witnesses.members] },
     removed: { numbers: [...directory.removed().numbers], names: [...directory.removed().names] },
     people: { people: directory.people().map((person) => ({ ...person, role: person.role ?? "" })) },

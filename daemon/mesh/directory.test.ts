@@ -63,16 +63,25 @@ describe("a directory", () => {
       raftRole: String(entry.raftRole),
     }));
     expect(meshId).toBe("mesh");
-    expect(membersOf({ meshId: "mesh", nodes: entries, witnesses, removed: null, people: null })).toEqual([
-      one,
-      two,
-    ]);
+    expect(
+      membersOf({
+        meshId: "mesh",
+        nodes: entries,
+        witnesses,
+        removed: null,
+        people: null,
+        digest: "",
+        changes: null,
+      }),
+    ).toEqual([one, two]);
     expect(message.witnesses).toEqual(witnesses);
     const [member] = membersOf({
       meshId: "mesh",
       nodes: entries.map((it) => ({ ...it, raftRole: "observer" })),
       witnesses: null,
       removed: null,
+      digest: "",
+      changes: null,
       people: null,
     });
     expect(member?.raftRole).toBe("client");

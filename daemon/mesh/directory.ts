@@ -16,6 +16,15 @@ export interface Member {
   readonly raftRole: RaftRole;
 }
 
+export function isSameMember(one: Member, other: Member | undefined): boolean {
+  return (
+    one.number === other?.number &&
+    one.name === other.name &&
+    one.address === other.address &&
+    one.raftRole === other.raftRole
+  );
+}
+
 /**
  * The daemons, by name, that a node pings to prove that it can be reached. Each new set has a higher generation; 0 is
  * the empty set before the first.
@@ -36,6 +45,8 @@ const NO_WITNESSES: WitnessSet = { generation: 0, members: [], leaseMs: 0 };
 export class Directory {
   readonly meshId: string;
   #members: readonly Member[];
+  /** Made from the members when it is needed. */
+  #index: { readonly of: readonly Member[]; readonly byName: ReadonlyMap<string, Member> } | null = null;
   #witnesses: WitnessSet;
   #nextWitnesses: WitnessSet | null = null;
   #removed: Removed;
@@ -88,7 +99,10 @@ export class Directory {
   }
 
   byName(name: string): Member | undefined {
-    return this.#members.find((member) => member.name === name);
+    const members = this.#members;
+    if (this.#index?.of !== members)
+      this.#index = { of: members, byName: new Map(members.map((member) => [member.name, member])) };
+    return this.#index.byName.get(name);
   }
 
   byNumber(number: number): Member | undefined {
@@ -108,9 +122,12 @@ export class Directory {
     const sorted = this.#found.applyTo(members).toSorted((a, b) => a.number - b.number);
     const newest = this.#nextWitnesses ?? this.#witnesses;
     const isNewer = witnesses.generation > newest.generation;
-    const before = JSON.stringify([this.#members, this.#removed, this.#people]);
-    if (!isNewer && JSON.stringify([sorted, removed, people]) === before) return;
-    this.#members = sorted;
+    const before = this.#members;
+    const areSame =
+      sorted.length === before.length && sorted.every((one, at) => isSameMember(one, before[at]));
+    const isRestSame = JSON.stringify([removed, people]) === JSON.stringify([this.#removed, this.#people]);
+    if (!isNewer && areSame && isRestSame) return;
+    if (!areSame) this.#members = sorted;
     this.#removed = removed;
     this.#people = people;
     if (isNewer) this.#nextWitnesses = witnesses;

@@ -15,6 +15,7 @@ export class FoundAddresses {
 
   /** The members of a leader's directory, with the found addresses. */
   applyTo(members: readonly Member[]): readonly Member[] {
+    if (this.#found.size === 0) return members;
     return members.map((member) => {
       const found = this.#found.get(member.name);
       if (found?.instead === member.address) return { ...member, address: found.address };

@@ -14,7 +14,7 @@ const SILENCE_MAX_MS = 2_000;
 export interface HoldsOptions {
   readonly self: string;
   readonly directory: Directory;
-  readonly peers: Peers;
+  readonly peers: Pick<Peers, "line" | "drop">;
   /** Includes the time that the machine sleeps, so that a suspended machine gains no time. */
   readonly bootClockMs: () => number;
   /**
@@ -131,7 +131,7 @@ class HoldLine {
   /** Whether a stream could not be opened, or has ended. */
   hasFailed = false;
   readonly #name: string;
-  readonly #peers: Peers;
+  readonly #peers: HoldsOptions["peers"];
   /** Called when a ping was answered, and when a stream has ended. */
   readonly #onNews: () => void;
   #stream: grpc.ClientDuplexStream<HoldPing, HoldAnswer__Output> | null = null;
@@ -139,7 +139,7 @@ class HoldLine {
   #pings: { readonly sequence: number; readonly sentMs: number }[] = [];
   #sequence = 0;
 
-  constructor(name: string, peers: Peers, onNews: () => void) {
+  constructor(name: string, peers: HoldsOptions["peers"], onNews: () => void) {
     this.#name = name;
     this.#peers = peers;
     this.#onNews = onNews;

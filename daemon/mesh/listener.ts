@@ -4,7 +4,7 @@ import {
   createServer as createTlsServer,
   type SecureContextOptions,
   type Server as TlsServer,
-  TLSSocket,
+  type TLSSocket,
 } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { identityOf, type Identity } from "../security/ca.ts";
@@ -82,6 +82,8 @@ type Connection = {
   /** The TCP socket, or the TLS socket that owns it once the handshake is finished. */
   socket: Socket;
   stage: "hello" | "handshake" | "open" | "closing";
+  /** From the certificate of a member, once the handshake is finished. */
+  identity?: Identity | null;
 };
 
 class TwoDoorListener implements Listener {
@@ -156,16 +158,13 @@ class TwoDoorListener implements Listener {
 
   cutBarred(): void {
     for (const connection of this.#connections.values()) {
-      if (connection.stage !== "open" || !(connection.socket instanceof TLSSocket)) continue;
-      const why = this.#whyBarred(connection.socket);
+      const why = connection.stage === "open" ? this.#whyBarred(connection) : null;
       if (why !== null) this.#refuse(connection, why);
     }
   }
 
-  #whyBarred(socket: TLSSocket): string | null {
-    const certificate = socket.getPeerX509Certificate();
-    const identity = certificate === undefined ? null : identityOf(certificate);
-    return identity === null ? null : (this.#options.whyBarred?.(identity) ?? null);
+  #whyBarred({ identity }: Connection): string | null {
+    return identity ? (this.#options.whyBarred?.(identity) ?? null) : null;
   }
 
   renew(identity: Credentials): void {
@@ -244,7 +243,9 @@ class TwoDoorListener implements Listener {
     connection.socket = socket;
     const refusal = kind === "mutual" ? refusalOfMember(socket, this.#meshId) : this.#refusalOfNewcomer();
     if (refusal !== null) return this.#refuse(connection, refusal);
-    const barred = kind === "mutual" ? this.#whyBarred(socket) : null;
+    const certificate = kind === "mutual" ? socket.getPeerX509Certificate() : undefined;
+    connection.identity = certificate === undefined ? null : identityOf(certificate);
+    const barred = this.#whyBarred(connection);
     if (barred !== null) {
       connection.stage = "closing";
       this.#handshaking.delete(connection);

@@ -44,6 +44,7 @@ import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentR
 import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from './gpumesh/v1/KeepResultsInput.ts';
 import type { KeepResultsReply as _gpumesh_v1_KeepResultsReply, KeepResultsReply__Output as _gpumesh_v1_KeepResultsReply__Output } from './gpumesh/v1/KeepResultsReply.ts';
 import type { KeptSecret as _gpumesh_v1_KeptSecret, KeptSecret__Output as _gpumesh_v1_KeptSecret__Output } from './gpumesh/v1/KeptSecret.ts';
+import type { KnownMembers as _gpumesh_v1_KnownMembers, KnownMembers__Output as _gpumesh_v1_KnownMembers__Output } from './gpumesh/v1/KnownMembers.ts';
 import type { LeftBehind as _gpumesh_v1_LeftBehind, LeftBehind__Output as _gpumesh_v1_LeftBehind__Output } from './gpumesh/v1/LeftBehind.ts';
 import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_v1_Leftovers__Output } from './gpumesh/v1/Leftovers.ts';
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from './gpumesh/v1/LeftoversRequest.ts';
@@ -57,6 +58,7 @@ import type { LogInReply as _gpumesh_v1_LogInReply, LogInReply__Output as _gpume
 import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as _gpumesh_v1_LogInRequest__Output } from './gpumesh/v1/LogInRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
+import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
 import type { PartActivity as _gpumesh_v1_PartActivity, PartActivity__Output as _gpumesh_v1_PartActivity__Output } from './gpumesh/v1/PartActivity.ts';
 import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpumesh_v1_PartStatus__Output } from './gpumesh/v1/PartStatus.ts';
@@ -180,6 +182,7 @@ export interface ProtoGrpcType {
       KeepResultsInput: MessageTypeDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsInput__Output>
       KeepResultsReply: MessageTypeDefinition<_gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsReply__Output>
       KeptSecret: MessageTypeDefinition<_gpumesh_v1_KeptSecret, _gpumesh_v1_KeptSecret__Output>
+      KnownMembers: MessageTypeDefinition<_gpumesh_v1_KnownMembers, _gpumesh_v1_KnownMembers__Output>
       LeftBehind: MessageTypeDefinition<_gpumesh_v1_LeftBehind, _gpumesh_v1_LeftBehind__Output>
       Leftovers: MessageTypeDefinition<_gpumesh_v1_Leftovers, _gpumesh_v1_Leftovers__Output>
       LeftoversRequest: MessageTypeDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_LeftoversRequest__Output>
@@ -193,6 +196,7 @@ export interface ProtoGrpcType {
       LogInRequest: MessageTypeDefinition<_gpumesh_v1_LogInRequest, _gpumesh_v1_LogInRequest__Output>
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
+      MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
       PartActivity: MessageTypeDefinition<_gpumesh_v1_PartActivity, _gpumesh_v1_PartActivity__Output>
       PartStatus: MessageTypeDefinition<_gpumesh_v1_PartStatus, _gpumesh_v1_PartStatus__Output>

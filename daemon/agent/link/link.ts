@@ -5,7 +5,7 @@ import type { FromAgent } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
-import type { Directory } from "../../mesh/directory.ts";
+import type { Directory, Member } from "../../mesh/directory.ts";
 import type { PeerLine, Peers } from "../../mesh/peers.ts";
 import { membersOf, peopleOf, removedOf, witnessesOf } from "../../mesh/directory-wire.ts";
 import { Callees } from "./callees.ts";
@@ -22,7 +22,7 @@ const REDIAL_DELAY_MAX_MS = 1_000;
 
 export interface LinkOptions {
   readonly self: string;
-  readonly peers: Peers;
+  readonly peers: Pick<Peers, "line" | "lineThrough" | "drop">;
   readonly directory: Directory;
   readonly lease: Lease;
   /** Generation of the newest set of witnesses on this node's disk. */
@@ -64,6 +64,8 @@ export class Link {
   #stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output> | null = null;
   #leader: KnownLeader | null = null;
   #toldFacts = "";
+  /** The members as a leader has last sent them. The directory may differ, because it also has found addresses. */
+  #members: { readonly digest: string; readonly all: readonly Member[] } = { digest: "", all: [] };
   readonly #callees: Callees;
   /** The member that is called now. */
   #callee: Callee | null = null;
@@ -148,7 +150,8 @@ export class Link {
     });
     stream.on("end", () => this.#lost(stream));
     this.#toldFacts = JSON.stringify(this.#options.facts());
-    stream.write({ hello: { factsJson: this.#toldFacts, parts: [...this.#options.statuses()] } });
+    const members = { digest: this.#members.digest };
+    stream.write({ hello: { factsJson: this.#toldFacts, parts: [...this.#options.statuses()], members } });
     this.#reports.carried(this.#lastAcceptedMs);
     // setImmediate: messages that arrived while this process was held up are read before the silence is judged.
     this.#renewals = setInterval(() => setImmediate(() => this.#renew(stream)), RENEWAL_INTERVAL_MS);
@@ -188,8 +191,9 @@ export class Link {
       if (moved !== null) this.#options.onLease(moved);
     } else if (message.directory) {
       const { directory } = message;
+      this.#members = { digest: directory.digest, all: membersOf(directory, this.#members.all) };
       this.#options.directory.replace(
-        membersOf(directory),
+        this.#members.all,
         witnessesOf(directory),
         removedOf(directory),
         peopleOf(directory),

@@ -4,9 +4,10 @@ import type { DirectoryEntry as _gpumesh_v1_DirectoryEntry, DirectoryEntry__Outp
 import type { WitnessSet as _gpumesh_v1_WitnessSet, WitnessSet__Output as _gpumesh_v1_WitnessSet__Output } from '../../gpumesh/v1/WitnessSet.ts';
 import type { RemovedNodes as _gpumesh_v1_RemovedNodes, RemovedNodes__Output as _gpumesh_v1_RemovedNodes__Output } from '../../gpumesh/v1/RemovedNodes.ts';
 import type { PeopleOfMesh as _gpumesh_v1_PeopleOfMesh, PeopleOfMesh__Output as _gpumesh_v1_PeopleOfMesh__Output } from '../../gpumesh/v1/PeopleOfMesh.ts';
+import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from '../../gpumesh/v1/MemberChanges.ts';
 
 /**
- * The members of the mesh. Sent at the start of a session and after every change.
+ * The members of the mesh. Sent at the start of a session and after changes.
  */
 export interface Directory {
   'meshId'?: (string);
@@ -20,10 +21,19 @@ export interface Directory {
    * Absent in messages of older versions.
    */
   'people'?: (_gpumesh_v1_PeopleOfMesh | null);
+  /**
+   * Identifies the whole list of members. Only in sessions.
+   */
+  'digest'?: (string);
+  /**
+   * If set, `nodes` has only the members that are new or different since the list that the daemon has: that of the
+   * previous message, or that of its hello.
+   */
+  'changes'?: (_gpumesh_v1_MemberChanges | null);
 }
 
 /**
- * The members of the mesh. Sent at the start of a session and after every change.
+ * The members of the mesh. Sent at the start of a session and after changes.
  */
 export interface Directory__Output {
   'meshId': (string);
@@ -37,4 +47,13 @@ export interface Directory__Output {
    * Absent in messages of older versions.
    */
   'people': (_gpumesh_v1_PeopleOfMesh__Output | null);
+  /**
+   * Identifies the whole list of members. Only in sessions.
+   */
+  'digest': (string);
+  /**
+   * If set, `nodes` has only the members that are new or different since the list that the daemon has: that of the
+   * previous message, or that of its hello.
+   */
+  'changes': (_gpumesh_v1_MemberChanges__Output | null);
 }

@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/mesh.proto
 
 import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpumesh_v1_PartStatus__Output } from '../../gpumesh/v1/PartStatus.ts';
+import type { KnownMembers as _gpumesh_v1_KnownMembers, KnownMembers__Output as _gpumesh_v1_KnownMembers__Output } from '../../gpumesh/v1/KnownMembers.ts';
 
 /**
  * The first message of a session. It is sent again when the node's facts change. Later reports refer to the newest facts.
@@ -14,6 +15,10 @@ export interface Hello {
    * Every part in the daemon's ledger, so that the leader knows what really is on the node. Only in the first hello.
    */
   'parts'?: (_gpumesh_v1_PartStatus)[];
+  /**
+   * Only in the first hello. A daemon of an older version leaves it out, and always gets the whole directory.
+   */
+  'members'?: (_gpumesh_v1_KnownMembers | null);
 }
 
 /**
@@ -28,4 +33,8 @@ export interface Hello__Output {
    * Every part in the daemon's ledger, so that the leader knows what really is on the node. Only in the first hello.
    */
   'parts': (_gpumesh_v1_PartStatus__Output)[];
+  /**
+   * Only in the first hello. A daemon of an older version leaves it out, and always gets the whole directory.
+   */
+  'members': (_gpumesh_v1_KnownMembers__Output | null);
 }
