@@ -60,7 +60,7 @@ export type Program = {
 
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const lastingFiles =
-  "test/cluster/{adoption,archive,array,checkpoints,data,evictions,installed-package,lost-shim,machines,moved-folder,removal,results,room,set-up,sweep}.test.ts";
+  "test/cluster/{adoption,archive,array,azure,checkpoints,data,evictions,installed-package,lost-shim,machines,moved-folder,removal,results,room,set-up,sweep}.test.ts";
 const mpiFiles = "test/cluster/**/*.mpi.test.ts";
 const torchFiles = "test/cluster/**/*.torch.test.ts";
 /** Disks that are full or broken. */

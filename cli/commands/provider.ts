@@ -1,13 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { azureSecret } from "../../scheduler/model/cloud/provider.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
+import { wholeNumber } from "./whole-number.ts";
 
-/** `gpumesh provider set|list|remove` */
+/** `gpumesh provider set|azure|list|remove` */
 export function addProviderCommands(program: Command, bind: Bind): void {
-  const group = program.command("provider").description("programs that make and delete machines for pools");
+  const group = program.command("provider").description("what makes and deletes machines for pools");
   const set = group
     .command("set")
     .description(
@@ -22,7 +24,7 @@ export function addProviderCommands(program: Command, bind: Bind): void {
     );
   bind<{ readonly secret?: readonly string[] }>(set, async (cli, options, [name = "", folder = ""]) => {
     const [create = "", remove = "", list = ""] = await Promise.all(
-      ["create", "delete", "list"].map(async (task) => programIn(folder, task)),
+      ["create", "delete", "list"].map(async (task) => textOf(join(folder, task))),
     );
     const secrets = Object.fromEntries((options.secret ?? []).map(variableOf));
     return withMesh(cli, options, async (mesh) => {
@@ -31,6 +33,7 @@ export function addProviderCommands(program: Command, bind: Bind): void {
       return EXIT.ok;
     });
   });
+  addAzureCommand(group, bind);
   bind(
     group.command("remove").description("forget a provider").argument("<name>", "the provider's name"),
     async (cli, options, [name = ""]) =>
@@ -54,9 +57,47 @@ export function addProviderCommands(program: Command, bind: Bind): void {
   );
 }
 
-/** The text of a script as people save it: without a byte order mark, and with line feeds alone. */
-async function programIn(folder: string, task: string): Promise<string> {
-  const path = join(folder, task);
+interface AzureOptions {
+  readonly secret: string;
+  readonly sshKey: string;
+  readonly disk?: string;
+}
+
+function addAzureCommand(group: Command, bind: Bind): void {
+  const azure = group
+    .command("azure")
+    .description("make virtual machines in Azure, as a service principal")
+    .argument("<name>", "the provider's name")
+    .requiredOption("--subnet <id>", "the whole id of a subnet from which the mesh can be reached")
+    .requiredOption("--location <region>", "the subnet's region, such as westeurope")
+    .requiredOption("--tenant <id>", "the directory of the service principal")
+    .requiredOption("--client <id>", "its application id")
+    .requiredOption("--secret <name>", "the secret of the mesh that has its password")
+    .requiredOption(
+      "--ssh-key <file>",
+      "a public key for the user azureuser; Azure makes no machine without one",
+    )
+    .option("--resource-group <name>", "where the machines are made (default: that of the subnet)")
+    .option("--image <urn>", "PUBLISHER:OFFER:SKU:VERSION or an image's id (default: Ubuntu 22.04 for HPC)")
+    .option("--disk <GiB>", "the size of each machine's disk (default: 128)")
+    .option("--endpoint <url>", "the resource manager of a national cloud")
+    .option("--authority <url>", "its login service");
+  bind<AzureOptions>(azure, async (cli, options, [name = ""]) => {
+    const sshKey = (await textOf(options.sshKey)).trim();
+    if (sshKey.includes("PRIVATE KEY"))
+      throw new CliError(`${options.sshKey} is a private key: give ${options.sshKey}.pub`, EXIT.usage);
+    const diskGib = wholeNumber("--disk", options.disk) ?? 0;
+    return withMesh(cli, options, async (mesh) => {
+      const secrets = { [azureSecret]: options.secret };
+      await mesh.setProvider(name, { azure: { ...options, sshKey, diskGib }, secrets });
+      await present(cli, options, { name }, () => "");
+      return EXIT.ok;
+    });
+  });
+}
+
+/** The text of a file as people save it: without a byte order mark, and with line feeds alone. */
+async function textOf(path: string): Promise<string> {
   const text = await readFile(path, "utf8").catch((error: unknown) => {
     throw new CliError(`${path} cannot be read: ${error instanceof Error ? error.message : ""}`, EXIT.usage);
   });

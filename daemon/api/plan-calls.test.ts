@@ -47,7 +47,14 @@ it("names what is missing or wrong in a plan", async () => {
   await expect(create({ ...shape, dedicatedMost: 0 })).rejects.toThrow("say how many machines");
   await expect(create({ ...shape, provider: "locl" })).rejects.toThrow("local");
   const program = "#!/bin/sh\n";
-  const provider = { name: "mine", create: program, delete: program, list: program, secrets: {} };
+  const provider = {
+    name: "mine",
+    create: program,
+    delete: program,
+    list: program,
+    secrets: {},
+    azure: null,
+  };
   await setProvider(context, { requestId: "set-provider", name: "mine", provider });
   await expect(create(shape)).rejects.toThrow("--provider local or mine");
   const bad = { ...provider, list: "echo" };
@@ -65,7 +72,14 @@ it("asks what the pool would make for a job file, and whether the job runs there
     unserved: [jobId(999), ...supposed.slice(0, 1).map(({ id }) => id)],
   });
   const plan = (job: object | null, array = "") => {
-    const request = { requestId: "", jobFile: JSON.stringify(job), array, secrets: {}, code: null };
+    const request = {
+      requestId: "",
+      jobFile: JSON.stringify(job),
+      array,
+      secrets: {},
+      azure: null,
+      code: null,
+    };
     return planPoolBy(foresee)(context, { pool: "cloud", job: job === null ? null : request }, "alice");
   };
   const job = { nodeCount: 1, customToolkitSettings: { commandLine: "hostname" } };

@@ -1,5 +1,12 @@
 import { status } from "@grpc/grpc-js";
-import { localProvider, PROVIDER_TASKS } from "../../scheduler/model/cloud/provider.ts";
+import { azureAccountOf } from "../../scheduler/model/cloud/azure-account.ts";
+import {
+  azureSecret,
+  localProvider,
+  PROVIDER_TASKS,
+  type ProviderRecord,
+} from "../../scheduler/model/cloud/provider.ts";
+import type { Provider__Output } from "../../proto/gen/gpumesh/v1/Provider.ts";
 import type { ListProvidersReply } from "../../proto/gen/gpumesh/v1/ListProvidersReply.ts";
 import type { ListProvidersRequest__Output } from "../../proto/gen/gpumesh/v1/ListProvidersRequest.ts";
 import type { SetProviderReply } from "../../proto/gen/gpumesh/v1/SetProviderReply.ts";
@@ -23,10 +30,22 @@ export async function setProvider(
       `${name} is the provider of development meshes: give another name`,
     );
   const store = await storeWithPlans(context);
-  const change = { kind: "setProvider", at: context.now(), requestId, name } as const;
-  if (given === null) {
-    await resultOf(store.propose({ ...change, provider: null }));
-    return {};
+  const provider = given === null ? null : recordOf(name, given);
+  await resultOf(store.propose({ kind: "setProvider", at: context.now(), requestId, name, provider }));
+  return {};
+}
+
+function recordOf(name: string, given: Provider__Output): ProviderRecord {
+  const secrets = Object.entries(given.secrets).map(([variable, kept]) => ({ name: variable, kept }));
+  if (given.azure !== null) {
+    const azure = azureAccountOf(given.azure);
+    if ("fault" in azure) throw new CallError(status.INVALID_ARGUMENT, azure.fault);
+    if (!(azureSecret in given.secrets))
+      throw new CallError(
+        status.INVALID_ARGUMENT,
+        `name the secret of the service principal as ${azureSecret}`,
+      );
+    return { name, azure, secrets };
   }
   const { create, delete: remove, list } = given;
   const programs = { create, delete: remove, list };
@@ -38,9 +57,7 @@ export async function setProvider(
         `program ${task} must be a script of at most ${PROGRAM_LENGTH_MAX} characters whose first line is such as #!/bin/sh`,
       );
   }
-  const secrets = Object.entries(given.secrets).map(([variable, kept]) => ({ name: variable, kept }));
-  await resultOf(store.propose({ ...change, provider: { name, programs, secrets } }));
-  return {};
+  return { name, programs, secrets };
 }
 
 export async function listProviders(
@@ -51,9 +68,9 @@ export async function listProviders(
   return {
     providers: [
       ...context.ownProviders.map((name) => ({ name })),
-      ...[...providers.values()].map(({ name, programs, secrets }) => ({
+      ...[...providers.values()].map(({ name, secrets, ...how }) => ({
         name,
-        ...programs,
+        ...("programs" in how ? how.programs : how),
         secrets: Object.fromEntries(secrets.map((secret) => [secret.name, secret.kept])),
       })),
     ],

@@ -1,7 +1,8 @@
-import { localProvider, type ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
+import type { AzureAccount } from "../../scheduler/model/cloud/azure-account.ts";
+import { azureSecret, localProvider, type ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
 import { CommandProvider } from "./providers/command-provider.ts";
 import { LocalProvider } from "./providers/local-provider.ts";
-import type { Provider } from "./providers/provider.ts";
+import { failed, type Provider } from "./providers/provider.ts";
 
 export interface ProviderPlaces {
   /** Where programs of providers stand while they run. */
@@ -16,6 +17,8 @@ export interface ProviderPlaces {
 export class Providers {
   readonly #folder: string;
   readonly #local: LocalProvider | null;
+  /** By name. Each keeps its token as long as its settings stay. */
+  readonly #azure = new Map<string, { readonly settings: string; readonly provider: Provider }>();
 
   constructor({ folder, machines, program }: ProviderPlaces) {
     this.#folder = folder;
@@ -27,12 +30,32 @@ export class Providers {
    *
    * @param variables the values of the record's secrets
    */
-  find(
+  async find(
     name: string,
     record: ProviderRecord | null,
     variables: Readonly<Record<string, string>>,
-  ): Provider | null {
-    if (record !== null) return new CommandProvider({ folder: this.#folder, record, variables });
-    return name === localProvider ? this.#local : null;
+  ): Promise<Provider | null> {
+    if (record === null) return name === localProvider ? this.#local : null;
+    if ("programs" in record) return new CommandProvider({ folder: this.#folder, record, variables });
+    const settings = JSON.stringify([record, variables]);
+    const known = this.#azure.get(name);
+    if (known?.settings === settings) return known.provider;
+    const provider = await openAzure(record.azure, variables[azureSecret] ?? "");
+    this.#azure.set(name, { settings, provider });
+    return provider;
+  }
+}
+
+/** Archives have the parts of Azure's SDK that are used. npm does not install it by itself, because it is large. */
+async function openAzure(account: AzureAccount, secret: string): Promise<Provider> {
+  try {
+    const { AzureProvider } = await import("./providers/azure/azure-provider.ts");
+    return new AzureProvider(account, secret);
+  } catch (error) {
+    if (!(error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND")) throw error;
+    const cure =
+      "run npm install @azure/arm-compute@25.3.0 beside gpumesh on each voter, and restart its daemon";
+    const refuse = () => Promise.resolve(failed("invalid", `the leader lacks Azure's SDK: ${cure}`));
+    return { listEveryMs: 60_000, settleMs: 0, create: refuse, delete: refuse, list: refuse };
   }
 }

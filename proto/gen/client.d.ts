@@ -1002,6 +1002,36 @@ interface Pool__Output {
   'order': (string);
 }
 /**
+ * See `gpumesh provider azure --help`. What is left empty has its default.
+ */
+interface AzureAccount {
+  'subnet'?: (string);
+  'resourceGroup'?: (string);
+  'location'?: (string);
+  'tenant'?: (string);
+  'client'?: (string);
+  'image'?: (string);
+  'diskGib'?: (number);
+  'sshKey'?: (string);
+  'endpoint'?: (string);
+  'authority'?: (string);
+}
+/**
+ * See `gpumesh provider azure --help`. What is left empty has its default.
+ */
+interface AzureAccount__Output {
+  'subnet': (string);
+  'resourceGroup': (string);
+  'location': (string);
+  'tenant': (string);
+  'client': (string);
+  'image': (string);
+  'diskGib': (number);
+  'sshKey': (string);
+  'endpoint': (string);
+  'authority': (string);
+}
+/**
  * Programs that make, delete and list machines, as described in docs/pools.md.
  */
 interface Provider {
@@ -1015,6 +1045,10 @@ interface Provider {
   'secrets'?: ({
     [key: string]: string;
   });
+  /**
+   * Instead of the programs. `secrets` then has AZURE_CLIENT_SECRET.
+   */
+  'azure'?: (AzureAccount | null);
 }
 /**
  * Programs that make, delete and list machines, as described in docs/pools.md.
@@ -1030,6 +1064,10 @@ interface Provider__Output {
   'secrets': ({
     [key: string]: string;
   });
+  /**
+   * Instead of the programs. `secrets` then has AZURE_CLIENT_SECRET.
+   */
+  'azure': (AzureAccount__Output | null);
 }
 interface KeptSecret__Output {
   'name': (string);

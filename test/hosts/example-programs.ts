@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ProviderRecord, ProviderTask } from "../../scheduler/model/cloud/provider.ts";
+import type { ProviderPrograms, ProviderTask } from "../../scheduler/model/cloud/provider.ts";
 import { repositoryRoot } from "../machine.ts";
 import type { Hosts } from "./hosts.ts";
 
@@ -12,7 +12,7 @@ export function examplePrograms(
   example: string,
   hosts: Hosts,
   changes: Readonly<Record<string, string>>,
-): ProviderRecord["programs"] {
+): ProviderPrograms["programs"] {
   const places = { "10.99.0.": "10.77.0.", '"master", "gpumesh0"': '"master", "br0"', ...changes };
   const programOf = (task: ProviderTask): string => {
     let text = readFileSync(join(repositoryRoot, "examples/providers", example, task), "utf8");

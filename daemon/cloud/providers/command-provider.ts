@@ -2,11 +2,12 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
 import { PROBLEM_KINDS } from "../../../scheduler/model/cloud/pool-plan.ts";
-import type { ProviderRecord, ProviderTask } from "../../../scheduler/model/cloud/provider.ts";
+import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/cloud/provider.ts";
 import { runCommand } from "../../hardware/run-command.ts";
 import {
   failed,
   MACHINE_STATES,
+  oneLine,
   type Done,
   type Failure,
   type Listing,
@@ -17,7 +18,6 @@ import {
 /** Making a virtual machine takes minutes. */
 const changeMsMax = 900_000;
 const listMsMax = 120_000;
-const messageLengthMax = 500;
 
 const errorSchema = z.object({ error: z.object({ kind: z.enum(PROBLEM_KINDS), message: z.string() }) });
 const doneSchema = z.object({});
@@ -28,7 +28,7 @@ const listSchema = z.object({
 export interface CommandProviderOptions {
   /** The programs stand here while they run. */
   readonly folder: string;
-  readonly record: ProviderRecord;
+  readonly record: ProviderPrograms;
   /** The values of the record's secrets. */
   readonly variables: Readonly<Record<string, string>>;
   readonly listEveryMs?: number;
@@ -119,14 +119,6 @@ function whyUseless(
 ): string {
   const said = oneLine(stderr.trim() === "" ? stdout : stderr);
   return `${who} ended with exit code ${exitCode} and printed no valid answer${said === "" ? "" : `: ${said}`}`;
-}
-
-/** The end of the text, where programs say what went wrong, without control characters. */
-function oneLine(text: string): string {
-  return text
-    .replaceAll(/[\p{C}\s]+/gu, " ")
-    .trim()
-    .slice(-messageLengthMax);
 }
 
 /** The programs get only this of the daemon's environment, so that they find no other account than the given one. */

@@ -1,13 +1,23 @@
+import type { AzureAccount } from "./azure-account.ts";
+
 /** The mesh's own provider on a development mesh: further daemons on the same machine. */
 export const localProvider = "local";
 
-/** Three programs that make, delete and list machines. The leader runs them. */
-export interface ProviderRecord {
-  readonly name: string;
+/** What makes, deletes and lists machines. The leader uses it. */
+export type ProviderRecord = ProviderPrograms | (ProviderBase & { readonly azure: AzureAccount });
+
+export interface ProviderPrograms extends ProviderBase {
   readonly programs: Readonly<Record<ProviderTask, string>>;
-  /** Secrets of the mesh that the programs get as variables. */
+}
+
+interface ProviderBase {
+  readonly name: string;
+  /** Secrets of the mesh that the provider gets as variables. */
   readonly secrets: readonly { readonly name: string; readonly kept: string }[];
 }
+
+/** The variable with the secret of Azure's service principal. */
+export const azureSecret = "AZURE_CLIENT_SECRET";
 
 export const PROVIDER_TASKS = ["create", "delete", "list"] as const;
 export type ProviderTask = (typeof PROVIDER_TASKS)[number];

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/pools.proto
 
+import type { AzureAccount as _gpumesh_v1_AzureAccount, AzureAccount__Output as _gpumesh_v1_AzureAccount__Output } from '../../gpumesh/v1/AzureAccount.ts';
 
 /**
  * Programs that make, delete and list machines, as described in docs/pools.md.
@@ -13,6 +14,10 @@ export interface Provider {
    * Secrets of the mesh that the programs get as variables: the secret of each variable.
    */
   'secrets'?: ({[key: string]: string});
+  /**
+   * Instead of the programs. `secrets` then has AZURE_CLIENT_SECRET.
+   */
+  'azure'?: (_gpumesh_v1_AzureAccount | null);
 }
 
 /**
@@ -27,4 +32,8 @@ export interface Provider__Output {
    * Secrets of the mesh that the programs get as variables: the secret of each variable.
    */
   'secrets': ({[key: string]: string});
+  /**
+   * Instead of the programs. `secrets` then has AZURE_CLIENT_SECRET.
+   */
+  'azure': (_gpumesh_v1_AzureAccount__Output | null);
 }

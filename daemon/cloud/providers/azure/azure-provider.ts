@@ -1,0 +1,122 @@
+import { createComputeManagement, type ComputeManagementContext } from "@azure/arm-compute/api";
+import { $delete, createOrUpdate, get, list } from "@azure/arm-compute/api/virtualMachines";
+import type { AzureAccount } from "../../../../scheduler/model/cloud/azure-account.ts";
+import { failed } from "../provider.ts";
+import type { Done, Failure, ListedMachine, Listing, MachineOrder, Provider } from "../provider.ts";
+import { problemOf } from "./problem.ts";
+import { servicePrincipal } from "./service-principal.ts";
+import { meshTag, virtualMachine } from "./virtual-machine.ts";
+
+/** Making a virtual machine takes minutes. */
+const createMsMax = 900_000;
+const callMsMax = 120_000;
+
+/** Virtual machines in one resource group of Azure. */
+export class AzureProvider implements Provider {
+  readonly listEveryMs = 15_000;
+  readonly settleMs = 60_000;
+  readonly #account: AzureAccount;
+  readonly #client: ComputeManagementContext;
+
+  constructor(account: AzureAccount, clientSecret: string) {
+    this.#account = account;
+    const { endpoint, subscription } = account;
+    this.#client = createComputeManagement(servicePrincipal(account, clientSecret), subscription, {
+      endpoint,
+      credentials: { scopes: [`${endpoint}/.default`] },
+    });
+  }
+
+  create(order: MachineOrder, signal: AbortSignal): Promise<Done> {
+    const { name, mesh, userData } = order;
+    return this.#ask(createMsMax, signal, async (options): Promise<Done> => {
+      if (userData === "")
+        return failed("invalid", "the leader has no HTTPS port to install from: set it up with install.sh");
+      // The same request would change a machine that exists.
+      const owner = await this.#ownerOf(name, options);
+      if (owner === null)
+        await createOrUpdate(this.#client, this.#group, name, virtualMachine(this.#account, order), options);
+      else if (owner !== mesh) return failed("invalid", `${this.#group} has another machine named ${name}`);
+      return { kind: "done" };
+    });
+  }
+
+  delete(name: string, mesh: string, signal: AbortSignal): Promise<Done> {
+    return this.#ask(callMsMax, signal, async (options): Promise<Done> => {
+      // The lists show what becomes of it.
+      if ((await this.#ownerOf(name, options)) === mesh)
+        await $delete(this.#client, this.#group, name, options).submitted();
+      return { kind: "done" };
+    });
+  }
+
+  list(mesh: string, signal: AbortSignal): Promise<Listing> {
+    return this.#ask(callMsMax, signal, async (options): Promise<Listing> => {
+      const machines: ListedMachine[] = [];
+      for await (const { name = "", tags, provisioningState = "" } of list(
+        this.#client,
+        this.#group,
+        options,
+      ))
+        if (tags?.[meshTag] === mesh) machines.push({ name, state: stateOf(provisioningState) });
+      return { kind: "machines", machines };
+    });
+  }
+
+  get #group(): string {
+    return this.#account.resourceGroup;
+  }
+
+  /** The mesh in the machine's tag, or an empty text; null if there is no such machine. */
+  async #ownerOf(name: string, options: { readonly abortSignal: AbortSignal }): Promise<string | null> {
+    try {
+      return (await get(this.#client, this.#group, name, options)).tags?.[meshTag] ?? "";
+    } catch (error) {
+      if (error instanceof Error && "statusCode" in error && error.statusCode === 404) return null;
+      throw error;
+    }
+  }
+
+  /** The time limit is kept here too, because the SDK asks for further pages of a list without the signal. */
+  async #ask<T>(
+    msMax: number,
+    signal: AbortSignal,
+    work: (options: { readonly abortSignal: AbortSignal }) => Promise<T>,
+  ): Promise<T | Failure> {
+    const late = Promise.withResolvers<Failure>();
+    const over = new AbortController();
+    const timer = setTimeout(
+      () => late.resolve(failed("passing", `Azure does not answer within ${msMax / 1_000} s`)),
+      msMax,
+    );
+    try {
+      return await Promise.race([
+        work({ abortSignal: AbortSignal.any([signal, over.signal]) }),
+        late.promise,
+      ]);
+    } catch (error) {
+      signal.throwIfAborted();
+      return { kind: "failed", problem: problemOf(error) };
+    } finally {
+      clearTimeout(timer);
+      over.abort();
+    }
+  }
+}
+
+/**
+ * A list does not say whether a machine is switched on (Azure/azure-rest-api-specs#42411). One that is off loses its node,
+ * and goes when its pool's idle time is over.
+ */
+function stateOf(provisioningState: string): ListedMachine["state"] {
+  switch (provisioningState.toLowerCase()) {
+    case "creating":
+      return "starting";
+    case "deleting":
+      return "deleting";
+    case "failed":
+      return "stopped";
+    default:
+      return "running";
+  }
+}
