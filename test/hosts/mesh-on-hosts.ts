@@ -47,3 +47,17 @@ export async function startOnHosts(
     throw error;
   }
 }
+
+const ALONE = `home=$1
+shift
+case "$*" in
+*" run --data "*)
+  for own; do :; done
+  mount --bind "$own" /mnt && mount -t tmpfs none "\${own%/*}" && mkdir "$own" && mount --move /mnt "$own" || exit
+esac
+mount -t tmpfs none "$home" && exec "$@"`;
+
+/** The words that give a daemon a view of the machine without the folder `home`, and without the data folders of the others. */
+export function alone(home: string): readonly string[] {
+  return ["sh", "-c", ALONE, "sh", home];
+}

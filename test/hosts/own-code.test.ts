@@ -5,17 +5,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { repositoryRoot, systemPython } from "../machine.ts";
-import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
-
-/** Gives a daemon a view of the machine without the user's home, and without the data folders of the other daemons. */
-const ALONE = `home=$1
-shift
-case "$*" in
-*" run --data "*)
-  for own; do :; done
-  mount --bind "$own" /mnt && mount -t tmpfs none "\${own%/*}" && mkdir "$own" && mount --move /mnt "$own" || exit
-esac
-mount -t tmpfs none "$home" && exec "$@"`;
+import { alone, startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 /** Fits a line to points. Each rank has its own points, so a wrong sum over the ranks gives another line. */
 const train = `
@@ -64,7 +54,7 @@ describe("a checkout that no host has", () => {
     }
     execFileSync("git", ["init", "-q"], { cwd: join(home, "project") });
     on = await startOnHosts(3, 1, {
-      wrap: (hosts, number) => [...hosts.wrap(number), "sh", "-c", ALONE, "sh", home],
+      wrap: (hosts, number) => [...hosts.wrap(number), ...alone(home)],
     });
   });
   afterAll(async () => {
