@@ -350,6 +350,7 @@ export const testSuites: readonly TestSuite[] = [
 const simulators: readonly (readonly [name: string, script: string, seeds: number])[] = [
   ["simulator", "sim", 5_000],
   ["mesh simulator", "sim:mesh", 5_000],
+  ["machines simulator", "sim:machines", 2_000],
   ["fencing model", "sim:fencing", 5_000],
 ];
 /** Random histories begin somewhere else each day. */

@@ -4,12 +4,13 @@ import type { Simulator } from "./simulator.ts";
 const SIMULATORS = {
   replicas: () => import("./replicas.ts"),
   mesh: () => import("./mesh/mesh.ts"),
+  machines: () => import("./mesh/machines.ts"),
   fencing: () => import("./fencing/fencing.ts"),
 } as const;
 
 /** The simulator with this name on the command line. Throws if there is none. */
 export async function simulatorNamed(name: string | undefined): Promise<Simulator> {
-  if (name !== "replicas" && name !== "mesh" && name !== "fencing")
-    throw new Error(`there is no simulator ${String(name)}`);
-  return (await SIMULATORS[name]()).simulator;
+  const [, load] = Object.entries(SIMULATORS).find(([known]) => known === name) ?? [];
+  if (load === undefined) throw new Error(`there is no simulator ${String(name)}`);
+  return (await load()).simulator;
 }

@@ -9,7 +9,7 @@ import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { Random } from "../random.ts";
-import type { World } from "./simulation.ts";
+import type { Mesh } from "./simulation.ts";
 
 const WAY_MS = 1;
 const BACK_OFF_MS = 300;
@@ -28,11 +28,11 @@ interface Followed {
 
 /** People who each follow a job to its end. When a stream breaks off, they continue with another daemon. */
 export class Followers {
-  readonly #world: Omit<World, "users" | "followers">;
+  readonly #world: Mesh;
   readonly #random: Random;
   readonly #jobs = new Map<JobId, Followed>();
 
-  constructor(world: Omit<World, "users" | "followers">) {
+  constructor(world: Mesh) {
     this.#world = world;
     this.#random = world.random.fork("followers");
   }

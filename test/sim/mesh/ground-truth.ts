@@ -17,7 +17,10 @@ export interface Rank {
 }
 
 /** What ended a rank, according to its shim, or the power failure of its machine. */
-type EndedBy = CommandExit["endedBy"] | "power";
+export type EndedBy = CommandExit["endedBy"] | "power";
+
+/** `code` is null if the rank had no time to exit. */
+type OnEnded = (rank: Rank, by: EndedBy, code: number | null) => void;
 
 /** Knows which ranks really run, and on which GPUs. */
 export class GroundTruth {
@@ -26,9 +29,9 @@ export class GroundTruth {
   /** The ranks whose GPUs are in use: those that run, and ended ones whose GPUs the driver has not released yet. */
   readonly #users = new Set<Rank>();
   readonly #log: (line: string) => void;
-  readonly #onEnded: (rank: Rank, by: EndedBy) => void;
+  readonly #onEnded: OnEnded;
 
-  constructor(verdict: Verdict, log: (line: string) => void, onEnded: (rank: Rank, by: EndedBy) => void) {
+  constructor(verdict: Verdict, log: (line: string) => void, onEnded: OnEnded) {
     this.#verdict = verdict;
     this.#log = log;
     this.#onEnded = onEnded;
@@ -78,10 +81,10 @@ export class GroundTruth {
     this.#users.add(rank);
   }
 
-  ended(rank: Rank, by: EndedBy): void {
+  ended(rank: Rank, by: EndedBy, code: number | null = null): void {
     this.#log(`-  ${nameOf(rank)}, by ${by}`);
     this.#ranks.delete(rank);
-    this.#onEnded(rank, by);
+    this.#onEnded(rank, by, code);
   }
 
   /** The GPUs of the rank are free now. */

@@ -130,10 +130,10 @@ export class Kernel {
     const rank = this.#rankOf(spec);
     this.#ranks.add(rank);
     truth.started(rank);
-    void this.#executor.wait(part, spec.name).then(({ endedBy }) => {
+    void this.#executor.wait(part, spec.name).then(({ endedBy, code }) => {
       this.#ranks.delete(rank);
       this.#dead.add(rank);
-      truth.ended(rank, endedBy);
+      truth.ended(rank, endedBy, code);
       const { clock, random } = this.#options;
       clock.after(random.next() * random.pick(HELD_BY_DRIVER_MS_MAX), () => {
         if (!this.#isUp) return;

@@ -5,12 +5,14 @@ import type { AssignedEntry } from "../../../daemon/agent/ledger.ts";
 import type { Readiness } from "../../../daemon/agent/part/steps/step.ts";
 import { inquire } from "../../../daemon/leader/inquiry.ts";
 import { Leader } from "../../../daemon/leader/leader.ts";
+import type { MachineMaker } from "../../../daemon/leader/machines.ts";
 import type { SessionStream } from "../../../daemon/leader/sessions.ts";
 import { Directory } from "../../../daemon/mesh/directory.ts";
 import type { Member } from "../../../daemon/mesh/directory.ts";
 import type { Peers } from "../../../daemon/mesh/peers.ts";
 import { answerPings, Witness } from "../../../daemon/mesh/witness.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
+import type { NodeFault } from "../../../scheduler/model/node/node.ts";
 import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { Clock } from "../clock.ts";
@@ -40,6 +42,10 @@ export interface MeshNodeOptions extends Pick<
   readonly hardware: TestMachine;
   /** The members that it knows before it runs for the first time. */
   readonly members: readonly Member[];
+  /** How its daemon makes machines while it leads. */
+  readonly makerFor: (process: Process) => MachineMaker;
+  /** Called when the mesh refuses its daemon for good. */
+  readonly onLeftBehind: (reason: string) => void;
   /** Called when a leader asks the witnesses about this node. */
   readonly onQuestion: (name: string) => void;
   readonly log: (line: string) => void;
@@ -67,6 +73,7 @@ export class MeshNode {
   readonly #folder: DataFolder;
   #kernel: Kernel | null = null;
   #boots = 0;
+  #notice: NodeFault | null = null;
   #wellSince = 0;
   /** When its daemon was stopped, in virtual ms. */
   readonly #pauses: { readonly from: number; to: number }[] = [];
@@ -132,7 +139,13 @@ export class MeshNode {
     this.start();
   }
 
-  /** Cuts the machine's power for this time. */
+  /** Its cloud announces something, which its daemon passes on. */
+  hear(notice: NodeFault): void {
+    this.#notice = notice;
+    this.process?.post("io", 0, () => this.#daemon?.agent?.factsChanged());
+  }
+
+  /** Cuts the machine's power for this time; Infinity for ever. */
   loseSupply(downMs: number): void {
     if (this.#kernel === null) return;
     this.#end(false);
@@ -140,7 +153,7 @@ export class MeshNode {
     this.#kernel.powerOff();
     this.#kernel = null;
     this.disk.losePower();
-    this.#clock.after(downMs, () => this.boot());
+    if (downMs < Infinity) this.#clock.after(downMs, () => this.boot());
   }
 
   /** Stops the daemon for this time, as SIGSTOP does. */
@@ -183,7 +196,7 @@ export class MeshNode {
   }
 
   async #run(process: Process, kernel: Kernel): Promise<void> {
-    const { network, verdict, members } = this.#options;
+    const { network, members } = this.#options;
     const folder = this.#folder;
     const directory = folder.readDirectory() ?? new Directory("mesh", members);
     let witnessesKept = directory.witnesses().generation;
@@ -215,7 +228,7 @@ export class MeshNode {
       peers,
       directory,
       witnessGeneration: () => witnessesKept,
-      facts: () => facts,
+      facts: () => (this.#notice === null ? facts : { ...facts, faults: [this.#notice] }),
       gpus: {
         users: () => kernel.gpuUsers(process),
         sample: () => null,
@@ -226,7 +239,7 @@ export class MeshNode {
       storage: fullStorage,
       paths: { rshProgram: "/opt/gpumesh-rsh", path: "/usr/bin:/bin", home: "/home/gpumesh" },
       bootClockMs: () => kernel.bootClockMs(),
-      onLeftBehind: (reason) => verdict.fail("nobody is left behind", `${this.name}: ${reason}`),
+      onLeftBehind: this.#options.onLeftBehind,
       onWelcome: () => {
         if (witness.isOpen) return;
         witness.open();
@@ -260,6 +273,7 @@ export class MeshNode {
         return inquire(inquiry, witnesses, nodes);
       },
       now: () => Date.now(),
+      maker: this.#options.makerFor(process),
       founding: null,
       log: (line) => this.#log(line),
     });

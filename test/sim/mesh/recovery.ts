@@ -17,6 +17,7 @@ export class Recovery {
     world.clock.after(world.scenario.chaosMs, () => {
       faults.end();
       world.users.heal();
+      world.cloud.heal();
       this.#healedAt = world.clock.now;
       this.#look();
     });
@@ -31,7 +32,7 @@ export class Recovery {
     const missing = this.#missing();
     if (missing === null) {
       this.#isOver = true;
-    } else if (clock.now - this.#healedAt > LIVENESS_MS) {
+    } else if (clock.now - this.#healedAt > LIVENESS_MS + this.#world.cloud.patienceMs) {
       verdict.fail("J13 a healthy mesh finishes its work", missing);
     } else {
       clock.after(LOOK_EVERY_MS, () => this.#look());
@@ -39,8 +40,8 @@ export class Recovery {
   }
 
   #missing(): string | null {
-    const { users, followers, nodes, truth, consensus } = this.#world;
-    const unfinished = users.unfinished ?? followers.unfinished;
+    const { users, followers, cloud, nodes, truth, consensus } = this.#world;
+    const unfinished = users.unfinished ?? followers.unfinished ?? cloud.unfinished;
     if (unfinished !== null) return unfinished;
     const leaders = nodes.filter(({ store }) => store?.leads === true);
     if (leaders.length !== 1) return `${leaders.length} daemons say that they lead`;

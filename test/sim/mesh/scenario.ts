@@ -1,5 +1,6 @@
 import type { NodeLossRule, Priority } from "../../../scheduler/model/job/job.ts";
 import { Random } from "../random.ts";
+import type { CloudRates } from "./cloud.ts";
 import type { FileDiskRates } from "./file-disk.ts";
 import type { KernelRates } from "./kernel.ts";
 
@@ -122,6 +123,8 @@ export interface Scenario {
   readonly chaosMs: number;
   readonly faults: readonly Fault[];
   readonly jobs: readonly PlannedJob[];
+  /** If it is there, all jobs run in a pool whose machines the mesh makes. */
+  readonly cloud?: CloudRates;
 }
 
 const FAULT_KINDS: readonly FaultKind[] = [
@@ -216,7 +219,7 @@ function relationsOf(random: Random): Pick<PlannedJob, "array" | "isFollower" | 
   return { array, isFollower, gpuThousandths: random.pick([null, null, 300, 500, 700]) };
 }
 
-function faultsOf(random: Random, nodes: number, chaosMs: number): readonly Fault[] {
+export function faultsOf(random: Random, nodes: number, chaosMs: number): readonly Fault[] {
   const kinds = random.chance(0.5) ? random.pick(THEMES) : FAULT_KINDS.filter(() => random.chance(0.4));
   const meanGapMs = random.pick([1_500, 4_000, 8_000]);
   const meanMs = random.pick([500, 4_000, 9_000]);

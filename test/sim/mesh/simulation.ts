@@ -1,6 +1,8 @@
 import "./simulated-node.ts";
 import type { Command } from "../../../scheduler/model/command.ts";
+import { FORMAT } from "../../../scheduler/model/format.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { Member } from "../../../daemon/mesh/directory.ts";
 import { Clock } from "../clock.ts";
 import { MachineClock } from "../machine-clock.ts";
@@ -11,6 +13,7 @@ import { Verdict } from "../verdict.ts";
 import { Committed } from "./checks/committed.ts";
 import { checkKill, checkLoss } from "./checks/needless-loss.ts";
 import { Priorities } from "./checks/priorities.ts";
+import { Cloud, cloudPlan } from "./cloud.ts";
 import { Consensus } from "./consensus.ts";
 import { Faults } from "./faults.ts";
 import { Followers } from "./followers.ts";
@@ -37,8 +40,13 @@ export interface World {
   readonly nodes: readonly MeshNode[];
   readonly users: Users;
   readonly followers: Followers;
+  /** Its machines are not among `nodes`. */
+  readonly cloud: Cloud;
   readonly log: (line: string) => void;
 }
+
+/** The world without those who use it. */
+export type Mesh = Omit<World, "users" | "followers" | "cloud">;
 
 /** Runs a scenario to its end or its first failure. Deterministic. */
 export async function simulate(
@@ -49,8 +57,9 @@ export async function simulate(
   const clock = new Clock(random.fork("clock"));
   const verdict = new Verdict(clock);
   const log = (line: string): void => print(`${clock.now.toFixed(0).padStart(7)} ${line}`);
-  const truth = new GroundTruth(verdict, log, (rank, by) => {
+  const truth = new GroundTruth(verdict, log, (rank, by, code) => {
     if (by === "deadline") checkKill(world, rank);
+    cloud.ended(rank, by, code);
   });
   const network = new MeshNetwork(clock, random.fork("network"), verdict, scenario);
   const members = Array.from({ length: scenario.nodes }, (_, at): Member => {
@@ -81,7 +90,7 @@ export async function simulate(
       faults.elected(leader);
     },
   });
-  const nodes = members.map(({ name }) => {
+  const boot = (name: string, known: readonly Member[], more: TestMachine): MeshNode => {
     const own = random.fork(name);
     const machine = new MachineClock(clock, 1 + scenario.clockDrift * own.pick([-1, 1, own.between(-1, 1)]));
     return new MeshNode(name, {
@@ -92,19 +101,27 @@ export async function simulate(
       truth,
       network,
       consensus,
-      members,
+      members: known,
       programOf: programs(scenario.seed, scenario.jobs),
       rates: scenario.kernel,
       disk: scenario.disk,
-      hardware: { gpus: scenario.gpus, slots: 16 },
+      hardware: { gpus: scenario.gpus, slots: 16, ...(scenario.cloud && { format: FORMAT }), ...more },
+      makerFor: (process) => cloud.makerFor(process),
+      onLeftBehind: (reason) => {
+        if (!cloud.isGivenUp(name)) verdict.fail("nobody is left behind", `${name}: ${reason}`);
+      },
       onQuestion: (name) => faults.questioned(name),
       log,
     });
-  });
+  };
+  const nodes = members.map(({ name }) => boot(name, members, {}));
   const parts = { scenario, clock, random, verdict, truth, network, consensus, nodes, log };
   const users: Users = new Users(parts);
   const followers: Followers = new Followers(parts);
-  const world: World = { ...parts, users, followers };
+  const cloud: Cloud = new Cloud(parts, users, (name, spot) =>
+    boot(name, members, { pool: cloudPlan.pool, spot }),
+  );
+  const world: World = { ...parts, users, followers, cloud };
   const faults: Faults = new Faults(world);
   const recovery = new Recovery(world, faults);
 

@@ -4,14 +4,21 @@ import { indexSet } from "../../../scheduler/model/index-set.ts";
 import type { Dependency, JobSpec, NodeShape } from "../../../scheduler/model/job/job.ts";
 import { endOf } from "../../../scheduler/state/dependencies.ts";
 import { testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
-import type { ApplyResult, CancelJob, ConfirmDead, SubmitJob } from "../../../scheduler/model/command.ts";
-import type { DrainNodes, ResumeNodes } from "../../../scheduler/model/drain-command.ts";
+import type {
+  ApplyResult,
+  CancelJob,
+  Command,
+  ConfirmDead,
+  SubmitJob,
+} from "../../../scheduler/model/command.ts";
+import type { DrainNodes } from "../../../scheduler/model/drain-command.ts";
 import type { FakeProgram } from "../../../daemon/executor/testing/fake-executor.ts";
 import { Random } from "../random.ts";
+import { cloudPlan } from "./cloud.ts";
 import type { Rank } from "./ground-truth.ts";
 import type { MeshNode } from "./mesh-node.ts";
 import type { PlannedJob } from "./scenario.ts";
-import type { World } from "./simulation.ts";
+import type { Mesh } from "./simulation.ts";
 
 /** How long a user waits for an answer before sending the same request to another daemon. */
 const PATIENCE_MS = 3_000;
@@ -28,14 +35,14 @@ interface Request {
 
 /** People who submit jobs and cancel some of them. They repeat each request until they have its answer. */
 export class Users {
-  readonly #world: Omit<World, "users" | "followers">;
+  readonly #world: Mesh;
   readonly #random: Random;
   readonly #requests: readonly Request[];
   #healed = false;
   #confirmations = 0;
   #drains = 0;
 
-  constructor(world: Omit<World, "users" | "followers">) {
+  constructor(world: Mesh) {
     this.#world = world;
     this.#random = world.random.fork("users");
     this.#requests = world.scenario.jobs.map((planned, at) => {
@@ -73,11 +80,14 @@ export class Users {
     const after = planned.isFollower && newest !== null ? [{ rule: "after", job: newest } as const] : [];
     const { members, atOnce } = planned.array ?? { members: 0, atOnce: null };
     const array = members === 0 ? {} : { array: { indexes: indexSet(Array(members).keys()), atOnce } };
-    const spec = specOf(requestId, planned, after);
+    const spec = {
+      ...specOf(requestId, planned, after),
+      ...(this.#world.scenario.cloud && { pool: cloudPlan.pool }),
+    };
     const command = (at: number): SubmitJob => {
       return { kind: "submitJob", at, requestId, spec, ...array, submittedBy: "alice" };
     };
-    this.#ask(command, (result) => {
+    this.ask(command, (result) => {
       if (result.kind !== "job") return this.#refused(requestId, result);
       if (request.job !== null && request.job !== result.job) {
         const detail = `${requestId} made jobs ${request.job} and ${result.job}`;
@@ -98,7 +108,7 @@ export class Users {
     const command = (at: number): CancelJob => {
       return { kind: "cancelJob", at, requestId, job, by: "alice", ...how };
     };
-    this.#ask(command, (result) => {
+    this.ask(command, (result) => {
       if (result.kind === "refused" && result.code !== "impossible") this.#refused(requestId, result);
     });
   }
@@ -113,7 +123,7 @@ export class Users {
     const command = (at: number): ConfirmDead => {
       return { kind: "confirmDead", at, requestId, node: nodeId(node.name), by: "operator" };
     };
-    this.#ask(command, (result) => {
+    this.ask(command, (result) => {
       if (result.kind === "applied") this.#world.verdict.mark("machine confirmed dead");
       else this.#world.clock.after(CONFIRM_AGAIN_MS, () => this.confirmDead(node));
     });
@@ -127,10 +137,10 @@ export class Users {
       const deadline = deadlineMs === null ? null : at + deadlineMs;
       return { kind: "drainNodes", at, requestId, nodes, by: "operator", reason: "", deadline };
     };
-    this.#ask(command, () => {
+    this.ask(command, () => {
       this.#world.verdict.mark("node drained");
       this.#world.clock.after(ms, () => {
-        this.#ask(
+        this.ask(
           (at) => ({ kind: "resumeNodes", at, requestId: `resume-${requestId}`, nodes }),
           () => {},
         );
@@ -143,14 +153,11 @@ export class Users {
   }
 
   /** Asks a daemon that believes that it leads, and repeats this until there is an answer. */
-  #ask(
-    command: (at: number) => SubmitJob | CancelJob | ConfirmDead | DrainNodes | ResumeNodes,
-    take: (result: ApplyResult) => void,
-  ): void {
+  ask(command: (at: number) => Command, take: (result: ApplyResult) => void): void {
     const { clock, nodes, scenario, verdict } = this.#world;
     const leaders = nodes.filter(({ store }) => store?.leads === true);
     if (leaders.length === 0) {
-      clock.after(BACK_OFF_MS, () => this.#ask(command, take));
+      clock.after(BACK_OFF_MS, () => this.ask(command, take));
       return;
     }
     const { process, store } = this.#random.pick(leaders);
@@ -158,7 +165,7 @@ export class Users {
     const again = (): void => {
       if (isOver) return;
       isOver = true;
-      this.#ask(command, take);
+      this.ask(command, take);
     };
     const cancel = clock.after(PATIENCE_MS, again);
     process?.post("io", WAY_MS, () => {

@@ -1,0 +1,214 @@
+import { failed } from "../../../daemon/cloud/providers/provider.ts";
+import type { Done, Listing, MachineOrder, Provider } from "../../../daemon/cloud/providers/provider.ts";
+import type { MachineMaker } from "../../../daemon/leader/machines.ts";
+import { hashSecret } from "../../../daemon/security/join-token.ts";
+import { joinMsMax } from "../../../scheduler/model/cloud/machine.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import { noticeFaults } from "../../../scheduler/model/node/notice.ts";
+import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
+import type { Process } from "../process.ts";
+import type { Random } from "../random.ts";
+import { nameOf, type EndedBy, type Rank } from "./ground-truth.ts";
+import type { MeshNode } from "./mesh-node.ts";
+import type { Mesh } from "./simulation.ts";
+import type { Users } from "./users.ts";
+
+export interface CloudRates {
+  /** The probability that a call goes wrong, in one of its ways. */
+  readonly failures: number;
+  /** The mean time of a call. */
+  readonly callMs: number;
+  /** When the cloud announces that it takes a machine away, in virtual ms. */
+  readonly evictions: readonly number[];
+  /** Nothing else goes wrong, so every rank must have time to save its work. */
+  readonly isCalm: boolean;
+}
+
+export const cloudPlan = testPlan({
+  dedicated: { least: 0, most: 0 },
+  spot: { least: 0, most: 5 },
+  idleSeconds: 10,
+});
+
+const LIST_EVERY_MS = 3_000;
+/** Lists may miss a new machine for less than this time. */
+const SETTLE_MS = 10_000;
+const NOTICE_MS = 30_000;
+/** A daemon asks its metadata service once a second. */
+const HEARD_MS_MAX = 1_000;
+/** Belongs to somebody else, and has the mesh's tag. */
+const STRANGER = "by-hand";
+
+interface Vm {
+  readonly listedFrom: number;
+  /** Null until it has joined. */
+  node: MeshNode | null;
+}
+
+/** A provider that lies, lags and fails. Its machines boot, join and run real daemons. */
+export class Cloud {
+  readonly #mesh: Mesh;
+  readonly #users: Users;
+  readonly #boot: (name: string, spot: boolean) => MeshNode;
+  readonly #random: Random;
+  readonly #vms = new Map<string, Vm>();
+  /** Deleted machines, and until when lists still have them. */
+  readonly #deleted = new Map<string, number>();
+  #failures: number;
+  #calls = 0;
+  #evictions = 0;
+
+  constructor(mesh: Mesh, users: Users, boot: (name: string, spot: boolean) => MeshNode) {
+    this.#mesh = mesh;
+    this.#users = users;
+    this.#boot = boot;
+    this.#random = mesh.random.fork("cloud");
+    this.#failures = mesh.scenario.cloud?.failures ?? 0;
+    if (mesh.scenario.cloud === undefined) return;
+    this.#createPool(1);
+    for (const atMs of mesh.scenario.cloud.evictions) mesh.clock.after(atMs, () => this.#evict());
+  }
+
+  /** How much longer than otherwise the mesh may take to finish its work, because it waits after failures. */
+  get patienceMs(): number {
+    return this.#mesh.scenario.cloud === undefined ? 0 : 2 * joinMsMax;
+  }
+
+  /** From now on every call works. */
+  heal(): void {
+    this.#failures = 0;
+  }
+
+  /** Null if no machine is left, in the cloud or in the state. */
+  get unfinished(): string | null {
+    const { consensus, scenario } = this.#mesh;
+    if (scenario.cloud === undefined) return null;
+    const [left] = [...this.#vms.keys(), ...consensus.view.cloud.machines.keys()];
+    if (left !== undefined) return `machine ${left} is left`;
+    if (this.#calls > 0) return "a machine is still being made";
+    const [gang] = consensus.view.jobs.values();
+    if (scenario.cloud.isCalm && (this.#evictions === 0 || gang?.state.kind !== "succeeded"))
+      return `the gang has ${gang?.state.kind} after ${this.#evictions} evictions`;
+    return consensus.view.nodes.size > scenario.nodes ? "the node of a machine is left" : null;
+  }
+
+  isGivenUp(name: string): boolean {
+    const { nodes, consensus } = this.#mesh;
+    const state = consensus.view.cloud.machines.get(nodeId(name))?.state.kind ?? "unwanted";
+    return state === "unwanted" && !nodes.some((node) => node.name === name);
+  }
+
+  /** Call this when a rank has ended. */
+  ended(rank: Rank, by: EndedBy, code: number | null): void {
+    const { scenario, verdict } = this.#mesh;
+    if (scenario.cloud?.isCalm !== true) return;
+    if (code !== 0) verdict.fail("a gang has time to save its work", `${nameOf(rank)} was ended by ${by}`);
+    else if (by === "stopped") verdict.mark("gang saved on notice");
+  }
+
+  makerFor(process: Process): MachineMaker {
+    const call = <T>(work: () => T): Promise<T> =>
+      new Promise((resolve) => {
+        const { callMs = 0 } = this.#mesh.scenario.cloud ?? {};
+        process.device(this.#random.around(callMs), () => {
+          const answer = work();
+          process.post("io", this.#random.around(callMs), () => resolve(answer));
+        });
+      });
+    const provider: Provider = {
+      listEveryMs: LIST_EVERY_MS,
+      settleMs: SETTLE_MS,
+      create: (order) => {
+        this.#calls += 1;
+        return call(() => this.#create(order, process));
+      },
+      delete: (name) => call(() => this.#delete(name)),
+      list: () => call(() => this.#list()),
+    };
+    return {
+      provider: () => Promise.resolve(provider),
+      invite: (_name, { id, secret }) => ({ joinToken: `${id} ${secret}`, userData: "" }),
+    };
+  }
+
+  /** The mesh refuses this until its nodes have registered. */
+  #createPool(turn: number): void {
+    const { clock, scenario } = this.#mesh;
+    const plan = { ...cloudPlan, machine: { ...cloudPlan.machine, gpus: scenario.gpus } };
+    this.#users.ask(
+      (at) => ({ kind: "createPool", at, requestId: `pool-${turn}`, plan }),
+      ({ kind }) => kind === "refused" && clock.after(500, () => this.#createPool(turn + 1)),
+    );
+  }
+
+  #create(order: MachineOrder, caller: Process): Done {
+    const { clock, verdict } = this.#mesh;
+    const { name } = order;
+    this.#calls -= 1;
+    const fails = this.#random.chance(this.#failures);
+    if (fails && this.#random.chance(0.5)) {
+      verdict.mark("machine refused");
+      return failed(this.#random.pick(["passing", "passing", "capacity"]), "refused");
+    }
+    if (!this.#vms.has(name)) {
+      const vm: Vm = { listedFrom: clock.now + this.#random.next() * SETTLE_MS * 0.9, node: null };
+      this.#vms.set(name, vm);
+      clock.after(this.#random.between(1_000, 5_000), () => this.#join(vm, order));
+      if (!caller.alive) verdict.mark("machine made after its leader had gone");
+    }
+    if (fails) verdict.mark("machine made, and failure reported");
+    return fails ? failed("passing", "timeout") : { kind: "done" };
+  }
+
+  #join(vm: Vm, { name, spot, joinToken }: MachineOrder): void {
+    const [tokenId = "", secret = ""] = joinToken.split(" ");
+    const request = { requestId: `join ${name} ${vm.listedFrom}`, node: nodeId(name), tokenId };
+    if (this.#vms.get(name) !== vm) return;
+    this.#users.ask(
+      (at) => ({ kind: "admitNode", at, ...request, secretHash: hashSecret(secret), numbered: true }),
+      ({ kind }) => {
+        if (kind === "node" && this.#vms.get(name) === vm) vm.node = this.#boot(name, spot);
+      },
+    );
+  }
+
+  #delete(name: string): Done {
+    const { verdict } = this.#mesh;
+    if (name === STRANGER || !this.isGivenUp(name)) verdict.fail("no wanted machine is deleted", name);
+    if (!this.#random.chance(this.#failures)) this.#end(name);
+    else verdict.mark("deletion forgotten");
+    return { kind: "done" };
+  }
+
+  #end(name: string): void {
+    this.#vms.get(name)?.node?.loseSupply(Infinity);
+    if (this.#vms.delete(name)) this.#deleted.set(name, this.#mesh.clock.now + this.#random.around(3_000));
+  }
+
+  #list(): Listing {
+    const { clock, verdict } = this.#mesh;
+    if (this.#random.chance(this.#failures / 2)) {
+      verdict.mark("list failed");
+      return failed("passing", "no JSON");
+    }
+    const there = [...this.#vms].flatMap(([name, { listedFrom }]) => (listedFrom <= clock.now ? name : []));
+    const gone = [...this.#deleted].flatMap(([name, until]) => (clock.now < until ? name : []));
+    const machines = [STRANGER, ...there, ...gone].map((name) => ({ name, state: "running" }) as const);
+    return { kind: "machines", machines };
+  }
+
+  #evict(): void {
+    const { clock, verdict, log } = this.#mesh;
+    const joined = [...this.#vms.values()].flatMap(({ node }) => node ?? []);
+    if (joined.length === 0) return;
+    const node = this.#random.pick(joined);
+    log(`!  ${node.name} is taken away in ${NOTICE_MS} ms`);
+    verdict.mark("machine evicted");
+    this.#evictions += 1;
+    const since = node.machine.wallMs();
+    const notice = { id: "eviction", endsAt: since + NOTICE_MS };
+    const fault = { kind: noticeFaults.evict, reason: "taken away", since, stopsJobs: true, notice };
+    clock.after(this.#random.next() * HEARD_MS_MAX, () => node.hear(fault));
+    clock.after(NOTICE_MS, () => this.#end(node.name));
+  }
+}

@@ -1,0 +1,66 @@
+import { Random } from "../random.ts";
+import { simulatorOf } from "../simulator.ts";
+import { faultsOf, scenarioOf, type Scenario } from "./scenario.ts";
+import { simulate } from "./simulation.ts";
+
+/** The mesh simulator, with all jobs in a pool whose provider lies, lags and fails, and takes machines away. */
+export const simulator = simulatorOf({
+  script: "sim:machines",
+  scenarioOf: (seed) => (seed % 10 === 0 ? evictionOf(seed) : troubleOf(seed)),
+  simulate,
+  marks: [
+    "deletion forgotten",
+    "gang saved on notice",
+    "leader change",
+    "list failed",
+    "machine evicted",
+    "machine made, and failure reported",
+    "machine made after its leader had gone",
+    "machine refused",
+  ],
+});
+
+/** The faults strike the three voters, which run no job. */
+function troubleOf(seed: number): Scenario {
+  const random = new Random(`machines ${seed}`);
+  const usual = scenarioOf(seed);
+  const chaosMs = random.between(30_000, 60_000);
+  // The time that machines get to join, and the time in which lists may miss them, go by the wall clock.
+  const faults = faultsOf(random, 3, chaosMs).filter(({ kind }) => kind !== "wall jump");
+  const jobs = usual.jobs.slice(0, 4).map((job) => ({ ...job, nodes: Math.min(job.nodes, 3), ranks: null }));
+  const cloud = {
+    failures: random.pick([0, 0.2, 0.5]),
+    callMs: random.pick([100, 3_000]),
+    evictions: Array.from({ length: random.below(3) }, () => random.between(5_000, chaosMs)),
+    isCalm: false,
+  };
+  return { ...usual, nodes: 3, voters: 3, chaosMs, faults, jobs, cloud };
+}
+
+/** Nothing goes wrong but one eviction, under a gang of four nodes that takes 25 s to save. */
+function evictionOf(seed: number): Scenario {
+  const random = new Random(`eviction ${seed}`);
+  const usual = troubleOf(seed);
+  const gang = {
+    atMs: 0,
+    priority: "normal",
+    nodes: 4,
+    gpus: null,
+    gpuThousandths: null,
+    ranks: 4,
+    runsMs: 60_000,
+    failures: 0,
+    ignoresTerm: false,
+    savesForMs: 25_000,
+    killAfterMs: null,
+    maxRetries: 0,
+    onNodeLost: null,
+    cancelAfterMs: null,
+    array: null,
+    isFollower: false,
+  } as const;
+  const cloud = { failures: 0, callMs: 100, evictions: [random.between(22_000, 28_000)], isCalm: true };
+  const disk = { ...usual.disk, slowFsync: 0, fsyncErrors: 0 };
+  const kernel = { ...usual.kernel, lateShare: 0 };
+  return { ...usual, chaosMs: 30_000, faults: [], jobs: [gang], disk, kernel, cloud };
+}
