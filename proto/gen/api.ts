@@ -168,6 +168,7 @@ import type { SettledJobsRequest as _gpumesh_v1_SettledJobsRequest, SettledJobsR
 import type { Share as _gpumesh_v1_Share, Share__Output as _gpumesh_v1_Share__Output } from './gpumesh/v1/Share.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from './gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from './gpumesh/v1/ShareStepRequest.ts';
+import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from './gpumesh/v1/SubmitJobsReply.ts';
@@ -365,6 +366,7 @@ export interface ProtoGrpcType {
       Share: MessageTypeDefinition<_gpumesh_v1_Share, _gpumesh_v1_Share__Output>
       ShareStepReply: MessageTypeDefinition<_gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepReply__Output>
       ShareStepRequest: MessageTypeDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepRequest__Output>
+      StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
       SubmitJobsReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsReply__Output>

@@ -78,6 +78,15 @@ interface JobChange__Output {
    */
   'preempts': (number)[];
 }
+/**
+ * When a job will start, Unix ms. Half of the jobs start within the first interval, and nine in ten within the second.
+ */
+interface StartTimes__Output {
+  'halfFromMs': (number);
+  'halfToMs': (number);
+  'nineInTenFromMs': (number);
+  'nineInTenToMs': (number);
+}
 interface Explanation__Output {
   /**
    * Why the job would be refused. If this is set, nothing else is.
@@ -109,6 +118,10 @@ interface Explanation__Output {
    * The number of the alternative with which it would start, as in Job.
    */
   'alternative': (number);
+  /**
+   * For a job that waits for room, if the jobs that it waits for have time limits.
+   */
+  'starts': (StartTimes__Output | null);
 }
 interface AttemptPart__Output {
   'node': (string);

@@ -7,6 +7,7 @@ import type { QueueOrder } from "../model/need.ts";
 import type { NodeFacts } from "../model/node/node.ts";
 import { apply } from "../state/apply.ts";
 import { createState } from "../state/state.ts";
+import type { StateView } from "../state/state-view.ts";
 import { Events } from "./events.ts";
 
 /** One job of a workload. Durations are in ms; `submitAt` is in Unix ms. */
@@ -38,6 +39,8 @@ export interface SimulationOptions extends CycleOptions {
   readonly order?: QueueOrder;
   /** Gets each command before it is applied, with its index. */
   readonly onCommand?: (command: Command, index: number) => void;
+  /** Called whenever the scheduler has nothing more to do at a time (Unix ms). */
+  readonly onDecided?: (view: StateView, now: number) => void;
 }
 
 /** How long a job takes to leave its nodes. */
@@ -161,6 +164,7 @@ class Simulation {
         if (command.kind === "startGang") this.#start(command.job, command.attempt);
       }
     }
+    this.#options.onDecided?.(this.#state, this.#now);
     const due = nextDue(this.#state, this.#now);
     if (due === null || due >= this.#due) return;
     this.#due = due;

@@ -80,6 +80,7 @@ class Standing {
   }
 }
 
-function ownerOf({ spec, submittedBy }: JobRecord): string {
+/** Equal for the jobs among which smaller ones go first. */
+export function ownerOf({ spec, submittedBy }: JobRecord): string {
   return `${spec.pool} ${spec.workspace} ${priorityPoints(spec.priority)} ${submittedBy}`;
 }

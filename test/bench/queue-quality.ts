@@ -11,7 +11,7 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 import { RawLog, readRawLog, type RawEvent } from "./raw-log.ts";
 
 const HOUR = 3_600_000;
-const cluster = Array.from({ length: 8 }, () => 8);
+export const cluster = Array.from({ length: 8 }, () => 8);
 const seeds = Array.from({ length: 10 }, (_, nth) => 42 + nth);
 /** Multiples of its need for which a job lets smaller ones go first. */
 const patiences = [patienceDefault / 16, patienceDefault / 4, patienceDefault, 4 * patienceDefault];
@@ -54,7 +54,7 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   return Promise.resolve(compare(readRawLog(rawFile)));
 }
 
-function givenTraces(): readonly string[] {
+export function givenTraces(): readonly string[] {
   const folder = join(sharedData, "traces/muri");
   return readdirSync(folder)
     .filter((name) => name.startsWith("trace"))

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import type { Explanation } from "../../client/client.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
+import { instant } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { describeWait } from "./describe-job.ts";
@@ -58,7 +59,7 @@ function addPlanCommand(group: Command, bind: Bind): void {
 }
 
 function describeExplanation(who: string, explanation: Explanation, width: number): string {
-  const { outcome, summary, nodes, preempts, wait, changes, alternative } = explanation;
+  const { outcome, summary, nodes, preempts, wait, changes, alternative, starts } = explanation;
   const on = `${nodes.join(", ")}${alternative === 0 ? "" : ` by alternative ${alternative}`}`;
   switch (outcome) {
     case "starts":
@@ -70,6 +71,7 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
     }
     case "waits": {
       const parts = [visible(`${who} waits: ${summary}`) + "\n"];
+      if (starts !== null) parts.push(describeStart(starts));
       if (wait !== null && wait.nodes.length > 0) parts.push(describeWait(wait, width));
       const lines = changes.map((change) => `  ${visible(describeChange(change))}\n`);
       if (lines.length > 0) parts.push(`Any one of these would start it now:\n${lines.join("")}`);
@@ -78,6 +80,12 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
     default:
       return visible(`${who} is ${outcome}${summary === "" ? "" : `: ${summary}`}`) + "\n";
   }
+}
+
+function describeStart(starts: NonNullable<Explanation["starts"]>): string {
+  const between = (from: number, to: number): string => `between ${instant(from)} and ${instant(to)}`;
+  const half = between(starts.halfFromMs, starts.halfToMs);
+  return `Half of such jobs start ${half},\nnine in ten ${between(starts.nineInTenFromMs, starts.nineInTenToMs)}.\n`;
 }
 
 function describeChange({ kind, to, preempts }: Explanation["changes"][number]): string {

@@ -1,5 +1,6 @@
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
+import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
 import { describeTurn } from "../../../scheduler/explain/turn.ts";
 import { explainQueued, explainWait } from "../../../scheduler/explain/wait.ts";
 import { isoDuration } from "../../../scheduler/model/text/duration.ts";
@@ -27,7 +28,15 @@ export function explainCalls(decide: Decide) {
     // The summary of a running array does not mention the members that wait.
     const next = outcome === "queued" ? "" : `; the next ${explainWait(view, job.id, now)?.summary}`;
     const changes = changesThatStart(new Forecast(view, now, decide), job).map(presentChange);
-    return { outcome: "waits", summary: withTurn(`${summary}${next}`, view, job, now), wait, changes };
+    const { kind } = explainQueued(view, job, job.state, now);
+    const starts = kind === "resources" || kind === "room" ? startsOf(view, job, now) : {};
+    return {
+      outcome: "waits",
+      summary: withTurn(`${summary}${next}`, view, job, now),
+      wait,
+      changes,
+      ...starts,
+    };
   };
 
   /** Says what would happen to the job if it were submitted now; for an array, to its first member. */
@@ -55,6 +64,7 @@ export function explainCalls(decide: Decide) {
       summary: withTurn(summary, view, job, now),
       wait: presentWait(reason),
       changes,
+      ...startsOf(view, job, now),
     };
   };
   return { explainJob, planJob };
@@ -63,6 +73,20 @@ export function explainCalls(decide: Decide) {
 function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {
   const turn = describeTurn(...asked);
   return turn === null ? summary : `${summary}; ${turn}`;
+}
+
+function startsOf(...asked: Parameters<typeof startTimesOf>): Pick<Explanation, "starts"> {
+  const times = startTimesOf(...asked);
+  if (times === null) return {};
+  const { half, nineInTen } = times;
+  return {
+    starts: {
+      halfFromMs: half.from,
+      halfToMs: half.to,
+      nineInTenFromMs: nineInTen.from,
+      nineInTenToMs: nineInTen.to,
+    },
+  };
 }
 
 function placeOf(

@@ -53,5 +53,8 @@ export function inShort(job: JobRecord): JobRecord {
   });
   // The scheduler learns from it which GPUs people ask for.
   const gpu = job.spec.gpu === undefined ? {} : { gpu: job.spec.gpu };
-  return { ...job, spec: { ...remainsOf(job.spec), ...gpu }, history, isShort: true };
+  // And how much of their time limits jobs use.
+  const { maxRunSeconds } = job.spec;
+  const limit = maxRunSeconds === undefined ? {} : { maxRunSeconds };
+  return { ...job, spec: { ...remainsOf(job.spec), ...gpu, ...limit }, history, isShort: true };
 }

@@ -3,6 +3,7 @@
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from '../../gpumesh/v1/Fault.ts';
 import type { Wait as _gpumesh_v1_Wait, Wait__Output as _gpumesh_v1_Wait__Output } from '../../gpumesh/v1/Wait.ts';
 import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_v1_JobChange__Output } from '../../gpumesh/v1/JobChange.ts';
+import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from '../../gpumesh/v1/StartTimes.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Explanation {
@@ -36,6 +37,10 @@ export interface Explanation {
    * The number of the alternative with which it would start, as in Job.
    */
   'alternative'?: (number);
+  /**
+   * For a job that waits for room, if the jobs that it waits for have time limits.
+   */
+  'starts'?: (_gpumesh_v1_StartTimes | null);
 }
 
 export interface Explanation__Output {
@@ -69,4 +74,8 @@ export interface Explanation__Output {
    * The number of the alternative with which it would start, as in Job.
    */
   'alternative': (number);
+  /**
+   * For a job that waits for room, if the jobs that it waits for have time limits.
+   */
+  'starts': (_gpumesh_v1_StartTimes__Output | null);
 }

@@ -1,0 +1,103 @@
+import type { JobRecord } from "../../model/job/job.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { startIn, type Load } from "./course.ts";
+import { prospectOf, type Expected, type Prospect } from "./prospect.ts";
+
+/** Unix ms. */
+export interface Interval {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Half of the jobs start within the first interval, and nine in ten within the second. */
+export interface StartTimes {
+  readonly half: Interval;
+  readonly nineInTen: Interval;
+}
+
+const courses = 20;
+/**
+ * How many courses lie outside each interval at each end, and by how much it is wider than the others, because a course is
+ * only a sketch. They were chosen on Muri's traces and one of Lublin's model: see `npm run bench -- start-times`.
+ */
+const half = { outside: 5, margin: 0.05 };
+const nineInTen = { outside: 1, margin: 0.3 };
+/** Jobs that came this shortly before now are no sign of more to come. */
+const sameBurstMs = 600_000;
+const comingMax = 3_000;
+const hourMs = 3_600_000;
+
+/**
+ * When a job that waits for room will start. The queue is run forward many times, each time with other run times and other
+ * jobs to come, both drawn from the past of the pool. The same state always gives the same answer.
+ *
+ * @param now Unix ms
+ * @returns null where too little is known: see `prospectOf`
+ */
+export function startTimesOf(view: StateView, job: JobRecord, now: number): StartTimes | null {
+  const prospect = prospectOf(view, job, now);
+  if (prospect === null) return null;
+  const random = seededRandom();
+  const undisturbedMs = startOfCourse(prospect, [].values(), random);
+  const starts = Array.from({ length: courses }, () => {
+    // A job that waits for long meets what comes in a long time.
+    const backMs = Math.max(undisturbedMs, hourMs) * 4 ** (2 * random() - 1);
+    return startOfCourse(prospect, again(prospect.came, backMs, random()), random);
+  }).toSorted((a, b) => a - b);
+  if (starts.includes(Infinity)) return null;
+  const interval = ({ outside, margin }: typeof half): Interval => ({
+    from: Math.round(now + (starts[outside] ?? 0) * (1 - margin)),
+    to: Math.round(now + (starts.at(-1 - outside) ?? 0) * (1 + margin)),
+  });
+  return { half: interval(half), nineInTen: interval(nineInTen) };
+}
+
+type Came = Prospect["came"][number];
+
+function startOfCourse(prospect: Prospect, coming: IteratorObject<Came, void>, random: () => number): number {
+  const { own, freeGpus, newestAt, running, waiting } = prospect;
+  // Before any job has succeeded, all jobs of a course use the same part of their limits.
+  const usedOfLimits = prospect.usedOfLimits.length > 0 ? prospect.usedOfLimits : [0.3 + 0.7 * random()];
+  const load = (job: Expected): Load => {
+    const { gpus, work, patientUntil } = job;
+    return { gpus, work, patientUntil, runMs: restOf(job, usedOfLimits, random) };
+  };
+  const backfilling = random();
+  const course = {
+    freeGpus,
+    newestAt,
+    running: running.map(load),
+    waiting: waiting.map(load),
+    coming: coming.map((job) => ({ at: job.at, load: load(job) })),
+    backfills: (): boolean => random() < backfilling,
+  };
+  return startIn(course, load(own));
+}
+
+/** For how long a job still runs, if it uses as much of its limit as another one did that got so far. */
+function restOf({ limitMs, ranMs }: Expected, usedOfLimits: readonly number[], random: () => number): number {
+  for (let tries = 0; tries < 8; tries++) {
+    const ms = limitMs * (usedOfLimits[Math.floor(random() * usedOfLimits.length)] ?? 1);
+    if (ms > ranMs) return ms - ranMs;
+  }
+  return Math.max(0, limitMs - ranMs);
+}
+
+/** The jobs of the last `backMs`, again and again, beginning at this part of that time. */
+function* again(came: readonly Came[], backMs: number, phase: number): Generator<Came, void> {
+  const roundMs = Math.min(backMs, -sameBurstMs - (came[0]?.at ?? 0) + 1);
+  const round = came.filter(({ at }) => at > -roundMs - sameBurstMs && at <= -sameBurstMs);
+  for (let nth = 0; round.length > 0 && nth * round.length < comingMax; nth++) {
+    const laterMs = (nth + 1 - phase) * roundMs + sameBurstMs;
+    for (const job of round)
+      if (job.at + laterMs > 0)
+        yield { ...job, at: job.at + laterMs, patientUntil: job.patientUntil + laterMs };
+  }
+}
+
+/** Park and Miller's generator. */
+function seededRandom(): () => number {
+  const modulus = 2_147_483_647;
+  let state = 123_456_789;
+  return () => (state = (state * 48_271) % modulus) / modulus;
+}
