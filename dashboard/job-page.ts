@@ -169,7 +169,7 @@ function factsView(job: Job): ComponentChild {
 const partColumns: readonly Column<AttemptPart>[] = [
   { title: "Node", of: ({ node }) => linkTo("node", node) },
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus.length, look: "figure" },
-  { title: "Slots", of: ({ slots }) => slots, look: "figure" },
+  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "figure" },
   { title: "Commands", of: ({ commands }) => commands.join(", ") },
   { title: "State", of: ({ progress, activity }) => `${progress} ${activity}`, look: "reason" },
 ];

@@ -22,7 +22,16 @@ export function nodeList(nodes: readonly Node[]): ComponentChild {
   return h("ul", { class: "nodes" }, nodes.map(nodeRow));
 }
 
-function nodeRow({ name, state, reason, gpus, slots, slotsUsed, leader }: Node): ComponentChild {
+function nodeRow({
+  name,
+  state,
+  reason,
+  gpus,
+  slots,
+  slotsUsed,
+  exactSlotsUsed,
+  leader,
+}: Node): ComponentChild {
   const cells = gpus.map((gpu) => h("li", { key: gpu.uuid }, gpuCell(gpu)));
   return h(
     "li",
@@ -30,7 +39,7 @@ function nodeRow({ name, state, reason, gpus, slots, slotsUsed, leader }: Node):
     h("b", null, linkTo("node", name)),
     gpus.length > 0
       ? h("ul", { class: "gpus", "aria-label": `GPUs of ${name}` }, cells)
-      : h("span", null, `${slotsUsed} of ${slots} slots`),
+      : h("span", null, `${exactSlotsUsed ?? slotsUsed} of ${slots} slots`),
     h("span", { class: `state ${state}` }, state),
     h("span", { class: "reason" }, withLinks(reason || (leader ? "leads the mesh" : ""))),
   );

@@ -50,10 +50,11 @@ export class NodePage {
   }
 }
 
-function useOf({ gpus, slots, slotsUsed, shares }: Node): string {
+function useOf({ gpus, slots, slotsUsed, exactSlotsUsed, shares }: Node): string {
   if (shares.length === 0) return "It is free.";
   const used = gpus.filter(({ jobIds }) => jobIds.length > 0).length;
-  const part = gpus.length > 0 ? `${used} of ${gpus.length} GPUs` : `${slotsUsed} of ${slots} slots`;
+  const part =
+    gpus.length > 0 ? `${used} of ${gpus.length} GPUs` : `${exactSlotsUsed ?? slotsUsed} of ${slots} slots`;
   return `${count(shares.length, "job")} on ${part}.`;
 }
 
@@ -77,7 +78,7 @@ function factsView(node: Node): ComponentChild {
     ["Pool", linkTo("pool", node.pool)],
     ["Address", node.address],
     ["CPUs", node.cpus],
-    ["Slots", `${node.slotsUsed} of ${node.slots} used`],
+    ["Slots", `${node.exactSlotsUsed ?? node.slotsUsed} of ${node.slots} used`],
     ["Memory", memory(memoryMib)],
     ["Memory for jobs", `${memory(memoryUsedMib) || "none"} of ${memory(memoryForJobsMib)} reserved`],
     ["Part in the mesh", leader ? "leader" : raftRole],
@@ -108,7 +109,7 @@ const jobColumns: readonly Column<HeldShare>[] = [
   { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
   { title: "Name", of: ({ name }) => name, look: "name" },
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus, look: "figure" },
-  { title: "Slots", of: ({ slots }) => slots, look: "figure" },
+  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "figure" },
   { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "figure" },
   { title: "Started", of: ({ startedAtMs }) => time(startedAtMs), look: "figure" },
   { title: "Ends by", of: ({ untilMs }) => time(untilMs), look: "figure" },

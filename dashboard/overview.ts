@@ -44,8 +44,11 @@ export class Overview {
 
   view(): ComponentChild {
     if (this.#mesh === null) return h("p", { class: "quiet" }, "Asking the mesh …");
-    const { gpus, gpusUsed, slots, slotsUsed } = this.#mesh;
-    const use = gpus > 0 ? `${gpusUsed} of ${gpus} GPUs in use` : `${slotsUsed} of ${slots} slots in use`;
+    const { gpus, gpusUsed, slots, slotsUsed, exactSlotsUsed } = this.#mesh;
+    const use =
+      gpus > 0
+        ? `${gpusUsed} of ${gpus} GPUs in use`
+        : `${exactSlotsUsed ?? slotsUsed} of ${slots} slots in use`;
     const [running, waiting, ended] = this.#lists.map(([title, list]) => jobTable(title, list, Date.now()));
     return h(
       "div",

@@ -15,15 +15,17 @@ export function addSharesCommand(program: Command, bind: Bind): void {
       await present(cli, options, { shares }, () =>
         table(
           ["POOL", "WHO", "GPUS", "SLOTS", "GPU-HOURS", "SLOT-HOURS", "STANDS BACK"],
-          shares.map(({ pool, holder, workspace, user, gpus, slots, gpuHours, slotHours, lagSeconds }) => [
-            pool,
-            (holder === "workspace" ? `workspace ${workspace}` : user) ?? "",
-            String(gpus),
-            String(slots),
-            gpuHours.toFixed(1),
-            slotHours.toFixed(1),
-            span(lagSeconds * 1_000),
-          ]),
+          shares.map(
+            ({ pool, holder, workspace, user, gpus, slots, exactSlots, gpuHours, slotHours, lagSeconds }) => [
+              pool,
+              (holder === "workspace" ? `workspace ${workspace}` : user) ?? "",
+              String(gpus),
+              String(exactSlots ?? slots),
+              gpuHours.toFixed(1),
+              slotHours.toFixed(1),
+              span(lagSeconds * 1_000),
+            ],
+          ),
         ),
       );
       return EXIT.ok;

@@ -41,7 +41,7 @@ function describeMesh(mesh: MeshStatus, nodes: readonly Node[]): string {
     ["jobs", counts(mesh.jobsByState)],
     ["GPUs", `${mesh.gpusUsed} of ${mesh.gpus} used`],
     ...mesh.idleJobs.slice(0, idleJobsShown).map(describeIdle),
-    ["slots", `${mesh.slotsUsed} of ${mesh.slots} used`],
+    ["slots", `${mesh.exactSlotsUsed ?? mesh.slotsUsed} of ${mesh.slots} used`],
     ["version", mesh.version],
   ]);
   const [worst] = [...lost, ...nodes.filter(({ state }) => state === "unhealthy")];

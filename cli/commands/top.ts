@@ -41,11 +41,11 @@ interface Seen {
 
 /** The nodes take at most half of the screen. */
 function picture({ status, nodes, jobs }: Seen, columns: number, rows: number): string {
-  const { gpus, gpusUsed, slots, slotsUsed, jobsByState } = status;
+  const { gpus, gpusUsed, slots, slotsUsed, exactSlotsUsed, jobsByState } = status;
   const { running = 0, queued = 0 } = jobsByState;
   const shown = nodes.slice(0, Math.max(1, Math.floor(rows / 2) - 4));
   const hidden = nodes.length - shown.length;
-  const use = `GPUs ${gpusUsed}/${gpus}   slots ${slotsUsed}/${slots}   jobs ${running} running, ${queued} queued`;
+  const use = `GPUs ${gpusUsed}/${gpus}   slots ${exactSlotsUsed ?? slotsUsed}/${slots}   jobs ${running} running, ${queued} queued`;
   const rest = hidden === 0 ? "" : `and ${hidden} more: gpumesh node list\n`;
   const listed = jobs.length === 0 ? "no jobs\n" : jobTable(jobs, Date.now(), columns);
   return `${use}\n\n${cutLines(nodeTable(shown, columns), columns)}${rest}\n${listed}`;

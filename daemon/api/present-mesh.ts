@@ -12,6 +12,7 @@ import type { Mesh } from "../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node } from "../../proto/gen/gpumesh/v1/Node.ts";
 import type { Member } from "../mesh/directory.ts";
 import { conditionOf, type NodeCondition } from "../../scheduler/model/node/node-condition.ts";
+import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 
 type StateView = ReturnType<Store["view"]>;
 type Allocation = ReturnType<StateView["allocationsOf"]>[number];
@@ -49,7 +50,7 @@ export function presentNode(view: StateView, record: NodeRecord, consensus: Cons
     cpus: facts?.inventory.cpus ?? 0,
     memoryMib: facts?.inventory.memoryMiB ?? 0,
     slots: facts?.inventory.slots ?? 0,
-    slotsUsed: allocations.reduce((sum, allocation) => sum + allocation.slots, 0),
+    ...presentSlotsUsed(allocations.reduce((sum, allocation) => sum + allocation.slots, 0)),
     lockableMemoryKib: facts?.inventory.lockableMemoryKiB ?? -1,
     memoryForJobsMib: memoryForJobs(record),
     memoryUsedMib: allocations.reduce((sum, allocation) => sum + memoryHeldBy(record, allocation), 0),
@@ -132,7 +133,7 @@ function presentShare(view: StateView, node: NodeRecord, allocation: Allocation)
     startedAtMs: (state !== undefined && "startedAt" in state ? state.startedAt : null) ?? 0,
     gpus: gpus.length,
     gpuPart: part === null ? "" : describeGpuPart(part),
-    slots,
+    ...presentSlots(slots),
     memoryMib: memoryHeldBy(node, allocation),
     untilMs: (record === undefined ? null : runsUntil(record)) ?? 0,
   };
@@ -156,7 +157,7 @@ export function presentMesh(view: StateView, consensus: Consensus, version: stri
     gpus: ready.reduce((sum, node) => sum + node.gpus, 0),
     gpusUsed: ready.reduce((sum, node) => sum + node.gpusUsed, 0),
     slots: ready.reduce((sum, node) => sum + node.slots, 0),
-    slotsUsed: ready.reduce((sum, node) => sum + node.slotsUsed, 0),
+    ...presentSlotsUsed(ready.reduce((sum, node) => sum + node.slotsUsed, 0)),
     version,
   };
 }

@@ -13,6 +13,7 @@ import type { ApiContext } from "./api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
 import { seenBy } from "./people/reach.ts";
+import { presentSlots } from "./present-slots.ts";
 
 export async function setQuota(
   context: ApiContext,
@@ -67,7 +68,7 @@ export async function listShares(
       pool,
       [kind]: name,
       gpus,
-      slots,
+      ...presentSlots(slots),
       gpuHours: gpuSeconds / 3_600,
       slotHours: slotSeconds / 3_600,
       lagSeconds: lagMs / 1_000,

@@ -158,6 +158,11 @@ interface AttemptPart__Output {
    * since ...`.
    */
   'activity': (string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number);
+  '_exactSlots'?: "exactSlots";
 }
 /**
  * The node `from` cannot reach the node `to`.
@@ -432,6 +437,11 @@ interface Mesh__Output {
    * The only workspace that the role is for; empty for all.
    */
   'workspace': (string);
+  /**
+   * Set if `slots_used` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlotsUsed'?: (number);
+  '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 /**
  * A GPU, or one MIG device of a split GPU. Each device has its own uuid, memory and jobs.
@@ -511,6 +521,11 @@ interface HeldShare__Output {
    * The part of its single GPU, such as 0.5, or a MIG device such as 1g.10gb. Empty if it has whole GPUs.
    */
   'gpuPart': (string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number);
+  '_exactSlots'?: "exactSlots";
 }
 interface Reservation__Output {
   /**
@@ -600,6 +615,11 @@ interface Node__Output {
    * Which kinds of volumes it can mount; empty if its daemon does not say.
    */
   'volumes': (VolumeSupport__Output)[];
+  /**
+   * Set if `slots_used` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlotsUsed'?: (number);
+  '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 interface Quota__Output {
   'workspace': (string);
@@ -633,7 +653,12 @@ interface Share__Output {
    * In use now; half a GPU counts as 0.5.
    */
   'gpus': (number);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number);
   'holder'?: "workspace" | "user";
+  '_exactSlots'?: "exactSlots";
 }
 interface Sweep__Output {
   'id': (number);

@@ -92,7 +92,7 @@ function smallerRequests(forecast: Forecast, job: JobRecord): readonly Change[] 
       );
       if (to !== null) found.push({ kind: "gpusPerNode", to: to / wholeGpu });
     } else search("gpusPerNode", [1, shape.gpus], (gpus) => ({ shape: { ...shape, gpus } }));
-    search("slotsPerNode", [1, shape.slots], (slots) => ({ shape: { ...shape, slots } }));
+    search("slotsPerNode", [1, Math.ceil(shape.slots)], (slots) => ({ shape: { ...shape, slots } }));
   }
   const memoryGiB = Math.ceil(memoryAskedBy(shape) / 1_024);
   search("memoryGiB", [1, memoryGiB], (amount) => ({ shape: { ...shape, memoryMiB: amount * 1_024 } }));

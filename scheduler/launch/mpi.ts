@@ -84,7 +84,7 @@ export function rankMark(input: LaunchInput): LaunchFile {
 function slotsOf({ spec, attempt }: LaunchInput, partIndex: number): number {
   if ("processCount" in spec.toolkit) return ranksOfPart(spec, partIndex).count;
   const { gpus, slots } = partAt(attempt, partIndex);
-  return Math.max(1, gpus.length > 0 ? gpus.length : slots);
+  return Math.max(1, gpus.length > 0 ? gpus.length : Math.ceil(slots));
 }
 
 /** Settings that the user's own variables of the same names override. */

@@ -8,7 +8,8 @@ const MiB = 1_048_576;
  * (ray/_private/resource_and_label_spec.py, `resolve`). By default a Ray task needs one CPU, also beside its GPU.
  */
 export function rayResources(part: Part, { shape, limits }: JobSpec): string {
-  const cpus = limits?.cpus ?? (shape.kind === "share" ? Math.max(part.slots, part.gpus.length) : undefined);
+  const cpus =
+    limits?.cpus ?? (shape.kind === "share" ? Math.max(Math.ceil(part.slots), part.gpus.length) : undefined);
   const memoryMiB = limits?.memoryMiB ?? shape.memoryMiB;
   // Ray refuses less than 75 MiB (ray/_private/services.py).
   const objects = Math.max(75, Math.floor((memoryMiB ?? 0) * 0.3)) * MiB;

@@ -8,5 +8,8 @@ const textLengthMax = 1_048_576;
 
 export const text = z.string().max(textLengthMax);
 export const count = z.int().min(0);
+/** Slots come in eighths, so that their sums are exact. Parts exist from format 2 on. */
+export const slotStep = 1 / 8;
+export const slotCount = z.number().min(0).multipleOf(slotStep);
 export const time = z.number().min(0);
 export const name = z.string().min(1).max(256);

@@ -8,7 +8,7 @@ import { nodeFaultsMax, type NodeFacts } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
 import type { GangInterface } from "./node/network-survey.ts";
 import type { PoolSettings } from "./pool.ts";
-import { count, gangNodesMax, listEntriesMax, name, text, time } from "./schema-words.ts";
+import { count, gangNodesMax, listEntriesMax, name, slotCount, text, time } from "./schema-words.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -182,7 +182,7 @@ const attempt = z.object({
         network: gangInterface.nullable(),
         gpus: z.array(name).max(GPUS_MAX),
         gpuIndexes: z.array(count).max(GPUS_MAX).exactOptional(),
-        slots: count,
+        slots: slotCount,
         progress,
       }),
     )

@@ -83,3 +83,22 @@ it("runs a job with its second choice while the first has no room, and with the 
   expect([alternative, attempts.map(({ outcome }) => outcome)]).toEqual([0, ["retried", "succeeded"]]);
   expect(await mesh.log(job)).toBe("4\n");
 });
+
+it("gives parts of slots, and says when a job will start that waits behind jobs with time limits", async () => {
+  const job = (slotsPerNode: number): Promise<number> =>
+    mesh.submit({
+      slotsPerNode,
+      constraints: { maxWallClockTime: "PT1H" },
+      customToolkitSettings: command("exec sleep 86400"),
+    });
+  const holders = [await job(3), await job(0.5)];
+  for (const id of holders) await mesh.inState(id, "running");
+  expect(await mesh.client.nodes()).toMatchObject([{ slotsUsed: 4, exactSlotsUsed: 3.5 }]);
+  const waits = await job(0.625);
+  const { summary, starts } = await mesh.client.why(waits);
+  expect(summary).toContain("3.5 of 4 CPU slots are held");
+  expect(starts?.nineInTenFromMs).toBeGreaterThan(Date.now());
+  expect(starts?.nineInTenToMs).toBeLessThan(Date.now() + 2 * 3_600_000);
+  await expect(job(0.3)).rejects.toThrow("in steps of 0.125");
+  for (const id of [waits, ...holders]) await mesh.client.cancel(id, { now: true });
+});

@@ -114,7 +114,7 @@ function attemptRows(attempt: Attempt): readonly (readonly string[])[] {
     index === 0 ? String(attempt.number) : " ",
     part.node,
     describeGpus(part.gpus.length, part.gpuPart),
-    part.slots === 0 ? "" : String(part.slots),
+    part.slots === 0 ? "" : String(part.exactSlots ?? part.slots),
     attempt.outcome === "" ? part.progress : attempt.outcome,
     ...(index === 0 ? whole : whole.map(() => " ")),
     (index === 0 ? attempt.reason : "") || part.activity || (index === 0 ? "" : " "),

@@ -65,7 +65,7 @@ function row(node: Node): readonly string[] {
     node.name,
     node.state,
     gpusUsed(node),
-    `${node.slotsUsed}/${node.slots}`,
+    `${node.exactSlotsUsed ?? node.slotsUsed}/${node.slots}`,
     memoryUsed(node),
     node.pool,
     node.address,

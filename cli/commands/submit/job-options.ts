@@ -9,7 +9,6 @@ import {
   type CommonFlags,
 } from "./common-options.ts";
 import { filePath, variablesOf } from "./file-path.ts";
-import { wholeNumber } from "../whole-number.ts";
 
 /** The options of a job without a job file. */
 export interface JobFlags extends CommonFlags {
@@ -32,7 +31,7 @@ export function addJobOptions(command: Command): Command {
       "--gpus <number>",
       "GPUs on each node: 0.5 for half a GPU, 0 for a CPU slot (default: whole nodes)",
     )
-    .option("--slots <number>", "CPU slots on each node (default: whole nodes)")
+    .option("--slots <number>", "CPU slots on each node, such as 4 or 0.5 (default: whole nodes)")
     .option("--pool <name>", "run on nodes of this pool")
     .option("--image <name>", "run in a container of this image")
     .option("--workdir <folder>", "start in this folder", (path) => filePath(path))
@@ -51,7 +50,7 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     ...commonProperties(flags),
     gpu: flags.gpu,
     gpusPerNode: numberOf("--gpus", flags.gpus),
-    slotsPerNode: wholeNumber("--slots", flags.slots),
+    slotsPerNode: numberOf("--slots", flags.slots),
     pool: flags.pool,
     containerSettings:
       flags.image === undefined ? undefined : { imageSourceRegistry: { image: flags.image } },

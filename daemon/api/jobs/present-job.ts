@@ -17,6 +17,7 @@ import type { AttemptNetwork } from "../../../proto/gen/gpumesh/v1/AttemptNetwor
 import type { AttemptPart } from "../../../proto/gen/gpumesh/v1/AttemptPart.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
+import { presentSlots } from "../present-slots.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -142,7 +143,7 @@ function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
       topologyFile: gpus.length === 0 ? "" : (ownTopology ?? topologyOf(view, node)),
       gpus: [...gpus],
       gpuPart,
-      slots,
+      ...presentSlots(slots),
       progress: progress.kind,
       commands: [...tasksOfPart(record.spec, index)],
     })),

@@ -173,6 +173,10 @@ function parse(context: ApiContext, request: SubmitJobRequest__Output, placed: N
     const code = codeOf(context, request);
     if (spec.setup !== undefined) needFormat(context, "set up what the code needs");
     if (spec.volumes !== undefined) needFormat(context, "mount volumes");
+    if (
+      [spec, ...(spec.alternatives ?? [])].some(({ shape }) => shape.kind === "share" && shape.slots % 1 > 0)
+    )
+      needFormat(context, "give parts of slots");
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
     return { kind: "job", requestId, spec: { ...spec, ...code }, array: array?.array ?? null };
   }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { slotStep } from "../../model/schema-words.ts";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
 import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
 import { NODE_LOSS_RULES, PRIORITIES, priorityPointsMax } from "../../model/job/job.ts";
@@ -57,6 +58,7 @@ const stdOutErrPathPrefix = absolutePath("where the folder of the job's output f
 
 const exitCodes = list(wholeNumber(1, exitCodeMax));
 const memory = "a size with its unit, such as 512 MiB or 64 GiB";
+const slotAmount = `a number from 0 to ${slotsPerNodeMax} in steps of ${slotStep}, such as 4 or 0.5`;
 const processorTime = `a number of CPUs above 0, such as 0.5 or 8, at most ${slotsPerNodeMax}`;
 const resources = record({
   memory: readable(memoryMiB, () => memory)
@@ -137,7 +139,13 @@ const nativeOnlyShape = {
     .refine((amount) => amount < 1 || Number.isInteger(amount), gpuAmount)
     .describe("GPUs of each node, or 0.5 for half of one; with wholeNodes, the least that a node must have.")
     .optional(),
-  slotsPerNode: wholeNumber(0, slotsPerNodeMax).describe("CPU slots of each node.").optional(),
+  slotsPerNode: z
+    .number(slotAmount)
+    .min(0, slotAmount)
+    .max(slotsPerNodeMax, slotAmount)
+    .multipleOf(slotStep, slotAmount)
+    .describe("CPU slots of each node, or 0.5 for half of one.")
+    .optional(),
   gpu: z
     .string(gpuAllowed)
     .regex(gpuPattern, gpuAllowed)

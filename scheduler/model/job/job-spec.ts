@@ -16,7 +16,16 @@ import type {
   NodeShape,
   OutputDirectory,
 } from "./job.ts";
-import { count, gangNodesMax, listEntriesMax, resultCopiesMax, name, text, time } from "../schema-words.ts";
+import {
+  count,
+  gangNodesMax,
+  listEntriesMax,
+  name,
+  resultCopiesMax,
+  slotCount,
+  text,
+  time,
+} from "../schema-words.ts";
 import type { Secret, SecretValue } from "../secret.ts";
 import type { Trial } from "../sweep.ts";
 import { volume } from "./volume.ts";
@@ -77,7 +86,7 @@ const shape: z.ZodType<NodeShape> = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("share"),
     gpus: count,
-    slots: count,
+    slots: slotCount,
     memoryMiB,
     part: gpuPart.exactOptional(),
   }),

@@ -222,7 +222,7 @@ const NODES = ["dev1", "dev2", "dev3", "dev4"] as const;
 const SHAPES: readonly NodeShape[] = [
   { kind: "share", gpus: 1, slots: 1 },
   { kind: "share", gpus: 2, slots: 0 },
-  { kind: "share", gpus: 0, slots: 3 },
+  { kind: "share", gpus: 0, slots: 2.625 },
   { kind: "share", gpus: 0, slots: 0, memoryMiB: 3_072 },
   { kind: "share", gpus: 1, slots: 0, memoryMiB: 1_024 },
   { kind: "wholeNode", gpusAtLeast: 1 },

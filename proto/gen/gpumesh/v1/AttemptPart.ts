@@ -36,6 +36,11 @@ export interface AttemptPart {
    * since ...`.
    */
   'activity'?: (string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number | string);
+  '_exactSlots'?: "exactSlots";
 }
 
 export interface AttemptPart__Output {
@@ -73,4 +78,9 @@ export interface AttemptPart__Output {
    * since ...`.
    */
   'activity': (string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number);
+  '_exactSlots'?: "exactSlots";
 }

@@ -31,6 +31,11 @@ export interface HeldShare {
    * The part of its single GPU, such as 0.5, or a MIG device such as 1g.10gb. Empty if it has whole GPUs.
    */
   'gpuPart'?: (string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number | string);
+  '_exactSlots'?: "exactSlots";
 }
 
 /**
@@ -62,4 +67,9 @@ export interface HeldShare__Output {
    * The part of its single GPU, such as 0.5, or a MIG device such as 1g.10gb. Empty if it has whole GPUs.
    */
   'gpuPart': (string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number);
+  '_exactSlots'?: "exactSlots";
 }

@@ -35,6 +35,11 @@ export interface Mesh {
    * The only workspace that the role is for; empty for all.
    */
   'workspace'?: (string);
+  /**
+   * Set if `slots_used` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlotsUsed'?: (number | string);
+  '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 
 export interface Mesh__Output {
@@ -69,4 +74,9 @@ export interface Mesh__Output {
    * The only workspace that the role is for; empty for all.
    */
   'workspace': (string);
+  /**
+   * Set if `slots_used` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlotsUsed'?: (number);
+  '_exactSlotsUsed'?: "exactSlotsUsed";
 }

@@ -72,6 +72,11 @@ export interface Node {
    * Which kinds of volumes it can mount; empty if its daemon does not say.
    */
   'volumes'?: (_gpumesh_v1_VolumeSupport)[];
+  /**
+   * Set if `slots_used` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlotsUsed'?: (number | string);
+  '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 
 export interface Node__Output {
@@ -137,4 +142,9 @@ export interface Node__Output {
    * Which kinds of volumes it can mount; empty if its daemon does not say.
    */
   'volumes': (_gpumesh_v1_VolumeSupport__Output)[];
+  /**
+   * Set if `slots_used` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlotsUsed'?: (number);
+  '_exactSlotsUsed'?: "exactSlotsUsed";
 }

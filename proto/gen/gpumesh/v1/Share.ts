@@ -23,7 +23,12 @@ export interface Share {
    * In use now; half a GPU counts as 0.5.
    */
   'gpus'?: (number | string);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number | string);
   'holder'?: "workspace"|"user";
+  '_exactSlots'?: "exactSlots";
 }
 
 /**
@@ -48,5 +53,10 @@ export interface Share__Output {
    * In use now; half a GPU counts as 0.5.
    */
   'gpus': (number);
+  /**
+   * Set if `slots` is rounded up, because jobs have parts of slots.
+   */
+  'exactSlots'?: (number);
   'holder'?: "workspace"|"user";
+  '_exactSlots'?: "exactSlots";
 }
