@@ -85,3 +85,39 @@ describe("a quota", () => {
     expect(limits()).toEqual([]);
   });
 });
+
+describe("the quota of a person", () => {
+  const one = { kind: "share", gpus: 1, slots: 1 } as const;
+  const limited = (): TestCluster => {
+    const cluster = clusterWith({ gpus: 4 });
+    const quota = { workspace: "", user: "bob", pool: DEFAULT_POOL, gpus: 2 };
+    cluster.must({ kind: "setQuota", at: cluster.now, requestId: "bob", quota });
+    return cluster;
+  };
+
+  it("counts their jobs in all workspaces together, and says so", () => {
+    const cluster = limited();
+    const [first, second, third] = ["vision", "speech", "default"].map((workspace) =>
+      cluster.submit({ workspace, shape: one }, workspace, "bob"),
+    );
+    expect(place(cluster)).toEqual([first, second]);
+    expect(third && explainWait(cluster.state, third, cluster.now)?.summary).toBe(
+      "needs 1 GPU, and user bob has 2 of 2 GPUs in pool default: it waits for other jobs of bob to end",
+    );
+    const wide = testSpec({ shape: { ...one, gpus: 3 } });
+    expect(feasibility(cluster.state, wide, "bob")).toMatchObject([
+      { allowed: "at most 2: the quota of user bob in pool default" },
+    ]);
+    expect(feasibility(cluster.state, wide, "alice")).toEqual([]);
+  });
+
+  it("holds up nobody else of their workspace, however long their job has waited", () => {
+    const cluster = limited();
+    const two = { workspace: "vision", shape: { ...one, gpus: 2 } };
+    for (const request of ["runs", "waits"]) cluster.submit(two, request, "bob");
+    expect(place(cluster)).toHaveLength(1);
+    cluster.skip(3_600_000);
+    const other = cluster.submit(two);
+    expect(place(cluster)).toEqual([other]);
+  });
+});

@@ -9,6 +9,7 @@ import { gpuPartOf, thousandthsEach, wholeGpu } from "./model/job/gpu-part.ts";
 import { jobId } from "./model/ids.ts";
 import { activeAttempt, PRIORITIES, priorityPoints, type JobRecord, type JobSpec } from "./model/job/job.ts";
 import type { NodeRecord } from "./model/node/node.ts";
+import type { Quota } from "./model/quota.ts";
 import { apply } from "./state/apply.ts";
 import { memoryAskedBy } from "./state/capacity.ts";
 import { lagsAt } from "./state/fair-share.ts";
@@ -258,9 +259,17 @@ function inOrder(view: StateView, now: number): (a: JobRecord, b: JobRecord) => 
 /**
  * @param own where the job was placed, if by this alternative. Whole nodes may have more GPUs than the job asks for.
  */
-function isWithinQuota(view: StateView, { spec }: JobRecord, own: PlaceGang | undefined): boolean {
-  const quota = view.quotas.get(`${spec.workspace} ${spec.pool}`);
-  const others = [...view.activeJobs()].filter((job) => job.spec.pool === spec.pool);
+function isWithinQuota(view: StateView, job: JobRecord, own: PlaceGang | undefined): boolean {
+  const quotas = [...view.quotas.values()].filter(({ pool }) => pool === job.spec.pool);
+  return quotas.every((quota) => !countsFor(quota, job) || isWithin(view, quota, job, own));
+}
+
+function countsFor({ user, pool }: Quota, { spec, submittedBy }: JobRecord): boolean {
+  return spec.pool === pool && (user ?? submittedBy) === submittedBy;
+}
+
+function isWithin(view: StateView, quota: Quota, { spec }: JobRecord, own: PlaceGang | undefined): boolean {
+  const others = [...view.activeJobs()].filter((job) => countsFor(quota, job));
   const gpusOf = (
     { shape }: Pick<JobSpec, "shape">,
     parts: readonly { readonly gpus: readonly string[] }[],
@@ -269,7 +278,7 @@ function isWithinQuota(view: StateView, { spec }: JobRecord, own: PlaceGang | un
   const { shape, nodeCount } = spec;
   const most = nodeCount * (shape.kind === "share" ? (shape.gpus * thousandthsEach(shape)) / wholeGpu : 2);
   const asked = own !== undefined && own.alternative === spec.alternative ? gpusOf(spec, own.parts) : most;
-  return held + asked <= (quota?.gpus ?? Infinity) && others.length < (quota?.jobs ?? Infinity);
+  return held + asked <= (quota.gpus ?? Infinity) && others.length < (quota.jobs ?? Infinity);
 }
 
 /** Whether enough nodes have room, and are as near to each other as the job wants. */

@@ -188,7 +188,7 @@ function lineOfOne(job: JobRecord, request: string): QueueLine {
 /** A job that cannot be placed yet by one of its alternatives. */
 interface Refusal {
   readonly by: JobRecord;
-  /** How many GPUs the quota of its workspace does not allow yet; null where there is no room for the job. */
+  /** How many GPUs its quotas do not allow yet; null where there is no room for the job. */
   readonly denied: number | null;
 }
 
@@ -220,12 +220,12 @@ function placeQueue(
 
   const place = (by: JobRecord, avoided: ReadonlySet<NodeId>): Refusal | null => {
     const { id: job, spec } = by;
-    if (!allowances.permits(spec)) return { by, denied: gpusAskedBy(spec) };
+    if (!allowances.permits(by)) return { by, denied: gpusAskedBy(spec) };
     const attempt = nextAttempt(view, by);
     const checkpoint = draft.checkpoint();
     const placement = firstPlaced(
       () => placeInRoom(draft, by, attempt),
-      () => findPlacement(draft, by, attempt, (...asked) => allowances.permits(...asked)),
+      () => findPlacement(draft, by, attempt, allowances.forPlacing(by)),
       () => places.backfill(by, attempt),
     );
     if (placement.kind === "waits") return { by, denied: null };
@@ -236,11 +236,11 @@ function placeQueue(
     }
     // Whole nodes may have more GPUs than the job asks for.
     const gpus = gpusOf(parts);
-    if (!allowances.permits(spec, gpus)) {
+    if (!allowances.permits(by, gpus)) {
       draft.rollback(checkpoint);
       return { by, denied: gpus };
     }
-    allowances.take(spec, gpus);
+    allowances.take(by, gpus);
     const launch = { rendezvousPort, token: token() };
     commands.push({ kind: "placeGang", at: now, job, attempt, ...choiceOf(spec), parts, launch });
     return null;
@@ -265,8 +265,8 @@ function placeQueue(
     if (denied !== null) {
       // After a while, the rest of the quota is kept for the job. Otherwise smaller jobs of its workspace would go
       // ahead of it for ever.
-      if (!isOutOfPatience(by, now) || !allowances.couldPermit(by.spec, denied)) return false;
-      allowances.take(by.spec, denied);
+      if (!isOutOfPatience(by, now) || !allowances.couldPermit(by, denied)) return false;
+      allowances.keepFor(by, denied);
       queue.pass();
       return true;
     }
@@ -290,8 +290,8 @@ function placeQueue(
     if (mayAvoid && refusalsOf(job, refusingNodes(job)) === null) continue;
     const refusals = refusalsOf(job);
     if (refusals === null || refusals.some(keep)) continue;
-    // Another workspace may have a quota that allows what this one does not.
-    if (refusals.some(({ by }) => allowances.isLimited(by.spec))) queue.pass();
+    // Another workspace or person may have a quota that allows what this one does not.
+    if (refusals.some(({ by }) => allowances.isLimited(by))) queue.pass();
     else queue.refuse();
   }
   return commands;

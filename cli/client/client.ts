@@ -123,7 +123,9 @@ export interface SubmitOptions {
 
 /** A limit that is left out stays as it is; null removes it. */
 export interface QuotaLimits {
-  readonly workspace: string;
+  /** Give a workspace or a user. */
+  readonly workspace?: string;
+  readonly user?: string;
   readonly pool: string;
   readonly gpus?: number | null;
   /** Counts jobs that are starting, running or being stopped. */
@@ -279,10 +281,11 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
         job.jobId === 0 && job.faults.length === 0 ? { kind: "heldBack" } : submitted(job),
       );
     },
-    async setQuota({ workspace, pool, gpus, jobs }, { requestId = randomUUID() } = {}) {
+    async setQuota({ workspace = "", user = "", pool, gpus, jobs }, { requestId = randomUUID() } = {}) {
       const request = {
         requestId,
         workspace,
+        user,
         pool,
         ...(gpus === undefined ? {} : { gpus: gpus ?? -1 }),
         ...(jobs === undefined ? {} : { jobs: jobs ?? -1 }),

@@ -6,31 +6,39 @@ import { hasNodes } from "./pool/pool.ts";
 
 interface SetFlags {
   readonly pool: string;
+  readonly user?: string;
   readonly gpus?: string;
   readonly jobs?: string;
 }
 
 /** `gpumesh quota set|list` */
 export function addQuotaCommands(program: Command, bind: Bind): void {
-  const group = program.command("quota").description("limit what the jobs of a workspace may hold of a pool");
+  const group = program
+    .command("quota")
+    .description("limit what the jobs of a workspace or a person may hold of a pool");
   const set = group
     .command("set")
-    .description("set the limits of a workspace; a limit that you leave out stays as it is")
-    .argument("<workspace>", "the workspace's name")
+    .description("set the limits of a workspace or a person; a limit that you leave out stays as it is")
+    .argument("[workspace]", "the workspace's name")
+    .option("--user <name>", "instead of a workspace: this person, in all workspaces together")
     .option("--pool <pool>", "the pool", "default")
     .option("--gpus <number>", "GPUs at one time; none removes the limit")
     .option("--jobs <number>", "running jobs at one time; none removes the limit");
   bind<SetFlags>(set, async (cli, options, [workspace = ""]) => {
-    const { pool } = options;
+    const { pool, user = "" } = options;
+    if ((workspace === "") === (user === ""))
+      throw new CliError("give a workspace or --user NAME", EXIT.usage);
     const limits = { ...limitOf("gpus", options.gpus), ...limitOf("jobs", options.jobs) };
     if (Object.keys(limits).length === 0)
       throw new CliError("give --gpus, --jobs or both: a number, or none for no limit", EXIT.usage);
     return withMesh(cli, options, async (mesh) => {
-      await mesh.setQuota({ workspace, pool, ...limits });
+      await mesh.setQuota({ workspace, ...(user !== "" && { user }), pool, ...limits });
       const quotas = await mesh.quotas();
-      const quota = quotas.find((one) => one.workspace === workspace && one.pool === pool);
+      const quota = quotas.find(
+        (one) => one.workspace === workspace && one.user === user && one.pool === pool,
+      );
       const { gpus = "any number of", jobs = "any number of" } = quota ?? {};
-      const now = `workspace ${workspace} may hold ${gpus} GPUs and ${jobs} running jobs in pool ${pool}\n`;
+      const now = `${user || `workspace ${workspace}`} may hold ${gpus} GPUs and ${jobs} running jobs in pool ${pool}\n`;
       await present(cli, options, quota ?? { workspace, pool }, () => now);
       hasNodes(cli, pool, await mesh.pools());
       return EXIT.ok;
@@ -45,8 +53,8 @@ export function addQuotaCommands(program: Command, bind: Bind): void {
         await present(cli, options, { quotas }, () =>
           table(
             ["WORKSPACE", "POOL", "GPUS", "JOBS"],
-            quotas.map(({ workspace, pool, gpus, jobs, gpusUsed, jobsUsed }) => [
-              workspace,
+            quotas.map(({ workspace, user, pool, gpus, jobs, gpusUsed, jobsUsed }) => [
+              user === "" ? workspace : `all, for ${user}`,
               pool,
               `${gpusUsed} of ${gpus ?? "any"}`,
               `${jobsUsed} of ${jobs ?? "any"}`,

@@ -10,13 +10,19 @@ beforeEach(async () => {
 
 it("sets quotas, lists them with their usage, and refuses invalid ones", async () => {
   const context = contextOf(store);
-  const vision = { workspace: "vision", pool: "default" };
+  const vision = { workspace: "vision", user: "", pool: "default" };
   await setQuota(context, { requestId: "quota-vision", ...vision, gpus: 8 });
-  await setQuota(context, { requestId: "quota-speech", workspace: "speech", pool: "default", jobs: 2 });
+  await setQuota(context, {
+    requestId: "quota-speech",
+    workspace: "speech",
+    user: "",
+    pool: "default",
+    jobs: 2,
+  });
   expect(await listQuotas(context, {}, "ann")).toEqual({
     quotas: [
       { workspace: "speech", pool: "default", jobs: 2, gpusUsed: 0, jobsUsed: 0 },
-      { ...vision, gpus: 8, gpusUsed: 0, jobsUsed: 0 },
+      { workspace: "vision", pool: "default", gpus: 8, gpusUsed: 0, jobsUsed: 0 },
     ],
   });
   await setQuota(context, { requestId: "quota-jobs", ...vision, jobs: 3 });
@@ -26,6 +32,6 @@ it("sets quotas, lists them with their usage, and refuses invalid ones", async (
   await expect(setQuota(context, { requestId: "quota-nothing", ...vision })).rejects.toThrow("no limit");
   await expect(setQuota(context, { requestId: "quota-below", ...vision, gpus: -2 })).rejects.toThrow("-2");
   await expect(
-    setQuota(context, { requestId: "quota-bad-name", workspace: "a b", pool: "x" }),
+    setQuota(context, { requestId: "quota-bad-name", workspace: "a b", user: "", pool: "x" }),
   ).rejects.toThrow("is not a valid name");
 });

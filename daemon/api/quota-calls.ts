@@ -12,6 +12,7 @@ import type { SetQuotaRequest__Output } from "../../proto/gen/gpumesh/v1/SetQuot
 import type { ApiContext } from "./api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
+import { mustKnowPeople } from "./people/people-calls.ts";
 import { seenBy } from "./people/reach.ts";
 import { presentSlots } from "./present-slots.ts";
 
@@ -19,13 +20,25 @@ export async function setQuota(
   context: ApiContext,
   request: SetQuotaRequest__Output,
 ): Promise<SetQuotaReply> {
-  const { requestId, workspace, pool, gpus, jobs } = request;
+  const { requestId, workspace, user, pool, gpus, jobs } = request;
   checkRequestId(requestId);
-  checkName(workspace);
+  if (user !== "" && workspace !== "")
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      "a quota is for a workspace or for a user; give one of them",
+    );
+  checkName(user || workspace);
+  if (user !== "") mustKnowPeople(storeOf(context));
   checkName(pool);
   if (gpus === undefined && jobs === undefined)
     throw new CallError(status.INVALID_ARGUMENT, "the call names no limit; give gpus, jobs or both");
-  const quota = { workspace, pool: poolId(pool), ...limit("gpus", gpus), ...limit("jobs", jobs) };
+  const quota = {
+    workspace,
+    ...(user !== "" && { user }),
+    pool: poolId(pool),
+    ...limit("gpus", gpus),
+    ...limit("jobs", jobs),
+  };
   await resultOf(storeOf(context).propose({ kind: "setQuota", at: context.now(), requestId, quota }));
   return {};
 }
@@ -44,13 +57,13 @@ export async function listQuotas(
 ): Promise<ListQuotasReply> {
   const view = (await freshStore(context)).view();
   const isSeen = seenBy(view, user);
-  const seen = [...view.quotas].filter(([, { workspace }]) => isSeen(workspace));
+  const seen = [...view.quotas].filter(([, quota]) => quota.user !== undefined || isSeen(quota.workspace));
   const quotas = seen.toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {
-    quotas: quotas.map(([key, { workspace, pool, gpus, jobs }]) => {
+    quotas: quotas.map(([key, { gpus, jobs, ...holder }]) => {
       const used = view.usageOf(key);
       const limits = { ...(gpus === null ? {} : { gpus }), ...(jobs === null ? {} : { jobs }) };
-      return { workspace, pool, ...limits, gpusUsed: used.gpuThousandths / wholeGpu, jobsUsed: used.jobs };
+      return { ...holder, ...limits, gpusUsed: used.gpuThousandths / wholeGpu, jobsUsed: used.jobs };
     }),
   };
 }

@@ -59,7 +59,7 @@ function peopleIn(view: StateView): ReadonlySet<string> {
   };
   for (const job of view.jobs.values()) see(job);
   for (const array of view.arrays()) see(array);
-  for (const { workspace } of view.quotas.values()) people.add(`workspace:${workspace}`);
+  for (const { workspace, user } of view.quotas.values()) people.add(user ?? `workspace:${workspace}`);
   return people;
 }
 

@@ -628,6 +628,10 @@ interface Quota__Output {
   'jobs'?: (number);
   'jobsUsed': (number);
   'gpusUsed': (number);
+  /**
+   * In the quota of a person, which has no workspace.
+   */
+  'user': (string);
   '_gpus'?: "gpus";
   '_jobs'?: "jobs";
 }
@@ -1737,7 +1741,9 @@ export interface SubmitOptions {
 }
 /** A limit that is left out stays as it is; null removes it. */
 export interface QuotaLimits {
-  readonly workspace: string;
+  /** Give a workspace or a user. */
+  readonly workspace?: string;
+  readonly user?: string;
   readonly pool: string;
   readonly gpus?: number | null;
   /** Counts jobs that are starting, running or being stopped. */

@@ -41,17 +41,17 @@ export function demandOf(view: PlanView, now: number): Demand {
 
   const place = (job: JobRecord): boolean => {
     const { spec } = job;
-    if (!allowances.permits(spec)) return false;
+    if (!allowances.permits(job)) return false;
     const checkpoint = draft.checkpoint();
     const attempt = nextAttempt(view, job);
-    const placement = findPlacement(draft, job, attempt, (...asked) => allowances.permits(...asked));
+    const placement = findPlacement(draft, job, attempt, allowances.forPlacing(job));
     if (placement.kind === "waits") return growth.by(spec.nodeCount - placement.fits, spec, () => place(job));
     const gpus = gpusOf(placement.parts);
-    if (!allowances.permits(spec, gpus)) {
+    if (!allowances.permits(job, gpus)) {
       draft.rollback(checkpoint);
       return false;
     }
-    allowances.take(spec, gpus);
+    allowances.take(job, gpus);
     for (const { node } of placement.parts) needed.set(node, job.id);
     return true;
   };

@@ -5,7 +5,7 @@ import { gpuPartOf, thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
 import { describeMemory } from "../model/node/inventory.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { gpusAskedBy, quotaKey } from "../model/quota.ts";
+import { describeHolder, gpusAskedBy, quotasOf, type Asker } from "../model/quota.ts";
 import { emptyNode } from "../placement/draft.ts";
 import { kind } from "../placement/filters/kind.ts";
 import { shape } from "../placement/filters/shape.ts";
@@ -32,7 +32,7 @@ const kindsListedMax = 20;
  * GPUs, since they may heal. It also counts the machines that the mesh could make for the pool. One possible alternative
  * is enough.
  */
-export function feasibility(view: StateView, spec: JobSpec): Fault[] {
+export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): Fault[] {
   const broken = brokenDependency(view, spec.after);
   if (broken !== null) return [{ path: "after", found: broken, allowed: "jobs that can still end that way" }];
   const pools = new Set((spec.alternatives ?? [spec]).map(({ pool }) => pool));
@@ -43,7 +43,7 @@ export function feasibility(view: StateView, spec: JobSpec): Fault[] {
   ].map(emptyNode);
   const faults: Fault[] = [];
   for (const number of (spec.alternatives ?? [spec]).keys()) {
-    const found = faultsOf(view, specBy(spec, number), registered);
+    const found = faultsOf(view, { spec: specBy(spec, number), submittedBy }, registered);
     if (found.length === 0) return [];
     const written = writtenNumber(spec, number);
     // The same fault on spot machines and on others is told once.
@@ -55,13 +55,14 @@ export function feasibility(view: StateView, spec: JobSpec): Fault[] {
 }
 
 /** The faults of the alternative that the spec goes by. */
-function faultsOf(view: StateView, spec: JobSpec, registered: readonly Vacancy[]): Fault[] {
+function faultsOf(view: StateView, job: Asker, registered: readonly Vacancy[]): Fault[] {
+  const { spec } = job;
   if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && formatOf(view) < 2)
     return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${untilUpgraded}` }];
-  const { gpus: most = null } = view.quotas.get(quotaKey(spec)) ?? {};
   const asked = gpusAskedBy(spec);
-  if (most !== null && asked > most) {
-    const allowed = `at most ${most}: the quota of workspace ${spec.workspace} in pool ${spec.pool}`;
+  const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => asked > (gpus ?? Infinity));
+  if (exceeded !== undefined) {
+    const allowed = `at most ${exceeded.gpus}: the quota of ${describeHolder(exceeded)} in pool ${spec.pool}`;
     return [{ path: "gpusPerNode", found: `${asked} GPUs in all`, allowed }];
   }
   const nodes = registered.filter((node) => node.record.facts?.pool === spec.pool);

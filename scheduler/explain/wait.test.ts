@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
-import { explainWait, nodesListedMax, type WaitReason } from "./wait.ts";
+import { explainWait, nodesListedMax } from "./wait.ts";
+import type { WaitReason } from "./wait-reason.ts";
 
 const eight: Partial<JobSpec> = { shape: { kind: "share", gpus: 8, slots: 0 } };
 

@@ -12,7 +12,7 @@ import type {
   PartProgress,
 } from "../model/job/job.ts";
 import { startsBefore } from "../model/job/time-limits.ts";
-import { gpusAskedBy, permits, quotaKey } from "../model/quota.ts";
+import { describeHolder, gpusAskedBy, permits, quotaKey, quotasOf, type Quota } from "../model/quota.ts";
 import { standsSince } from "../model/queue-place.ts";
 import { Draft } from "../placement/draft.ts";
 import type { Filter } from "../placement/filter.ts";
@@ -29,56 +29,12 @@ import type { StateView } from "../state/state-view.ts";
 import type { Traits, Vacancy } from "../state/vacancy.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeSupply } from "./supply.ts";
+import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const nodesListedMax = 20;
 /** Its summary names at most this many nodes. */
 const nodesSummedUpMax = 3;
-
-/** Why a job does not run. `summary` is one line for people; the other fields hold the same facts as data. */
-export type WaitReason =
-  /** Queued, but not placed before `until` (Unix ms): attempts in a row were interrupted or not prepared. */
-  | { readonly kind: "rest"; readonly summary: string; readonly until: number }
-  /** Queued, because its workspace has used up its quota of the pool. */
-  | { readonly kind: "quota"; readonly summary: string }
-  /** Queued until other jobs have ended. */
-  | { readonly kind: "dependency"; readonly summary: string }
-  /** Queued, because as many members of its array are running as may run at one time. */
-  | { readonly kind: "array"; readonly summary: string }
-  /** Queued. The job is placed once `available` is at least `needed.nodes`. */
-  | {
-      readonly kind: "resources";
-      readonly summary: string;
-      readonly needed: Demand;
-      /** Nodes that would take a part of the job now. Where the nodes have to share a label, the most that do. */
-      readonly available: number;
-      /** At most `nodesListedMax`: nodes of the job's pool first, and among them first those that do not fit. */
-      readonly nodes: readonly NodeFit[];
-      /** Why an earlier attempt ended, so that the job is queued again; null on the first attempt. */
-      readonly because: string | null;
-    }
-  /** Queued, with a place kept for it on these nodes, which other jobs are leaving. */
-  | { readonly kind: "room"; readonly summary: string; readonly nodes: readonly NodeId[] }
-  /** Starting. These nodes have not yet reported that their part is prepared. */
-  | { readonly kind: "preparing"; readonly summary: string; readonly nodes: readonly NodeId[] }
-  /** Running. These of its nodes are lost, but not fenced. */
-  | { readonly kind: "outOfTouch"; readonly summary: string; readonly nodes: readonly NodeId[] }
-  /** Terminating. It is not yet proven that nothing of the job runs on these nodes. */
-  | { readonly kind: "stopping"; readonly summary: string; readonly nodes: readonly NodeId[] };
-
-/** What the gang asks of each of `nodes` nodes. For whole nodes, `gpusPerNode` is the minimum. */
-export interface Demand {
-  readonly nodes: number;
-  readonly gpusPerNode: number;
-  readonly slotsPerNode: number;
-  readonly wholeNodes: boolean;
-}
-
-export interface NodeFit {
-  readonly node: NodeId;
-  readonly fits: boolean;
-  readonly reason: string;
-}
 
 /**
  * Says what the job waits for, by the filters that also place it. So the next cycle places a queued job with
@@ -183,10 +139,14 @@ function waitsForOthers(waitsFor: readonly Dependency[]): WaitReason {
   return { kind: "dependency", summary: `needs ${listed(others)}` };
 }
 
+/** Names the first quota of the job that does not allow it now. */
 function quotaInTheWay(view: StateView, job: JobRecord): WaitReason | null {
-  const key = quotaKey(job.spec);
-  const [quota, usage] = [view.quotas.get(key), view.usageOf(key)];
-  if (quota === undefined) return null;
+  const [reason = null] = quotasOf(view.quotas, job).flatMap((quota) => lackOf(view, job, quota) ?? []);
+  return reason;
+}
+
+function lackOf(view: StateView, job: JobRecord, quota: Quota): WaitReason | null {
+  const usage = view.usageOf(quotaKey(quota));
   // Whole nodes may have more GPUs than the job asks for.
   const mayTake = ({ shape }: JobSpec, gpus: number): boolean =>
     permits(quota, usage, gpus * thousandthsEach(shape));
@@ -197,27 +157,27 @@ function quotaInTheWay(view: StateView, job: JobRecord): WaitReason | null {
   if (mayTake(job.spec, asked)) return null;
   const gpus = quota.gpus === null ? [] : [`${usage.gpuThousandths / wholeGpu} of ${quota.gpus} GPUs`];
   const jobs = quota.jobs === null ? [] : [`${usage.jobs} of ${quota.jobs} running jobs`];
-  const has = `workspace ${quota.workspace} has ${[...gpus, ...jobs].join(" and ")} in pool ${quota.pool}`;
+  const has = `${describeHolder(quota)} has ${[...gpus, ...jobs].join(" and ")} in pool ${quota.pool}`;
   return {
     kind: "quota",
-    summary: `needs ${count((asked * thousandthsEach(job.spec.shape)) / wholeGpu, "GPU")}, and ${has}: it waits for other jobs of the workspace to end`,
+    summary: `needs ${count((asked * thousandthsEach(job.spec.shape)) / wholeGpu, "GPU")}, and ${has}: it waits for other jobs of ${quota.user ?? "the workspace"} to end`,
   };
 }
 
-/** Says so where the rest of the quota is kept for another job of the workspace, which is served first. */
-function quotaKept(view: StateView, { id, spec }: JobRecord): WaitReason | null {
-  const key = quotaKey(spec);
-  if (!view.quotas.has(key)) return null;
-  const [first] = [...view.queueLines()]
-    .flatMap((line) => [...Iterator.from(line.jobs()).take(1)])
-    .filter((other) => other.id !== id)
-    .flatMap(alternativesOf)
-    .filter((other) => quotaKey(other.spec) === key)
-    .filter((other) => hasRoom(other) || quotaInTheWay(view, other) !== null)
-    .toSorted((a, b) => standsSince(a) - standsSince(b));
-  if (first === undefined) return null;
-  const rest = `what is left of the quota of workspace ${spec.workspace} in pool ${spec.pool}`;
-  return { kind: "quota", summary: `${rest} is kept for job ${first.id}` };
+/** Says so where the rest of a quota is kept for another job, which is served first. */
+function quotaKept(view: StateView, job: JobRecord): WaitReason | null {
+  for (const quota of quotasOf(view.quotas, job)) {
+    const [first] = [...view.queueLines()]
+      .flatMap((line) => [...Iterator.from(line.jobs()).take(1)])
+      .filter((other) => other.id !== job.id)
+      .flatMap(alternativesOf)
+      .filter((other) => quotasOf(view.quotas, other).includes(quota))
+      .filter((other) => hasRoom(other) || lackOf(view, other, quota) !== null)
+      .toSorted((a, b) => standsSince(a) - standsSince(b));
+    const rest = `what is left of the quota of ${describeHolder(quota)} in pool ${quota.pool}`;
+    if (first !== undefined) return { kind: "quota", summary: `${rest} is kept for job ${first.id}` };
+  }
+  return null;
 }
 
 function hasRoom({ state }: JobRecord): boolean {

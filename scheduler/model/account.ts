@@ -27,9 +27,9 @@ export function secondsOf(ms: number): number {
   return Math.floor(ms / 1_000);
 }
 
-/** Names of workspaces and pools contain no space, so no two holders have the same key. */
+/** Also the key of the holder's quota. */
 export function holderKey({ pool, kind, name }: Holder): string {
-  return kind === "workspace" ? quotaKey({ workspace: name, pool }) : `user ${name} ${pool}`;
+  return quotaKey(kind === "workspace" ? { workspace: name, pool } : { workspace: "", user: name, pool });
 }
 
 /** The holders whose accounts count the job's use. */

@@ -1,10 +1,13 @@
 import { wholeGpu } from "./job/gpu-part.ts";
 import type { PoolId } from "./ids.ts";
-import type { JobSpec } from "./job/job.ts";
+import type { JobRecord, JobSpec } from "./job/job.ts";
 
-/** What the jobs of a workspace may hold of a pool at the same time. Null means no limit. */
+/** What the jobs of a workspace, or of a person, may hold of a pool at the same time. Null means no limit. */
 export interface Quota {
+  /** Empty in the quota of a person, which is for all workspaces together. */
   readonly workspace: string;
+  /** From format 2 on. */
+  readonly user?: string;
   readonly pool: PoolId;
   readonly gpus: number | null;
   readonly jobs: number | null;
@@ -28,14 +31,33 @@ export const NO_USAGE: Usage = { jobs: 0, gpuThousandths: 0, slots: 0, gpusSince
 /** What a quota limits. */
 export type Counted = Pick<Usage, "jobs" | "gpuThousandths">;
 
-/** Identifies the workspace in the pool; no name contains a space. */
-export function quotaKey({ workspace, pool }: Pick<JobSpec, "workspace" | "pool">): string {
-  return `${workspace} ${pool}`;
+/** Whose quota it is. */
+type QuotaHolder = Pick<Quota, "workspace" | "user" | "pool">;
+
+/** Identifies the workspace or the person in the pool; no name contains a space. */
+export function quotaKey({ workspace, user, pool }: QuotaHolder): string {
+  return user === undefined ? `${workspace} ${pool}` : `user ${user} ${pool}`;
+}
+
+export function describeHolder({ workspace, user }: QuotaHolder): string {
+  return user === undefined ? `workspace ${workspace}` : `user ${user}`;
+}
+
+/** A job, as far as quotas go. */
+export type Asker = Pick<JobRecord, "spec" | "submittedBy">;
+
+/** The keys under which a job counts: that of its workspace, and that of its person. */
+export function quotaKeysOf({ spec: { workspace, pool }, submittedBy: user }: Asker): readonly string[] {
+  return [quotaKey({ workspace, pool }), quotaKey({ workspace, user, pool })];
+}
+
+/** The quotas that hold for a job. */
+export function quotasOf(quotas: ReadonlyMap<string, Quota>, job: Asker): readonly Quota[] {
+  return quotas.size === 0 ? [] : quotaKeysOf(job).flatMap((key) => quotas.get(key) ?? []);
 }
 
 /** Whether one more job is within the quota. */
-export function permits(quota: Quota | undefined, usage: Counted, gpuThousandths: number): boolean {
-  if (quota === undefined) return true;
+export function permits(quota: Quota, usage: Counted, gpuThousandths: number): boolean {
   const isWithin = usage.gpuThousandths + gpuThousandths <= (quota.gpus ?? Infinity) * wholeGpu;
   return usage.jobs < (quota.jobs ?? Infinity) && isWithin;
 }

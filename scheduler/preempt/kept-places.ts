@@ -159,9 +159,7 @@ export class KeptPlaces {
     for (const { job: waiting, parts } of rooms) {
       for (const { node } of parts) this.#draft.release(node, waiting.id);
     }
-    const placement = findPlacement(this.#draft, job, attempt, (...asked) =>
-      this.#plan.allowances.permits(...asked),
-    );
+    const placement = findPlacement(this.#draft, job, attempt, this.#plan.allowances.forPlacing(job));
     if (placement.kind === "waits") this.#draft.rollback(checkpoint);
     else for (const { job: waiting, parts } of rooms) keepFree(this.#draft, waiting, parts);
     return placement;
@@ -225,13 +223,13 @@ export class KeptPlaces {
     return offers;
   }
 
-  #mayTake({ spec }: JobRecord, parts: readonly KeptPart[]): boolean {
-    return this.#plan.allowances.permits(spec, gpusOf(parts));
+  #mayTake(job: JobRecord, parts: readonly KeptPart[]): boolean {
+    return this.#plan.allowances.permits(job, gpusOf(parts));
   }
 
   #take(job: JobRecord, parts: readonly KeptPart[], freeAt: number | null): void {
     this.#departures.owe(keepFree(this.#draft, job, parts));
-    this.#plan.allowances.take(job.spec, gpusOf(parts));
+    this.#plan.allowances.take(job, gpusOf(parts));
     if (freeAt !== null && freeAt > this.#now) this.#waiting.push({ job, parts, freeAt });
   }
 }

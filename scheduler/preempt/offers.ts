@@ -28,10 +28,11 @@ export interface Planning {
   readonly draft: Draft;
   /** Unix ms. */
   readonly now: number;
-  /** What the quotas of workspaces still allow, in GPUs. */
+  /** What the quotas still allow, in GPUs. */
   readonly allowances: {
-    permits(spec: JobSpec, gpus: number): boolean;
-    take(spec: JobSpec, gpus: number): void;
+    permits(job: JobRecord, gpus: number): boolean;
+    forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
+    take(job: JobRecord, gpus: number): void;
   };
   /** What it costs to end a job at `now` (Unix ms). */
   readonly price: (stake: Stake, now: number) => number;

@@ -1,10 +1,18 @@
 import type { PlannedPart } from "../model/command.ts";
 import { thousandthsEach } from "../model/job/gpu-part.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { gpusAskedBy, NO_USAGE, permits, quotaKey, type Counted } from "../model/quota.ts";
+import {
+  gpusAskedBy,
+  NO_USAGE,
+  permits,
+  quotaKey,
+  quotasOf,
+  type Asker,
+  type Counted,
+  type Quota,
+} from "../model/quota.ts";
 import type { PlanView } from "../state/supposition.ts";
 
-/** What the quota of each workspace still allows while a plan is made. */
+/** What the quotas of workspaces and people still allow while a plan is made. */
 export class Allowances {
   readonly #view: Pick<PlanView, "quotas" | "usageOf">;
   readonly #usage = new Map<string, Counted>();
@@ -14,25 +22,47 @@ export class Allowances {
   }
 
   /** @param gpus the number of GPUs that the job takes, or has a part of. Without it, what the job asks for. */
-  permits(spec: JobSpec, gpus = gpusAskedBy(spec)): boolean {
-    const key = quotaKey(spec);
-    return permits(this.#view.quotas.get(key), this.#usageOf(key), gpus * thousandthsEach(spec.shape));
+  permits(job: Asker, gpus = gpusAskedBy(job.spec)): boolean {
+    const asked = gpus * thousandthsEach(job.spec.shape);
+    return quotasOf(this.#view.quotas, job).every((quota) =>
+      permits(quota, this.#usageOf(quotaKey(quota)), asked),
+    );
   }
 
-  /** Whether the quota would allow this many GPUs if the workspace had nothing else. */
-  couldPermit(spec: JobSpec, gpus: number): boolean {
-    return permits(this.#view.quotas.get(quotaKey(spec)), NO_USAGE, gpus * thousandthsEach(spec.shape));
+  /** The same for each alternative of the job. */
+  forPlacing({ submittedBy }: Asker): (spec: Asker["spec"], gpus: number) => boolean {
+    return (spec, gpus) => this.permits({ spec, submittedBy }, gpus);
   }
 
-  isLimited(spec: JobSpec): boolean {
-    return this.#view.quotas.has(quotaKey(spec));
+  /** Whether the quotas would allow this many GPUs if nothing else ran. */
+  couldPermit(job: Asker, gpus: number): boolean {
+    const asked = gpus * thousandthsEach(job.spec.shape);
+    return quotasOf(this.#view.quotas, job).every((quota) => permits(quota, NO_USAGE, asked));
+  }
+
+  isLimited(job: Asker): boolean {
+    return quotasOf(this.#view.quotas, job).length > 0;
   }
 
   /** Counts one more job with `more` GPUs. */
-  take(spec: JobSpec, more: number): void {
-    const key = quotaKey(spec);
+  take(job: Asker, more: number): void {
+    for (const quota of quotasOf(this.#view.quotas, job))
+      this.#add(quota, more * thousandthsEach(job.spec.shape));
+  }
+
+  /**
+   * Keeps the rest of each quota that does not allow the job yet. So a person who is at their own limit holds up nobody
+   * else of the workspace.
+   */
+  keepFor(job: Asker, gpus: number): void {
+    const asked = gpus * thousandthsEach(job.spec.shape);
+    for (const quota of quotasOf(this.#view.quotas, job))
+      if (!permits(quota, this.#usageOf(quotaKey(quota)), asked)) this.#add(quota, asked);
+  }
+
+  #add(quota: Quota, taken: number): void {
+    const key = quotaKey(quota);
     const { gpuThousandths, jobs } = this.#usageOf(key);
-    const taken = more * thousandthsEach(spec.shape);
     this.#usage.set(key, { gpuThousandths: gpuThousandths + taken, jobs: jobs + 1 });
   }
 

@@ -284,7 +284,7 @@ function checkIndexes(view: StateView): void {
   checkQuotas(view, active);
 }
 
-/** What each workspace and user holds is the sum of what their jobs hold, and each workspace is within its quota. */
+/** What each workspace and user holds is the sum of what their jobs hold, and each is within its quota. */
 function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
   const sums = new Map<string, Usage>();
   for (const job of active) {
@@ -309,7 +309,7 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
     ensure(isSame, "J14 usage equals the sum of the jobs", key);
     const within =
       sum.gpuThousandths <= (quota?.gpus ?? Infinity) * wholeGpu && sum.jobs <= (quota?.jobs ?? Infinity);
-    ensure(within, "J14 a workspace stays within its quota", key);
+    ensure(within, "J14 a workspace or person stays within its quota", key);
   }
 }
 

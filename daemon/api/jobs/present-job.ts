@@ -7,7 +7,8 @@ import type { JobRecord, JobSpec, Outcome, PastAttempt } from "../../../schedule
 import { activeAttempt } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
-import { explainWait, type WaitReason } from "../../../scheduler/explain/wait.ts";
+import { explainWait } from "../../../scheduler/explain/wait.ts";
+import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
 import { movesUpFrom, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
 import type { Trial } from "../../../scheduler/model/sweep.ts";

@@ -60,7 +60,7 @@ export async function submitJobs(
   user: string,
 ): Promise<SubmitJobsReply> {
   checkBatch(request.jobs);
-  const judged = await judge(context, await parseAll(context, request.jobs, user));
+  const judged = await judge(context, await parseAll(context, request.jobs, user), user);
   if (judged.every((one) => one.kind === "job")) {
     const ids = await Promise.all(judged.map((one) => queue(context, one, user)));
     return { jobs: ids.map((id) => ({ jobId: id, faults: [] })) };
@@ -91,7 +91,7 @@ export async function submitNamed(
   user: string,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [judged] = await judge(context, [parse(context, request, placed)]);
+  const [judged] = await judge(context, [parse(context, request, placed)], user);
   if (judged?.kind !== "job") return judged?.faults ?? [];
   await queue(context, judged, user, resource);
   return [];
@@ -125,7 +125,7 @@ export async function judgedJob(
   request: SubmitJobRequest__Output,
   user: string,
 ): Promise<Judged> {
-  const [judged] = await judge(context, [parse(context, request, placedFor(context, user))]);
+  const [judged] = await judge(context, [parse(context, request, placedFor(context, user))], user);
   if (judged === undefined) throw new Error("judge returned no result for a job");
   return judged;
 }
@@ -194,11 +194,15 @@ function codeOf(context: ApiContext, { code }: SubmitJobRequest__Output): Pick<J
 }
 
 /** Replaces each job that could never run by its faults. */
-export async function judge(context: ApiContext, jobs: readonly Judged[]): Promise<readonly Judged[]> {
-  const first = await judgedBy(context, storeOf(context), jobs);
+export async function judge(
+  context: ApiContext,
+  jobs: readonly Judged[],
+  user: string,
+): Promise<readonly Judged[]> {
+  const first = await judgedBy(context, storeOf(context), jobs, user);
   // A refusal is a read, so it must use the newest state. An accepted job is checked again when it is applied.
   const refuses = first.some((judged, nth) => judged !== jobs[nth]);
-  return refuses ? judgedBy(context, await freshStore(context), jobs) : first;
+  return refuses ? judgedBy(context, await freshStore(context), jobs, user) : first;
 }
 
 /** Judges the jobs by the state of this store. A job that was accepted before is not judged again. */
@@ -206,6 +210,7 @@ async function judgedBy(
   context: ApiContext,
   store: Store,
   jobs: readonly Judged[],
+  user: string,
 ): Promise<readonly Judged[]> {
   const view = store.view();
   if (view.mesh === null)
@@ -226,7 +231,7 @@ async function judgedBy(
     const before = known.get(demand);
     if (before !== undefined) return before;
     if (known.size > 0) await nextTurn();
-    const faults = feasibility(view, spec);
+    const faults = feasibility(view, spec, user);
     known.set(demand, faults);
     return faults;
   };

@@ -68,7 +68,7 @@ async function faultsOfJobs(
     if (trial.kind === "faults") return trial.faults;
     const { spec, parameters } = trial;
     checkRights(context, spec, submittedBy);
-    const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }]);
+    const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], submittedBy);
     if (judged?.kind === "faults") return faultsOfTrial(parameters, judged.faults);
     await nextTurn();
   }

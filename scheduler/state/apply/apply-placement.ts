@@ -4,7 +4,7 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
 import { cudaIndexes } from "../../model/node/inventory.ts";
 import type { JobRecord, NodeLossRule, NodeShape, Part, PastAttempt } from "../../model/job/job.ts";
-import { permits, quotaKey } from "../../model/quota.ts";
+import { describeHolder, permits, quotaKey, quotasOf } from "../../model/quota.ts";
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { demandOn, memoryAskedBy } from "../capacity.ts";
@@ -57,9 +57,12 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   }
 
   const gpus = parts.reduce((sum, part) => sum + part.gpus.length, 0);
-  const key = quotaKey(job.spec);
-  if (!permits(state.quotas.get(key), state.usageOf(key), gpus * thousandthsEach(job.spec.shape)))
-    return stale(`workspace ${job.spec.workspace} may have no ${gpus} GPUs more of pool ${job.spec.pool}`);
+  const taken = gpus * thousandthsEach(job.spec.shape);
+  const full = quotasOf(state.quotas, job).find(
+    (quota) => !permits(quota, state.usageOf(quotaKey(quota)), taken),
+  );
+  if (full !== undefined)
+    return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
 
   const volumes = state.mesh?.pools?.[job.spec.pool]?.volumes;
   const from = nextStep(state, job);

@@ -1,6 +1,6 @@
 import type { ApplyResult, SetQuota } from "../../model/command.ts";
 import { wholeGpu } from "../../model/job/gpu-part.ts";
-import { quotaKey } from "../../model/quota.ts";
+import { describeHolder, quotaKey } from "../../model/quota.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -10,15 +10,15 @@ export function setQuota(state: State, command: SetQuota): ApplyResult {
   return once(state, command.requestId, () => {
     const key = quotaKey(command.quota);
     const before = state.quotas.get(key);
-    const { workspace, pool, gpus = before?.gpus ?? null, jobs = before?.jobs ?? null } = command.quota;
-    const quota = { workspace, pool, gpus, jobs };
+    const { workspace, user, pool, gpus = before?.gpus ?? null, jobs = before?.jobs ?? null } = command.quota;
+    const quota = { workspace, ...(user !== undefined && { user }), pool, gpus, jobs };
     const usage = state.usageOf(key);
     const used = { gpus: usage.gpuThousandths / wholeGpu, jobs: usage.jobs };
     for (const what of ["gpus", "jobs"] as const) {
       const limit = quota[what];
       if (limit === null || limit >= used[what]) continue;
       const word = what === "gpus" ? "GPUs" : "running jobs";
-      const has = `workspace ${workspace} has ${used[what]} ${word} in pool ${pool} now`;
+      const has = `${describeHolder(quota)} has ${used[what]} ${word} in pool ${pool} now`;
       return refused(
         "impossible",
         `${has}, more than ${limit}: set at least that, or end some of its jobs first`,

@@ -175,7 +175,8 @@ export function commandOf(cluster: TestCluster, { verb, a, b, c, d }: Step): Com
       };
     case "quota": {
       const limit = (pick: number): number | null => (pick % 3 === 0 ? null : pick % 7);
-      const quota = { workspace: "default", pool: DEFAULT_POOL, gpus: limit(a), jobs: limit(b) };
+      const holder = d % 3 === 0 ? { workspace: "", user: "alice" } : { workspace: "default" };
+      const quota = { ...holder, pool: DEFAULT_POOL, gpus: limit(a), jobs: limit(b) };
       return { kind: "setQuota", at, requestId: `quota-${at}`, quota };
     }
     case "pool": {

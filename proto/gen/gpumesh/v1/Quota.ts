@@ -8,6 +8,10 @@ export interface Quota {
   'jobs'?: (number);
   'jobsUsed'?: (number);
   'gpusUsed'?: (number | string);
+  /**
+   * In the quota of a person, which has no workspace.
+   */
+  'user'?: (string);
   '_gpus'?: "gpus";
   '_jobs'?: "jobs";
 }
@@ -19,6 +23,10 @@ export interface Quota__Output {
   'jobs'?: (number);
   'jobsUsed': (number);
   'gpusUsed': (number);
+  /**
+   * In the quota of a person, which has no workspace.
+   */
+  'user': (string);
   '_gpus'?: "gpus";
   '_jobs'?: "jobs";
 }

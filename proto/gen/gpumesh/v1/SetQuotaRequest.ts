@@ -16,6 +16,10 @@ export interface SetQuotaRequest {
    * Counts jobs that start, run or are being stopped.
    */
   'jobs'?: (number);
+  /**
+   * Instead of a workspace: the quota is for this person's jobs in all workspaces together.
+   */
+  'user'?: (string);
   '_gpus'?: "gpus";
   '_jobs'?: "jobs";
 }
@@ -35,6 +39,10 @@ export interface SetQuotaRequest__Output {
    * Counts jobs that start, run or are being stopped.
    */
   'jobs'?: (number);
+  /**
+   * Instead of a workspace: the quota is for this person's jobs in all workspaces together.
+   */
+  'user': (string);
   '_gpus'?: "gpus";
   '_jobs'?: "jobs";
 }
