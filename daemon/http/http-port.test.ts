@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -133,6 +134,28 @@ describe("the HTTPS port", () => {
     const said = await run("curl", ["-sS", "--cacert", join(dir, "ca.pem"), `${url}/a/b?c=d`, "-d", "{}"]);
     expect(said.stdout).toBe("answered\n");
     expect(asked).toMatchObject([{ method: "POST", path: "/a/b?c=d", origin: url, body: Buffer.from("{}") }]);
+  });
+
+  it("shows the operator's certificate under its name, and its own key under its address", async () => {
+    const other = await createAuthority("elsewhere");
+    const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+    const terms = { hosts: ["mesh.example"], days: 90, now: new Date() };
+    const issued = await certifyServer(other, publicKey.export({ type: "spki", format: "der" }), terms);
+    if (issued.kind === "fault") throw new Error(issued.message);
+    const [file, caFile] = [join(dir, "both.pem"), join(dir, "ca.pem")];
+    writeFileSync(
+      file,
+      `${issued.certificatePem}\n${privateKey.export({ type: "pkcs8", format: "pem" }).toString()}`,
+    );
+    writeFileSync(caFile, other.certificatePem);
+    const { url = "", pin = "" } = (await open({ operatorFiles: { cert: file, key: file } })).place ?? {};
+    const name = `mesh.example:${new URL(url).port}`;
+    const asName = ["--noproxy", "*", "--resolve", `${name}:127.0.0.1`, `https://${name}/a`];
+    expect((await run("curl", ["-sS", "--cacert", caFile, ...asName])).stdout).toBe("answered\n");
+    expect(await curl(`${url}/a`, "--pinnedpubkey", pin)).toBe("answered\n");
+
+    await open({ operatorFiles: { cert: file, key: caFile } });
+    expect(logged).toEqual([expect.stringContaining("are not a certificate and its key")]);
   });
 
   it("shows the signed certificate from its start on when it opens again", async () => {

@@ -7,6 +7,11 @@ import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { FrontDesk, type AskLeader } from "./front-desk.ts";
 import { urlOf, type InstallerPlace } from "./join-line.ts";
+import {
+  readOperatorCertificate,
+  type CertificateFiles,
+  type OperatorCertificate,
+} from "./operator-certificate.ts";
 import { ownHosts } from "./own-hosts.ts";
 import { portIdentity } from "./port-identity.ts";
 import { keptCertificate, signedCertificate, type CertifyPort } from "./signed-certificate.ts";
@@ -21,6 +26,8 @@ export type HttpPortOptions = {
   /** The certificate of the mesh's authority, which callers trust. */
   readonly authorityPem: string;
   readonly certify: CertifyPort;
+  /** The operator's certificate, which is read again each day; absent if there is none. */
+  readonly operatorFiles?: CertificateFiles | undefined;
   /** Answers all requests but those for the installer. */
   readonly ask: AskLeader;
   readonly now: () => number;
@@ -49,6 +56,7 @@ export class HttpPort {
   readonly #desk: FrontDesk;
   #retry: NodeJS.Timeout | null = null;
   #isClosed = false;
+  #operators: OperatorCertificate | null = null;
   /** Settles once the port shows a certificate of the mesh's authority. */
   readonly #signed: Promise<void>;
 
@@ -63,6 +71,7 @@ export class HttpPort {
     // After a restart nobody should find a port that the mesh has not signed.
     const kept = await keptCertificate(signedFolder(options), wish);
     const port = new HttpPort(options, pin, { key, cert: kept ?? certificatePem });
+    await port.#readOperators();
     await port.#listen();
     return port;
   }
@@ -80,6 +89,12 @@ export class HttpPort {
       {
         ...identity,
         minVersion,
+        // Join lines and tokens name the host, and their users expect the port's own key there.
+        SNICallback: (name, done) =>
+          done(
+            null,
+            name !== options.host && this.#operators?.isFor(name) ? this.#operators.context : undefined,
+          ),
         handshakeTimeout: requestTimeoutMs,
         headersTimeout: requestTimeoutMs,
         requestTimeout: requestTimeoutMs,
@@ -151,8 +166,20 @@ export class HttpPort {
     this.#server.setSecureContext({ key: keyPem, cert, minVersion });
   }
 
+  /** After a failure the port goes on with the certificate that it has. */
+  async #readOperators(): Promise<void> {
+    const { operatorFiles, log } = this.#options;
+    if (operatorFiles === undefined) return;
+    try {
+      this.#operators = await readOperatorCertificate(operatorFiles);
+    } catch (error) {
+      log(textOf(error));
+    }
+  }
+
   async #renew(): Promise<void> {
     const { log } = this.#options;
+    await this.#readOperators();
     try {
       await this.#sign();
     } catch (error) {

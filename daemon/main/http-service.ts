@@ -170,12 +170,12 @@ async function* piecesOf(body: HttpAnswer["body"]): AsyncGenerator<Uint8Array> {
 
 /** Opens the HTTPS port of this daemon; null if it has none, or cannot open it. */
 export async function openHttp(
-  config: Pick<DaemonConfig, "advertise" | "httpPort">,
+  config: Pick<DaemonConfig, "advertise" | "httpPort" | "httpCert" | "httpKey">,
   folder: DataFolder,
   service: HttpService,
   { authorityPem, log }: { readonly authorityPem: string; readonly log: (line: string) => void },
 ): Promise<HttpPort | null> {
-  const { httpPort: port, advertise } = config;
+  const { httpPort: port, advertise, httpCert: cert, httpKey: key } = config;
   if (port === undefined) return null;
   try {
     const { HttpPort: Port } = await import("../http/http-port.ts");
@@ -186,6 +186,7 @@ export async function openHttp(
       installedFolder: installedFolder(),
       authorityPem,
       certify: (...asked) => service.certify(...asked),
+      operatorFiles: cert === undefined ? undefined : { cert, key: key ?? cert },
       ask: (...asked) => service.ask(...asked),
       now: () => Date.now(),
       log,

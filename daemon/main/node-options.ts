@@ -1,10 +1,16 @@
 import { isIPv6 } from "node:net";
 import { homedir, hostname } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
 import { nodeNameSchema } from "../security/ca.ts";
-import { CLOUDS, type CloudName, type DaemonConfig, type NodeSettings } from "../setup/data-folder.ts";
+import {
+  CLOUDS,
+  SetupError,
+  type CloudName,
+  type DaemonConfig,
+  type NodeSettings,
+} from "../setup/data-folder.ts";
 import { addressTowards, ownAddress } from "../setup/own-address.ts";
 
 export const DEFAULT_PORT = 7480;
@@ -24,6 +30,8 @@ export interface NodeOptions {
   readonly outputShare?: number;
   readonly keepJobFiles?: number;
   readonly httpPort?: number;
+  readonly httpCert?: string;
+  readonly httpKey?: string;
   readonly cloud?: string;
   readonly metadataUrl?: string;
   readonly contextDir: string;
@@ -84,6 +92,8 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       wholeNumber,
       httpPort,
     )
+    .option("--http-cert <file>", "your own certificate, which that port shows under its names", absolute)
+    .option("--http-key <file>", "its key, if that is in another file", absolute)
     .option("--cloud <name>", `move jobs away when this cloud takes the VM: ${CLOUDS.join(", ")}`)
     .option("--metadata-url <url>", "the address of the cloud's metadata service, if it is not the usual one")
     .option("--context-dir <dir>", "folder for the client's credentials", contextDir);
@@ -103,7 +113,8 @@ export async function configOf(
   const options = command.opts<NodeOptions>();
   const { name, pool, spot, failureDomain = null, slots = null, runAs, label: labels, httpPort } = options;
   const { keepOutput: keepOutputMs, outputShare, keepJobFiles: keepJobFilesMs } = options;
-  const { cloud, metadataUrl } = options;
+  const { cloud, metadataUrl, httpCert, httpKey } = options;
+  await checkCertificate(options);
   const advertise = options.advertise ?? existing?.advertise ?? (await addressOfThis(peer));
   const config = {
     name,
@@ -119,6 +130,8 @@ export async function configOf(
     ...(outputShare === undefined ? {} : { outputShare }),
     ...(keepJobFilesMs === undefined ? {} : { keepJobFilesMs }),
     ...(httpPort === undefined ? {} : { httpPort }),
+    ...(httpCert === undefined ? {} : { httpCert }),
+    ...(httpKey === undefined ? {} : { httpKey }),
     ...(cloud === undefined ? {} : { cloud: cloud as CloudName }),
     ...(metadataUrl === undefined ? {} : { metadataUrl }),
   };
@@ -127,6 +140,18 @@ export async function configOf(
   const isGiven = (field: string): boolean =>
     command.getOptionValueSource(OPTION_OF[field] ?? field) === "cli";
   return { ...kept, ...Object.fromEntries(Object.entries(config).filter(([field]) => isGiven(field))) };
+}
+
+const absolute = (path: string): string => resolve(path);
+
+async function checkCertificate({ httpCert: cert, httpKey: key, httpPort }: NodeOptions): Promise<void> {
+  if (cert === undefined && key !== undefined) throw new SetupError("--http-key needs --http-cert");
+  if (cert === undefined) return;
+  if (httpPort === undefined) throw new SetupError("--http-cert needs --http-port");
+  const { readOperatorCertificate } = await import("../http/operator-certificate.ts");
+  await readOperatorCertificate({ cert, key: key ?? cert }).catch((error: unknown) => {
+    throw new SetupError(error instanceof Error ? error.message : String(error));
+  });
 }
 
 /** The options with another name than their field. */

@@ -45,6 +45,10 @@ export interface DaemonConfig {
   readonly keepJobFilesMs?: number;
   /** The HTTPS port, from which new machines get the installer; absent if there is none. */
   readonly httpPort?: number;
+  /** The file of the operator's certificate for that port. */
+  readonly httpCert?: string;
+  /** The file of its key; absent if it is the same one. */
+  readonly httpKey?: string;
   /**
    * Where this daemon may start further ones when it leads, each with a data folder of its own; absent except on a
    * development mesh.
@@ -89,6 +93,8 @@ const configSchema = z.object({
   outputShare: z.number().min(0).max(100).exactOptional(),
   keepJobFilesMs: z.int().min(1).exactOptional(),
   httpPort: z.int().min(1).max(65_535).exactOptional(),
+  httpCert: z.string().exactOptional(),
+  httpKey: z.string().exactOptional(),
   machines: z.string().exactOptional(),
   cloud: z.enum(CLOUDS, `is none of ${CLOUDS.join(", ")}`).exactOptional(),
   metadataUrl: z.url({ protocol: /^https?$/, error: "is not such as http://127.0.0.1:8080" }).exactOptional(),
@@ -173,6 +179,8 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   outputShare: "--output-share",
   keepJobFilesMs: "--keep-job-files",
   httpPort: "--http-port",
+  httpCert: "--http-cert",
+  httpKey: "--http-key",
   machines: "--data",
   cloud: "--cloud",
   metadataUrl: "--metadata-url",
