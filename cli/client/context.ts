@@ -54,7 +54,7 @@ export async function readContext(folder: string, now = new Date()): Promise<Cli
   );
   if (json === null && ca === null && certificate === null && key === null) {
     throw new ContextError(
-      `${folder} holds no context of a mesh; make a mesh with "gpumesh init", join one with "gpumesh join TOKEN", or name another folder with --context or GPUMESH_CONTEXT`,
+      `${folder} holds no context of a mesh; make a mesh with "gpumesh init", join one with "gpumesh join TOKEN", get credentials on one of its machines with "sudo gpumesh credentials", or name another folder with --context or GPUMESH_CONTEXT`,
     );
   }
   const parts = {

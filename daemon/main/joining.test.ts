@@ -18,7 +18,7 @@ import { DataFolder, SetupError } from "../setup/data-folder.ts";
 import { FullFolder } from "../setup/full-folder.fixture.ts";
 import { initMesh } from "../setup/init.ts";
 import { joinMesh } from "../setup/join.ts";
-import type { JoinOptions } from "../setup/join.ts";
+import type { JoinOptions as AnyJoin } from "../setup/join.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 
 /** One machine has made a mesh and serves its join service. A second machine joins. */
@@ -103,6 +103,8 @@ async function propose(command: Command): Promise<void> {
   const result = await store.propose(command);
   if (result.kind === "refused") throw new Error(result.reason);
 }
+
+type JoinOptions = AnyJoin & { readonly contextDir: string };
 
 function options(over: Partial<JoinOptions> = {}): JoinOptions {
   return {

@@ -79,7 +79,7 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
       ({ token } = await initMesh({ ...settings, folder, contextDir, now: () => Date.now() }));
     else if (folder.readConfig() === null) {
       token ??= await newJoinToken(folderOf(1));
-      await joinMesh({ ...settings, folder, token, contextDir: join(folder.path, "context") });
+      await joinMesh({ ...settings, folder, token, contextDir: null });
     }
     if (daemonOf(folder) === null)
       await checkAddress(settings.advertise, "stop that program, or make another mesh with --data");

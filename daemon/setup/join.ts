@@ -26,8 +26,8 @@ const CONTEXT_ADDRESSES_MAX = 16;
 export type JoinOptions = NodeSettings & {
   readonly folder: DataFolder;
   readonly token: string;
-  /** The folder for this machine's client credentials. */
-  readonly contextDir: string;
+  /** The folder for this machine's client credentials, which may do everything; null for none. */
+  readonly contextDir: string | null;
 };
 
 /**
@@ -43,7 +43,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   const { token } = parsed;
   const existing = folder.readConfig();
   if (existing !== null) return goOn(folder, existing, rest, token.digest);
-  const newContext = await wantsContext(contextDir, token.digest);
+  const newContext = contextDir !== null && (await wantsContext(contextDir, token.digest));
   const authorityPem = await fetchAuthority(token.address, token.digest).catch((error: unknown) => {
     throw error instanceof ChannelError ? new SetupError(error.message) : error;
   });
@@ -55,7 +55,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
     tokenSecret: token.secret,
     name: rest.name,
     certificateRequest: daemon.requestPem,
-    clientCertificateRequest: client.requestPem,
+    clientCertificateRequest: newContext ? client.requestPem : "",
   };
   const channel = openJoiningChannel(token.address, authorityPem);
   const joining = new (loadMesh().Join)(token.address, unusedCredentials, { channelOverride: channel });

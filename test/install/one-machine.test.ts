@@ -129,7 +129,9 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
     const pid = await second.does("sudo cat /var/lib/gpumesh/lock");
     expect(await second.does(line)).toContain("already");
     expect(await second.does("sudo cat /var/lib/gpumesh/lock")).toBe(pid);
-    expect(await second.does("gpumesh node list")).toContain("host-2");
+    expect((await second.type("gpumesh node list")).output).toContain("sudo gpumesh credentials");
+    expect(await second.does("sudo find /var/lib/gpumesh /home /root -name client.key")).toBe("");
+    expect(await second.does("sudo gpumesh credentials && gpumesh node list")).toContain("host-2");
   });
 
   it("for the folder of another mesh", async () => {

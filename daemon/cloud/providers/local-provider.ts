@@ -48,7 +48,7 @@ export class LocalProvider implements Provider {
         failureDomain: null,
         slots: cpus,
       };
-      await joinMesh({ ...kept, folder, token: joinToken, contextDir: join(folder.path, "context") });
+      await joinMesh({ ...kept, folder, token: joinToken, contextDir: null });
       signal.throwIfAborted();
       await startInBackground(this.#program, folder);
       return { kind: "done" };

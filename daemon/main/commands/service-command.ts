@@ -22,6 +22,7 @@ import { endNode } from "../end-node.ts";
 import { loadLateModules } from "../late-modules.ts";
 import { readMachineFacts } from "../machine-facts.ts";
 import { configOf, defaultDataDir, nodeCommand, type NodeOptions } from "../node-options.ts";
+import { readOwnDaemon } from "../../setup/own-daemon.ts";
 import { overSshCommand } from "./over-ssh-command.ts";
 
 const HTTP_PORT = 7481;
@@ -42,6 +43,10 @@ export function serviceCommand(): Command {
     nodeCommand("join", defaults)
       .description("join a mesh")
       .argument("<token>", "from gpumesh join-token")
+      .option(
+        "--credentials",
+        "give the calling user credentials that may do everything, as --context-dir does",
+      )
       .action((token: string, _: NodeOptions, join: Command) => setUp(join, token, user)),
   );
   command
@@ -72,7 +77,8 @@ export function serviceCommand(): Command {
 }
 
 async function setUp(command: Command, token: string | null, user: User): Promise<void> {
-  const { data, contextDir } = command.opts<NodeOptions>();
+  const { data, contextDir, credentials } = command.opts<NodeOptions & { readonly credentials?: true }>();
+  const givesCredentials = credentials ?? command.getOptionValueSource("contextDir") === "cli";
   const parsed = token === null ? null : parseJoinToken(token);
   if (parsed?.kind === "fault") throw new SetupError(parsed.message);
   const { installation, version } = installed();
@@ -83,8 +89,19 @@ async function setUp(command: Command, token: string | null, user: User): Promis
   const service = serviceFor(installation, folder);
   await loadLateModules();
   const owner = { uid: user.uid, gid: user.gid, contextDir };
-  const done = await setUpNode({ installation, service, folder, version, config, token, owner });
+  const done = await setUpNode({
+    installation,
+    service,
+    folder,
+    version,
+    config,
+    token,
+    owner,
+    givesCredentials,
+  });
   say(summary(done, config.name, config.advertise, service));
+  if (token !== null && !givesCredentials)
+    say("To type gpumesh commands on this machine too: sudo gpumesh credentials");
   if (token !== null) return;
   const line = await adviceToJoin(folder, await newJoinToken(folder));
   say(`\nOn each further machine, within the hour:\n\n  ${line}\n`);
@@ -131,13 +148,17 @@ interface UninstallOptions {
 
 async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
   const { installation, service, folder, contextDir } = installedNode();
-  if (!force) await leaveMesh(installation, folder, contextDir);
+  if (!force) await leaveMesh(installation, folder);
   await service.stop();
   await service.remove();
   await endNode(folder);
   installation.forget();
   if (!purge) return say(`The node's data stays in ${folder.path}.`);
-  for (const path of [folder.path, contextDir]) rmSync(path, { recursive: true, force: true });
+  const [found, meshId] = [await readClientContext(contextDir), folder.readConfig()?.meshId];
+  rmSync(folder.path, { recursive: true, force: true });
+  // The folder may have credentials of another mesh.
+  if (found.kind !== "found" || found.identity.meshId !== meshId) return;
+  rmSync(contextDir, { recursive: true });
   removeIfEmpty(dirname(contextDir));
 }
 
@@ -145,19 +166,17 @@ async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
  * Has the mesh forget this node, unless it is the last one or was removed before. The jobs here get time to save their work,
  * and start elsewhere.
  */
-async function leaveMesh(installation: Installation, folder: DataFolder, contextDir: string): Promise<void> {
-  const name = folder.readConfig()?.name;
+async function leaveMesh(installation: Installation, folder: DataFolder): Promise<void> {
   const members = folder.readDirectory()?.members() ?? [];
-  if (name === undefined || members.length < 2) return;
-  // This daemon ends when the node is removed, so the others are asked. The user's credentials may not name them.
+  if (folder.readConfig() === null || members.length < 2) return;
+  const { config, credentials } = await readOwnDaemon(folder);
+  const { name, meshId } = config;
+  // The node asks with its own certificate. Its daemon ends when it is removed, so it asks the others.
   const context = join(folder.path, "leaving");
-  const found = await readClientContext(contextDir);
-  if (found.kind === "found") {
-    const others = members.filter((member) => member.name !== name && member.address !== "");
-    const addresses = others.map(({ address }) => address).slice(0, ADDRESSES_MAX);
-    await writeClientContext(context, { ...found.context, addresses });
-  }
-  const words = ["--context", found.kind === "found" ? context : contextDir, "node", "remove", name];
+  const others = members.filter((member) => member.name !== name && member.address !== "");
+  const addresses = others.map(({ address }) => address).slice(0, ADDRESSES_MAX);
+  await writeClientContext(context, { credentials, meshId, addresses });
+  const words = ["--context", context, "node", "remove", name];
   const leaving = spawn(installation.client, words, { stdio: ["ignore", "ignore", "pipe"] });
   let told = "";
   leaving.stderr.setEncoding("utf8").on("data", (text: string) => {

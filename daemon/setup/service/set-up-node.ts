@@ -22,6 +22,8 @@ export interface NodeSetUp extends BringUpOptions {
   /** The mesh to join; null to make one. */
   readonly token: string | null;
   readonly owner: ContextOwner;
+  /** Whether the owner gets credentials when the machine joins. The founder of a mesh always gets them. */
+  readonly givesCredentials: boolean;
 }
 
 /**
@@ -48,7 +50,7 @@ export async function setUpNode(options: NodeSetUp): Promise<BroughtUp> {
   return done;
 }
 
-async function makeIdentity({ folder, config, token, owner }: NodeSetUp): Promise<void> {
+async function makeIdentity({ folder, config, token, owner, givesCredentials }: NodeSetUp): Promise<void> {
   const contextDir = pendingContext(folder);
   if (token === null) {
     await checkContext(owner, await authorityOf(folder));
@@ -56,8 +58,8 @@ async function makeIdentity({ folder, config, token, owner }: NodeSetUp): Promis
   } else {
     const parsed = parseJoinToken(token);
     if (parsed.kind === "fault") throw new SetupError(parsed.message);
-    await checkContext(owner, parsed.token.digest);
-    await joinMesh({ folder, token, contextDir, ...config });
+    if (givesCredentials) await checkContext(owner, parsed.token.digest);
+    await joinMesh({ folder, token, contextDir: givesCredentials ? contextDir : null, ...config });
   }
 }
 
