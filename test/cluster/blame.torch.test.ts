@@ -27,11 +27,16 @@ describe("a rank of a PyTorch job that fails", () => {
     await mesh.inState(id, "running");
     await mesh.until(async () => (await mesh.log(id)).split("\n").length === 5, "the ranks to meet");
     const { attempts } = await mesh.client.job(id);
-    const last = mesh.daemon(attempts[0]?.parts[1]?.node ?? "");
+    // An attempt before it was refused if the mesh of another test took its port.
+    const running = attempts.length - 1;
+    const last = mesh.daemon(attempts[running]?.parts[1]?.node ?? "");
     await last.killNode();
-    await mesh.until(async () => (await mesh.client.job(id)).attempts.length > 1, "the next attempt");
-    const [first] = (await mesh.client.job(id)).attempts;
-    expect(first).toMatchObject({ outcome: "retried", reason: expect.stringContaining(last.name) });
+    await mesh.until(
+      async () => (await mesh.client.job(id)).attempts.length > attempts.length,
+      "the next attempt",
+    );
+    const lost = (await mesh.client.job(id)).attempts[running];
+    expect(lost).toMatchObject({ outcome: "retried", reason: expect.stringContaining(last.name) });
     await mesh.client.cancel(id);
   });
 
