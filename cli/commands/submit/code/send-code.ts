@@ -2,13 +2,13 @@ import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { bytesText } from "../../../output/bytes.ts";
+import { Progress } from "../../../output/progress.ts";
 import type { FolderFile } from "./files-of-folder.ts";
 
 const BYTES_MAX = 1024 ** 3;
 const LARGEST_NAMED = 5;
 /** More nodes are not asked. Those asked are spread over all of them. */
 const NODES_ASKED_MAX = 64;
-const PROGRESS_EVERY_MS = 2_000;
 
 /** The nodes that would have to run the job without its folder: some of those that lack it. */
 export async function nodesWithout(
@@ -33,17 +33,17 @@ export async function sendCode(cli: Cli, mesh: Mesh, folder: string): Promise<St
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   if (bytes > BYTES_MAX) throw tooLarge(folder, files, bytes);
   const what = `${folder} (${files.length} files, ${bytesText(bytes)})`;
-  let toldAt = performance.now();
-  let sent = 0;
-  const stored = await mesh.putContent(
-    () => packFolder(folder, files),
-    ({ bytes: done, sentBytes }) => {
-      sent = sentBytes;
-      if (performance.now() - toldAt < PROGRESS_EVERY_MS) return;
-      toldAt = performance.now();
-      note(cli, `uploading ${folder}: ${bytesText(done)} of ${bytesText(bytes)}`);
-    },
-  );
+  const progress = new Progress(cli, `uploading ${folder}`, bytes);
+  let [done, sent] = [0, 0];
+  const stored = await mesh
+    .putContent(
+      () => packFolder(folder, files),
+      (now) => {
+        progress.add(now.bytes - done);
+        [done, sent] = [now.bytes, now.sentBytes];
+      },
+    )
+    .finally(() => progress.end());
   const news = sent === 0 ? "nothing has changed since it was last sent" : `sent ${bytesText(sent)}`;
   note(cli, `its nodes get a copy of ${what}: ${news}`);
   return stored;
