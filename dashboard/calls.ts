@@ -1,3 +1,5 @@
+import { authorization } from "./log-in.ts";
+
 /** The mesh, or what connects this page with it, did not do what was asked. The message is for people. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
@@ -49,10 +51,17 @@ export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
 
 async function post(name: string, request: object): Promise<Response> {
   const body = JSON.stringify(request);
-  const response = await fetch(`gpumesh.v1.Api/${name}`, { method: "POST", body }).catch(() => {
-    const message = "gpumesh dashboard has ended; start it again and open its new link";
+  const headers = authorization();
+  const response = await fetch(`gpumesh.v1.Api/${name}`, { method: "POST", body, headers }).catch(() => {
+    const message =
+      location.protocol === "https:"
+        ? `${location.host} cannot be reached`
+        : "gpumesh dashboard has ended; start it again and open its new link";
     throw new Refusal({ code: "unavailable", message });
   });
-  if (!response.ok) throw new Refusal((await response.json()) as Fault);
-  return response;
+  if (response.ok) return response;
+  const isJson = response.headers.get("content-type") === "application/json";
+  throw new Refusal(
+    isJson ? ((await response.json()) as Fault) : { code: "unavailable", message: await response.text() },
+  );
 }

@@ -27,6 +27,8 @@ export class JobPage {
   #log: JobLog | null = null;
   /** The command whose log is shown; empty for the first one. */
   #command = "";
+  /** Only lines with this text are shown. */
+  #search = "";
 
   /** @param changed is called when there is something new to show */
   constructor(id: number, changed: () => void) {
@@ -90,6 +92,15 @@ export class JobPage {
       this.#command = (event.target as HTMLSelectElement).value;
       this.#changed();
     };
+    const search = (event: Event): void => {
+      this.#search = (event.target as HTMLInputElement).value.toLowerCase();
+      this.#changed();
+    };
+    const found = (text: string): string =>
+      asShown(text)
+        .split("\n")
+        .filter((line) => line.toLowerCase().includes(this.#search))
+        .join("\n");
     const options = commands.map((command) => h("option", { key: command }, command));
     const logs = [
       ["Output", this.#log?.output.text ?? ""],
@@ -99,11 +110,13 @@ export class JobPage {
     return h(
       "section",
       null,
-      commands.length > 1 && h("label", null, "Log of ", h("select", { onChange: choose }, options)),
+      commands.length > 1 && h("label", null, "Log of ", h("select", { onChange: choose }, options), " "),
+      written.length > 0 &&
+        h("label", null, "Only lines with ", h("input", { type: "search", onInput: search })),
       written.length === 0 && h("p", { class: "quiet" }, "It has written nothing to its log."),
       written.map(([title, text]) => [
         h("h2", null, title),
-        h("pre", { class: "log", tabIndex: 0, "aria-label": title }, asShown(text)),
+        h("pre", { class: "log", tabIndex: 0, "aria-label": title }, found(text)),
       ]),
     );
   }
@@ -125,7 +138,7 @@ function leadOf(job: Job): string {
   return "";
 }
 
-function changesView({ changes, wait }: Explanation): ComponentChild {
+function changesView({ changes, wait, starts }: Explanation): ComponentChild {
   const line = ({ kind, to, preempts }: Explanation["changes"][number]): string => {
     if (kind === "cancel") return `gpumesh job cancel ${to}`;
     if (kind === "resume") return `gpumesh node resume ${to}`;
@@ -135,6 +148,12 @@ function changesView({ changes, wait }: Explanation): ComponentChild {
   return h(
     "section",
     null,
+    starts &&
+      h(
+        "p",
+        null,
+        `Nine in ten of such jobs start between ${time(starts.nineInTenFromMs)} and ${time(starts.nineInTenToMs)}.`,
+      ),
     changes.length > 0 && h("h2", null, "Any one of these would start it now"),
     h(
       "ul",

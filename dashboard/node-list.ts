@@ -14,6 +14,10 @@ export async function readNodes(pool = ""): Promise<readonly Node[]> {
     nodes.push(...page.nodes);
     ({ cursor } = page);
   } while (cursor !== 0);
+  return byName(nodes);
+}
+
+export function byName(nodes: readonly Node[]): readonly Node[] {
   return nodes.toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
 }
 

@@ -1,4 +1,6 @@
 import { h, type ComponentChild } from "preact";
+import type { GetUsageReply__Output as Usage } from "../proto/gen/gpumesh/v1/GetUsageReply.ts";
+import type { ListNodesReply__Output as NodePage } from "../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import type { ListSweepsReply__Output as SweepList } from "../proto/gen/gpumesh/v1/ListSweepsReply.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
@@ -6,40 +8,56 @@ import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
 import { call } from "./calls.ts";
 import { jobTable, type JobList } from "./job-table.ts";
 import { linkTo } from "./links.ts";
-import { gpuLegend, nodeList, readNodes } from "./node-list.ts";
+import { gpuLegend, nodeList, byName } from "./node-list.ts";
 import { progressOf } from "./sweep-page.ts";
 import { tableSection, type Column } from "./table.ts";
 
 const jobsMax = 50;
 const sweepsMax = 10;
+const peopleMax = 20;
+const weekMs = 7 * 86_400_000;
+/** Adding up the use takes all jobs. */
+const usageEveryMs = 60_000;
 
-/** Every GPU, what runs and what waits. */
+/** The GPUs, what runs and what waits, and who has used the mesh. Of a large mesh it shows the nodes of one reply. */
 export class Overview {
   readonly title = "Overview";
   #mesh: Mesh | null = null;
   #nodes: readonly Node[] = [];
+  #usage: Usage["lines"] = [];
+  #usageAtMs = -Infinity;
   #sweeps: readonly Sweep[] = [];
   #lists: readonly (readonly [title: string, list: JobList])[] = [];
 
   async readOn(): Promise<void> {
     const jobs = (states: readonly string[]): Promise<JobList> =>
       call("ListJobs", { states, limit: jobsMax });
-    const [mesh, nodes, { sweeps }, running, waiting, ended] = await Promise.all([
+    const [mesh, { nodes }, { sweeps }, running, waiting, ended] = await Promise.all([
       call<Mesh>("GetMesh"),
-      readNodes(),
+      call<NodePage>("ListNodes"),
       call<SweepList>("ListSweeps", { limit: sweepsMax }),
       jobs(["starting", "running", "terminating"]),
       jobs(["queued"]),
       jobs(["succeeded", "failed", "cancelled"]),
+      this.#readUsage(),
     ]);
     this.#mesh = mesh;
-    this.#nodes = nodes;
+    this.#nodes = byName(nodes);
     this.#sweeps = sweeps;
     this.#lists = [
       ["Running", running],
       ["Waiting", waiting],
       ["Ended", ended],
     ];
+  }
+
+  async #readUsage(): Promise<void> {
+    if (performance.now() - this.#usageAtMs < usageEveryMs) return;
+    const { lines } = await call<Usage>("GetUsage", { by: ["user"], sinceMs: Date.now() - weekMs });
+    this.#usage = lines
+      .toSorted((a, b) => b.gpuHours - a.gpuHours || b.slotHours - a.slotHours)
+      .slice(0, peopleMax);
+    this.#usageAtMs = performance.now();
   }
 
   view(): ComponentChild {
@@ -50,6 +68,9 @@ export class Overview {
         ? `${gpusUsed} of ${gpus} GPUs in use`
         : `${exactSlotsUsed ?? slotsUsed} of ${slots} slots in use`;
     const [running, waiting, ended] = this.#lists.map(([title, list]) => jobTable(title, list, Date.now()));
+    const all = Object.values(this.#mesh.nodesByState).reduce((sum, some) => sum + some, 0);
+    const states = Object.entries(this.#mesh.nodesByState).map(([state, some]) => `${some} ${state}`);
+    const rest = `These are the first ${this.#nodes.length} of ${all} nodes (${states.join(", ")}). A pool's page has all of its nodes.`;
     return h(
       "div",
       null,
@@ -58,11 +79,13 @@ export class Overview {
         h("h2", null, "Pool ", linkTo("pool", pool)),
         nodeList(nodes),
       ]),
+      all > this.#nodes.length && h("p", null, rest),
       gpus > 0 && gpuLegend,
       running,
       waiting,
       tableSection("Newest sweeps", sweepColumns, this.#sweeps),
       ended,
+      tableSection("Use in the last 7 days", usageColumns, this.#usage),
     );
   }
 }
@@ -72,4 +95,11 @@ const sweepColumns: readonly Column<Sweep>[] = [
   { title: "Name", of: ({ name }) => name, look: "name" },
   { title: "User", of: ({ submittedBy }) => submittedBy },
   { title: "Trials", of: progressOf, look: "reason" },
+];
+
+const usageColumns: readonly Column<Usage["lines"][number]>[] = [
+  { title: "User", of: ({ by }) => by[0] },
+  { title: "Jobs", of: ({ jobs }) => jobs, look: "figure" },
+  { title: "GPU hours", of: ({ gpuHours }) => gpuHours.toFixed(1), look: "figure" },
+  { title: "Slot hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "figure" },
 ];

@@ -1,7 +1,9 @@
 import { h, render, type ComponentChild } from "preact";
 import { learnRole } from "./actions.ts";
+import { Refusal } from "./calls.ts";
 import { JobPage } from "./job-page.ts";
 import type { Kind } from "./links.ts";
+import { logInView, logOutButton } from "./log-in.ts";
 import { MeshPage } from "./mesh-page.ts";
 import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
@@ -31,6 +33,8 @@ let page = pageAt(location.hash);
 /** A screen reader begins at the heading of a page that somebody has opened. */
 let isNew = false;
 let trouble = "";
+/** The HTTPS port of a daemon wants a token. */
+let needsToken = false;
 let wake = (): void => undefined;
 
 function pageAt(hash: string): Page {
@@ -42,8 +46,12 @@ function draw(): void {
   document.title = `${page.title} · gpumesh`;
   const isAtEnd = logs().map((log) => log.scrollHeight - log.scrollTop - log.clientHeight < 40);
   const links = h("nav", null, h("a", { href: "#/" }, "gpumesh"), h("a", { href: "#/mesh" }, "Mesh"));
-  const warning = trouble !== "" && h("p", { role: "alert" }, trouble);
-  render([h("header", null, links, warning), h("main", { key: location.hash }, page.view())], document.body);
+  const warning = trouble !== "" && !needsToken && h("p", { role: "alert" }, trouble);
+  const main = needsToken ? logInView(trouble, () => wake()) : page.view();
+  render(
+    [h("header", null, links, warning, logOutButton()), h("main", { key: location.hash }, main)],
+    document.body,
+  );
   // A log stays at its end unless somebody has scrolled up.
   for (const [index, log] of logs().entries()) if (isAtEnd[index] !== false) log.scrollTop = log.scrollHeight;
 }
@@ -52,11 +60,11 @@ function logs(): readonly Element[] {
   return [...document.querySelectorAll(".log")];
 }
 
-/** Resolves after the time, but not while nobody sees the page; at once when somebody does something. */
+/** Resolves after the time, but not while nobody sees the page or it needs a token; at once when somebody does something. */
 function rest(ms: number): Promise<void> {
   return new Promise((resolve) => {
     wake = resolve;
-    if (!document.hidden) setTimeout(resolve, ms);
+    if (!document.hidden && !needsToken) setTimeout(resolve, ms);
   });
 }
 
@@ -75,10 +83,13 @@ for (;;) {
   const asked = page;
   const begunMs = performance.now();
   try {
-    await Promise.all([asked.readOn(), isKnown || learnRole()]);
-    isKnown = true;
+    if (!isKnown) await learnRole();
+    [isKnown, needsToken] = [true, false];
+    await asked.readOn();
     trouble = "";
   } catch (error) {
+    needsToken = error instanceof Refusal && error.code === "unauthenticated";
+    isKnown &&= !needsToken;
     trouble = error instanceof Error ? error.message : String(error);
   }
   if (asked !== page) continue;

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
+import { pageFile, pageHeaders } from "../../package/page-files.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { FrontDesk, type AskLeader } from "./front-desk.ts";
@@ -46,7 +47,7 @@ const signAgainMs = 500;
 const signedMsMax = 15_000;
 const minVersion = "TLSv1.2";
 
-/** The daemon's HTTPS port. Callers show a token, except for the installer, which anybody may have. */
+/** The daemon's HTTPS port. Callers show a token, except for the installer and the files of the dashboard, which anybody may have. */
 export class HttpPort {
   readonly #options: HttpPortOptions;
   readonly #place: InstallerPlace;
@@ -193,7 +194,7 @@ export class HttpPort {
     response: ServerResponse,
   ): Promise<void> {
     const url = URL.parse(request.url ?? "", this.#place.url);
-    const answer = url === null ? undefined : routes.get(url.pathname);
+    const answer = url === null ? undefined : (routes.get(url.pathname) ?? pageAt(url.pathname));
     if (url === null || answer === undefined)
       return this.#desk.serve(request, response, originOf(request, this.#place.url));
     if (request.method !== "GET") return sendLine(response, 405, `${url.pathname} can only be read with GET`);
@@ -204,6 +205,13 @@ export class HttpPort {
       sendLine(response, 500, `this daemon cannot serve ${url.pathname} now; its log says why`);
     }
   }
+}
+
+function pageAt(path: string): Answer | undefined {
+  const file = pageFile(path.slice(1));
+  if (file === null) return undefined;
+  return (response) =>
+    void response.writeHead(200, { ...pageHeaders, "content-type": file.type }).end(file.content);
 }
 
 async function sendPythonClient(response: ServerResponse): Promise<void> {

@@ -1,15 +1,16 @@
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axe from "axe-core";
-import { chromium, type Browser, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import { samplePath } from "../peers/nvidia-smi/samples.ts";
 import { cliProgram } from "../programs.ts";
+import { launchChromium } from "./chromium.ts";
 
 const hostile = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 const folder = mkdtempSync(join(tmpdir(), "gm-page-"));
@@ -21,7 +22,12 @@ let link = "";
 beforeAll(async () => {
   await writeFakeNvidiaSmi(folder, { xml: samplePath("xml/nvidia-k8stest-mock-qx-a100-healthy.xml") });
   const environment = (): Record<string, string> => ({ PATH: `${folder}:${process.env["PATH"] ?? ""}` });
-  mesh = await TestMesh.start({ daemons: 2, slots: 4, environment });
+  mesh = await TestMesh.start({
+    daemons: 2,
+    slots: 4,
+    environment,
+    beforeStart: (daemon) => daemon.configure({ httpPort: 7481 }),
+  });
   const says = `for loss in 3 2 1; do echo "loss=$loss"; done; echo '${hostile}'`;
   await mesh.inState(await submit("train", 1, `${says}; echo '${hostile}' >&2; sleep 600`), "running");
   await submit("waits", 2, "true");
@@ -34,8 +40,7 @@ beforeAll(async () => {
   dashboard = spawn(process.execPath, [cliProgram, "--context", mesh.contextDir, "dashboard"]);
   const [line] = (await once(dashboard.stdout ?? dashboard, "data")) as [Buffer];
   link = line.toString().trim();
-  const executablePath = execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim();
-  browser = await chromium.launch({ executablePath, args: ["--disable-quic"] });
+  browser = await launchChromium();
 });
 
 afterAll(async () => {
@@ -76,6 +81,25 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
     expect(troubles).toEqual([]);
     await context.close();
   });
+});
+
+it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {
+  const { url, token } = await mesh.client.createApiToken("viewer", { role: "reader" });
+  const page = await browser.newPage({ ignoreHTTPSErrors: true });
+  await page.goto(`${url}/#/job/1`);
+  const logIn = async (text: string): Promise<void> => {
+    await page.getByLabel("Token").fill(text);
+    await page.keyboard.press("Enter");
+  };
+  await logIn("gmt_wrong");
+  await page.getByText("the mesh does not know this token").waitFor();
+  expect(await faultsOf(page)).toEqual([]);
+  await logIn(token);
+  await page.getByLabel("Only lines with").fill("LOSS=2");
+  await expect.poll(() => page.getByLabel("Output", { exact: true }).textContent()).toBe("loss=2");
+  expect(await page.getByRole("button", { name: "Cancel job" }).count()).toBe(0);
+  await page.getByRole("button", { name: "Log out" }).click();
+  await page.getByRole("heading", { name: "Log in" }).waitFor();
 });
 
 it("a change is seen without a reload, and a log is only text", async () => {

@@ -78,7 +78,7 @@ const daemonRooms: readonly Room[] = [
     "scheduler/model",
   ]),
   room("daemon/security", []),
-  room("daemon/http", ["daemon/security"]),
+  room("daemon/http", ["daemon/security", "package"]),
   room("daemon/http/batch-ai", [
     "daemon/http",
     "daemon/api",

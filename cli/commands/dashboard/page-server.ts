@@ -4,22 +4,12 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { pageFile, pageHeaders } from "../../../package/page-files.ts";
 import type { Connection } from "../../client/connection.ts";
-import { pageFile } from "./page-files.ts";
 import { passCall, type Answer } from "./pass-call.ts";
 
 const bodyBytesMax = 65_536;
 const callsPath = "gpumesh.v1.Api/";
-
-/** The page uses only itself, and no other page can show it or learn its address. */
-const headers = {
-  "cache-control": "no-store",
-  "content-security-policy":
-    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-  "cross-origin-resource-policy": "same-origin",
-  "referrer-policy": "no-referrer",
-  "x-content-type-options": "nosniff",
-};
 
 export interface PageServer {
   /** Whoever has this link acts as the user. */
@@ -58,7 +48,7 @@ async function respond(
   const gone = new AbortController();
   reply.on("close", () => gone.abort(new Error("the page was closed")));
   const { status, type, body } = await answerTo(connection, root, question, gone.signal);
-  reply.writeHead(status, { ...headers, "content-type": type });
+  reply.writeHead(status, { ...pageHeaders, "content-type": type });
   await pipeline(Readable.from(body), reply);
 }
 
@@ -80,7 +70,7 @@ async function answerTo(
     if (body === null) return text(413, "This is too long.");
     return passCall(connection, name.slice(callsPath.length), body, signal);
   }
-  const file = method === "GET" ? pageFile(name === "" ? "index.html" : name) : null;
+  const file = method === "GET" ? pageFile(name) : null;
   return file === null
     ? text(404, "There is no such file.")
     : { status: 200, type: file.type, body: [file.content] };

@@ -20,6 +20,7 @@ const passed = [
   "GetSweep",
   "ListSweeps",
   "ListVoters",
+  "GetUsage",
   "CancelJob",
   "DrainNodes",
   "ResumeNodes",

@@ -64,6 +64,8 @@ export async function answerLink(
     const end = to === "" ? size : Math.min(size, Number(to) + 1);
     const whole = {
       "content-type": "application/octet-stream",
+      // The dashboard has the same origin, and no browser may take a job's file for a part of it.
+      "x-content-type-options": "nosniff",
       "content-length": String(end - offset),
       "accept-ranges": "bytes",
     };

@@ -3,7 +3,7 @@ import { stripTypeScriptTypes } from "node:module";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const folder = join(import.meta.dirname, "../../../dashboard");
+const folder = join(import.meta.dirname, "../dashboard");
 
 const types: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
@@ -11,6 +11,18 @@ const types: Readonly<Record<string, string>> = {
   ".js": "text/javascript; charset=utf-8",
   ".ts": "text/javascript; charset=utf-8",
 };
+
+/** The page uses only itself, and no other page can show it or learn its address. */
+export const pageHeaders = {
+  "cache-control": "no-store",
+  "content-security-policy":
+    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  "cross-origin-resource-policy": "same-origin",
+  "referrer-policy": "no-referrer",
+  "x-content-type-options": "nosniff",
+};
+
+const known = new Map<string, PageFile>();
 
 export interface PageFile {
   readonly type: string;
@@ -21,7 +33,14 @@ export interface PageFile {
  * A file of the page, or null if it has none of this name. `npm run package` makes one page.js of all modules. In a
  * checkout the browser gets the modules one by one, without their types.
  */
-export function pageFile(name: string): PageFile | null {
+export function pageFile(asked: string): PageFile | null {
+  const name = asked || "index.html";
+  const file = known.get(name) ?? read(name);
+  if (file !== null) known.set(name, file);
+  return file;
+}
+
+function read(name: string): PageFile | null {
   const type = /^[a-z][a-z-]*\.[a-z]+$/.test(name) ? types[extname(name)] : undefined;
   if (type === undefined) return null;
   if (existsSync(join(folder, name)) && !name.endsWith(".ts"))

@@ -1,0 +1,49 @@
+import { h, type ComponentChild } from "preact";
+
+/** The token stays in this tab, until the tab is closed. */
+const key = "gpumesh-token";
+
+/** The header with which the page calls a daemon's HTTPS port; none before somebody has given a token. */
+export function authorization(): Readonly<Record<string, string>> {
+  const token = sessionStorage.getItem(key);
+  return token === null ? {} : { authorization: `Bearer ${token}` };
+}
+
+/** @param refusal what the mesh said of the last token */
+export function logInView(refusal: string, given: () => void): ComponentChild {
+  const onSubmit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    const field = (event.target as HTMLFormElement).elements.namedItem("token") as HTMLInputElement;
+    sessionStorage.setItem(key, field.value.trim());
+    given();
+  };
+  const input = h("input", {
+    name: "token",
+    type: "password",
+    required: true,
+    pattern: "\\s*gmt_[\\w\\-]+\\s*",
+  });
+  return h(
+    "form",
+    { onSubmit },
+    h("h1", { tabIndex: -1 }, "Log in"),
+    h(
+      "p",
+      null,
+      "An owner of the mesh makes you a token: ",
+      h("code", null, "gpumesh api-token create NAME --role reader"),
+    ),
+    sessionStorage.getItem(key) !== null && h("p", { role: "alert" }, refusal),
+    h("label", null, "Token ", input),
+    " ",
+    h("button", null, "Log in"),
+  );
+}
+
+export function logOutButton(): ComponentChild {
+  const onClick = (): void => {
+    sessionStorage.removeItem(key);
+    location.reload();
+  };
+  return sessionStorage.getItem(key) !== null && h("button", { onClick }, "Log out");
+}
