@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,17 +8,13 @@ import { TestMesh } from "../cluster/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
+import { ownTicks, residentMb, ticksOf, ticksPerSecond, withChildren } from "./process-use.ts";
 
 const gpuCount = 8;
 const secondsDefault = 120;
 /** By then the garbage of the start has been collected, and work that is done a few times a minute has been done. */
 const restS = 60;
 const voters = 3;
-/**
- * The frequency of the clock in which the kernel counts processor time. It is the same on all Linux machines
- * (sysconf(_SC_CLK_TCK)).
- */
-const ticksPerSecond = 100;
 
 /**
  * Measures the resident memory and processor time of a daemon and its children, ended ones included. The daemon does
@@ -94,47 +90,4 @@ async function watch(daemon: number, seconds: number): Promise<BenchResult> {
     `processor time of a core:   daemon ${result.daemonPercentOfCore} %, with its children ${result.percentOfCore} %`,
   ];
   return { table: table.join("\n"), result };
-}
-
-/** The ticks of the process and its children, including those that have ended. */
-function ticksOf(daemon: number): number {
-  const ticks = withChildren(daemon).flatMap((pid) => statOf(pid)?.slice(11, 15).map(Number) ?? []);
-  return ticks.reduce((sum, each) => sum + each, 0);
-}
-
-function ownTicks(pid: number): number {
-  const [user, system] = statOf(pid)?.slice(11, 13).map(Number) ?? [];
-  return (user ?? 0) + (system ?? 0);
-}
-
-/** The process and all its descendants. */
-function withChildren(root: number): readonly number[] {
-  const parents = readdirSync("/proc")
-    .map(Number)
-    .filter((pid) => pid > 0)
-    .map((pid) => ({ pid, parent: Number(statOf(pid)?.[1]) }));
-  const below = (pid: number): readonly number[] => [
-    pid,
-    ...parents.filter(({ parent }) => parent === pid).flatMap((child) => below(child.pid)),
-  ];
-  return below(root);
-}
-
-/** The fields of /proc/PID/stat from the third (the state) on; undefined if the process has ended. */
-function statOf(pid: number): readonly string[] | undefined {
-  return read(`/proc/${pid}/stat`)
-    ?.replace(/^.*\) /s, "")
-    .split(" ");
-}
-
-function residentMb(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+) kB$/m.exec(read(`/proc/${pid}/status`) ?? "")?.[1] ?? 0) / 1_000;
-}
-
-function read(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
-  }
 }

@@ -1,0 +1,89 @@
+import { randomUUID } from "node:crypto";
+import { createSecureContext } from "node:tls";
+import { fetchAuthority, openJoiningChannel, unusedCredentials } from "../../../daemon/mesh/channels.ts";
+import { Directory } from "../../../daemon/mesh/directory.ts";
+import { membersOf, witnessesOf } from "../../../daemon/mesh/directory-wire.ts";
+import { createKeyAndRequest } from "../../../daemon/security/ca.ts";
+import { parseJoinToken, type JoinToken } from "../../../daemon/security/join-token.ts";
+import type { JoinReply__Output } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
+import { loadMesh } from "../../../proto/load.ts";
+import type { TestMesh } from "../../cluster/test-mesh.ts";
+import { LightPeers } from "./light-peers.ts";
+import { PlayedNode } from "./played-node.ts";
+
+const joinMsMax = 30_000;
+
+type Key = Awaited<ReturnType<typeof createKeyAndRequest>>;
+
+/** The played nodes of a mesh. Each joins with the token, and has a certificate and connections of its own. */
+export class Crowd {
+  readonly nodes: PlayedNode[] = [];
+  readonly #addresses: ReadonlyMap<string, string>;
+  readonly #token: JoinToken;
+  readonly #authorityPem: string;
+  /** One key serves all, because making it costs the mesh nothing. */
+  readonly #key: Key;
+  #named = 0;
+
+  private constructor(mesh: TestMesh, token: JoinToken, authorityPem: string, key: Key) {
+    this.#addresses = new Map(mesh.daemons.map(({ name, address }) => [name, address]));
+    this.#token = token;
+    this.#authorityPem = authorityPem;
+    this.#key = key;
+  }
+
+  static async of(mesh: TestMesh): Promise<Crowd> {
+    const parsed = parseJoinToken(mesh.token);
+    if (parsed.kind === "fault") throw new Error(parsed.message);
+    const { token } = parsed;
+    const authorityPem = await fetchAuthority(token.address, token.digest);
+    return new Crowd(mesh, token, authorityPem, await createKeyAndRequest("played"));
+  }
+
+  /** Lets nodes join, so many at a time. Resolves when `count` of them have a lease. */
+  async growTo(count: number, atOnce: number): Promise<void> {
+    const work = async (): Promise<void> => {
+      while (this.#named < count) await this.#join(`played-${(this.#named += 1)}`);
+    };
+    await Promise.all(Array.from({ length: atOnce }, work));
+  }
+
+  stop(): void {
+    for (const node of this.nodes) node.stop();
+  }
+
+  async #join(name: string): Promise<void> {
+    const { meshId, certificate, directory } = await this.#ask(name);
+    if (directory === null) throw new Error(`${name} was told nothing of the mesh`);
+    const real = membersOf(directory).filter((member) => this.#addresses.has(member.name));
+    const secure = createSecureContext({
+      ca: this.#authorityPem,
+      cert: certificate,
+      key: this.#key.privateKeyPem,
+    });
+    const peers = new LightPeers(this.#addresses, secure);
+    const node = new PlayedNode(name, new Directory(meshId, real, witnessesOf(directory)), peers);
+    this.nodes.push(node);
+    await node.leased;
+  }
+
+  #ask(name: string): Promise<JoinReply__Output> {
+    const { address, id: tokenId, secret: tokenSecret } = this.#token;
+    const channelOverride = openJoiningChannel(address, this.#authorityPem);
+    const client = new (loadMesh().Join)(address, unusedCredentials, { channelOverride });
+    const request = {
+      requestId: randomUUID(),
+      tokenId,
+      tokenSecret,
+      name,
+      certificateRequest: this.#key.requestPem,
+    };
+    return new Promise((resolve, reject) => {
+      client.join(request, { deadline: Date.now() + joinMsMax }, (error, reply) => {
+        channelOverride.close();
+        if (reply === undefined) reject(error);
+        else resolve(reply);
+      });
+    });
+  }
+}
