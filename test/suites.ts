@@ -225,6 +225,16 @@ export const testSuites: readonly TestSuite[] = [
   },
   {
     kind: "tests",
+    name: "endurance",
+    stage: "long",
+    include: ["test/endurance/**/*.test.ts"],
+    needs: ["root", "storage servers"],
+    workers: 2,
+    testTimeoutMs: 1_200_000,
+    limitMinutes: 40,
+  },
+  {
+    kind: "tests",
     name: "monitoring",
     stage: "long",
     include: ["test/monitoring/**/*.test.ts"],

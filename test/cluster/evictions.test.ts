@@ -1,4 +1,3 @@
-import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Job } from "../../cli/client/client.ts";
@@ -14,14 +13,8 @@ beforeAll(async () => {
   mesh = await TestMesh.start({
     daemons: 3,
     slots: 1,
-    beforeStart: ({ name, folder }) => {
-      const path = join(folder, "daemon.json");
-      const config = JSON.parse(readFileSync(path, "utf8")) as object;
-      writeFileSync(
-        path,
-        JSON.stringify({ ...config, cloud: clouds[name], metadataUrl: serviceOf(name).url }),
-      );
-    },
+    beforeStart: (daemon) =>
+      daemon.configure({ cloud: clouds[daemon.name], metadataUrl: serviceOf(daemon.name).url }),
   });
 });
 afterAll(async () => {

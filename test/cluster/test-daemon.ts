@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from "node:child_process";
-import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import {
@@ -62,6 +62,15 @@ export class TestDaemon {
     return { code, output };
   }
 
+  /** Changes settings in its data folder, for its next start. */
+  configure(settings: Readonly<Record<string, unknown>>): void {
+    const path = join(this.folder, "daemon.json");
+    writeFileSync(
+      path,
+      JSON.stringify({ ...(JSON.parse(readFileSync(path, "utf8")) as object), ...settings }),
+    );
+  }
+
   /** Resolves once the daemon serves. */
   async start(): Promise<void> {
     const ready = join(this.folder, "ready");
@@ -105,7 +114,7 @@ export class TestDaemon {
    * commands.
    */
   async killNode(): Promise<void> {
-    const alive = (): readonly number[] => [...this.processes(), ...this.#processesWith(`${this.folder}\0`)];
+    const alive = (): readonly number[] => [...this.processes(), ...this.processesWith(`${this.folder}\0`)];
     const ended = this.#end("SIGKILL");
     const base = this.#cgroup();
     if (base !== null && existsSync(base)) await killCgroup(base);
@@ -133,7 +142,7 @@ export class TestDaemon {
 
   /** The shims, watcher and ranks of this node: all processes with its data folder in their arguments or environment. */
   processes(): readonly number[] {
-    return this.#processesWith(`${this.folder}/`);
+    return this.processesWith(`${this.folder}/`);
   }
 
   /** Whether the daemon was started and has ended, by itself or by a signal. */
@@ -160,7 +169,7 @@ export class TestDaemon {
   }
 
   /** The processes with the text in their arguments or environment, except the daemon itself. */
-  #processesWith(text: string): readonly number[] {
+  processesWith(text: string): readonly number[] {
     const holds = (pid: number): boolean => {
       try {
         const environment = readFileSync(`/proc/${pid}/environ`, "utf8");

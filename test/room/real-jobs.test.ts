@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { TestMesh } from "../cluster/test-mesh.ts";
@@ -17,12 +17,9 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
   mesh = await TestMesh.start({
     daemons: 1,
     slots: 8,
-    beforeStart: ({ folder }) => {
-      const path = join(folder, "daemon.json");
-      const { bsize, blocks } = statfsSync(folder);
-      const outputShare = (100 * limitBytes) / (bsize * blocks);
-      const config = JSON.parse(readFileSync(path, "utf8")) as object;
-      writeFileSync(path, JSON.stringify({ ...config, keepOutputMs: 100_000, outputShare }));
+    beforeStart: (daemon) => {
+      const { bsize, blocks } = statfsSync(daemon.folder);
+      daemon.configure({ keepOutputMs: 100_000, outputShare: (100 * limitBytes) / (bsize * blocks) });
     },
   });
   const [daemon] = mesh.daemons;

@@ -13,7 +13,7 @@ import {
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 
-const folder = "/var/cache/gpumesh-tests/vm";
+const folder = "/var/cache/gpumesh-tests/vm-2";
 /** In the order in which they need each other. Debian's kernel has ext4 built in, but no driver for qemu's disks. */
 const modules = [
   "virtio_ring",
@@ -24,7 +24,9 @@ const modules = [
   "virtio_blk",
   "virtio_console",
 ];
-const packages = ["systemd", "systemd-sysv", "dbus", "libpam-systemd"];
+const packages = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "kmod"];
+/** Clients and servers of the file systems that only a kernel mounts. apt installs them, because debootstrap cannot order them. */
+const fileSharing = ["nfs-common", "cifs-utils", "nfs-ganesha-vfs", "samba", "procps"];
 /** Without the folder var/log/journal, systemd keeps its journal in memory. */
 const unneeded = [
   "usr/share/doc",
@@ -35,7 +37,18 @@ const unneeded = [
   "var/log/journal",
 ];
 /** Each service costs seconds, because every instruction is emulated. */
-const unneededUnits = ["e2scrub_reap.service", "getty.target", "systemd-update-utmp.service"];
+const unneededUnits = [
+  "e2scrub_reap.service",
+  "getty.target",
+  "systemd-update-utmp.service",
+  "nfs-client.target",
+  "nfs-ganesha.service",
+  "nfs-ganesha-lock.service",
+  "nmbd.service",
+  "rpcbind.service",
+  "samba-ad-dc.service",
+  "smbd.service",
+];
 const DISK_SIZE = "3G";
 
 /** Each line is a command in base64. Its output goes back, then a zero byte and its exit code. */
@@ -95,7 +108,7 @@ export async function vmImage(): Promise<VmImage> {
   mkdirSync(work, { recursive: true });
   await makeKernel(work, image);
   const next = `${image.disk}.next`;
-  await makeDisk(join(work, "root"), next);
+  await makeDisk(join(work, "root"), join(work, "kernel/lib/modules"), next);
   rmSync(work, { recursive: true });
   renameSync(next, image.disk);
   return image;
@@ -121,8 +134,14 @@ async function makeKernel(work: string, { kernel, initrd }: VmImage): Promise<vo
   await run("sh", ["-c", 'find . | busybox cpio -o -H newc 2>/dev/null >"$1"', "sh", initrd], first);
 }
 
-async function makeDisk(root: string, disk: string): Promise<void> {
+async function makeDisk(root: string, kernelModules: string, disk: string): Promise<void> {
   await run("debootstrap", ["--variant=minbase", `--include=${packages.join(",")}`, "bookworm", root]);
+  // No package may start its service on this machine.
+  writeProgram(join(root, "usr/sbin/policy-rc.d"), "#!/bin/sh\nexit 101\n");
+  const install = ["apt-get", "install", "-y", "--no-install-recommends", ...fileSharing];
+  await run("chroot", [root, "env", "DEBIAN_FRONTEND=noninteractive", ...install]);
+  await run("cp", ["-a", kernelModules, join(root, "usr/lib")]);
+  await run("chroot", [root, "depmod", only(kernelModules, "cloud")]);
   for (const path of unneeded) rmSync(join(root, path), { recursive: true, force: true });
   writeProgram(join(root, "usr/local/sbin/test-shell"), shell);
   writeFileSync(join(root, "etc/systemd/system/test-shell.service"), shellUnit);
