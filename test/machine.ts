@@ -46,6 +46,7 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     works("prometheus", ["--version"]) && works("promtool", ["--version"])
       ? undefined
       : "no prometheus and promtool (install prometheus)",
+  tmux: () => (works("tmux", ["-V"]) ? undefined : "no tmux command (install tmux)"),
   chromium: () => (works("chromium", ["--version"]) ? undefined : "no chromium command (install chromium)"),
   "storage servers": () => {
     if (!existsSync(join(storageServers, "azurite")))

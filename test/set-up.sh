@@ -75,6 +75,7 @@ if [ "${1:-}" = all ]; then
   want fuse3 command -v fusermount3
   want samba command -v smbd
   want sshfs command -v sshfs
+  want tmux command -v tmux
   want chromium command -v chromium
   want openssh-sftp-server test -x /usr/lib/openssh/sftp-server
 fi

@@ -7,6 +7,7 @@ export type Need =
   | "strace"
   | "prometheus"
   | "chromium"
+  | "tmux"
   | "storage servers"
   | "faketime"
   | "docker"
@@ -252,6 +253,16 @@ export const testSuites: readonly TestSuite[] = [
     workers: 1,
     testTimeoutMs: 120_000,
     limitMinutes: 5,
+  },
+  {
+    kind: "tests",
+    name: "manual",
+    stage: "ci",
+    include: ["test/manual/**/*.test.ts"],
+    needs: ["root", "tmux"],
+    workers: 2,
+    testTimeoutMs: 120_000,
+    limitMinutes: 10,
   },
   {
     kind: "tests",

@@ -1,0 +1,171 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { commandLines } from "./command-lines.ts";
+import { environmentFor } from "./shell.ts";
+
+// Each command of the manual runs against one development mesh and has to succeed, unless it is named below.
+
+const dir = mkdtempSync(join(tmpdir(), "gm-"));
+const data = join(dir, "home/.gpumesh-dev");
+const env = environmentFor({ dir, contextDir: join(data, "context") });
+/** Nothing listens here. It takes the place of every server that the manual names. */
+const nowhere = "https://127.0.0.1:1";
+
+const writes =
+  "cd $AZ_BATCHAI_JOB_TEMP; mkdir runs; echo accuracy=0.9 | tee model.pt runs/1 metrics.csv config.json";
+/** Jobs are submitted when a command first needs them: the first commands ask for whole nodes. */
+const running = lazily(async () => {
+  const id = await typed(`gpumesh run -d --slots 4 -- sh -c '${writes}; exec sleep 900'`);
+  await run(`gpumesh job logs -f ${id}`, /accuracy/);
+  return id;
+});
+const sweep = lazily(async () => {
+  const id = await typed("gpumesh sweep create sweep.json");
+  await expect.poll(() => typed(`gpumesh sweep show ${id}`)).toContain("2 succeeded");
+  return id;
+});
+
+/** The manual's names and numbers, and what they are in this mesh. */
+const names: readonly (readonly [RegExp, (page: string) => string | Promise<string>])[] = [
+  [/(?<=job .*)\b(?:12|1|2)(?= [^1]|$)/, running],
+  [/12 13 14_7/, ended],
+  [/(?<=job wait )12/, () => typed("gpumesh job submit --array 0-9 job.json")],
+  [/(?<=sweep [a-z-]+ )12/, sweep],
+  [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
+  [/(?<=--rank )3/, () => "0"],
+  [/(?<=-- )nvidia-smi/, () => "true"],
+  [
+    /(?<=join-token revoke ).*/,
+    async () => /gpumesh1\/\S+/.exec(await typed("gpumesh join-token"))?.[0] ?? "",
+  ],
+  [/(?<=json api-token create )nightly(?= --role contributor)/, () => "weekly"],
+  [/nightly(?= --role owner)/, () => "hourly"],
+  [/(?<=remove )gpu-7(?= --now)/, () => "dev2"],
+  [/(?<!--name )\b(?:gpu-12|gpu-1|gpu-7|n4)\b/, () => "dev3"],
+  [/\b(?:gpu-13|gpu-2)\b/, () => "dev2"],
+  [/gpu-3/, () => "dev1"],
+  [/torchrun/, () => join(dir, "bin/torchrun")],
+  [/(?<=tar c )(?:results|\/var\/log)/, () => `-C ${env.HOME} mnist`],
+  [/10\.0\.7\.4 .*/, () => addresses().join(" ")],
+  [/\/var\/lib\/gpumesh/, () => typed("gpumesh up --stop").then(() => join(data, "dev1"))],
+  [/\bcloud\b/, (page) => (page === "README.md" ? "first" : "cloud")],
+  [/https:\/\/hooks.*/, () => nowhere],
+  [/\/usr\/local\/bin\/page-me/, () => "/bin/true"],
+  [/--mail .*/, () => "--mail root@localhost"],
+  [/--from \S+ --until \S+/, () => `--from ${inDays(1)} --until ${inDays(2)}`],
+  [/SUBNET-ID/, () => `${subnet} --endpoint ${nowhere} --authority ${nowhere}`],
+  [/(?<=--port )7070|(?<=-L )9000/, () => "0"],
+];
+
+/** Commands that go on until Ctrl-C, and what they have printed by then. */
+const goOn: readonly (readonly [RegExp, RegExp])[] = [
+  [/job logs -f|files tail -f/, /accuracy=0\.9/],
+  [/dashboard|job forward/, /http:\/\/(?:localhost|127\.0\.0\.1):\d+/],
+  [/events -f/, /job/],
+];
+
+/** Commands for a situation that this mesh is not in, and how it says so. */
+const refusals: readonly (readonly [RegExp, RegExp])[] = [
+  [/shell --gpus/, /no node of pool default has any/],
+  [/shell --gpu /, /pool research has no node yet/],
+  [/simulate queue/, /has no job that ran on GPUs/],
+  [/resubmit-failed/, /no trial of sweep \d+ has failed/],
+  [/confirm-dead/, /Make sure that the machine is off/],
+  [/mesh upgrade/, /Upgrade one machine first/],
+  [/recover .* --yes/, /is already the only member/],
+];
+
+/** These take nodes away or need the daemons stopped, so they come last. */
+const last = /node remove|mesh recover|mesh record|simulate replay/;
+
+const subnet = "/subscriptions/s/resourceGroups/g/providers/Microsoft.Network/virtualNetworks/v/subnets/n";
+const small = { slotsPerNode: 1, customToolkitSettings: { commandLine: "echo accuracy=0.9" } };
+const files: Readonly<Record<string, string>> = {
+  "home/job.json": JSON.stringify(small),
+  "home/job.yaml": JSON.stringify(small),
+  "home/sweep.json": JSON.stringify({ name: "search", parameters: { LR: { values: [1, 2] } }, job: small }),
+  "home/pool.yaml": "{}",
+  "home/train.py": "",
+  "home/eval.py": "",
+  "home/key.txt": "key",
+  "home/id_ed25519.pub": "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",
+  "home/mnist/digits": "0123",
+  "home/nodes.csv": "sn,cpu_milli,memory_mib,gpu,model\na,64000,262144,2,P100\n",
+  "home/pods.csv": "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec\np,1000,1024,1,1000,\n",
+  // Programs that machines of a real mesh have. None of these reaches another machine.
+  "bin/torchrun": "#!/bin/sh",
+  "bin/sendmail": "#!/bin/sh",
+  "home/examples/providers/aws/create": "#!/bin/sh\nexit 1",
+  "home/examples/providers/aws/delete": "#!/bin/sh\nexit 1",
+  "home/examples/providers/aws/list": "#!/bin/sh\necho []",
+};
+
+beforeAll(async () => {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, path)), { recursive: true });
+    writeFileSync(join(dir, path), text, { mode: 0o755 });
+  }
+  await typed("gpumesh up --dev 3 --slots 8");
+});
+afterAll(async () => {
+  await typed("gpumesh up --stop");
+  rmSync(dir, { recursive: true, maxRetries: 10 });
+});
+
+const lines = commandLines();
+it.each([...lines.filter(([, line]) => !last.test(line)), ...lines.filter(([, line]) => last.test(line))])(
+  "%s: %s",
+  async (page, line) => {
+    let local = line;
+    for (const [name, here] of names) if (name.test(local)) local = local.replace(name, await here(page));
+    const [until, refusal] = [goOn, refusals].map((table) => table.find(([which]) => which.test(line))?.[1]);
+    const { code, output } = await run(local, until);
+    const expected = until ?? refusal;
+    if (expected !== undefined) expect(output).toMatch(expected);
+    if (until === undefined) expect(code === 0, `${local}\n${output}`).toBe(refusal === undefined);
+  },
+);
+
+async function run(line: string, until?: RegExp): Promise<{ code: number | null; output: string }> {
+  const shell = spawn("bash", ["-o", "pipefail", "-c", line], { env, cwd: env.HOME, timeout: 60_000 });
+  shell.stdin.end(/secret set|job remove/.test(line) ? "y\n" : "");
+  let output = "";
+  for (const stream of [shell.stdout, shell.stderr])
+    stream.setEncoding("utf8").on("data", (text: string) => {
+      output += text;
+      if (until?.test(output) === true) shell.kill("SIGINT");
+    });
+  await once(shell, "close");
+  return { code: shell.exitCode, output };
+}
+
+/** What a command prints that has to succeed. */
+async function typed(line: string): Promise<string> {
+  const { code, output } = await run(`${line} 2>errors || { cat errors; false; }`);
+  if (code !== 0) throw new Error(`${line}: ${output}`);
+  return output.trim();
+}
+
+async function ended(): Promise<string> {
+  const id = await typed("gpumesh job submit job.json");
+  await typed(`gpumesh job wait ${id}`);
+  return id;
+}
+
+function lazily(make: () => Promise<string>): () => Promise<string> {
+  let made: Promise<string> | undefined;
+  return () => (made ??= make());
+}
+
+function addresses(): readonly string[] {
+  const context = readFileSync(join(env.GPUMESH_CONTEXT, "context.json"), "utf8");
+  return (JSON.parse(context) as { addresses: string[] }).addresses;
+}
+
+function inDays(days: number): string {
+  return new Date(Date.now() + days * 86_400_000).toISOString();
+}
