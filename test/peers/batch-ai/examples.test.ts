@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "../../../daemon/api/api.fixture.ts";
+import type { ApiContext } from "../../../daemon/api/api-context.ts";
 import { answerPeople } from "../../../daemon/http/batch-ai/answer-people.ts";
 import { createAuthority } from "../../../daemon/security/ca.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
@@ -60,7 +61,11 @@ it("takes the request of every published example, and gives an answer that the d
     token: { ...token, expiresAt: NOW + 1 },
   } as const;
   await propose(store, made);
-  const context = contextOf(store, { ownProviders: ["local"] });
+  // The node makes the folder of the file server.
+  const said = [{ data: Buffer.from("/mnt/data/files") }, { exit: { code: 0 } }];
+  const tunnel = (): unknown => Object.assign(said.values(), { write() {}, end() {} });
+  const peers = { line: () => ({ peer: { tunnel } }) } as unknown as ApiContext["peers"];
+  const context = contextOf(store, { ownProviders: ["local"], peers });
 
   expect(examples).toHaveLength(29);
   for (const name of [...order, ...others, ...last]) {
