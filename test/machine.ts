@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Need } from "./suites.ts";
+import type { Need } from "./runner/suite.ts";
 
 export const repositoryRoot = join(import.meta.dirname, "..");
 

@@ -5,7 +5,8 @@ import { z } from "zod";
 import { repositoryRoot, whyNot } from "./machine.ts";
 import { packPrograms } from "./runner/pack-programs.ts";
 import { runSuite } from "./runner/run-suite.ts";
-import { suites, type Stage, type Suite, type TestSuite } from "./suites.ts";
+import type { Stage, Suite, TestSuite } from "./runner/suite.ts";
+import { suites } from "./suites.ts";
 
 /**
  * Runs the suites of one stage that this machine can run, and names the others with the reason. The last line is

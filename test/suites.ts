@@ -1,63 +1,4 @@
-/** What a machine must have before a suite can run there; test/machine.ts knows how to find out. */
-export type Need =
-  | "root"
-  | "network namespaces"
-  | "mpi"
-  | "torch"
-  | "strace"
-  | "prometheus"
-  | "chromium"
-  | "tmux"
-  | "storage servers"
-  | "faketime"
-  | "docker"
-  | "debootstrap"
-  | "qemu"
-  | "shared data"
-  | "release";
-
-/**
- * Which command runs a suite: `npm test`, which people run; `.ci/run`, which runs those too; or `npm run test:long`, for what random histories find
- * now and then.
- */
-export type Stage = "test" | "ci" | "long";
-
-/** Tests or checks that run in one process of their own. */
-export type Suite = TestSuite | Program;
-
-/** Test files that vitest runs. */
-export type TestSuite = {
-  readonly kind: "tests";
-  readonly name: string;
-  readonly stage: Stage;
-  /** The test files, as globs relative to the repository root. Every test file belongs to exactly one suite. */
-  readonly include: readonly string[];
-  readonly exclude?: readonly string[];
-  readonly needs: readonly Need[];
-  /**
-   * How many files run at a time. Most tests with real daemons wait, so two run well on two cores. Tests of losses need the
-   * machine for themselves, because a daemon has to be back in time. Those of "all cores" share their processes too, so that
-   * the code is loaded once for each core: a test there puts back what it changes of its process.
-   */
-  readonly workers: "all cores" | 1 | 2;
-  readonly testTimeoutMs: number;
-  /** The whole suite is stopped, and has failed, after this long. */
-  readonly limitMinutes: number;
-};
-
-/**
- * An npm script that passes when it exits with 0. It counts as one test, unless its last line is a JSON object with the
- * counts `passed` and `failed`.
- */
-export type Program = {
-  readonly kind: "program";
-  readonly name: string;
-  readonly stage: Stage;
-  readonly script: string;
-  readonly args: readonly string[];
-  readonly needs: readonly Need[];
-  readonly limitMinutes: number;
-};
+import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const lastingFiles =
@@ -84,6 +25,13 @@ const raceFiles = "daemon/agent/process-races.test.ts";
 /** As many jobs as a busy mesh runs in months: their folders are real. */
 const manyJobFiles = "test/room/{hundred-thousand,real}-jobs.test.ts";
 
+/** Further kinds of losses, networks and installations. CI has one of each, and the simulators. */
+const variantFiles = [
+  "test/faults/{mpi-makes,stall,upgrade,witnesses}.test.ts",
+  "test/hosts/{addresses,mpi-faults,network,torch,*.docker}.test.ts",
+  "test/install/{install,systemd}.test.ts",
+];
+
 /** The suites of vitest, in the order in which they run. vitest.config.ts makes one project out of each. */
 export const testSuites: readonly TestSuite[] = [
   {
@@ -108,7 +56,7 @@ export const testSuites: readonly TestSuite[] = [
     include: processFiles,
     exclude: [raceFiles],
     needs: [],
-    workers: 1,
+    workers: 2,
     testTimeoutMs: 30_000,
     limitMinutes: 10,
   },
@@ -158,6 +106,7 @@ export const testSuites: readonly TestSuite[] = [
     name: "faults",
     stage: "ci",
     include: ["test/faults/**/*.test.ts"],
+    exclude: variantFiles,
     needs: ["mpi"],
     workers: 1,
     testTimeoutMs: 120_000,
@@ -166,7 +115,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "clocks",
-    stage: "ci",
+    stage: "long",
     include: ["test/clocks/**/*.test.ts"],
     needs: ["faketime"],
     workers: 1,
@@ -198,6 +147,7 @@ export const testSuites: readonly TestSuite[] = [
     name: "install",
     stage: "ci",
     include: ["test/install/**/*.test.ts"],
+    exclude: variantFiles,
     needs: ["root", "network namespaces", "debootstrap", "faketime"],
     workers: 1,
     testTimeoutMs: 300_000,
@@ -277,7 +227,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "storage",
-    stage: "ci",
+    stage: "long",
     include: [storageFiles],
     needs: ["root", "strace"],
     workers: 1,
@@ -319,7 +269,7 @@ export const testSuites: readonly TestSuite[] = [
     name: "hosts",
     stage: "ci",
     include: ["test/hosts/**/*.test.ts"],
-    exclude: [containerFiles],
+    exclude: variantFiles,
     needs: ["root", "network namespaces", "mpi", "torch"],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -328,7 +278,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "networks",
-    stage: "ci",
+    stage: "long",
     include: ["test/networks/**/*.test.ts"],
     needs: ["root", "network namespaces"],
     workers: 1,
@@ -340,10 +290,21 @@ export const testSuites: readonly TestSuite[] = [
     name: "containers",
     stage: "ci",
     include: [containerFiles],
+    exclude: variantFiles,
     needs: ["root", "network namespaces", "mpi", "docker"],
     workers: 1,
     testTimeoutMs: 120_000,
     limitMinutes: 20,
+  },
+  {
+    kind: "tests",
+    name: "variants",
+    stage: "long",
+    include: variantFiles,
+    needs: ["root", "network namespaces", "mpi", "torch", "docker", "debootstrap"],
+    workers: 1,
+    testTimeoutMs: 300_000,
+    limitMinutes: 40,
   },
   {
     kind: "tests",

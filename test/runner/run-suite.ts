@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { repositoryRoot } from "../machine.ts";
-import type { Program, Suite, TestSuite } from "../suites.ts";
+import type { Program, Suite, TestSuite } from "./suite.ts";
 import { endLeftBehind } from "./left-behind.ts";
 import { outcomeOfProgram, outcomeOfTests, type Exit, type Outcome } from "./outcome.ts";
 

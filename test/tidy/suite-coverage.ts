@@ -1,5 +1,5 @@
 import { matchesGlob } from "node:path";
-import type { TestSuite } from "../suites.ts";
+import type { TestSuite } from "../runner/suite.ts";
 import { isTest, type Complaint, type SourceFile } from "./source-file.ts";
 
 /** Finds test files that run in no suite, or in more than one. */

@@ -1,0 +1,60 @@
+/** What a machine must have before a suite can run there; test/machine.ts knows how to find out. */
+export type Need =
+  | "root"
+  | "network namespaces"
+  | "mpi"
+  | "torch"
+  | "strace"
+  | "prometheus"
+  | "chromium"
+  | "tmux"
+  | "storage servers"
+  | "faketime"
+  | "docker"
+  | "debootstrap"
+  | "qemu"
+  | "shared data"
+  | "release";
+
+/**
+ * Which command runs a suite: `npm test`, which people run; `.ci/run`, which runs those too; or `npm run test:long`, for what finds a fault only
+ * now and then.
+ */
+export type Stage = "test" | "ci" | "long";
+
+/** Tests or checks that run in one process of their own. */
+export type Suite = TestSuite | Program;
+
+/** Test files that vitest runs. */
+export type TestSuite = {
+  readonly kind: "tests";
+  readonly name: string;
+  readonly stage: Stage;
+  /** The test files, as globs relative to the repository root. Every test file belongs to exactly one suite. */
+  readonly include: readonly string[];
+  readonly exclude?: readonly string[];
+  readonly needs: readonly Need[];
+  /**
+   * How many files run at a time. Most tests with real daemons wait, so two run well on two cores. Tests of losses need the
+   * machine for themselves, because a daemon has to be back in time. Those of "all cores" share their processes too, so that
+   * the code is loaded once for each core: a test there puts back what it changes of its process.
+   */
+  readonly workers: "all cores" | 1 | 2;
+  readonly testTimeoutMs: number;
+  /** The whole suite is stopped, and has failed, after this long. */
+  readonly limitMinutes: number;
+};
+
+/**
+ * An npm script that passes when it exits with 0. It counts as one test, unless its last line is a JSON object with the
+ * counts `passed` and `failed`.
+ */
+export type Program = {
+  readonly kind: "program";
+  readonly name: string;
+  readonly stage: Stage;
+  readonly script: string;
+  readonly args: readonly string[];
+  readonly needs: readonly Need[];
+  readonly limitMinutes: number;
+};
