@@ -31,13 +31,14 @@ function usefulCommands(jobId: number, array: Job["array"]): string {
 /** A job that fits leaves the queue within this time. If it is still queued then, it waits for something. */
 const placementMs = 500;
 
-/** The job after `placementMs`, or as soon as it has left the queue. Null if it cannot be read. */
+/** The job after `placementMs`, or as soon as it has left the queue or is known to wait. Null if it cannot be read. */
 async function soonAfter(mesh: Mesh, jobId: number): Promise<Job | null> {
   let newest: Job | null = null;
   try {
     for await (const job of mesh.watch(jobId, { signal: AbortSignal.timeout(placementMs) })) {
       newest = job;
-      if (job.state !== "queued") break;
+      const mayFit = job.wait === null ? job.reason === "" : job.wait.nodesAvailable >= job.wait.nodesNeeded;
+      if (job.state !== "queued" || !mayFit) break;
     }
   } catch {
     // The time is over, or the job could not be read. It is queued in both cases.
