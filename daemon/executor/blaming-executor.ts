@@ -1,7 +1,8 @@
 import type { CommandExit, PartHandle } from "./executor.ts";
 import { tokenEntry } from "./part-folder.ts";
 import { ProcessExecutor } from "./process-executor.ts";
-import { environmentCarriers, sendSignal } from "./processes/processes.ts";
+import { environmentCarriers } from "./processes/carriers.ts";
+import { sendSignal } from "./processes/processes.ts";
 
 /** The exit code that shells give for a command that TERM has ended. */
 const EXIT_TERM = 143;

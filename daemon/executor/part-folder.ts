@@ -29,7 +29,8 @@ import {
   type PartHandle,
   type PartSetup,
 } from "./executor.ts";
-import { hasCode, isGone, limitMark } from "./processes/processes.ts";
+import { limitMark } from "./processes/carriers.ts";
+import { hasCode, isGone } from "./processes/processes.ts";
 
 export interface PartRecord extends PartHandle {
   readonly deadlineFile: string;

@@ -1,7 +1,8 @@
 import { readlinkSync } from "node:fs";
 import { ExecutorError, type ContainerSetup, type RegistryLogin } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
-import { environmentCarriers, isAlive, liveProcess } from "../processes/processes.ts";
+import { environmentCarriers } from "../processes/carriers.ts";
+import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";
 

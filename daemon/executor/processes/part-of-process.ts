@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { PartFolder, readIfThere, tokenEntry } from "../part-folder.ts";
-import { hasCode, isGone, limitMark } from "./processes.ts";
+import { limitMark } from "./carriers.ts";
+import { hasCode, isGone } from "./processes.ts";
 
 /**
  * The id of the part to which a process belongs: by its cgroup, which it cannot leave by itself, or by the marks of the

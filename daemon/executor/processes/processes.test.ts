@@ -2,7 +2,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { environmentCarriers, isAlive, liveProcess, parseStat, sendSignal } from "./processes.ts";
+import { environmentCarriers } from "./carriers.ts";
+import { isAlive, liveProcess, parseStat, sendSignal } from "./processes.ts";
 
 const tail = "S 41 42 43 0 -1 4194304 56 0 0 0 1 2 3 4 20 0 1 0 228893 2703360 312";
 
@@ -11,7 +12,15 @@ describe("parseStat", () => {
     const name = fc.string({ maxLength: 15 });
     fc.assert(
       fc.property(fc.oneof(name, fc.constantFrom(") R 1 (", "a b", "x)\n")), (text) => {
-        const stat = { pid: 99, state: "S", parent: 41, session: 43, startTime: 228893, cpuTicks: 10 };
+        const stat = {
+          pid: 99,
+          state: "S",
+          parent: 41,
+          session: 43,
+          startTime: 228893,
+          cpuTicks: 10,
+          isOfKernel: false,
+        };
         expect(parseStat(`99 (${text}) ${tail}\n`)).toEqual(stat);
       }),
     );
@@ -40,6 +49,20 @@ describe("processes", () => {
       expect(await environmentCarriers(entry)).toEqual([carrier.pid]);
     } finally {
       for (const child of [carrier, ...others]) child.kill("SIGKILL");
+    }
+  });
+
+  it("finds an entry behind 100 KB of others, and a process that began while another search ran", async () => {
+    const value = `${process.pid}-late`;
+    const earlier = environmentCarriers(`MARK=${value}`);
+    await Promise.resolve();
+    const env = { LONG: "x".repeat(100_000), MARK: value };
+    const carrier = spawn("sleep", ["100"], { env, stdio: "ignore" });
+    try {
+      const later = await Promise.all([`MARK=${value}`, "MARK=of-nobody"].map(environmentCarriers));
+      expect([await earlier, ...later]).toEqual([[], [carrier.pid], []]);
+    } finally {
+      carrier.kill("SIGKILL");
     }
   });
 

@@ -1,7 +1,5 @@
 /** What `/proc` says about processes. Each read expects that the process may be gone by then. */
-import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { findUser } from "../run-as.ts";
 
 export interface ProcessStat {
@@ -14,10 +12,14 @@ export interface ProcessStat {
   readonly startTime: number;
   /** CPU time, in clock ticks, of the process and of those of its children that have ended. */
   readonly cpuTicks: number;
+  /** A thread of the kernel, which runs no program. */
+  readonly isOfKernel: boolean;
 }
 
 /** The same on every Linux that Node runs on. */
 const TICK_MS = 10;
+/** In the flags of a process: proc_pid_stat(5) and include/linux/sched.h. */
+const PF_KTHREAD = 0x20_0000;
 
 /** Undefined if there is no such process, or only its zombie. */
 export function liveProcess(pid: number): ProcessStat | undefined {
@@ -50,7 +52,12 @@ export function parseStat(text: string): ProcessStat {
     startTime: Number(startTime),
     cpuTicks,
   };
-  return { pid: Number.parseInt(text, 10), state, ...numbers };
+  return {
+    pid: Number.parseInt(text, 10),
+    state,
+    ...numbers,
+    isOfKernel: (Number(fields[6]) & PF_KTHREAD) !== 0,
+  };
 }
 
 /** CPU time of these processes, and of those of their children that have ended. */
@@ -67,49 +74,6 @@ export function sessionMembers(session: number): readonly number[] {
     if (members.has(parent)) members.add(pid);
   return [...members];
 }
-
-/**
- * A second mark for processes that are known by an entry of their environment. Programs may write a title over the
- * environment (setproctitle, Perl's `$0`), or start others without one. The mark is a value for the limit on real-time
- * computing (RLIMIT_RTTIME of getrlimit(2), in µs). Children inherit that limit and nobody changes it. The value is
- * more than 30,000 years, so that it limits nothing.
- */
-export function limitMark(entry: string): string {
-  const digest = createHash("sha256").update(entry).digest().readBigUInt64BE();
-  return String((digest >> 4n) | (1n << 60n));
-}
-
-/**
- * Live processes that were executed with exactly `entry` (`NAME=value`) in their environment, or that have the limit
- * that goes with it. Processes that this user may not signal are left out: they are not ours to end.
- */
-export async function environmentCarriers(entry: string): Promise<readonly number[]> {
-  const needle = Buffer.from(`\0${entry}\0`);
-  const mark = limitMark(entry);
-  const isCarrier = async (pid: number): Promise<boolean> => {
-    try {
-      const limits = await readFile(`/proc/${pid}/limits`, "latin1");
-      if (limits.includes(mark)) return sendSignal(pid, 0) && liveProcess(pid) !== undefined;
-      const environment = await readFile(`/proc/${pid}/environ`);
-      const delimited = Buffer.concat([Buffer.of(0), environment, Buffer.of(0)]);
-      return delimited.includes(needle) && liveProcess(pid) !== undefined;
-    } catch (error) {
-      if (isGone(error) || isForbidden(error)) return false;
-      throw error;
-    }
-  };
-  const carriers: number[] = [];
-  const pids = allPids();
-  for (let start = 0; start < pids.length; start += environmentsAtOnce) {
-    const some = pids.slice(start, start + environmentsAtOnce);
-    const are = await Promise.all(some.map(isCarrier));
-    carriers.push(...some.filter((_, index) => are[index]));
-  }
-  return carriers;
-}
-
-/** How many processes are read at a time. One by one takes seconds on a busy machine, and each takes an open file. */
-const environmentsAtOnce = 128;
 
 /** The command line of a process for a person to read, at most `charactersMax` long. */
 export function commandLine(pid: number, charactersMax = 200): string {
@@ -163,7 +127,7 @@ export async function killAll(find: () => readonly number[] | Promise<readonly n
 
 const holdRoundsMax = 100;
 
-function allPids(): readonly number[] {
+export function allPids(): readonly number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
@@ -174,7 +138,7 @@ export function isGone(error: unknown): boolean {
   return hasCode(error, "ENOENT", "ESRCH", "ENOTDIR");
 }
 
-function isForbidden(error: unknown): boolean {
+export function isForbidden(error: unknown): boolean {
   return hasCode(error, "EACCES", "EPERM");
 }
 
