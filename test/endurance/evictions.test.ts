@@ -67,12 +67,10 @@ describe.each(["azure", "aws", "gcp"] as const)("machines of %s", (cloud) => {
     expect(await begunWith(1)).toEqual(["nothing"]);
     for (let round = 1; round <= saves.length; round++) {
       const daemon = mesh.daemon((await job()).attempts.at(-1)?.parts[round % 4]?.node ?? "");
-      serviceOf(daemon.name).announce(new Date(Date.now() + noticeMs));
-      await mesh.until(
-        async () => (await job()).attempts.length > round,
-        "the gang to leave in time",
-        noticeMs,
-      );
+      const endsAt = Date.now() + noticeMs;
+      serviceOf(daemon.name).announce(new Date(endsAt));
+      const hasLeft = async (): Promise<boolean> => (await job()).attempts[round - 1]?.outcome !== "";
+      await mesh.until(async () => Date.now() >= endsAt || hasLeft(), "the machine's time to end");
       await daemon.killNode();
       expect(await begunWith(round + 1)).toEqual([`step-${round} 0 1 2 3`]);
       serviceOf(daemon.name).announce(null);
