@@ -58,7 +58,9 @@ export function itKeepsTheProviderContract(open: () => ProviderUnderTest): void 
     expect((await names()).toSorted()).toEqual(["cloud-test-2", "cloud-test-3"]);
     expect(await provider.delete("cloud-test-2", mesh, signal)).toEqual({ kind: "done" });
     expect(await names()).toEqual(["cloud-test-3"]);
-    if (neighbour !== undefined) expect(await names(neighbour)).toEqual(["cloud-next-1"]);
     expect(await provider.delete("cloud-test-3", mesh, signal)).toEqual({ kind: "done" });
+    if (neighbour === undefined) return;
+    expect(await names(neighbour)).toEqual(["cloud-next-1"]);
+    expect(await provider.delete("cloud-next-1", neighbour, signal)).toEqual({ kind: "done" });
   });
 }
