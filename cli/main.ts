@@ -17,7 +17,8 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
  */
 const interrupts = ["SIGINT", "SIGTERM"] as const;
 
-process.exitCode = await runCli(
+// The bundle is CommonJS, which cannot wait here.
+void runCli(
   {
     stdin: process.stdin,
     stdout: process.stdout,
@@ -29,4 +30,4 @@ process.exitCode = await runCli(
     },
   },
   process.argv.slice(2),
-);
+).then((code) => (process.exitCode = code));

@@ -1,37 +1,9 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { note, type Action, type Bind, type Cli, type GlobalOptions } from "./cli.ts";
-import { addApiTokenCommands } from "./commands/api-token.ts";
-import { addAuditCommand } from "./commands/audit.ts";
-import { addDashboardCommand } from "./commands/dashboard/dashboard.ts";
-import { addCompletionCommands } from "./commands/completion/completion.ts";
-import { addDebugCommands } from "./commands/debug/debug.ts";
-import { addDoctorCommand } from "./commands/doctor/doctor.ts";
-import { addDaemonCommands, daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
-import { addEventsCommand } from "./commands/events.ts";
-import { addJobCommands, addShortForms } from "./commands/job/job.ts";
-import { addLaunchersCommand } from "./commands/job/job-layout.ts";
-import { addJoinTokenCommand } from "./commands/join-token.ts";
-import { addMeshCommands } from "./commands/mesh.ts";
-import { addNodeCommands } from "./commands/node/node.ts";
-import { addNotifyCommands } from "./commands/notify.ts";
-import { addPoolCommands } from "./commands/pool/pool.ts";
-import { addProviderCommands } from "./commands/provider.ts";
-import { addQuotaCommands } from "./commands/quota.ts";
-import { addRunCommand } from "./commands/submit/run.ts";
-import { addDataCommands } from "./commands/data.ts";
-import { addFileServerCommands } from "./commands/file-server.ts";
-import { addSecretCommands } from "./commands/secret.ts";
-import { addSharesCommand } from "./commands/shares.ts";
-import { addShellCommand } from "./commands/job/shell.ts";
-import { addSimulateCommands } from "./commands/simulate/simulate.ts";
-import { addStatusCommand } from "./commands/status.ts";
-import { addSweepCommands } from "./commands/sweep/sweep.ts";
-import { refusalOfOptions } from "./commands/submit/typed-options.ts";
-import { addTopCommand } from "./commands/top.ts";
-import { addUsageCommand } from "./commands/usage.ts";
-import { addUserCommands } from "./commands/user.ts";
+import { note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
+import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
+import { addVerbs } from "./verbs.ts";
 import { durationSeconds } from "../scheduler/model/text/duration.ts";
 
 /** Runs `gpumesh` with these arguments and returns its exit code. Errors go to stderr. */
@@ -45,7 +17,8 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
       exitCode = await action(cli, options, command.args);
     });
   };
-  const program = buildProgram(cli, bind);
+  const program = emptyProgram(cli);
+  await addVerbs(program, bind, argv[0] ?? "");
   try {
     await program.parseAsync(argv, { from: "user" });
     return exitCode;
@@ -53,6 +26,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const message = error instanceof Error ? error.message : String(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";
+    const { refusalOfOptions } = await import("./commands/submit/typed-options.ts");
     note(cli, `gpumesh: ${isRefusal ? refusalOfOptions(message) : message}`);
     return exitCodeOfError(error);
   }
@@ -61,8 +35,8 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
 const DEFAULTS: GlobalOptions = { output: "table" };
 const timeoutSecondsMax = 86_400;
 
-function buildProgram(cli: Cli, bind: Bind): Command {
-  const program = addGlobalOptions(new Command("gpumesh"))
+function emptyProgram(cli: Cli): Command {
+  return addGlobalOptions(new Command("gpumesh"))
     .description("run batch jobs on your own GPU VMs")
     .version(version(), "--version", "print the version")
     .enablePositionalOptions()
@@ -72,37 +46,6 @@ function buildProgram(cli: Cli, bind: Bind): Command {
       writeOut: (text) => void cli.stdout.write(text),
       writeErr: (text) => void cli.stderr.write(text),
     });
-  addStatusCommand(program, bind);
-  addDoctorCommand(program, bind);
-  addDebugCommands(program, bind);
-  addEventsCommand(program, bind);
-  addNotifyCommands(program, bind);
-  addDashboardCommand(program, bind);
-  addTopCommand(program, bind);
-  addNodeCommands(program, bind);
-  addMeshCommands(program, bind);
-  addJobCommands(program, bind);
-  addShortForms(program, bind);
-  addSweepCommands(program, bind);
-  addPoolCommands(program, bind);
-  addDataCommands(program, bind);
-  addFileServerCommands(program, bind);
-  addProviderCommands(program, bind);
-  addSecretCommands(program, bind);
-  addQuotaCommands(program, bind);
-  addSharesCommand(program, bind);
-  addUsageCommand(program, bind);
-  addRunCommand(program, bind);
-  addShellCommand(program, bind);
-  addLaunchersCommand(program, bind);
-  addJoinTokenCommand(program, bind);
-  addUserCommands(program, bind);
-  addSimulateCommands(program, bind);
-  addApiTokenCommands(program, bind);
-  addAuditCommand(program, bind);
-  addCompletionCommands(program, bind);
-  addDaemonCommands(program);
-  return program;
 }
 
 function version(): string {

@@ -4,9 +4,8 @@ import { rolldown, type Plugin, type RolldownOutput } from "rolldown";
 
 const root = join(import.meta.dirname, "..");
 
-/** The programs and the client, at the places where child processes and package.json look for them. */
+/** The daemon's programs and the client, at the places where child processes and package.json look for them. */
 const ENTRIES = {
-  "cli/main": "cli/main.js",
   "cli/client/main": "cli/client/client.ts",
   "daemon/main": "daemon/main.js",
   "daemon/files/main": "daemon/files/main.js",
@@ -43,6 +42,7 @@ export async function writeBundle(folder: string): Promise<Bundle> {
   const options = { entryFileNames: "[name].js", chunkFileNames: "chunks/[name]-[hash].js" };
   const { output } = await build.write({ dir: folder, ...options });
   await build.close();
+  const command = await writeCommand(folder, used);
   const page = await writePage(folder);
   for (const path of globSync(FILES, { cwd: root })) cpSync(join(root, path), join(folder, placeOf(path)));
   const description = packageJson();
@@ -52,9 +52,28 @@ export async function writeBundle(folder: string): Promise<Bundle> {
     throw new Error(
       `the code uses files that the bundle lacks; name them in ${import.meta.filename}: ${missing.join(", ")}`,
     );
-  const modules = [...output, ...page].flatMap((file) => (file.type === "chunk" ? file.moduleIds : []));
+  const modules = [...output, ...command, ...page].flatMap((file) =>
+    file.type === "chunk" ? file.moduleIds : [],
+  );
   const packages = [...new Set(modules.flatMap(packageOf))].toSorted();
   return { folder, version: description.version, packages };
+}
+
+/**
+ * `gpumesh` as CommonJS. Node 24 loads that faster: to `import` one of its own modules also loads all that
+ * this module offers lazily (`getESMFacade` in lib/internal/bootstrap/realm.js).
+ */
+async function writeCommand(folder: string, used: Set<string>): Promise<RolldownOutput["output"]> {
+  // Only a checkout looks for the modules of the dashboard.
+  const transform = { define: { "import.meta.resolve": "undefined" } };
+  const input = { "cli/command": "cli/main.ts" };
+  const build = await rolldown({ cwd: root, input, platform: "node", transform, plugins: [ownPlaces(used)] });
+  const names = { entryFileNames: "[name].cjs", chunkFileNames: "cli/chunks/[name]-[hash].cjs" };
+  const { output } = await build.write({ dir: folder, format: "cjs", strict: true, ...names });
+  await build.close();
+  cpSync(join(root, "package/start.cjs"), join(folder, "cli/main.cjs"));
+  writeFileSync(join(folder, "cli/main.js"), 'import "./main.cjs";\n');
+  return output;
 }
 
 /** The dashboard's modules in one file for browsers. */
@@ -116,10 +135,14 @@ function ownPlaces(used: Set<string>): Plugin {
     },
     renderChunk(code, { fileName }) {
       const up = "../".repeat(fileName.split("/").length - 1);
-      const path = 'process.getBuiltinModule("node:path")';
+      const here = fileName.endsWith(".cjs") ? "__dirname" : "import.meta.dirname";
+      const path = `process.getBuiltinModule("node:path").join(${here}, "${up}$1")`;
       return code
-        .replaceAll(/OWN_URL\("([^"]+)"\)/g, `new URL("./${up}$1", import.meta.url).href`)
-        .replaceAll(/OWN_PATH\("([^"]+)"\)/g, `${path}.join(import.meta.dirname, "${up}$1")`);
+        .replaceAll(
+          /OWN_URL\("([^"]+)"\)/g,
+          `process.getBuiltinModule("node:url").pathToFileURL(${path}).href`,
+        )
+        .replaceAll(/OWN_PATH\("([^"]+)"\)/g, path);
     },
   };
 }

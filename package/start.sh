@@ -4,5 +4,5 @@ bin=$(readlink -f -- "$0")
 bin=${bin%/*}
 case ${0##*/} in
   gpumeshd) exec "$bin/node" "$bin/../lib/daemon/main.js" "$@" ;;
-  *) exec "$bin/node" "$bin/../lib/cli/main.js" "$@" ;;
+  *) exec "$bin/node" "$bin/../lib/cli/main.cjs" "$@" ;;
 esac

@@ -2,7 +2,6 @@ import { createPrivateKey, randomUUID, X509Certificate } from "node:crypto";
 import { open, readFile, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { z } from "zod";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 
 /** How a client reaches a mesh: the authority that it trusts, its own credentials, and the daemons to try. */
@@ -24,13 +23,6 @@ export class ContextError extends Error {
 const addressesMax = 64;
 const clocksAskedMax = 3;
 const contextFile = "context.json";
-const contextSchema = z.object({
-  meshId: z.string().min(1).max(63),
-  addresses: z
-    .array(z.string().refine((address) => parseAddress(address) !== null, "each is host:port"))
-    .min(1)
-    .max(addressesMax),
-});
 
 /** The folder of the context: the one given, else `$GPUMESH_CONTEXT`, else `~/.config/gpumesh`. */
 export function contextFolder(
@@ -114,7 +106,8 @@ export function addressesOf(nodes: readonly KnownNode[]): readonly string[] {
 const getNew = `for new ones, type on a machine of the mesh: sudo gpumesh credentials`;
 const fetchAgain = `fetch the context again with "gpumesh join TOKEN", or copy it from a machine of the mesh`;
 
-function parseContextFile(folder: string, text: string): z.infer<typeof contextSchema> {
+/** Checked by hand: to load zod would take a tenth of the time of a command. */
+function parseContextFile(folder: string, text: string): Pick<ClientContext, "meshId" | "addresses"> {
   const path = join(folder, contextFile);
   let document: unknown;
   try {
@@ -122,13 +115,14 @@ function parseContextFile(folder: string, text: string): z.infer<typeof contextS
   } catch {
     throw new ContextError(`${path}: it is not JSON; ${fetchAgain}`);
   }
-  const parsed = contextSchema.safeParse(document);
-  if (parsed.success) return parsed.data;
-  const issue = parsed.error.issues[0];
-  const where = issue?.path.join(".") ?? "";
-  throw new ContextError(
-    `${path}: ${where === "" ? "" : `${where}: `}${issue?.message ?? "does not fit"}; ${fetchAgain}`,
-  );
+  const { meshId, addresses } = Object(document) as Record<string, unknown>;
+  if (typeof meshId !== "string" || meshId.length === 0 || meshId.length > 63)
+    throw new ContextError(`${path}: meshId: it is a text of 1 to 63 characters; ${fetchAgain}`);
+  if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > addressesMax)
+    throw new ContextError(`${path}: addresses: it is a list of 1 to ${addressesMax}; ${fetchAgain}`);
+  const odd = addresses.findIndex((each) => typeof each !== "string" || parseAddress(each) === null);
+  if (odd >= 0) throw new ContextError(`${path}: addresses.${odd}: each is host:port; ${fetchAgain}`);
+  return { meshId, addresses: addresses as string[] };
 }
 
 function checkCredentials(

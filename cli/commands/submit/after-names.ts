@@ -1,3 +1,4 @@
+import { namedDependency } from "../../../scheduler/jobfile/dependency.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { newestNamed } from "../job/choice/job-words.ts";
@@ -16,7 +17,6 @@ export async function withJobNumbers(
   // Most files come after no other job, so they need not be parsed here.
   if (!/\bafter\b/.test(jobFile)) return jobFile;
   const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
-  const { namedDependency } = await import("../../../scheduler/jobfile/dependency.ts");
   const parsed = parseJobFile(jobFile);
   const before = parsed.kind === "job" ? (parsed.job.after ?? []) : [];
   if (!before.some(namedDependency)) return jobFile;

@@ -1,0 +1,6 @@
+// Starts the bundle of `gpumesh`. Node keeps what it has compiled in the user's own folder, because anyone who can write there
+// can make this process run any code. Where it cannot write, it compiles each time.
+const { HOME = "", NODE_COMPILE_CACHE } = process.env;
+if (NODE_COMPILE_CACHE === undefined && HOME.startsWith("/"))
+  require("node:module").enableCompileCache(`${HOME}/.cache/gpumesh`);
+require("./command.cjs");
