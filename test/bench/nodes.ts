@@ -40,8 +40,9 @@ async function measure(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<Ben
   const leadsBefore = leads();
   const atRest = [];
   for (const count of [Math.floor(nodes / 4), Math.floor(nodes / 2), nodes]) {
-    console.error(`filling the mesh to ${count} nodes`);
-    await crowd.growTo(count, joinsAtOnce);
+    console.error(
+      `${count} nodes have joined, after ${await secondsOf(() => crowd.growTo(count, joinsAtOnce))} s more`,
+    );
     await sleep(restMs / 2);
     const ticks = ownTicks(leader.pid);
     await sleep(restMs);

@@ -104,7 +104,7 @@ async function measureAll(options: {
   }
 }
 
-async function measure(
+export async function measure(
   client: TiedProcess,
   group: Group,
   { inFlight, measureMs }: Pick<LoadOrder, "inFlight" | "measureMs">,

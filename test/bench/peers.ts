@@ -1,0 +1,60 @@
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import type { BenchArguments, BenchResult } from "./bench.ts";
+import { slurmMissing } from "./peers/slurm.ts";
+import { percentile } from "./percentile.ts";
+import { etcdMissing } from "./raft/etcd-group.ts";
+import { readRawLog } from "./raw-log.ts";
+
+/** Slurm finds no addresses on a machine that has loopback alone (AI_ADDRCONFIG). */
+const network =
+  "ip link set lo up; ip link add one type veth; ip address add 10.0.0.1/24 dev one; hostname bench";
+
+/**
+ * gpumesh's archive beside Slurm, in turns, as people use them from a shell. Commands are also set beside a Node that does
+ * nothing, and submits beside etcd's writes. All runs in a network namespace, so it needs root.
+ *
+ *   --rounds N   each figure is the median of so many (5)
+ */
+export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
+  const { values } = parseArgs({ args: [...flags], options: { rounds: { type: "string", default: "5" } } });
+  if (!/^[1-9]\d*$/.test(values.rounds))
+    throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
+  const missing = slurmMissing() ?? etcdMissing();
+  if (missing !== null) throw new Error(missing);
+  const main = [process.execPath, join(import.meta.dirname, "peers/main.ts"), rawFile, values.rounds];
+  const words = ["--net", "--uts", "sh", "-ec", `${network}; exec "$@"`, "sh", ...main];
+  const { status } = spawnSync("unshare", words, { stdio: "inherit" });
+  if (status !== 0) throw new Error(`the measurement ended with ${status}`);
+
+  const figures = Map.groupBy(readRawLog(rawFile), ({ figure }) => String(figure));
+  const rows = [...figures].flatMap(([figure, events]) => {
+    const medians = [...Map.groupBy(events, ({ system }) => String(system))].map(([system, own]) => {
+      const all = own.map(({ value }) => Number(value));
+      return { system, median: percentile(all, 50) };
+    });
+    const gpumesh = medians.find(({ system }) => system === "gpumesh")?.median ?? NaN;
+    return medians
+      .filter(({ system }) => system !== "gpumesh")
+      .map(({ system, median }) => ({
+        figure,
+        gpumesh,
+        beside: system,
+        theirs: median,
+        ratio: gpumesh / median,
+      }));
+  });
+  const lines = rows.map(
+    ({ figure, gpumesh, beside, theirs, ratio }) =>
+      `${figure.padEnd(44)}${cell(gpumesh)}  ${beside.padEnd(6)}${cell(theirs)}${cell(ratio)}`,
+  );
+  return {
+    table: [`${"gpumesh".padStart(52)}  beside${"ratio".padStart(16)}`, ...lines].join("\n"),
+    result: { rows },
+  };
+}
+
+function cell(value: number): string {
+  return String(Number(value.toPrecision(3))).padStart(8);
+}
