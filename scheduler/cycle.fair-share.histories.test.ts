@@ -40,10 +40,8 @@ describe("the accounts", () => {
                 attempt.parts.map((part) => part.gpus.length),
                 thousandthsEach(job.spec.shape),
               );
-              const slots = held(
-                attempt.parts.map((part) => part.slots),
-                1_000,
-              );
+              const seconds = Math.floor(command.at / 1_000) - Math.floor(attempt.placedAt / 1_000);
+              const slots = Math.floor(seconds * attempt.parts.reduce((sum, part) => sum + part.slots, 0));
               for (const key of holdersOf(job).map(holderKey))
                 ended.set(key, [...(ended.get(key) ?? []), { day, gpus, slots }]);
               charged++;

@@ -38,7 +38,7 @@ export function spentBy(view: Books, holder: Holder, now: number): Spent {
 function heldUntil({ gpuThousandths, slots, gpusSince, slotsSince }: Usage, seconds: number): Spent {
   return {
     gpuSeconds: Math.max(0, Math.floor((gpuThousandths * seconds) / wholeGpu) - gpusSince),
-    slotSeconds: Math.max(0, slots * seconds - slotsSince),
+    slotSeconds: Math.max(0, Math.floor(slots * seconds - slotsSince)),
   };
 }
 
