@@ -164,7 +164,7 @@ describe("the HTTPS port", () => {
     port.close();
     writeFileSync(join(dir, "ca.pem"), authority.certificatePem);
     const again = await open({ certify: () => Promise.reject(new Error("the mesh has no leader")) });
-    const url = again.place?.url ?? "";
+    const url = `${again.place?.url}/a`;
     expect((await run("curl", ["-sS", "--cacert", join(dir, "ca.pem"), url])).stdout).toBe("answered\n");
   });
 
