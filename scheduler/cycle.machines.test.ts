@@ -69,6 +69,22 @@ class Cloud extends TestCluster {
 }
 
 describe("a pool", () => {
+  it("gets a machine for a job whose room was on a machine that is lost", () => {
+    const cloud = new Cloud();
+    const shape = { kind: "share", gpus: 8, slots: 0 } as const;
+    const low = cloud.submit({ pool: gpus, shape, priority: "low" });
+    cloud.settle();
+    cloud.provide();
+    const urgent = cloud.submit({ pool: gpus, shape, priority: "high" });
+    cloud.settle();
+    expect(cloud.job(urgent).state).toMatchObject({ room: [{ node: "gpus-mesh-1" }] });
+    cloud.cancel(low);
+    cloud.expire("gpus-mesh-1");
+    cloud.settle();
+    cloud.provide();
+    expect(cloud.attempt(urgent).parts).toMatchObject([{ node: "gpus-mesh-2" }]);
+  });
+
   it("gets the machines that a gang needs, and gives them back once they are idle", () => {
     const cloud = new Cloud();
     const job = cloud.gang(3);

@@ -1,8 +1,9 @@
 import { alternativesOf } from "../model/job/alternatives.ts";
 import type { PoolPlan } from "../model/cloud/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
-import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import type { JobRecord, JobSpec, KeptPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
+import { isOpenTo } from "../placement/filters.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/kept-room.ts";
 import { Allowances, gpusOf } from "../queue/allowances.ts";
@@ -59,11 +60,10 @@ export function demandOf(view: PlanView, now: number): Demand {
   const queue = new Queue(view.queueLines(), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
     if (restsUntil(job, now) !== null) continue;
-    const { state } = job;
-    // Others are just leaving its place.
-    if (state.kind === "queued" && state.room !== undefined && state.roomFreeAt === undefined) {
-      keepFree(draft, job, state.room);
-      for (const { node } of state.room) needed.set(node, job.id);
+    const room = roomBeingLeft(view, draft, job);
+    if (room !== null) {
+      keepFree(draft, job, room);
+      for (const { node } of room) needed.set(node, job.id);
     } else if (!alternativesOf(job).some(place)) queue.refuse();
   }
   const missing = growth.asked.flatMap(({ name, pool, spot }) => {
@@ -71,6 +71,19 @@ export function demandOf(view: PlanView, now: number): Demand {
     return job === undefined ? [] : [{ pool, spot, job }];
   });
   return { needed, missing };
+}
+
+/** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */
+function roomBeingLeft(view: PlanView, draft: Draft, job: JobRecord): readonly KeptPart[] | null {
+  const { state } = job;
+  if (state.kind !== "queued" || state.room === undefined || state.roomFreeAt !== undefined) return null;
+  const isThere = ({ node }: KeptPart): boolean => {
+    const traits = draft.node(node)?.traits;
+    return traits !== undefined && isOpenTo(traits, job);
+  };
+  const isBeingLeft = ({ node }: KeptPart): boolean =>
+    view.allocationsOf(node).some((held) => view.jobs.get(held.job)?.state.kind === "terminating");
+  return state.room.every(isThere) && state.room.some(isBeingLeft) ? state.room : null;
 }
 
 /** Whether the mesh may ask for such machines of the pool now. */
