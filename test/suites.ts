@@ -27,9 +27,10 @@ const manyJobFiles = "test/room/{hundred-thousand,real}-jobs.test.ts";
 
 /** Further kinds of losses, networks and installations. CI has one of each, and the simulators. */
 const variantFiles = [
-  "test/faults/{mpi-makes,stall,upgrade,witnesses}.test.ts",
+  "test/faults/{mpi-makes,node-loss,on-node-lost,recovery,stall,upgrade,witnesses}.test.ts",
   "test/hosts/{addresses,mpi-faults,network,torch,*.docker}.test.ts",
   "test/install/{install,systemd}.test.ts",
+  "test/{cluster/lost-daemon,recipes/recipes}.docker.test.ts",
 ];
 
 /** The suites of vitest, in the order in which they run. vitest.config.ts makes one project out of each. */
@@ -301,7 +302,16 @@ export const testSuites: readonly TestSuite[] = [
     name: "variants",
     stage: "long",
     include: variantFiles,
-    needs: ["root", "network namespaces", "mpi", "torch", "docker", "debootstrap"],
+    needs: [
+      "root",
+      "network namespaces",
+      "mpi",
+      "torch",
+      "docker",
+      "debootstrap",
+      "storage servers",
+      "shared data",
+    ],
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 40,
