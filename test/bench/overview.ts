@@ -106,7 +106,7 @@ async function open(
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
   await page.addInitScript(`sessionStorage.setItem("gpumesh-token", "${token}")`);
   await page.goto(url);
-  await page.waitForFunction('document.querySelector(".gpu") !== null');
+  await page.locator(".gpu").first().waitFor();
   return page.evaluate(`(() => {
     const calls = performance.getEntriesByType("resource").filter(({ name }) => name.includes(".Api/")).slice(0, 8);
     return {

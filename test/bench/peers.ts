@@ -56,5 +56,5 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
 }
 
 function cell(value: number): string {
-  return String(Number(value.toPrecision(3))).padStart(8);
+  return (Number.isFinite(value) ? String(Number(value.toPrecision(3))) : "").padStart(8);
 }
