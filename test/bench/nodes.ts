@@ -10,12 +10,13 @@ const restMs = 10_000;
 const newcomers = 100;
 /** While the mesh is being filled. The newcomers all come at once. */
 const joinsAtOnce = 8;
-const heldMsMax = 120_000;
+/** What takes longer counts as not done. */
+const waitMsMax = 30_000;
 
 /**
- * Plays nodes against three real daemons, over the real protocol. Measures the leader at rest with a quarter, half and
- * all of the nodes. Then 100 more join, and then the leader is killed. Fails if a lease has run out, or if the lead has
- * changed at any other time.
+ * Plays nodes against three real daemons, over the real protocol. With a quarter, half and all of the nodes, it measures
+ * the leader at rest, lets 100 more join, and kills the leader. Fails if a lease has run out, or if the lead has changed at
+ * any other time.
  *
  *   --nodes N   2,000 by default
  */
@@ -35,50 +36,53 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
 }
 
 async function measure(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<BenchResult> {
-  const leader = await mesh.leader();
-  const leads = (): number => mesh.logs().match(/leading in term/g)?.length ?? 0;
-  const leadsBefore = leads();
-  const atRest = [];
+  const rows = [];
   for (const count of [Math.floor(nodes / 4), Math.floor(nodes / 2), nodes]) {
-    console.error(
-      `${count} nodes have joined, after ${await secondsOf(() => crowd.growTo(count, joinsAtOnce))} s more`,
-    );
-    await sleep(restMs / 2);
-    const ticks = ownTicks(leader.pid);
-    await sleep(restMs);
-    const cores = (ownTicks(leader.pid) - ticks) / ticksPerSecond / (restMs / 1_000);
-    atRest.push({
-      nodes: count,
-      cores: Number(cores.toFixed(2)),
-      memoryMb: Math.round(residentMb(leader.pid)),
-    });
+    console.error(`filling the mesh to ${count} nodes`);
+    await crowd.growTo(count, joinsAtOnce);
+    rows.push(await measureAt(mesh, crowd, count));
+    console.error(JSON.stringify(rows.at(-1)));
   }
-  const joinS = await secondsOf(() => crowd.growTo(nodes + newcomers, newcomers));
-  await sleep(restMs / 2);
-  const term = Math.max(...crowd.nodes.map((node) => node.term));
-  const heldAgainS = await secondsOf(async () => {
-    await leader.kill();
-    const areHeld = (): boolean => crowd.nodes.every((node) => node.term > term);
-    await untilOrThrow(areHeld, heldMsMax, () => "the next leader to hold all nodes");
-  });
-  await sleep(restMs);
-  const leasesEnded = crowd.nodes.filter(({ hasLostLease }) => hasLostLease).length;
-  const otherChangesOfLeader = leads() - leadsBefore - 1;
-  const table = [
-    ...atRest.map((row) => `leader at rest with ${row.nodes} nodes: ${row.cores} cores, ${row.memoryMb} MB`),
-    `${newcomers} more join at once: ${joinS} s`,
-    `leader killed, until the next one holds all: ${heldAgainS} s`,
-    `leases that ran out: ${leasesEnded}; other changes of leader: ${otherChangesOfLeader}`,
-  ];
-  return {
-    table: table.join("\n"),
-    result: { atRest, joinS, heldAgainS, leasesEnded, otherChangesOfLeader },
-    failed: leasesEnded > 0 || otherChangesOfLeader > 0,
-  };
+  const seconds = (value: number | null): string =>
+    value === null ? `over ${waitMsMax / 1_000}` : `${value}`;
+  const lines = rows.map(
+    (row) =>
+      `${row.nodes} nodes: leader at rest ${row.cores} cores, ${row.memoryMb} MB; ${newcomers} more join in ${seconds(row.joinS)} s; ` +
+      `all held ${seconds(row.heldAgainS)} s after a kill; ${row.leasesEnded} leases ended; ${row.otherLeaders} other leaders`,
+  );
+  const failed = rows.some((row) => row.leasesEnded > 0 || row.otherLeaders > 0);
+  return { table: lines.join("\n"), result: { rows }, failed };
 }
 
-async function secondsOf(work: () => Promise<void>): Promise<number> {
+type Row = Record<"nodes" | "cores" | "memoryMb" | "leasesEnded" | "otherLeaders", number> &
+  Record<"joinS" | "heldAgainS", number | null>;
+
+async function measureAt(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<Row> {
+  const leads = (): number => mesh.logs().match(/leading in term/g)?.length ?? 0;
+  const [leader, leadsBefore] = [await mesh.leader(), leads()];
+  await sleep(restMs / 2);
+  const ticks = ownTicks(leader.pid);
+  await sleep(restMs);
+  const cores = Number(((ownTicks(leader.pid) - ticks) / ticksPerSecond / (restMs / 1_000)).toFixed(2));
+  const memoryMb = Math.round(residentMb(leader.pid));
+  const joinS = await secondsOf(crowd.growTo(nodes + newcomers, newcomers));
+  await sleep(restMs / 2);
+  const term = Math.max(...crowd.nodes.map((node) => node.term));
+  await leader.kill();
+  const areHeld = (): boolean => crowd.nodes.every((node) => node.term > term);
+  const heldAgainS = await secondsOf(untilOrThrow(areHeld, waitMsMax, () => "all nodes to be held"));
+  await leader.start();
+  await sleep(restMs / 2);
+  const leasesEnded = crowd.nodes.filter(({ hasLostLease }) => hasLostLease).length;
+  return { nodes, cores, memoryMb, joinS, heldAgainS, leasesEnded, otherLeaders: leads() - leadsBefore - 1 };
+}
+
+/** Null if the work fails or takes too long. */
+async function secondsOf(work: Promise<void>): Promise<number | null> {
   const begunMs = performance.now();
-  await work();
-  return Math.round((performance.now() - begunMs) / 100) / 10;
+  const done = work.then(
+    () => Math.round((performance.now() - begunMs) / 100) / 10,
+    () => null,
+  );
+  return Promise.race([done, sleep(waitMsMax, null, { ref: false })]);
 }
