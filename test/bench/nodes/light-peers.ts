@@ -49,9 +49,14 @@ export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> 
     return Promise.resolve(null);
   }
 
-  drop(name: string): void {
-    this.#connections.get(name)?.destroy();
-    this.#connections.delete(name);
+  /**
+   * Keeps the connection. It seems silent when this process is late, and thousands of new handshakes in one thread would
+   * make it later for ever. The connections of a killed daemon end by themselves.
+   */
+  drop(): void {}
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.destroy();
   }
 
   /** Each played node would otherwise keep all others, in this one process. */

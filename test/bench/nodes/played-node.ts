@@ -17,11 +17,9 @@ export class PlayedNode {
   readonly #link: Link;
   readonly #holds: Holds;
   readonly #peers: LightPeers;
-  readonly #directory: Directory;
 
   constructor(self: string, directory: Directory, peers: LightPeers) {
     this.#peers = peers;
-    this.#directory = directory;
     const first = Promise.withResolvers<void>();
     this.leased = first.promise;
     // Nobody listens there, and nobody calls a node without work.
@@ -60,6 +58,6 @@ export class PlayedNode {
   stop(): void {
     this.#link.stop();
     this.#holds.stop();
-    for (const { name } of this.#directory.members()) this.#peers.drop(name);
+    this.#peers.close();
   }
 }
