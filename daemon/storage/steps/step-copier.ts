@@ -60,6 +60,7 @@ export class StepCopier {
   /** When something was last copied or chosen. */
   #movedAt = 0;
   #said = "";
+  #lastLook: Promise<unknown> = Promise.resolve();
 
   constructor(options: StepCopierOptions) {
     this.#options = options;
@@ -86,8 +87,14 @@ export class StepCopier {
     return newest === undefined || this.#choice.kept.at(-1) === newest.key;
   }
 
-  /** Holds the steps that have been finished since the last call. */
-  async look(): Promise<void> {
+  /** Holds the steps that have been finished since the last call. Calls take turns, because they use the same draft folder. */
+  look(): Promise<void> {
+    const look = this.#lastLook.then(() => this.#holdNewSteps());
+    this.#lastLook = look.catch(() => undefined);
+    return look;
+  }
+
+  async #holdNewSteps(): Promise<void> {
     const { files: own, mark } = this.#options;
     if (this.#held === null) {
       const { begunAt, steps: kept } = await own.held();
