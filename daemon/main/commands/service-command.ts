@@ -156,6 +156,9 @@ async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
   if (!purge) return say(`The node's data stays in ${folder.path}.`);
   const [found, meshId] = [await readClientContext(contextDir), folder.readConfig()?.meshId];
   rmSync(folder.path, { recursive: true, force: true });
+  const cache = join(caller().home, ".cache/gpumesh");
+  rmSync(cache, { recursive: true, force: true });
+  removeIfEmpty(dirname(cache));
   // The folder may have credentials of another mesh.
   if (found.kind !== "found" || found.identity.meshId !== meshId) return;
   rmSync(contextDir, { recursive: true });
