@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -26,9 +26,11 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
   if (daemon === undefined) throw new Error("the mesh has no daemon");
   const used = (): number => {
     const folders = ["jobs", "ledger"].map((name) => join(daemon.folder, name));
-    const lines = execFileSync("du", ["-s", "-B1", ...folders], { encoding: "utf8" })
-      .trim()
+    // du fails when a file goes while it counts, and prints the sums all the same.
+    const lines = spawnSync("du", ["-s", "-B1", ...folders], { encoding: "utf8" })
+      .stdout.trim()
       .split("\n");
+    expect(lines).toHaveLength(folders.length);
     return lines.reduce((sum, line) => sum + Number(line.split("\t")[0]), 0);
   };
   const residentMb = (): number =>
