@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { StepCopier } from "./step-copier.ts";
 import { StepFiles } from "./step-files.ts";
 
@@ -13,8 +13,10 @@ it("holds a step once if the end of the attempt looks for it while the regular l
   writeFileSync(join(saved, "step-1"), "weights");
   writeFileSync(mark, "");
   const unused = (): Promise<never> => Promise.reject(new Error("a look copies nothing"));
+  const files = new StepFiles(saved, held, null);
+  const hold = vi.spyOn(files, "hold");
   const copier = new StepCopier({
-    files: new StepFiles(saved, held, null),
+    files,
     mark,
     isAlone: true,
     store: unused,
@@ -25,5 +27,5 @@ it("holds a step once if the end of the attempt looks for it while the regular l
   });
   await Promise.all([copier.look(), copier.look()]);
   expect(readdirSync(join(held, "1"))).toEqual(["step-1"]);
-  expect(readdirSync(held).filter((name) => /^\d|new/.test(name))).toEqual(["1"]);
+  expect(hold).toHaveBeenCalledTimes(1);
 });
