@@ -5,7 +5,7 @@ import type { Job } from "../../cli/client/client.ts";
 import { MetadataService } from "../cluster/metadata-service.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
-const noticeMs = 30_000;
+const noticeMs = { azure: 30_000, aws: 120_000, gcp: 30_000 };
 /** How long the gang takes to save in each round, in seconds. */
 const saves = [1, 1, 25, 1, 1];
 
@@ -67,7 +67,7 @@ describe.each(["azure", "aws", "gcp"] as const)("machines of %s", (cloud) => {
     expect(await begunWith(1)).toEqual(["nothing"]);
     for (let round = 1; round <= saves.length; round++) {
       const daemon = mesh.daemon((await job()).attempts.at(-1)?.parts[round % 4]?.node ?? "");
-      const endsAt = Date.now() + noticeMs;
+      const endsAt = Date.now() + noticeMs[cloud];
       serviceOf(daemon.name).announce(new Date(endsAt));
       const hasLeft = async (): Promise<boolean> => (await job()).attempts[round - 1]?.outcome !== "";
       await mesh.until(async () => Date.now() >= endsAt || hasLeft(), "the machine's time to end");
