@@ -1,11 +1,11 @@
 import type { Decide, Foresee } from "../../scheduler/explain/decision.ts";
 import type { EventTrail } from "../store/event-trail.ts";
 import type { ApiContext } from "./api-context.ts";
-import { confirmDead } from "./confirm-dead.ts";
+import { confirmDead } from "./nodes/confirm-dead.ts";
 import { usedContents } from "./content-calls.ts";
 import { listDataSets, setDataSet } from "./data-calls.ts";
 import { listFileServers, setFileServer } from "./file-server-calls.ts";
-import { clearNodes, drainNodes, resumeNodes } from "./drain-calls.ts";
+import { clearNodes, drainNodes, resumeNodes } from "./nodes/drain-calls.ts";
 import { explainCalls } from "./jobs/explain-calls.ts";
 import { cancelJob, getJob, listJobs, noteCheckpoint } from "./jobs/job-calls.ts";
 import { listEventsOf } from "./event-calls.ts";
@@ -17,7 +17,7 @@ import { listPeople, removePerson, setPerson } from "./people/people-calls.ts";
 import { mustReach } from "./people/reach.ts";
 import { listPools, setPool } from "./pool-calls.ts";
 import { listProviders, setProvider } from "./provider-calls.ts";
-import { releaseNodes, reserveNodes } from "./reservation-calls.ts";
+import { releaseNodes, reserveNodes } from "./nodes/reservation-calls.ts";
 import { listSecrets, setSecret } from "./secret-calls.ts";
 import { listSubscriptions, setSubscription } from "./subscription-calls.ts";
 import { createSweep, getSweep, listSweeps, resubmitSweep, stopSweep } from "./jobs/sweep-calls.ts";
@@ -26,8 +26,8 @@ import { getUsage } from "./usage-calls.ts";
 import { submitJob, submitJobs } from "./jobs/submit-calls.ts";
 import { createJoinToken, listJoinTokens, revokeJoinToken } from "./token-calls.ts";
 import { findEndedJobs, getLeftovers, removeJobs, settledJobs } from "./jobs/removal-calls.ts";
-import { removeNode } from "./remove-node.ts";
-import { configureMesh, listVoters, setVote, transferLeader } from "./voter-calls.ts";
+import { removeNode } from "./nodes/remove-node.ts";
+import { configureMesh, listVoters, setVote, transferLeader } from "./nodes/voter-calls.ts";
 import { watchJob } from "./jobs/watch-job.ts";
 
 /**

@@ -7,7 +7,7 @@ import type { ApiContext } from "./api-context.ts";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "./api.fixture.ts";
 import { planPoolBy } from "./outlook-calls.ts";
 import { changePool, createPool, deletePool } from "./plan-calls.ts";
-import { drainNodes, resumeNodes } from "./drain-calls.ts";
+import { drainNodes, resumeNodes } from "./nodes/drain-calls.ts";
 import { listPools, setPool } from "./pool-calls.ts";
 import { setProvider } from "./provider-calls.ts";
 

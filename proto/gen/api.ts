@@ -46,6 +46,7 @@ import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJob
 import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEndedJobsRequest__Output as _gpumesh_v1_FindEndedJobsRequest__Output } from './gpumesh/v1/FindEndedJobsRequest.ts';
 import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__Output as _gpumesh_v1_FindFolderReply__Output } from './gpumesh/v1/FindFolderReply.ts';
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from './gpumesh/v1/FindFolderRequest.ts';
+import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
@@ -168,6 +169,7 @@ import type { SettledJobsRequest as _gpumesh_v1_SettledJobsRequest, SettledJobsR
 import type { Share as _gpumesh_v1_Share, Share__Output as _gpumesh_v1_Share__Output } from './gpumesh/v1/Share.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from './gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from './gpumesh/v1/ShareStepRequest.ts';
+import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from './gpumesh/v1/SharedFolder.ts';
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
@@ -243,6 +245,7 @@ export interface ProtoGrpcType {
       FindEndedJobsRequest: MessageTypeDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsRequest__Output>
       FindFolderReply: MessageTypeDefinition<_gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderReply__Output>
       FindFolderRequest: MessageTypeDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderRequest__Output>
+      FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
@@ -366,6 +369,7 @@ export interface ProtoGrpcType {
       Share: MessageTypeDefinition<_gpumesh_v1_Share, _gpumesh_v1_Share__Output>
       ShareStepReply: MessageTypeDefinition<_gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepReply__Output>
       ShareStepRequest: MessageTypeDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepRequest__Output>
+      SharedFolder: MessageTypeDefinition<_gpumesh_v1_SharedFolder, _gpumesh_v1_SharedFolder__Output>
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>

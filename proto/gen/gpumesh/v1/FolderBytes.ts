@@ -1,9 +1,9 @@
-// Original file: proto/gpumesh/v1/folders.proto
+// Original file: proto/gpumesh/v1/content.proto
 
 import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from '../../gpumesh/v1/SharedFolder.ts';
 
 /**
- * Bytes of the SSH File Transfer Protocol. The caller's first message has only `open`.
+ * Bytes of the SSH File Transfer Protocol, for a folder of another node. The caller's first message has only `open`.
  */
 export interface FolderBytes {
   'open'?: (_gpumesh_v1_SharedFolder | null);
@@ -11,7 +11,7 @@ export interface FolderBytes {
 }
 
 /**
- * Bytes of the SSH File Transfer Protocol. The caller's first message has only `open`.
+ * Bytes of the SSH File Transfer Protocol, for a folder of another node. The caller's first message has only `open`.
  */
 export interface FolderBytes__Output {
   'open': (_gpumesh_v1_SharedFolder__Output | null);

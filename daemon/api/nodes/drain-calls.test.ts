@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, expect, it } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import { hashSecret } from "../security/join-token.ts";
-import type { MemoryStore } from "../store/memory-store.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import { hashSecret } from "../../security/join-token.ts";
+import type { MemoryStore } from "../../store/memory-store.ts";
 import {
   contextOf,
   JOB_FILE,
@@ -12,10 +12,10 @@ import {
   propose,
   SECRET,
   storeOfMesh,
-} from "./api.fixture.ts";
+} from "../api.fixture.ts";
 import { clearNodes, drainNodes, resumeNodes } from "./drain-calls.ts";
-import { getJob } from "./jobs/job-calls.ts";
-import { submitJob } from "./jobs/submit-calls.ts";
+import { getJob } from "../jobs/job-calls.ts";
+import { submitJob } from "../jobs/submit-calls.ts";
 
 let store: MemoryStore;
 

@@ -1,13 +1,13 @@
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import type { Submission } from "../../scheduler/model/job/job.ts";
-import { formatInstant } from "../../scheduler/model/text/instant.ts";
-import { namePattern } from "../../scheduler/model/text/resource-name.ts";
-import type { ListNodesReply } from "../../proto/gen/gpumesh/v1/ListNodesReply.ts";
-import type { ReleaseNodesRequest__Output } from "../../proto/gen/gpumesh/v1/ReleaseNodesRequest.ts";
-import type { ReserveNodesRequest__Output } from "../../proto/gen/gpumesh/v1/ReserveNodesRequest.ts";
-import type { ApiContext } from "./api-context.ts";
-import { checkRequestId, freshStore, resultOf } from "./api-context.ts";
-import type { Store } from "../store/store.ts";
+import type { NodeId } from "../../../scheduler/model/ids.ts";
+import type { Submission } from "../../../scheduler/model/job/job.ts";
+import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { namePattern } from "../../../scheduler/model/text/resource-name.ts";
+import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
+import type { ReleaseNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReleaseNodesRequest.ts";
+import type { ReserveNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReserveNodesRequest.ts";
+import type { ApiContext } from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
+import type { Store } from "../../store/store.ts";
 import { asTheyAre, invalid, knownNodes, REASON_LENGTH_MAX } from "./drain-calls.ts";
 
 type StateView = ReturnType<Store["view"]>;

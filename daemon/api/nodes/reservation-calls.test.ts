@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, expect, it } from "vitest";
-import type { MemoryStore } from "../store/memory-store.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import { hashSecret } from "../security/join-token.ts";
+import type { MemoryStore } from "../../store/memory-store.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import { hashSecret } from "../../security/join-token.ts";
 import {
   contextOf,
   JOB_FILE,
@@ -12,8 +12,8 @@ import {
   propose,
   SECRET,
   storeOfMesh,
-} from "./api.fixture.ts";
-import { submitJob } from "./jobs/submit-calls.ts";
+} from "../api.fixture.ts";
+import { submitJob } from "../jobs/submit-calls.ts";
 import { releaseNodes, reserveNodes } from "./reservation-calls.ts";
 
 const TOKEN = { tokenId: "t1", secretHash: hashSecret(SECRET) };

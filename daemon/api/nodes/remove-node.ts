@@ -1,15 +1,15 @@
 import { status } from "@grpc/grpc-js";
-import { unknownName } from "../../scheduler/jobfile/nearest-name.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
-import type { RemoveNodeReply } from "../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
-import type { RemoveNodeRequest__Output } from "../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
-import { nextStep, type VotersAtHand } from "../voters/next-step.ts";
-import { stageOfRemoval, whyNotRemoved } from "../voters/removal.ts";
-import { wantedVoters } from "../voters/wanted-voters.ts";
-import type { ApiContext } from "./api-context.ts";
-import { checkRequestId, resultOf, storeOf } from "./api-context.ts";
-import { CallError } from "./call-error.ts";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
+import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
+import type { RemoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
+import { nextStep, type VotersAtHand } from "../../voters/next-step.ts";
+import { stageOfRemoval, whyNotRemoved } from "../../voters/removal.ts";
+import { wantedVoters } from "../../voters/wanted-voters.ts";
+import type { ApiContext } from "../api-context.ts";
+import { checkRequestId, resultOf, storeOf } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
 import { describeStep, votersAtHand } from "./voter-calls.ts";
 
 /** Voters of an older format do not know this command. */
