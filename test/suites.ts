@@ -3,6 +3,8 @@ import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const lastingFiles =
   "test/cluster/{adoption,archive,array,azure,checkpoints,data,evictions,installed-package,lost-shim,machines,moved-folder,removal,results,room,set-up,sweep}.test.ts";
+/** They count all timers of their process, so they cannot share it with what other files have left running. */
+const timerFiles = "daemon/leader/{leases,scheduling,voters}.test.ts";
 const mpiFiles = "test/cluster/**/*.mpi.test.ts";
 const torchFiles = "test/cluster/**/*.torch.test.ts";
 /** Disks that are full or broken. */
@@ -44,7 +46,7 @@ export const testSuites: readonly TestSuite[] = [
       "test/*.test.ts",
       "test/{tidy,runner,bench}/**/*.test.ts",
     ],
-    exclude: [...processFiles, historyFiles, storageFiles, volumeFiles, containerFiles],
+    exclude: [...processFiles, timerFiles, historyFiles, storageFiles, volumeFiles, containerFiles],
     needs: [],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -85,7 +87,7 @@ export const testSuites: readonly TestSuite[] = [
     kind: "tests",
     name: "cluster",
     stage: "test",
-    include: ["test/cluster/**/*.test.ts"],
+    include: ["test/cluster/**/*.test.ts", timerFiles],
     exclude: [lastingFiles, mpiFiles, torchFiles, storageFiles, volumeFiles, containerFiles],
     needs: [],
     workers: 2,

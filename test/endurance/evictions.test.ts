@@ -72,7 +72,7 @@ describe.each(["azure", "aws", "gcp"] as const)("machines of %s", (cloud) => {
       const hasLeft = async (): Promise<boolean> => (await job()).attempts[round - 1]?.outcome !== "";
       await mesh.until(async () => Date.now() >= endsAt || hasLeft(), "the machine's time to end");
       await daemon.killNode();
-      expect(await begunWith(round + 1)).toEqual([`step-${round} 0 1 2 3`]);
+      expect(await begunWith(round + 1), mesh.logs()).toEqual([`step-${round} 0 1 2 3`]);
       serviceOf(daemon.name).announce(null);
       await daemon.start();
       const isIdle = async (): Promise<boolean> =>
