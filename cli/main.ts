@@ -17,7 +17,8 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
  */
 const interrupts = ["SIGINT", "SIGTERM"] as const;
 
-// The bundle is CommonJS, which cannot wait here.
+// The bundle is CommonJS, which cannot wait here. A command that never comes to its end has failed.
+process.exitCode = 1;
 void runCli(
   {
     stdin: process.stdin,
