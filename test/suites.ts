@@ -27,11 +27,12 @@ const raceFiles = "daemon/agent/process-races.test.ts";
 /** As many jobs as a busy mesh runs in months: their folders are real. */
 const manyJobFiles = "test/room/{hundred-thousand,real}-jobs.test.ts";
 
-/** Further kinds of losses, networks and installations. CI has one of each, and the simulators. */
+/** Further kinds of losses, networks, installations and calls. CI has one of each, and the simulators. */
 const variantFiles = [
   "test/faults/{mpi-makes,node-loss,on-node-lost,recovery,stall,upgrade,witnesses}.test.ts",
   "test/hosts/{addresses,mpi-faults,network,torch,*.docker}.test.ts",
   "test/install/{install,systemd}.test.ts",
+  "test/cluster/batch-ai-lists.test.ts",
   "test/{cluster/lost-daemon,recipes/recipes}.docker.test.ts",
 ];
 
@@ -88,7 +89,7 @@ export const testSuites: readonly TestSuite[] = [
     name: "cluster",
     stage: "test",
     include: ["test/cluster/**/*.test.ts", timerFiles],
-    exclude: [lastingFiles, mpiFiles, torchFiles, storageFiles, volumeFiles, containerFiles],
+    exclude: [...variantFiles, lastingFiles, mpiFiles, torchFiles, storageFiles, volumeFiles, containerFiles],
     needs: [],
     workers: 2,
     testTimeoutMs: 120_000,
