@@ -114,6 +114,19 @@ it("a change is seen without a reload, and a log is only text", async () => {
   expect((await mesh.client.job(1)).state).toBe("cancelled");
 });
 
+it("the overview shows new jobs by itself", async () => {
+  const page = await browser.newPage();
+  await page.goto(link);
+  const times: number[] = [];
+  for (const name of ["alpha", "beta", "gamma", "delta", "omega"]) {
+    await submit(name, 2, "true");
+    const begun = performance.now();
+    await expect.poll(() => page.getByText(name).count(), { interval: 20 }).toBeGreaterThan(0);
+    times.push(Math.round(performance.now() - begun));
+  }
+  console.log(`From a submit until the overview shows the job: ${times.join(", ")} ms`);
+});
+
 function task(commandLine: string): object {
   return { customToolkitSettings: { commandLine } };
 }
