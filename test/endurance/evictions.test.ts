@@ -6,7 +6,7 @@ import { MetadataService } from "../cluster/metadata-service.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
 const noticeMs = { azure: 30_000, aws: 120_000, gcp: 30_000 };
-/** How long the gang takes to save in each round, in seconds. */
+/** How long the gang takes to save in each round, in seconds. Its first node always takes one. */
 const saves = [1, 1, 25, 1, 1];
 
 /** Says which parts of which step it finds, and saves the next step when it is told to stop. */
@@ -16,13 +16,13 @@ set -- ${saves.join(" ")} ""
 shift $((GPUMESH_ATTEMPT - 1))
 seconds=$1
 save() {
-  sleep "$seconds"
+  [ "$GPUMESH_NODE_INDEX" = 0 ] && sleep 1 || sleep "$seconds"
   mkdir draft.tmp && echo saved >"draft.tmp/$GPUMESH_NODE_INDEX" && mv draft.tmp "step-$GPUMESH_ATTEMPT"
   touch "$GPUMESH_CHECKPOINT_MARK"
   exit 1
 }
 trap save TERM
-echo "\${newest:-nothing}" $([ -z "$newest" ] || ls "$newest")
+echo "$GPUMESH_ATTEMPT: \${newest:-nothing}" $([ -z "$newest" ] || ls "$newest")
 [ -z "$seconds" ] || { sleep 600 & wait; }
 `;
 
@@ -57,8 +57,12 @@ describe.each(["azure", "aws", "gcp"] as const)("machines of %s", (cloud) => {
     });
     const job = (): Promise<Job> => mesh.client.job(id);
     const begunWith = async (attempt: number): Promise<readonly string[]> => {
+      // Until an attempt has started, the log is that of the one before.
       const lines = async (): Promise<readonly string[]> =>
-        (await mesh.log(id).catch(() => "")).split("\n").slice(0, -1);
+        (await mesh.log(id).catch(() => ""))
+          .split("\n")
+          .filter((line) => line.startsWith(`${attempt}: `))
+          .map((line) => line.slice(`${attempt}: `.length));
       const hasBegun = async (): Promise<boolean> =>
         (await job()).attempts.length === attempt && (await lines()).length === 4;
       await mesh.until(hasBegun, `all ranks of attempt ${attempt}`);

@@ -7,6 +7,8 @@ export interface StepOffer {
   /** The step that it has copied last; empty for none. */
   readonly step: string;
   readonly content: Code | null;
+  /** Its ranks may still save a step, or it is copying one. */
+  readonly isBusy: boolean;
 }
 
 /** What the first node of the gang answers. */
@@ -15,9 +17,16 @@ export interface StepChoice {
   readonly step: string;
   /** The complete steps whose copies are still needed, the newest last. */
   readonly kept: string[];
+  /** Some node has said lately that it is busy. */
+  readonly areBusy: boolean;
 }
 
+/** What holds before the first node has said anything. */
+export const noChoice: StepChoice = { step: "", kept: [], areBusy: false };
+
 const KEPT_MAX = 2;
+/** A node that says nothing for this long may be gone. */
+const BUSY_MS = 4_000;
 
 /**
  * The first node of a gang chooses which step all of its nodes copy: the newest that each of them holds. Nodes that chose by
@@ -26,6 +35,8 @@ const KEPT_MAX = 2;
 export class StepBoard {
   readonly #nodes: number;
   readonly #offers = new Map<number, StepOffer>();
+  /** When (`performance.now`) each busy node has last said so. */
+  readonly #busyAt = new Map<number, number>();
   #chosen = "";
   #complete: readonly string[] = [];
 
@@ -34,11 +45,15 @@ export class StepBoard {
   }
 
   get choice(): StepChoice {
-    return { step: this.#chosen, kept: [...this.#complete] };
+    const areBusy = this.#busyAt.values().some((at) => performance.now() - at < BUSY_MS);
+    return { step: this.#chosen, kept: [...this.#complete], areBusy };
   }
 
   take(part: number, offer: StepOffer): StepChoice {
-    if (part >= 0 && part < this.#nodes) this.#offers.set(part, offer);
+    if (part < 0 || part >= this.#nodes) return this.choice;
+    this.#offers.set(part, offer);
+    if (offer.isBusy) this.#busyAt.set(part, performance.now());
+    else this.#busyAt.delete(part);
     if (this.#chosen === "" || !this.#isHeldByAll(this.#chosen)) this.#choose();
     return this.choice;
   }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { files } from "../../files/files.ts";
 import type { FinishedStep } from "./finished-steps.ts";
-import type { StepChoice, StepOffer } from "./step-board.ts";
+import { noChoice, type StepChoice, type StepOffer } from "./step-board.ts";
 import { StepChanged, type StepFiles } from "./step-files.ts";
 
 /** At the end of an attempt: how long the other nodes may be silent. */
@@ -54,10 +54,13 @@ export class StepCopier {
   #newestAt = 0;
   /** The copies that this node has made and not removed, the newest last. */
   #made: readonly MadeCopy[] = [];
-  #choice: StepChoice = { step: "", kept: [] };
+  #choice: StepChoice = noChoice;
   readonly #ending = new AbortController();
   #isCopying = false;
-  /** When something was last copied or chosen. */
+  #hasFailed = false;
+  /** Until when the ranks of other nodes may still save; null while those of this node run. */
+  #savingUntil: number | null = null;
+  /** When something was last copied or chosen, or another node was busy. */
   #movedAt = 0;
   #said = "";
   #lastLook: Promise<unknown> = Promise.resolve();
@@ -71,15 +74,26 @@ export class StepCopier {
     void this.#repeat(() => this.share());
   }
 
-  /** Ends. Unless the job's work is done, it copies the newest step first, as long as that goes on. */
-  async finish(isDone: boolean): Promise<void> {
+  /**
+   * Ends. Unless the job's work is done, it copies the newest step first, as long as that goes on.
+   *
+   * @param graceMs how much longer the ranks of other nodes may take to save their parts of that step
+   */
+  async finish(isDone: boolean, graceMs: number): Promise<void> {
     if (!isDone) {
       await this.look().catch(() => undefined);
       this.#movedAt = performance.now();
-      while (!this.#isNewestSafe && (this.#isCopying || performance.now() - this.#movedAt < IDLE_MS_MAX))
-        await sleep(FINISH_LOOK_MS);
+      this.#savingUntil = this.#movedAt + graceMs;
+      while (!this.#isNewestSafe && this.#goesOn) await sleep(FINISH_LOOK_MS);
     }
     this.#ending.abort();
+  }
+
+  /** A copy that fails is tried again only as long as ranks may save. */
+  get #goesOn(): boolean {
+    const now = performance.now();
+    if (this.#hasFailed && now > (this.#savingUntil ?? Infinity)) return false;
+    return this.#isCopying || now - this.#movedAt < IDLE_MS_MAX;
   }
 
   get #isNewestSafe(): boolean {
@@ -121,18 +135,23 @@ export class StepCopier {
 
   /** Copies the step that the first node has chosen. */
   async share(): Promise<void> {
-    const { exchange, files: own, store } = this.#options;
+    const { everyMs, exchange, files: own, store } = this.#options;
     await this.#follow(await exchange(this.#offer()));
     const step = this.#held?.find(({ key }) => key === this.#choice.step);
     if (step === undefined || this.#made.at(-1)?.key === step.key) return;
     this.#isCopying = true;
+    // Nodes with smaller parts wait as long as they hear of this one.
+    const telling = setInterval(() => void exchange(this.#offer()).catch(() => undefined), everyMs);
     try {
       const content = await store(own.pack(step.place, step.step, this.#ending.signal));
       this.#made = [...this.#made, { key: step.key, content }];
+      this.#hasFailed = false;
     } catch (error) {
+      this.#hasFailed = true;
       if (error instanceof StepChanged) this.#held = (this.#held ?? []).filter((one) => one !== step);
       throw error;
     } finally {
+      clearInterval(telling);
       this.#isCopying = false;
       this.#movedAt = performance.now();
     }
@@ -142,7 +161,8 @@ export class StepCopier {
   #offer(): StepOffer {
     const copied = this.#made.at(-1);
     const held = (this.#held ?? []).map(({ key }) => key);
-    return { held, step: copied?.key ?? "", content: copied?.content ?? null };
+    const isBusy = this.#savingUntil === null || this.#isCopying;
+    return { held, step: copied?.key ?? "", content: copied?.content ?? null, isBusy };
   }
 
   #heldAt(place: number, step: FinishedStep): HeldStep {
@@ -158,7 +178,9 @@ export class StepCopier {
   }
 
   async #follow(choice: StepChoice): Promise<void> {
-    if (choice.step !== this.#choice.step) this.#movedAt = performance.now();
+    const now = performance.now();
+    const isWorthWaiting = choice.areBusy && (choice.step !== "" || now < (this.#savingUntil ?? 0));
+    if (choice.step !== this.#choice.step || isWorthWaiting) this.#movedAt = now;
     this.#choice = choice;
     await this.#tidy(choice);
   }

@@ -51,21 +51,23 @@ const content = (id: string): Code => ({ id, bytes: 1, nodes: ["n1"] });
 
 it("chooses the newest step that all nodes hold, and knows it complete only with the parts of all", () => {
   const board = new StepBoard(2);
-  const none = { step: "", content: null };
+  const none = { step: "", content: null, isBusy: false };
   expect(board.take(0, { held: ["1", "2", "4"], ...none }).step).toBe("");
   expect(board.take(1, { held: ["1", "2", "3"], ...none }).step).toBe("2");
-  board.take(0, { held: ["1", "2", "4"], step: "2", content: content("a") });
-  expect(board.take(1, { held: ["2", "3", "4"], step: "1", content: content("b") }).step).toBe("2");
+  board.take(0, { held: ["1", "2", "4"], step: "2", content: content("a"), isBusy: false });
+  expect(board.take(1, { held: ["2", "3", "4"], step: "1", content: content("b"), isBusy: false }).step).toBe(
+    "2",
+  );
   expect(board.parts).toBeNull();
-  board.take(1, { held: ["2", "3", "4"], step: "2", content: content("c") });
+  board.take(1, { held: ["2", "3", "4"], step: "2", content: content("c"), isBusy: false });
   expect(board.parts?.map(({ id }) => id)).toEqual(["a", "c"]);
   board.completed("2");
-  expect(board.choice).toEqual({ step: "4", kept: ["2"] });
+  expect(board.choice).toEqual({ step: "4", kept: ["2"], areBusy: false });
 });
 
 it("gives up a step that a node has lost, and never goes back to an older one", () => {
   const board = new StepBoard(2);
-  const none = { step: "", content: null };
+  const none = { step: "", content: null, isBusy: false };
   board.take(0, { held: ["1", "2"], ...none });
   board.take(1, { held: ["1", "2"], ...none });
   board.completed("2");

@@ -1,5 +1,6 @@
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { savingNodes, type SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { ShareStepRequest__Output } from "../../../proto/gen/gpumesh/v1/ShareStepRequest.ts";
 import { chunksOf } from "../../../proto/chunks.ts";
@@ -10,7 +11,7 @@ import { runAs } from "../../executor/run-as.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { messageOf } from "../bring-code.ts";
 import type { Contents } from "../contents.ts";
-import { StepBoard, type StepChoice, type StepOffer } from "./step-board.ts";
+import { noChoice, StepBoard, type StepChoice, type StepOffer } from "./step-board.ts";
 import { nameOfStep, StepCopier } from "./step-copier.ts";
 import { StepFiles } from "./step-files.ts";
 
@@ -18,7 +19,6 @@ const CALL_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 300;
 /** So the first node of a large gang gets at most a hundred calls a second. */
 const LOOK_EVERY_MS_A_NODE = 10;
-const NONE: StepChoice = { step: "", kept: [] };
 
 interface StepsOptions {
   readonly contents: Contents;
@@ -87,16 +87,17 @@ export class Steps {
 
   async finish(entry: AssignedEntry, isDone: boolean): Promise<void> {
     const key = keyOf(entry);
-    await this.#copiers.get(key)?.finish(isDone);
+    await this.#copiers.get(key)?.finish(isDone, stopGraceMs(entry.spec));
     this.#copiers.delete(key);
-    this.#boards.delete(key);
+    // The other nodes have yet to hear that the step is complete.
+    if (this.#boards.has(key)) setTimeout(() => this.#boards.delete(key), CALL_MS_MAX).unref();
   }
 
   /** Another node of a gang says what it has copied. */
-  answer({ jobId, attempt, part, step, content, held }: ShareStepRequest__Output): StepChoice {
+  answer({ jobId, attempt, part, step, content, held, isBusy }: ShareStepRequest__Output): StepChoice {
     const board = this.#boards.get(`${jobId}.${attempt}`);
-    if (board === undefined) return NONE;
-    const choice = board.take(part, { held, step, content: content && codeOf(content) });
+    if (board === undefined) return noChoice;
+    const choice = board.take(part, { held, step, isBusy, content: content && codeOf(content) });
     // If this fails, this node's own copier tries again.
     this.#settle(board, jobId, attempt).catch(() => undefined);
     return choice;
@@ -104,7 +105,7 @@ export class Steps {
 
   async #lead(entry: AssignedEntry, offer: StepOffer): Promise<StepChoice> {
     const board = this.#boards.get(keyOf(entry));
-    if (board === undefined) return NONE;
+    if (board === undefined) return noChoice;
     board.take(0, offer);
     await this.#settle(board, entry.job, entry.attempt.number);
     return board.choice;

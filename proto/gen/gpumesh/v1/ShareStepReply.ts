@@ -10,6 +10,10 @@ export interface ShareStepReply {
    * The complete steps whose copies are still needed, the newest last.
    */
   'kept'?: (string)[];
+  /**
+   * Some node has said lately that it is busy.
+   */
+  'areBusy'?: (boolean);
 }
 
 export interface ShareStepReply__Output {
@@ -21,4 +25,8 @@ export interface ShareStepReply__Output {
    * The complete steps whose copies are still needed, the newest last.
    */
   'kept': (string)[];
+  /**
+   * Some node has said lately that it is busy.
+   */
+  'areBusy': (boolean);
 }

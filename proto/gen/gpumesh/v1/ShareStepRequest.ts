@@ -19,6 +19,10 @@ export interface ShareStepRequest {
    * The finished steps that it has, the newest last.
    */
   'held'?: (string)[];
+  /**
+   * Its ranks may still save a step, or it is copying one.
+   */
+  'isBusy'?: (boolean);
 }
 
 /**
@@ -37,4 +41,8 @@ export interface ShareStepRequest__Output {
    * The finished steps that it has, the newest last.
    */
   'held': (string)[];
+  /**
+   * Its ranks may still save a step, or it is copying one.
+   */
+  'isBusy': (boolean);
 }
