@@ -40,12 +40,21 @@ export function messageOf(name: string): protobuf.Type {
   throw new Error(`the protocol has no message ${name}`);
 }
 
+const encoded = new WeakMap<object, Buffer>();
+
 const serialize =
   (name: string) =>
   (value: object): Buffer => {
     const type = messageOf(name);
-    return type.encode(type.fromObject(value)).finish() as Buffer;
+    return encoded.get(value) ?? (type.encode(type.fromObject(value)).finish() as Buffer);
   };
+
+/** Encodes a message that goes to many receivers. It must not change afterwards. */
+export function encodedOnce<Message extends object>(name: string, message: Message): Message {
+  encoded.set(message, serialize(name)(message));
+  return message;
+}
+
 const deserialize =
   (name: string) =>
   (bytes: Buffer): object => {

@@ -6,8 +6,8 @@ import type { JoinReply } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinReply__Output } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinRequest__Output } from "../../proto/gen/gpumesh/v1/JoinRequest.ts";
 import { directoryMessage } from "../mesh/directory-wire.ts";
-import { certificateDays, issueCertificate, nodeNameSchema } from "../security/ca.ts";
-import type { IssueOptions, Role } from "../security/ca.ts";
+import { certificateDays, certifyKey, nodeNameSchema, verifiedRequest } from "../security/ca.ts";
+import type { Role } from "../security/ca.ts";
 import { hashSecret, secretMatches } from "../security/join-token.ts";
 import type { Store } from "../store/store.ts";
 import { callErrorOf, CallError } from "./call-error.ts";
@@ -18,6 +18,8 @@ type StateView = ReturnType<Store["view"]>;
 
 /** Voters of an older format would not note which nodes have such certificates. */
 const NUMBERED_FROM_FORMAT = 2;
+/** A newcomer is told the raft members and so many others. The leader tells it the rest when it registers. */
+const MEMBERS_TOLD_MAX = 32;
 const FORWARD_TIMEOUT_MS = 10_000;
 /** At most so many characters of an unusable name are quoted in the answer. */
 const NAME_QUOTED_MAX = 64;
@@ -48,7 +50,7 @@ export async function join(
 
 /**
  * Admits the node. A stranger cannot make the log grow: nothing is proposed until the token is valid and the
- * certificates could be issued. Only an admitted node receives them.
+ * requests prove their keys. Only an admitted node receives certificates.
  */
 async function admit(context: ApiContext, request: JoinRequest__Output): Promise<JoinReply> {
   checkRequestId(request.requestId);
@@ -62,23 +64,9 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   if (store.view().tokens.size === 0)
     throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
   checkToken(store.view(), request, nodeId(name.data), context.now());
-  const issueBoth = async (
-    member?: number,
-  ): Promise<Pick<JoinReply, "certificate" | "clientCertificate">> => {
-    const issueFor = (role: Role, requestPem: string): Promise<string> =>
-      issue(context, store.view(), {
-        role,
-        name: name.data,
-        requestPem,
-        ...(member !== undefined && { member }),
-      });
-    const { certificateRequest, clientCertificateRequest: client } = request;
-    return {
-      certificate: await issueFor("daemon", certificateRequest),
-      clientCertificate: client === "" ? "" : await issueFor("client", client),
-    };
-  };
-  const certificates = await issueBoth();
+  const daemonKey = await keyOf(request.certificateRequest);
+  const { clientCertificateRequest } = request;
+  const clientKey = clientCertificateRequest === "" ? null : await keyOf(clientCertificateRequest);
   const numbered = (store.view().mesh?.format ?? 0) >= NUMBERED_FROM_FORMAT;
   const result = await resultOf(
     store.propose({
@@ -92,12 +80,24 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
     }),
   );
   if (result.kind !== "node") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
-  const { meshId } = context.directory;
-  const directory = directoryMessage(context.directory);
-  const { pool = "", spot = false } = store.view().tokens.get(request.tokenId) ?? {};
-  // Only an admitted node has a number.
-  const issued = numbered ? await issueBoth(result.number) : certificates;
-  return { meshId, ...issued, directory, pool, spot };
+  const { mesh, tokens } = store.view();
+  if (mesh === null) throw new Error("a join token was taken before the mesh was made");
+  const grant = { meshId: mesh.id, name: name.data, days: certificateDays, now: new Date(context.now()) };
+  const member = numbered ? { member: result.number } : {};
+  const issue = async (role: Role, key: Uint8Array): Promise<string> =>
+    (await certifyKey(mesh.authority, key, { ...grant, ...member, role })).certificatePem;
+  const { pool = "", spot = false } = tokens.get(request.tokenId) ?? {};
+  const first = context.directory
+    .members()
+    .filter(({ raftRole }, at) => raftRole !== "client" || at < MEMBERS_TOLD_MAX);
+  return {
+    meshId: mesh.id,
+    certificate: await issue("daemon", daemonKey),
+    clientCertificate: clientKey === null ? "" : await issue("client", clientKey),
+    directory: directoryMessage(context.directory, first),
+    pool,
+    spot,
+  };
 }
 
 function checkToken(view: StateView, request: JoinRequest__Output, node: NodeId, now: number): void {
@@ -114,19 +114,10 @@ function checkToken(view: StateView, request: JoinRequest__Output, node: NodeId,
     throw new CallError(status.UNAVAILABLE, `node ${node} is just leaving the mesh; try again in a minute`);
 }
 
-async function issue(
-  context: ApiContext,
-  view: StateView,
-  wanted: Pick<IssueOptions, "role" | "name" | "requestPem" | "member">,
-): Promise<string> {
-  if (view.mesh === null) throw new Error("a join token was taken before the mesh was made");
-  const { id: meshId, authority } = view.mesh;
-  const issued = await issueCertificate(
-    { ...authority, spkiDigest: "" },
-    { meshId, ...wanted, days: certificateDays, now: new Date(context.now()) },
-  );
-  if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
-  return issued.certificatePem;
+async function keyOf(requestPem: string): Promise<Uint8Array> {
+  const verified = await verifiedRequest(requestPem);
+  if (verified.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, verified.message);
+  return verified.publicKey;
 }
 
 /** A gRPC handler of `join`. */

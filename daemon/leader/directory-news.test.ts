@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type { Directory as DirectoryMessage } from "../../proto/gen/gpumesh/v1/Directory.ts";
+import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { loadMesh } from "../../proto/load.ts";
 import { Directory, type Member } from "../mesh/directory.ts";
 import { membersOf } from "../mesh/directory-wire.ts";
@@ -16,8 +16,8 @@ class Daemon {
   /** How many members each message has named. */
   readonly named: number[] = [];
 
-  take(sent: DirectoryMessage): void {
-    const { directory } = Session.responseDeserialize(Session.responseSerialize({ directory: sent }));
+  take(sent: FromLeader): void {
+    const { directory } = Session.responseDeserialize(Session.responseSerialize(sent));
     if (!directory) throw new Error("the message has no directory");
     this.members = membersOf(directory, this.members).toSorted((a, b) => a.number - b.number);
     this.digest = directory.digest;
@@ -69,7 +69,7 @@ it("gathers changes in a large mesh, except for a daemon that needs them now", (
     [1, 1],
     [1, 1, 18],
   ]);
-  vi.advanceTimersByTime(100);
+  vi.advanceTimersByTime(200);
   expect([waits.named, hurries.named]).toEqual([
     [1, 1, 18],
     [1, 1, 18],

@@ -1,18 +1,19 @@
 import { createHash } from "node:crypto";
-import type { Directory as DirectoryMessage } from "../../proto/gen/gpumesh/v1/Directory.ts";
+import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
+import { encodedOnce } from "../../proto/load.ts";
 import { isSameMember, type Directory, type Member } from "../mesh/directory.ts";
 import { directoryMessage } from "../mesh/directory-wire.ts";
 
 /** After a round of messages, changes are gathered for this long for each full hundred of daemons. */
-const PAUSE_MS_A_HUNDRED = 50;
+const PAUSE_MS_A_HUNDRED = 100;
 
 /** The directory between two of its changes. */
 interface Edition {
   readonly members: readonly Member[];
   readonly digest: string;
   /** The messages that lead here, by the edition that a daemon has. */
-  readonly messages: WeakMap<Edition, DirectoryMessage>;
-  readonly whole: () => DirectoryMessage;
+  readonly messages: WeakMap<Edition, FromLeader>;
+  readonly whole: () => FromLeader;
 }
 
 interface Reader {
@@ -22,17 +23,17 @@ interface Reader {
 
 /**
  * Keeps the directories of all daemons like the leader's. Each gets only the members that have changed, and a large mesh
- * gathers changes. So however many machines join, the leader sends at most 2,000 short messages a second.
+ * gathers changes. So however many machines join, the leader sends at most 1,000 short messages a second.
  */
 export class DirectoryNews<Line> {
   readonly #directory: Directory;
-  readonly #send: (line: Line, message: DirectoryMessage) => void;
+  readonly #send: (line: Line, message: FromLeader) => void;
   readonly #readers = new Map<Line, Reader>();
   /** Null after a change, until somebody needs it. */
   #edition: Edition | null = null;
   #pause: NodeJS.Timeout | null = null;
 
-  constructor(directory: Directory, send: (line: Line, message: DirectoryMessage) => void) {
+  constructor(directory: Directory, send: (line: Line, message: FromLeader) => void) {
     this.#directory = directory;
     this.#send = send;
   }
@@ -84,13 +85,16 @@ export class DirectoryNews<Line> {
     if (this.#edition !== null) return this.#edition;
     const members = this.#directory.members();
     const digest = createHash("sha256").update(JSON.stringify(members)).digest("base64url");
-    let message: DirectoryMessage | undefined;
-    const whole = (): DirectoryMessage => (message ??= { ...directoryMessage(this.#directory), digest });
+    let message: FromLeader | undefined;
+    const whole = (): FromLeader =>
+      (message ??= encodedOnce("FromLeader", {
+        directory: { ...directoryMessage(this.#directory), digest },
+      }));
     this.#edition = { members, digest, messages: new WeakMap(), whole };
     return this.#edition;
   }
 
-  #changesSince(earlier: Edition): DirectoryMessage {
+  #changesSince(earlier: Edition): FromLeader {
     const { members, digest, messages } = this.#newest();
     const known = messages.get(earlier);
     if (known !== undefined) return known;
@@ -98,7 +102,8 @@ export class DirectoryNews<Line> {
     const changed = members.filter((member) => !isSameMember(member, before.get(member.number)));
     for (const { number } of members) before.delete(number);
     const changes = { gone: [...before.keys()] };
-    const message = { ...directoryMessage(this.#directory, changed), digest, changes };
+    const directory = { ...directoryMessage(this.#directory, changed), digest, changes };
+    const message = encodedOnce("FromLeader", { directory });
     messages.set(earlier, message);
     return message;
   }

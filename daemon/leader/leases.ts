@@ -16,6 +16,9 @@ const INQUIRY_INTERVAL_MS = 500;
  * later than the leader last heard it.
  */
 const TOLD_AFTER_MS = 2_000;
+/** A round of the voters costs more than a renewal, so a large mesh gathers renewals: so long for each full hundred of nodes. */
+const GATHER_MS_A_HUNDRED = 10;
+const GATHER_MS_MAX = 100;
 
 export interface LeasesOptions {
   readonly store: Store;
@@ -110,6 +113,9 @@ export class Leases {
         continue;
       }
       if (this.#timer !== null) for (const acknowledge of batch) acknowledge();
+      const hundreds = Math.floor(this.#options.store.view().nodes.size / 100);
+      const pauseMs = Math.min(hundreds * GATHER_MS_A_HUNDRED, GATHER_MS_MAX);
+      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
     this.#confirming = false;
   }

@@ -54,7 +54,7 @@ export class Sessions {
 
   constructor(options: SessionsOptions) {
     this.#options = options;
-    this.#news = new DirectoryNews(options.directory, (line, directory) => this.#send(line, { directory }));
+    this.#news = new DirectoryNews(options.directory, (line, message) => this.#send(line, message));
   }
 
   start(): void {

@@ -31,6 +31,7 @@ import { formatJoinToken } from "../security/join-token.ts";
 import { spkiDigestOf } from "../security/ca.ts";
 import type { DaemonConfig, DataFolder } from "../setup/data-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
+import { KeptDirectory } from "../setup/kept-directory.ts";
 import { lockDataFolder } from "../setup/lock.ts";
 import { followAddress } from "../setup/present-address.ts";
 import { openStorage } from "../storage/open-storage.ts";
@@ -66,6 +67,7 @@ export class Daemon {
   readonly #config: DaemonConfig;
   readonly #certificate: OwnCertificate;
   readonly #directory: Directory;
+  readonly #kept: KeptDirectory;
   readonly #peers: Peers;
   readonly #acquaintance: Acquaintance;
   readonly #witness = new Witness();
@@ -82,8 +84,6 @@ export class Daemon {
   #unlock: () => Promise<void> = () => Promise.resolve();
   #stopped = false;
   readonly #ending = new AbortController();
-  /** The generation of the newest set of witnesses on disk, which a restart of this daemon would find. */
-  #witnessesKept = 0;
 
   private constructor(options: RunOptions, config: DaemonConfig, credentials: Credentials, facts: OwnFacts) {
     this.#options = options;
@@ -91,7 +91,7 @@ export class Daemon {
     this.#facts = facts;
     this.#trail = new AuditTrail(join(options.folder.path, "audit"), options.log);
     this.#directory = options.folder.readDirectory() ?? new Directory(config.meshId, []);
-    this.#witnessesKept = this.#directory.witnesses().generation;
+    this.#kept = new KeptDirectory(this.#directory, options.folder, options.log);
     const self = { name: config.name, authorityPem: credentials.authorityPem };
     this.#certificate = new OwnCertificate({
       credentials,
@@ -178,6 +178,7 @@ export class Daemon {
     this.#servers?.mutual.forceShutdown();
     this.#servers?.joining.forceShutdown();
     this.#peers.stop();
+    this.#kept.stop();
     await this.#trail.flush();
     await this.#unlock();
   }
@@ -187,7 +188,7 @@ export class Daemon {
     if (folder.readWelcomedBoot() === readBootId()) this.#witness.open();
     this.#directory.onChange(() => {
       this.#listener?.cutBarred();
-      if (this.#keepDirectory()) this.#followRole();
+      if (this.#kept.follow()) this.#followRole();
     });
     // Only root can run jobs as others.
     if (process.getuid?.() === 0) folder.openForJobs();
@@ -212,7 +213,7 @@ export class Daemon {
       peers: this.#peers,
       directory: this.#directory,
       lease: this.#options.lease,
-      witnessGeneration: () => this.#witnessesKept,
+      witnessGeneration: () => this.#kept.witnessGeneration,
       facts: () => this.#facts.current(),
       gpus: {
         users: () =>
@@ -307,21 +308,6 @@ export class Daemon {
       this.#options.log(
         `after a restart, this daemon cannot testify until a leader accepts it: ${String(error)}`,
       );
-    }
-  }
-
-  /**
-   * Writes the directory to disk and returns whether that worked. If not, the daemon goes on, but must not become a raft
-   * member: a restart would begin with the older directory, and not know that it is one.
-   */
-  #keepDirectory(): boolean {
-    try {
-      this.#options.folder.writeDirectoryNow(this.#directory);
-      this.#witnessesKept = this.#directory.witnesses().generation;
-      return true;
-    } catch (error) {
-      this.#options.log(`the directory of the mesh could not be written to disk: ${String(error)}`);
-      return false;
     }
   }
 

@@ -204,7 +204,7 @@ describe("join", () => {
     const context = await readClientContext(options().contextDir);
     if (context.kind !== "found") throw new Error("no context was written");
     expect(context.context.addresses).toContain("127.0.0.1:7481");
-    expect(options().folder.readDirectory()?.members()).toHaveLength(201);
+    expect(options().folder.readDirectory()?.members()).toHaveLength(32);
   });
 
   it("waits while the mesh elects a leader", async () => {

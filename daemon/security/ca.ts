@@ -30,6 +30,8 @@ export type Authority = {
   readonly spkiDigest: string;
 };
 
+type Signer = Pick<Authority, "certificatePem" | "privateKeyPem">;
+
 /** A new key (PKCS#8), and the PKCS#10 request that proves its possession. Only the request leaves the machine. */
 export type KeyAndRequest = {
   readonly privateKeyPem: string;
@@ -113,7 +115,7 @@ export async function issueCertificate(authority: Authority, options: IssueOptio
       `no certificate for ${JSON.stringify(options.name)}: ${named.error.issues[0]?.message ?? "it is not a name"}`,
     );
   const request = await verifiedRequest(options.requestPem);
-  return request.kind === "fault" ? request : sign(authority, request.publicKey, options);
+  return request.kind === "fault" ? request : certifyKey(authority, request.publicKey, options);
 }
 
 /**
@@ -121,55 +123,20 @@ export async function issueCertificate(authority: Authority, options: IssueOptio
  * P-256 key and who has it.
  */
 export async function certifyKey(
-  authority: Pick<Authority, "certificatePem" | "privateKeyPem">,
+  authority: Signer,
   publicKey: Uint8Array,
-  grant: Grant,
-): Promise<Issued> {
-  const x509 = await loadX509();
-  return sign(authority, new x509.PublicKey(new Uint8Array(publicKey)), grant);
-}
-
-async function sign(
-  authority: Pick<Authority, "certificatePem" | "privateKeyPem">,
-  publicKey: X509.PublicKey,
   { meshId, name, role, member, person, days, now }: Grant,
 ): Promise<Issued> {
-  const x509 = await loadX509();
-  const issuer = new x509.X509Certificate(authority.certificatePem);
-  const notAfter = new Date(now.getTime() + days * dayMs);
-  const uri = {
-    type: "url",
-    value: identityUri({ meshId: meshIdSchema.parse(meshId), role, name }),
-  } as const;
-  const names = [
+  const uri = identityUri({ meshId: meshIdSchema.parse(meshId), role, name });
+  const hosts = [
     ...(role === "daemon" ? [daemonServerName(name), anyDaemonServerName] : []),
     ...(member === undefined ? [] : [memberName(member)]),
     ...(person === undefined ? [] : [personName(person)]),
   ];
-  const dns = names.map((value) => ({ type: "dns", value }) as const);
-  const usages = [
-    x509.ExtendedKeyUsage.clientAuth,
-    ...(role === "daemon" ? [x509.ExtendedKeyUsage.serverAuth] : []),
-  ];
-  const certificate = await x509.X509CertificateGenerator.create({
-    subject: `CN=${name}`,
-    issuer: issuer.subject,
-    publicKey,
-    signingKey: await importPrivateKey(authority.privateKeyPem),
-    signingAlgorithm: signing,
-    serialNumber: randomSerial(),
-    notBefore: new Date(now.getTime() - backdateMs),
-    notAfter,
-    extensions: [
-      new x509.BasicConstraintsExtension(false, undefined, true),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension(usages),
-      new x509.SubjectAlternativeNameExtension([...dns, uri]),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
-      await x509.SubjectKeyIdentifierExtension.create(publicKey),
-    ],
-  });
-  return { kind: "issued", certificatePem: pemOf(certificate), notAfter };
+  const names: X509.JsonGeneralNames = hosts.map((value) => ({ type: "dns", value }));
+  names.push({ type: "url", value: uri });
+  const usages = role === "daemon" ? (["clientAuth", "serverAuth"] as const) : (["clientAuth"] as const);
+  return sign(authority, publicKey, { name, names, usages, days, now });
 }
 
 /**
@@ -179,7 +146,7 @@ async function sign(
  * @param publicKey SPKI in DER, a P-256 key
  */
 export async function certifyServer(
-  authority: Pick<Authority, "certificatePem" | "privateKeyPem">,
+  authority: Signer,
   publicKey: Uint8Array,
   { hosts, days, now }: { readonly hosts: readonly string[]; readonly days: number; readonly now: Date },
 ): Promise<IssueResult> {
@@ -191,31 +158,66 @@ export async function certifyServer(
     return fault(
       `${JSON.stringify(odd?.slice(0, 70) ?? hosts.length)} cannot be in the certificate of a port`,
     );
+  const names = hosts.map((value) => ({ type: isIP(value) === 0 ? "dns" : "ip", value }) as const);
+  return sign(authority, publicKey, { name: "gpumesh", names, usages: ["serverAuth"], days, now });
+}
+
+interface Content extends Pick<Grant, "name" | "days" | "now"> {
+  readonly names: X509.JsonGeneralNames;
+  readonly usages: readonly ("clientAuth" | "serverAuth")[];
+}
+
+async function sign(authority: Signer, spki: Uint8Array, content: Content): Promise<Issued> {
+  const { name, names, usages, days, now } = content;
   const x509 = await loadX509();
-  const issuer = new x509.X509Certificate(authority.certificatePem);
-  const key = new x509.PublicKey(new Uint8Array(publicKey));
+  if (lastIssuer?.of !== authority.certificatePem + authority.privateKeyPem)
+    lastIssuer = await readIssuer(authority);
+  const { issuer, signingKey, extensions } = lastIssuer;
+  const publicKey = new x509.PublicKey(new Uint8Array(spki));
   const notAfter = new Date(now.getTime() + days * dayMs);
   const certificate = await x509.X509CertificateGenerator.create({
-    subject: "CN=gpumesh",
-    issuer: issuer.subject,
-    publicKey: key,
-    signingKey: await importPrivateKey(authority.privateKeyPem),
+    subject: `CN=${name}`,
+    issuer,
+    publicKey,
+    signingKey,
     signingAlgorithm: signing,
     serialNumber: randomSerial(),
     notBefore: new Date(now.getTime() - backdateMs),
     notAfter,
     extensions: [
-      new x509.BasicConstraintsExtension(false, undefined, true),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-      new x509.SubjectAlternativeNameExtension(
-        hosts.map((value) => ({ type: isIP(value) === 0 ? "dns" : "ip", value })),
-      ),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
-      await x509.SubjectKeyIdentifierExtension.create(key),
+      ...extensions,
+      new x509.ExtendedKeyUsageExtension(usages.map((usage) => x509.ExtendedKeyUsage[usage])),
+      new x509.SubjectAlternativeNameExtension(names),
+      await x509.SubjectKeyIdentifierExtension.create(publicKey),
     ],
   });
   return { kind: "issued", certificatePem: pemOf(certificate), notAfter };
+}
+
+/** What all certificates of one authority share. */
+interface Issuer {
+  readonly of: string;
+  readonly issuer: string;
+  readonly signingKey: webcrypto.CryptoKey;
+  readonly extensions: readonly X509.Extension[];
+}
+
+/** Kept, because reading it takes as long as the rest of a certificate. */
+let lastIssuer: Issuer | null = null;
+
+async function readIssuer({ certificatePem, privateKeyPem }: Signer): Promise<Issuer> {
+  const x509 = await loadX509();
+  const { subject, publicKey } = new x509.X509Certificate(certificatePem);
+  return {
+    of: certificatePem + privateKeyPem,
+    issuer: subject,
+    signingKey: await importPrivateKey(privateKeyPem),
+    extensions: [
+      new x509.BasicConstraintsExtension(false, undefined, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      await x509.AuthorityKeyIdentifierExtension.create(publicKey),
+    ],
+  };
 }
 
 /** Creates a P-256 key and a request for it. `name` is only a label for people: the issuer decides on the identity. */
@@ -238,10 +240,11 @@ export function spkiDigestOf(certificate: X509Certificate): string {
 }
 
 type VerifiedRequest =
-  | { readonly kind: "verified"; readonly publicKey: X509.PublicKey }
+  | { readonly kind: "verified"; readonly publicKey: Uint8Array }
   | { readonly kind: "fault"; readonly message: string };
 
-async function verifiedRequest(requestPem: string): Promise<VerifiedRequest> {
+/** The key of a request (SPKI in DER), if it is a P-256 key and has signed the request. */
+export async function verifiedRequest(requestPem: string): Promise<VerifiedRequest> {
   if (requestPem.length > requestCharactersMax) {
     return fault(
       `the certificate request is longer than ${requestCharactersMax} characters; send a P-256 request`,
@@ -250,10 +253,11 @@ async function verifiedRequest(requestPem: string): Promise<VerifiedRequest> {
   const x509 = await loadX509();
   try {
     const request = new x509.Pkcs10CertificateRequest(requestPem);
-    if (!Buffer.from(request.publicKey.rawData).includes(p256Algorithm)) {
+    const publicKey = Buffer.from(request.publicKey.rawData);
+    if (!publicKey.includes(p256Algorithm)) {
       return fault("the certificate request is not for a P-256 key; make a new key and request");
     }
-    if (await request.verify()) return { kind: "verified", publicKey: request.publicKey };
+    if (await request.verify()) return { kind: "verified", publicKey };
   } catch {
     // The parser's message names ASN.1 fields, which would not help the sender of the request.
     return fault("the certificate request cannot be read; send a PKCS#10 request in PEM");

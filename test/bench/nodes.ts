@@ -9,7 +9,7 @@ import { ownTicks, residentMb, ticksPerSecond } from "./process-use.ts";
 const restMs = 10_000;
 const newcomers = 100;
 /** While the mesh is being filled. The newcomers all come at once. */
-const joinsAtOnce = 8;
+const joinsAtOnce = 20;
 /** What takes longer counts as not done. */
 const waitMsMax = 30_000;
 

@@ -8,6 +8,7 @@ import { parseJoinToken, type JoinToken } from "../../../daemon/security/join-to
 import type { JoinReply__Output } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import type { TestMesh } from "../../cluster/test-mesh.ts";
+import { Dialer } from "./dialer.ts";
 import { LightPeers } from "./light-peers.ts";
 import { PlayedNode } from "./played-node.ts";
 
@@ -18,7 +19,7 @@ type Key = Awaited<ReturnType<typeof createKeyAndRequest>>;
 /** The played nodes of a mesh. Each joins with the token, and has a certificate and connections of its own. */
 export class Crowd {
   readonly nodes: PlayedNode[] = [];
-  readonly #addresses: ReadonlyMap<string, string>;
+  readonly #dialer: Dialer;
   readonly #token: JoinToken;
   readonly #authorityPem: string;
   /** One key serves all, because making it costs the mesh nothing. */
@@ -26,7 +27,7 @@ export class Crowd {
   #named = 0;
 
   private constructor(mesh: TestMesh, token: JoinToken, authorityPem: string, key: Key) {
-    this.#addresses = new Map(mesh.daemons.map(({ name, address }) => [name, address]));
+    this.#dialer = new Dialer(new Map(mesh.daemons.map(({ name, address }) => [name, address])));
     this.#token = token;
     this.#authorityPem = authorityPem;
     this.#key = key;
@@ -55,13 +56,13 @@ export class Crowd {
   async #join(name: string): Promise<void> {
     const { meshId, certificate, directory } = await this.#ask(name);
     if (directory === null) throw new Error(`${name} was told nothing of the mesh`);
-    const real = membersOf(directory).filter((member) => this.#addresses.has(member.name));
+    const real = membersOf(directory).filter((member) => this.#dialer.addresses.has(member.name));
     const secure = createSecureContext({
       ca: this.#authorityPem,
       cert: certificate,
       key: this.#key.privateKeyPem,
     });
-    const peers = new LightPeers(this.#addresses, secure);
+    const peers = new LightPeers(this.#dialer, secure);
     const node = new PlayedNode(name, new Directory(meshId, real, witnessesOf(directory)), peers);
     this.nodes.push(node);
     await node.leased;

@@ -1,15 +1,16 @@
 import { EventEmitter } from "node:events";
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
-import { connect as connectTls, type SecureContext } from "node:tls";
-import { hostAndPort } from "../../../daemon/mesh/channels.ts";
+import type { SecureContext } from "node:tls";
 import type { PeerLine, Peers } from "../../../daemon/mesh/peers.ts";
-import { daemonServerName } from "../../../daemon/security/identity.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { loadMesh } from "../../../proto/load.ts";
+import type { Dialer } from "./dialer.ts";
 
 /** A byte for compression and four for the length (grpc/doc/PROTOCOL-HTTP2.md). */
 const prefixBytes = 5;
 const { Session, Hold } = loadMesh().Peer.service;
+/** The same directory comes to all nodes, and is decoded once. */
+let lastDirectory: { readonly bytes: Buffer; readonly message: FromLeader__Output } | null = null;
 
 interface Method<Request, Reply> {
   readonly path: string;
@@ -22,20 +23,18 @@ interface Method<Request, Reply> {
  * thousands of clients of grpc-js would cost more than the leader that is measured.
  */
 export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> {
-  readonly #addresses: ReadonlyMap<string, string>;
+  readonly #dialer: Dialer;
   readonly #secureContext: SecureContext;
   readonly #connections = new Map<string, ClientHttp2Session>();
 
-  /** @param addresses of the real daemons, by their names */
-  constructor(addresses: ReadonlyMap<string, string>, secureContext: SecureContext) {
-    this.#addresses = addresses;
+  constructor(dialer: Dialer, secureContext: SecureContext) {
+    this.#dialer = dialer;
     this.#secureContext = secureContext;
   }
 
   line(name: string): PeerLine | null {
-    const address = this.#addresses.get(name);
-    if (address === undefined) return null;
-    const connection = this.#connect(name, address);
+    const connection = this.#connect(name);
+    if (connection === null) return null;
     const responseDeserialize = (bytes: Buffer): FromLeader__Output => this.#withoutPlayed(bytes);
     const peer = {
       session: () => new Call(connection, { ...Session, responseDeserialize }),
@@ -61,22 +60,21 @@ export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> 
 
   /** Each played node would otherwise keep all others, in this one process. */
   #withoutPlayed(bytes: Buffer): FromLeader__Output {
+    if (lastDirectory?.bytes.equals(bytes) === true) return lastDirectory.message;
     const message = Session.responseDeserialize(bytes);
-    if (message.directory)
-      message.directory.nodes = message.directory.nodes.filter(({ name }) => this.#addresses.has(name));
+    if (!message.directory) return message;
+    const { addresses } = this.#dialer;
+    message.directory.nodes = message.directory.nodes.filter(({ name }) => addresses.has(name));
+    lastDirectory = { bytes: Buffer.from(bytes), message };
     return message;
   }
 
-  #connect(name: string, address: string): ClientHttp2Session {
+  #connect(name: string): ClientHttp2Session | null {
     const open = this.#connections.get(name);
     if (open !== undefined && !open.closed && !open.destroyed) return open;
-    const socket = connectTls({
-      ...hostAndPort(address),
-      secureContext: this.#secureContext,
-      servername: daemonServerName(name),
-      ALPNProtocols: ["h2"],
-    }).setNoDelay();
-    const connection = connect(`http://${address}`, { createConnection: () => socket });
+    const socket = this.#dialer.dial(name, this.#secureContext);
+    if (socket === null) return null;
+    const connection = connect(`http://${name}`, { createConnection: () => socket });
     // Its calls end, and so report it.
     for (const part of [socket, connection] as EventEmitter[]) part.on("error", () => connection.destroy());
     this.#connections.set(name, connection);

@@ -1,0 +1,68 @@
+import type { Directory } from "../mesh/directory.ts";
+import type { DataFolder } from "./data-folder.ts";
+
+/** From so many members on, changes that concern only other clients are gathered. */
+const LARGE_FROM_MEMBERS = 100;
+const GATHER_MS = 5_000;
+
+/** Keeps the directory on disk, where a restart of this daemon finds it. */
+export class KeptDirectory {
+  /** The generation of the newest set of witnesses on disk. */
+  witnessGeneration: number;
+  readonly #directory: Directory;
+  readonly #folder: Pick<DataFolder, "writeDirectoryNow">;
+  readonly #log: (line: string) => void;
+  #essenceOnDisk: string | null = null;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(
+    directory: Directory,
+    folder: Pick<DataFolder, "writeDirectoryNow">,
+    log: (line: string) => void,
+  ) {
+    this.witnessGeneration = directory.witnesses().generation;
+    this.#directory = directory;
+    this.#folder = folder;
+    this.#log = log;
+  }
+
+  /**
+   * Call this after each change. Returns whether the disk has the present raft members. If not, the daemon goes on, but
+   * must not become one: a restart would begin with the older directory, and not know that it is one.
+   */
+  follow(): boolean {
+    if (this.#directory.members().length < LARGE_FROM_MEMBERS || this.#essence() !== this.#essenceOnDisk)
+      return this.#write();
+    this.#timer ??= setTimeout(() => this.#write(), GATHER_MS);
+    return true;
+  }
+
+  /** Writes what has been gathered. */
+  stop(): void {
+    if (this.#timer !== null) this.#write();
+  }
+
+  /** What a daemon must know after a restart, before it has found a leader. */
+  #essence(): string {
+    const directory = this.#directory;
+    const witnesses = directory.witnesses();
+    const needed = directory
+      .members()
+      .filter(({ name, raftRole }) => raftRole !== "client" || witnesses.members.includes(name));
+    return JSON.stringify([needed, witnesses, directory.removed(), directory.people()]);
+  }
+
+  #write(): boolean {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = null;
+    try {
+      this.#folder.writeDirectoryNow(this.#directory);
+      this.#essenceOnDisk = this.#essence();
+      this.witnessGeneration = this.#directory.witnesses().generation;
+      return true;
+    } catch (error) {
+      this.#log(`the directory of the mesh could not be written to disk: ${String(error)}`);
+      return false;
+    }
+  }
+}
