@@ -8,6 +8,7 @@ import type {
 } from "@grpc/grpc-js";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { Peers } from "../mesh/peers.ts";
+import { saysRemoved } from "../mesh/removed.ts";
 import { CallError, callErrorOf } from "./call-error.ts";
 
 /**
@@ -36,7 +37,7 @@ export class Forwarder {
     const deadline = new Date(Date.now() + FORWARD_TIMEOUT_MS);
     return new Promise((resolve, reject) => {
       send(api, forwardedFor(user), deadline, (error, reply) => {
-        if (error !== null) reject(callErrorOf(error));
+        if (error !== null) reject(errorOfLeader(error));
         else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
         else resolve(reply);
       });
@@ -48,7 +49,7 @@ export class Forwarder {
     user: string,
     open: (api: ApiClient, metadata: Metadata) => ClientReadableStream<Reply>,
   ): void {
-    relay(open(this.#leaderApi(call.metadata), forwardedFor(user)), call);
+    relay(open(this.#leaderApi(call.metadata), forwardedFor(user)), call, errorOfLeader);
   }
 
   #leaderApi(metadata: Metadata): ApiClient {
@@ -61,6 +62,14 @@ export class Forwarder {
     }
     return line.api;
   }
+}
+
+/** If the leader refuses this daemon and not the user, another daemon can still forward the call. */
+function errorOfLeader(error: ServiceError): CallError {
+  const isAboutDaemon = error.code === status.PERMISSION_DENIED && saysRemoved(error.details);
+  return isAboutDaemon
+    ? new CallError(status.UNAVAILABLE, "this daemon was removed from the mesh; ask another daemon")
+    : callErrorOf(error);
 }
 
 export type Done<Reply> = (error: ServiceError | null, reply?: Reply) => void;
