@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
+import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
 import { registryPassword } from "../../../scheduler/model/secret.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { hashSecret } from "../../security/join-token.ts";
@@ -124,6 +124,26 @@ describe("submit", () => {
     expect(await submitJob(later, jobRequest("request-1", wide), "alice")).toMatchObject({
       jobId: 1,
     });
+  });
+
+  it("still refuses it while a machine joins that the mesh has made, whose size is known", async () => {
+    const plan = {
+      pool: poolId("default"),
+      provider: "test",
+      machine: { size: "small", gpus: 0, gpuName: "", cpus: 4, memoryMiB: 1024, pricePerHour: null },
+      dedicated: { least: 1, most: 1 },
+      spot: { least: 0, most: 0 },
+      idleSeconds: 300,
+    };
+    await propose(store, { kind: "createPool", at: NOW, requestId: "create", plan });
+    await propose(store, { kind: "askMachine", at: NOW, pool: plan.pool, spot: false });
+    const [node = nodeId("none")] = store.view().cloud.machines.keys();
+    const admission = { tokenId: "t1", secretHash: hashSecret(SECRET), requestId: "admit-two" };
+    await propose(store, { kind: "admitNode", at: NOW, node, ...admission });
+    const reply = await submitJob(contextOf(store), jobRequest("request-1", wide), "alice");
+    expect(reply.faults).toMatchObject([
+      { path: "nodeCount", allowed: expect.stringMatching(/^at most 2: /) },
+    ]);
   });
 
   it("answers UNAVAILABLE while the mesh is being created", async () => {

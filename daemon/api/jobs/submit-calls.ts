@@ -217,8 +217,9 @@ async function judgedBy(
     throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
   const now = context.now();
   const joinedAfter = now - REGISTRATION_MS_MAX;
+  // `feasibility` already counts the machines that the mesh makes, by their pool's size.
   const growing = [...view.nodes.values()].some(
-    ({ state }) => state.kind === "joining" && state.since > joinedAfter,
+    ({ id, state }) => state.kind === "joining" && state.since > joinedAfter && !view.cloud.machines.has(id),
   );
   // Each check goes through all nodes, and most jobs of one call ask for the same. So equal demands are checked once.
   const known = new Map<string, readonly Fault[]>();
