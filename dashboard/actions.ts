@@ -26,18 +26,21 @@ export interface Action {
   readonly call: string;
   /** Asks the user, and returns the request; null if nothing is to happen. */
   readonly request: () => object | null;
+  /** Gets the reply. What it throws is shown. */
+  readonly answered?: (reply: never) => void;
 }
 
 /** A button, for those who may do it. A refusal is shown in the words of the mesh. */
 export function actionButton(
-  { title, needs, call: name, request }: Action,
+  { title, needs, call: name, request, answered }: Action,
   done: () => void,
 ): ComponentChild {
   const act = async (): Promise<void> => {
     const asked = request();
     if (asked === null) return;
     try {
-      await call(name, { ...asked, requestId: crypto.randomUUID() });
+      const reply = await call<never>(name, { ...asked, requestId: crypto.randomUUID() });
+      answered?.(reply);
     } catch (error) {
       alert(error instanceof Error ? error.message : String(error));
     }

@@ -44,21 +44,29 @@ export async function messagesOf<Message>(name: string, request: object): Promis
   throw new Refusal({ code: "unavailable", message: "the answer broke off" });
 }
 
+/** Calls `heard` whenever something of a call's stream arrives. Resolves when it has ended. */
+export async function listen(name: string, heard: () => void, signal: AbortSignal): Promise<void> {
+  const reader = (await post(name, {}, signal)).body?.getReader();
+  while ((await reader?.read())?.done === false) heard();
+}
+
 /** Bytes are base64 in JSON. */
 export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
 
-async function post(name: string, request: object): Promise<Response> {
+async function post(name: string, request: object, signal: AbortSignal | null = null): Promise<Response> {
   const body = JSON.stringify(request);
   const headers = authorization();
-  const response = await fetch(`gpumesh.v1.Api/${name}`, { method: "POST", body, headers }).catch(() => {
-    const message =
-      location.protocol === "https:"
-        ? `${location.host} cannot be reached`
-        : "gpumesh dashboard has ended; start it again and open its new link";
-    throw new Refusal({ code: "unavailable", message });
-  });
+  const response = await fetch(`gpumesh.v1.Api/${name}`, { method: "POST", body, headers, signal }).catch(
+    () => {
+      const message =
+        location.protocol === "https:"
+          ? `${location.host} cannot be reached`
+          : "gpumesh dashboard has ended; start it again and open its new link";
+      throw new Refusal({ code: "unavailable", message });
+    },
+  );
   if (response.ok) return response;
   const isJson = response.headers.get("content-type") === "application/json";
   throw new Refusal(

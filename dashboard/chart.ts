@@ -24,7 +24,7 @@ export class Chart extends Component<Axes, { at: number | null }> {
 
   render({ title, lines, xText, yText, yMost = 0 }: Axes, { at }: { at: number | null }): ComponentChild {
     const all = lines.flatMap(({ points }) => points);
-    if (all.length < 2) return null;
+    if (lines.every(({ points }) => points.length < 2)) return null;
     const [left, right] = rangeOf(all.map(([x]) => x));
     const [bottom, top] = rangeOf([0, yMost, ...all.map(([, y]) => y)]);
     const across = (x: number): number => ((x - left) / (right - left || 1)) * width;

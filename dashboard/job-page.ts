@@ -3,6 +3,7 @@ import type { AttemptPart__Output as AttemptPart } from "../proto/gen/gpumesh/v1
 import type { Explanation__Output as Explanation } from "../proto/gen/gpumesh/v1/Explanation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import type { NodeWait__Output as NodeWait } from "../proto/gen/gpumesh/v1/NodeWait.ts";
+import type { SubmitJobReply__Output as Submitted } from "../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { call } from "./calls.ts";
 import { Chart } from "./chart.ts";
@@ -41,6 +42,10 @@ export class JobPage {
     return `Job ${this.#id}`;
   }
 
+  get isFlowing(): boolean {
+    return this.#job?.state !== "queued";
+  }
+
   async readOn(): Promise<void> {
     const jobId = this.#id;
     const job = await call<Job>("GetJob", { jobId });
@@ -68,6 +73,7 @@ export class JobPage {
       h("h1", { tabIndex: -1 }, `${jobNumber(job)} ${job.name}`, " ", stateMark(job)),
       h("p", { class: "lead" }, withLinks(leadOf(job))),
       !hasEnded(job) && actionButton(cancel(job), this.#changed),
+      hasEnded(job) && isSingle(job) && actionButton(submitAgain(job), this.#changed),
       this.#why !== null && changesView(this.#why),
       factsView(job),
       partsView(job),
@@ -126,6 +132,21 @@ function cancel(job: Job): Action {
   const request = (): object | null =>
     confirm(`Cancel job ${jobNumber(job)} (${job.name})?`) ? { jobId: job.id } : null;
   return { title: "Cancel job", needs: "contributor", call: "CancelJob", request };
+}
+
+function submitAgain(job: Job): Action {
+  const request = (): object | null =>
+    confirm(`Submit a new job like ${job.id} (${job.name})?`) ? { jobId: job.id } : null;
+  const answered = ({ jobId, faults }: Submitted): void => {
+    if (faults.length > 0)
+      throw new Error(faults.map(({ path, found, allowed }) => `${path}: ${found}; ${allowed}`).join("\n"));
+    location.hash = `#/job/${jobId}`;
+  };
+  return { title: "Submit again", needs: "contributor", call: "ResubmitJob", request, answered };
+}
+
+function isSingle({ array, member, trial }: Job): boolean {
+  return array === null && member === null && trial === null;
 }
 
 function leadOf(job: Job): string {

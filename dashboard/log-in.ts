@@ -9,12 +9,16 @@ export function authorization(): Readonly<Record<string, string>> {
   return token === null ? {} : { authorization: `Bearer ${token}` };
 }
 
+export function keepToken(token: string): void {
+  sessionStorage.setItem(key, token);
+}
+
 /** @param refusal what the mesh said of the last token */
 export function logInView(refusal: string, given: () => void): ComponentChild {
   const onSubmit = (event: SubmitEvent): void => {
     event.preventDefault();
     const field = (event.target as HTMLFormElement).elements.namedItem("token") as HTMLInputElement;
-    sessionStorage.setItem(key, field.value.trim());
+    keepToken(field.value.trim());
     given();
   };
   const input = h("input", {
@@ -33,7 +37,7 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
       "An owner of the mesh makes you a token: ",
       h("code", null, "gpumesh api-token create NAME --role reader"),
     ),
-    sessionStorage.getItem(key) !== null && h("p", { role: "alert" }, refusal),
+    !refusal.startsWith("the request has no token") && h("p", { role: "alert" }, refusal),
     h("label", null, "Token ", input),
     " ",
     h("button", null, "Log in"),

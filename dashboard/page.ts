@@ -1,10 +1,11 @@
 import { h, render, type ComponentChild } from "preact";
 import { learnRole } from "./actions.ts";
-import { Refusal } from "./calls.ts";
+import { call, Refusal } from "./calls.ts";
 import { JobPage } from "./job-page.ts";
 import type { Kind } from "./links.ts";
-import { logInView, logOutButton } from "./log-in.ts";
+import { keepToken, logInView, logOutButton } from "./log-in.ts";
 import { MeshPage } from "./mesh-page.ts";
+import { News } from "./news.ts";
 import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";
@@ -13,6 +14,8 @@ import { SweepPage } from "./sweep-page.ts";
 /** What the link shows. It asks the mesh for news when it is told to, and knows how it looks. */
 interface Page {
   readonly title: string;
+  /** It shows output, of which the mesh sends no news. */
+  readonly isFlowing?: boolean;
   readOn(): Promise<void>;
   view(): ComponentChild;
 }
@@ -25,9 +28,13 @@ const pages: Readonly<Record<Kind, (name: string, changed: () => void) => Page>>
   sweep: (id, changed) => new SweepPage(Number(id), changed),
 };
 
-const pauseMs = 700;
-/** Pauses grow with the time that the mesh takes, so that a viewer never costs more than a tenth of it. */
+/** How often a page asks for output, and for everything while the stream of news is broken. */
+const askEveryMs = 700;
+/** How often it reads without news: times and the use of GPUs change without any. */
+const refreshEveryMs = 5_000;
+/** A viewer takes at most a tenth of the mesh's time in the long run, and so much at once. */
 const pausePerWork = 9;
+const burstMs = 300;
 
 let page = pageAt(location.hash);
 /** A screen reader begins at the heading of a page that somebody has opened. */
@@ -36,6 +43,17 @@ let trouble = "";
 /** The HTTPS port of a daemon wants a token. */
 let needsToken = false;
 let wake = (): void => undefined;
+let hasNews = false;
+/** Until when (`performance.now`) the page would have to rest for all that it has read. */
+let paidUntilMs = 0;
+const news = new News(() => {
+  if (!hasNews) setTimeout(() => hasNews && wake(), debtMs());
+  hasNews = true;
+});
+
+function debtMs(): number {
+  return Math.max(0, paidUntilMs - pausePerWork * burstMs - performance.now());
+}
 
 function pageAt(hash: string): Page {
   if (hash === "#/mesh") return new MeshPage();
@@ -75,15 +93,26 @@ addEventListener("hashchange", () => {
   scrollTo(0, 0);
   wake();
 });
-document.addEventListener("visibilitychange", () => wake());
+document.addEventListener("visibilitychange", () => (document.hidden ? news.close() : wake()));
+
+/** Exchanges a link for its token, and takes it out of the address. */
+async function openLink(): Promise<void> {
+  const linkToken = /^#link=(.*)$/.exec(location.hash)?.[1];
+  if (linkToken === undefined) return;
+  history.replaceState(null, "", "#/");
+  keepToken((await call<{ token: string }>("OpenLink", { linkToken })).token);
+}
 
 draw();
 let isKnown = false;
 for (;;) {
   const asked = page;
   const begunMs = performance.now();
+  hasNews = false;
   try {
+    await openLink();
     if (!isKnown) await learnRole();
+    if (!document.hidden) news.open();
     [isKnown, needsToken] = [true, false];
     await asked.readOn();
     trouble = "";
@@ -92,9 +121,11 @@ for (;;) {
     isKnown &&= !needsToken;
     trouble = error instanceof Error ? error.message : String(error);
   }
+  paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + pausePerWork) * (performance.now() - begunMs);
   if (asked !== page) continue;
   draw();
   if (isNew) document.querySelector("h1")?.focus({ preventScroll: true });
   isNew = false;
-  await rest(Math.max(pauseMs, pausePerWork * (performance.now() - begunMs)));
+  const isTold = news.isLive && trouble === "" && page.isFlowing !== true;
+  await rest(Math.max(debtMs(), hasNews ? 0 : isTold ? refreshEveryMs : askEveryMs));
 }

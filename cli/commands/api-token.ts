@@ -11,6 +11,7 @@ interface TokenFlags {
   readonly role: string;
   readonly workspace?: string;
   readonly expires: string;
+  readonly link?: true;
 }
 
 /** `gpumesh api-token create|list|revoke` */
@@ -23,13 +24,20 @@ export function addApiTokenCommands(program: Command, bind: Bind): void {
     .argument("<name>", "the script's name, by which its jobs go: small letters, digits and -")
     .requiredOption("--role <role>", ROLES)
     .option("--workspace <name>", WORKSPACE)
-    .option("--expires <span>", "how long the token is valid, e.g. 12h; at most 366d", "90d");
+    .option("--expires <span>", "how long the token is valid, e.g. 12h; at most 366d", "90d")
+    .option("--link", "print a link that logs one browser in to the dashboard, once and within a day");
   bind<TokenFlags>(create, async (cli, options, [name = ""]) => {
     const validMs = spanOf("--expires", options.expires);
     const { role = "" } = roleOf(options);
     const { workspace = "" } = options;
     return withMesh(cli, options, async (mesh, folder) => {
-      const { url, token, kept } = await mesh.createApiToken(name, { role, workspace, validMs });
+      const asLink = options.link === true;
+      const { url, token, kept } = await mesh.createApiToken(name, { role, workspace, validMs, asLink });
+      if (asLink) {
+        const link = `${url}/#link=${token}`;
+        await present(cli, options, { link }, () => `${link}\n`);
+        return EXIT.ok;
+      }
       const made = { url, token, caFile: join(resolve(folder), "ca.pem") };
       await present(cli, options, made, () => `${token}\n`);
       if (options.output === "table")

@@ -40,7 +40,7 @@ export interface ApiOptions extends ApiContext {
 }
 
 type Unary<Request, Reply> = (context: ApiContext, request: Request, user: string) => Promise<Reply>;
-type UnaryName = Exclude<keyof LeaderCalls, "watchJob">;
+type UnaryName = Exclude<keyof LeaderCalls, "watchJob" | "watchMesh">;
 type RequestOf<Name extends UnaryName> = Parameters<LeaderCalls[Name]>[1];
 type ReplyOf<Name extends UnaryName> = Awaited<ReturnType<LeaderCalls[Name]>>;
 
@@ -115,6 +115,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
     ...options.localCalls,
     SubmitJob: unary("submitJob", (api, ...rest) => api.submitJob(...rest)),
     SubmitJobs: unary("submitJobs", (api, ...rest) => api.submitJobs(...rest)),
+    ResubmitJob: unary("resubmitJob", (api, ...rest) => api.resubmitJob(...rest)),
     CancelJob: unary("cancelJob", (api, ...rest) => api.cancelJob(...rest)),
     NoteCheckpoint: (call, callback) => {
       if (call.request.stepJson === "" || isDaemonItself(call)) noteCheckpoint(call, callback);
@@ -173,6 +174,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
     ListPeople: unary("listPeople", (api, ...rest) => api.listPeople(...rest)),
     RemovePerson: unary("removePerson", (api, ...rest) => api.removePerson(...rest)),
     CreateApiToken: unary("createApiToken", (api, ...rest) => api.createApiToken(...rest)),
+    OpenLink: unary("openLink", (api, ...rest) => api.openLink(...rest)),
     ListApiTokens: unary("listApiTokens", (api, ...rest) => api.listApiTokens(...rest)),
     RevokeApiToken: unary("revokeApiToken", (api, ...rest) => api.revokeApiToken(...rest)),
     ListVoters: unary("listVoters", (api, ...rest) => api.listVoters(...rest)),
@@ -190,6 +192,14 @@ export function apiService(options: ApiOptions): ApiHandlers {
           return calls.watchJob(options, call);
         }
         return forwarder.stream(call, user, (api, metadata) => api.watchJob(call.request, metadata));
+      }),
+    WatchMesh: (call) =>
+      answerStream(call, async () => {
+        const user = userOf(call, options.store);
+        await leaderWait.settled(null, heldUntil(call));
+        const calls = ownCalls();
+        if (calls !== null) return calls.watchMesh(options, call);
+        return forwarder.stream(call, user, (api, metadata) => api.watchMesh({}, metadata));
       }),
     ReadLog: (call) =>
       answerStream(call, async () =>

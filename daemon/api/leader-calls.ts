@@ -12,7 +12,7 @@ import { listEventsOf } from "./event-calls.ts";
 import { getMesh, listNodes } from "./mesh-calls.ts";
 import { changePool, createPool, deletePool } from "./plan-calls.ts";
 import { planPoolBy } from "./outlook-calls.ts";
-import { createApiToken, listApiTokens, revokeApiToken } from "./people/api-token-calls.ts";
+import { createApiToken, listApiTokens, openLink, revokeApiToken } from "./people/api-token-calls.ts";
 import { listPeople, removePerson, setPerson } from "./people/people-calls.ts";
 import { mustReach } from "./people/reach.ts";
 import { listPools, setPool } from "./pool-calls.ts";
@@ -28,6 +28,8 @@ import { createJoinToken, listJoinTokens, revokeJoinToken } from "./token-calls.
 import { findEndedJobs, getLeftovers, removeJobs, settledJobs } from "./jobs/removal-calls.ts";
 import { removeNode } from "./nodes/remove-node.ts";
 import { configureMesh, listVoters, setVote, transferLeader } from "./nodes/voter-calls.ts";
+import { resubmitJob } from "./jobs/resubmit-job.ts";
+import { watchMesh } from "./watch-mesh.ts";
 import { watchJob } from "./jobs/watch-job.ts";
 
 /**
@@ -40,6 +42,7 @@ import { watchJob } from "./jobs/watch-job.ts";
 export const leaderCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "all">) => ({
   ...withinReach(unaryCalls(decide, outlook, events)),
   watchJob,
+  watchMesh,
 });
 
 export type LeaderCalls = ReturnType<typeof leaderCalls>;
@@ -97,6 +100,7 @@ const unaryCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "
   createApiToken,
   listApiTokens,
   revokeApiToken,
+  openLink,
   listVoters,
   setVote,
   transferLeader,
@@ -127,4 +131,5 @@ const unaryCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "
   listSweeps,
   stopSweep,
   resubmitSweep,
+  resubmitJob,
 });

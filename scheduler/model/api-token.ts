@@ -15,6 +15,8 @@ export interface ApiToken {
   readonly expiresAt: number;
   /** Who made it. It ends with that person's access. */
   readonly by: string;
+  /** The secret is that of a link, which gives the token to the first who opens it before this time (Unix ms). */
+  readonly linkUntil?: number;
 }
 
 /** The mesh keeps at most so many; expired ones make room. */
@@ -22,13 +24,21 @@ export const apiTokensMax = 1_000;
 
 /* The commands about tokens; see Command. Only from format 2 on. */
 
-export type ApiTokenCommand = CreateApiToken | RevokeApiToken;
+export type ApiTokenCommand = CreateApiToken | OpenLink | RevokeApiToken;
 
 export interface CreateApiToken {
   readonly kind: "createApiToken";
   readonly at: number;
   readonly requestId: string;
   readonly token: Omit<ApiToken, "at">;
+}
+
+/** Gives the token of a link its own secret. */
+export interface OpenLink {
+  readonly kind: "openLink";
+  readonly at: number;
+  readonly id: string;
+  readonly secretHash: string;
 }
 
 export interface RevokeApiToken {

@@ -1,6 +1,6 @@
 import type { ApplyResult, Command } from "../model/command.ts";
 import { whyOutdated } from "../model/format.ts";
-import { createApiToken, revokeApiToken } from "./apply/apply-api-tokens.ts";
+import { createApiToken, openLink, revokeApiToken } from "./apply/apply-api-tokens.ts";
 import { applyCloud } from "./apply/apply-cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/apply-drain.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/apply-jobs.ts";
@@ -84,6 +84,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return logIn(state, command);
     case "createApiToken":
       return createApiToken(state, command);
+    case "openLink":
+      return openLink(state, command);
     case "revokeApiToken":
       return revokeApiToken(state, command);
     case "putResource":

@@ -22,7 +22,8 @@ const watchMs = 30_000;
 
 /**
  * The dashboard's first page on a simulated mesh of 5,000 nodes and 50,000 jobs. This process is the leader, with the real
- * HTTPS port and calls, and without raft. Chromium opens the page ten times, and then keeps all ten open.
+ * HTTPS port and calls, and without raft. Chromium opens the page ten times, and then keeps all ten open. They get no stream of news, so
+ * they ask as often as on a mesh that changes all the time.
  */
 export async function run(): Promise<BenchResult> {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-overview-"));
@@ -79,6 +80,7 @@ async function serve(
     role: "reader",
     workspace: "",
     validMs: 0,
+    asLink: false,
   };
   const { token = "" } = await createApiToken(context, request, "admin");
   const calls = leaderCalls(decide, foresee, { all: () => [] });

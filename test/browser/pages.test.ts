@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from "node:child_process";
+import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,6 +13,8 @@ import { cliProgram } from "../programs.ts";
 import { launchChromium } from "./chromium.ts";
 
 const hostile = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+/** A folder for pictures of all pages. */
+const pictures = process.env["GPUMESH_TEST_PICTURES"];
 const folder = mkdtempSync(join(tmpdir(), "gm-page-"));
 let mesh: TestMesh;
 let dashboard: ChildProcess;
@@ -76,6 +78,10 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
     for (const [place, text] of Object.entries(pages)) {
       await page.evaluate(`location.hash = "#/${place}"`);
       await page.getByText(text).first().waitFor();
+      if (pictures !== undefined) {
+        const name = `${place.replace("/", "-") || "overview"}-${viewport.width}-${colorScheme}.png`;
+        await page.screenshot({ path: join(pictures, name), fullPage: true });
+      }
       for (const fault of await faultsOf(page)) troubles.push(`${place}: ${fault}`);
     }
     expect(troubles).toEqual([]);
@@ -100,6 +106,24 @@ it("the HTTPS port shows the page to those who have a token, with the buttons of
   expect(await page.getByRole("button", { name: "Cancel job" }).count()).toBe(0);
   await page.getByRole("button", { name: "Log out" }).click();
   await page.getByRole("heading", { name: "Log in" }).waitFor();
+  await page.close();
+});
+
+it("a link logs in the first browser that opens it, and is no token", async () => {
+  const words = ["--context", mesh.contextDir, "api-token", "create", "guest", "--role", "reader", "--link"];
+  const printed = execFileSync(process.execPath, [cliProgram, ...words], { encoding: "utf8" });
+  const [url = "", token = ""] = printed.trim().split("/#link=");
+  const open = (): Promise<Page> => browser.newPage({ ignoreHTTPSErrors: true });
+  const [first, second] = [await open(), await open()];
+  const headers = { authorization: `Bearer ${token}` };
+  const asToken = await first.request.post(`${url}/gpumesh.v1.Api/GetMesh`, { headers, data: {} });
+  expect(asToken.status()).toBe(401);
+  await first.goto(`${url}/#link=${token}`);
+  await first.getByText("GPUs in use").waitFor();
+  expect(first.url()).toBe(`${url}/#/`);
+  await second.goto(`${url}/#link=${token}`);
+  await second.getByText("this link was used").waitFor();
+  await Promise.all([first.close(), second.close()]);
 });
 
 it("a change is seen without a reload, and a log is only text", async () => {
@@ -112,11 +136,31 @@ it("a change is seen without a reload, and a log is only text", async () => {
   await page.getByRole("button", { name: "Cancel job" }).click();
   await page.getByRole("heading", { name: "cancelled" }).waitFor();
   expect((await mesh.client.job(1)).state).toBe("cancelled");
+  await page.getByRole("button", { name: "Submit again" }).click();
+  await page.getByRole("heading", { name: /^(?!1 )\d+ train/ }).waitFor();
+  await log.getByText("loss=1").waitFor();
+  await page.close();
+});
+
+it("markup is no job's name, and only text in the parameters of a sweep", async () => {
+  const job = { ...task("true"), slotsPerNode: 1 };
+  expect((await mesh.client.submit(JSON.stringify({ ...job, name: hostile }))).kind).toBe("faults");
+  const sweep = { name: "marked", parameters: { TAG: { values: [hostile] } }, job };
+  await mesh.client.createSweep(JSON.stringify(sweep));
+  const page = await browser.newPage();
+  await page.goto(link);
+  const newest = page.getByRole("row").filter({ has: page.getByText("marked", { exact: true }) });
+  await newest.getByRole("link").first().click();
+  await page.getByText(hostile).first().waitFor();
+  expect(await page.locator("main img, main script").count()).toBe(0);
+  await page.close();
 });
 
 it("the overview shows new jobs by itself", async () => {
   const page = await browser.newPage();
+  const stream = page.waitForResponse(/WatchMesh$/);
   await page.goto(link);
+  expect((await stream).ok()).toBe(true);
   const times: number[] = [];
   for (const name of ["alpha", "beta", "gamma", "delta", "omega"]) {
     await submit(name, 2, "true");

@@ -21,6 +21,8 @@ export interface PersonOptions {
 }
 
 export interface ApiTokenOptions {
+  /** The token is only good for one link to the dashboard: `URL/#link=TOKEN`. */
+  readonly asLink?: boolean;
   /** `reader`, `contributor`, `operator` or `owner`. */
   readonly role: string;
   /** The only workspace that the role is for; left out: all. */

@@ -262,7 +262,7 @@ export function checkRights(context: ApiContext, spec: JobSpec, user: string): v
   mustReachAll(view, user, spec);
 }
 
-async function queue(
+export async function queue(
   context: ApiContext,
   job: ParsedJob,
   user: string,

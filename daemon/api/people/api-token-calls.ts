@@ -1,9 +1,12 @@
+import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import type { ApiToken as PresentedToken } from "../../../proto/gen/gpumesh/v1/ApiToken.ts";
 import type { CreateApiTokenReply } from "../../../proto/gen/gpumesh/v1/CreateApiTokenReply.ts";
 import type { CreateApiTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateApiTokenRequest.ts";
 import type { ListApiTokensReply } from "../../../proto/gen/gpumesh/v1/ListApiTokensReply.ts";
 import type { ListApiTokensRequest__Output } from "../../../proto/gen/gpumesh/v1/ListApiTokensRequest.ts";
+import type { OpenLinkReply } from "../../../proto/gen/gpumesh/v1/OpenLinkReply.ts";
+import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
 import type { RevokeApiTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenReply.ts";
 import type { RevokeApiTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenRequest.ts";
 import type { ApiToken } from "../../../scheduler/model/api-token.ts";
@@ -36,7 +39,7 @@ export async function createApiToken(
   request: CreateApiTokenRequest__Output,
   by: string,
 ): Promise<CreateApiTokenReply> {
-  const { requestId, name, validMs, workspace } = request;
+  const { requestId, name, validMs, workspace, asLink } = request;
   checkRequestId(requestId);
   if (workspace !== "") checkName(workspace);
   const named = nodeNameSchema.safeParse(name);
@@ -65,10 +68,32 @@ export async function createApiToken(
     ...(workspace !== "" && { workspace }),
     expiresAt: at + (validMs || VALID_DEFAULT_MS),
     by,
+    ...(asLink && { linkUntil: at + DAY_MS }),
   };
   await resultOf(store.propose({ kind: "createApiToken", at, requestId, token }));
   const kept = store.view().mesh?.apiTokens?.find((one) => one.id === id);
   return { kept: kept === undefined ? null : presentToken(kept), token: `gmt_${id}_${secret}`, url };
+}
+
+export async function openLink(
+  context: ApiContext,
+  { linkToken }: OpenLinkRequest__Output,
+): Promise<OpenLinkReply> {
+  const store = await freshStore(context);
+  const at = context.now();
+  const { id = "", name = "", linkUntil = 0 } = tokenWith(store, linkToken) ?? {};
+  if (at >= linkUntil)
+    throw unknown("this link was used, or has expired; ask for another one, or log in with a token");
+  const { secret } = tokenOfRequest(authorityKeyOf(store), { user: name, requestId: randomUUID() });
+  await resultOf(store.propose({ kind: "openLink", at, id, secretHash: hashSecret(secret) }));
+  return { token: `gmt_${id}_${secret}` };
+}
+
+/** The token whose secret this text has. */
+function tokenWith(store: Store, text: string): ApiToken | undefined {
+  const [, id, secret = ""] = form.exec(text) ?? [];
+  const token = store.view().mesh?.apiTokens?.find((one) => one.id === id);
+  return token !== undefined && secretMatches(secret, token.secretHash) ? token : undefined;
 }
 
 export async function listApiTokens(
@@ -100,9 +125,8 @@ export function holderOf(store: Store, authorization: string | undefined, now: n
   const how = "send the header Authorization: Bearer TOKEN, with a token from gpumesh api-token create";
   const [scheme = "", text = ""] = authorization?.trim().split(/\s+/, 2) ?? [];
   if (scheme.toLowerCase() !== "bearer") throw unknown(`the request has no token: ${how}`);
-  const [, id, secret = ""] = form.exec(text) ?? [];
-  const token = store.view().mesh?.apiTokens?.find((one) => one.id === id);
-  if (token === undefined || !secretMatches(secret, token.secretHash))
+  const token = tokenWith(store, text);
+  if (token === undefined || token.linkUntil !== undefined)
     throw unknown(`the mesh does not know this token: ${how}`);
   const { name, role, expiresAt, by } = token;
   const { mesh } = store.view();

@@ -16,6 +16,8 @@ const neededRole: Readonly<Record<Method, PersonRole>> = {
   GetJob: "reader",
   ListJobs: "reader",
   WatchJob: "reader",
+  WatchMesh: "reader",
+  OpenLink: "reader",
   ReadLog: "reader",
   ListJobFiles: "reader",
   ReadJobFile: "reader",
@@ -50,6 +52,7 @@ const neededRole: Readonly<Record<Method, PersonRole>> = {
   SetDataSet: "contributor",
   CreateSweep: "contributor",
   StopSweep: "contributor",
+  ResubmitJob: "contributor",
   ResubmitSweep: "contributor",
   /** Into a job. A command on a node itself needs the role operator. */
   Tunnel: "contributor",

@@ -1,6 +1,7 @@
 import { status, type CallOptions, type ClientReadableStream, type requestCallback } from "@grpc/grpc-js";
 import { endOfStream, messageOfStream } from "../../../proto/envelope.ts";
 import { fromJson, JsonFault, toJson } from "../../../proto/json.ts";
+import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { askLeader } from "../../api/ask-leader.ts";
@@ -8,7 +9,7 @@ import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { noteCall, subjectOf } from "../../api/audit/noted-call.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
 import type { LeaderCalls } from "../../api/leader-calls.ts";
-import { holderOf, type TokenHolder } from "../../api/people/api-token-calls.ts";
+import { holderOf, openLink, type TokenHolder } from "../../api/people/api-token-calls.ts";
 import { needOf, whyNotEnough } from "../../api/people/needed-role.ts";
 import { mustReach } from "../../api/people/reach.ts";
 import { readJson } from "../../api/read-json.ts";
@@ -51,6 +52,10 @@ export async function answerCall(
   let subject = "";
   try {
     const method = methodOf(question, call);
+    if (call === "OpenLink") {
+      const link = readRequest(method.requestType, question.body) as OpenLinkRequest__Output;
+      return json(200, await openLink(context, link));
+    }
     const holder = holderOf(await freshStore(context), question.headers["authorization"], context.now());
     caller.user = holder.name;
     mustBeAllowed(holder, call);

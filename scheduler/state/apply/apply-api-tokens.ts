@@ -1,4 +1,9 @@
-import { apiTokensMax, type CreateApiToken, type RevokeApiToken } from "../../model/api-token.ts";
+import {
+  apiTokensMax,
+  type CreateApiToken,
+  type OpenLink,
+  type RevokeApiToken,
+} from "../../model/api-token.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -23,6 +28,16 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
     state.setMesh({ ...mesh, apiTokens });
     return APPLIED;
   });
+}
+
+export function openLink(state: State, { id, secretHash, at }: OpenLink): ApplyResult {
+  const { mesh } = state;
+  const before = mesh?.apiTokens ?? [];
+  const link = before.find((one) => one.id === id && at < (one.linkUntil ?? 0));
+  if (mesh === null || link === undefined) return refused("not-found", "this link was used, or has expired");
+  const { linkUntil: _, ...token } = { ...link, secretHash };
+  state.setMesh({ ...mesh, apiTokens: before.map((one) => (one === link ? token : one)) });
+  return APPLIED;
 }
 
 export function revokeApiToken(state: State, { requestId, name }: RevokeApiToken): ApplyResult {

@@ -74,8 +74,11 @@ import type { ListVotersReply as _gpumesh_v1_ListVotersReply, ListVotersReply__O
 import type { ListVotersRequest as _gpumesh_v1_ListVotersRequest, ListVotersRequest__Output as _gpumesh_v1_ListVotersRequest__Output } from '../../gpumesh/v1/ListVotersRequest.ts';
 import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from '../../gpumesh/v1/LogChunk.ts';
 import type { Mesh as _gpumesh_v1_Mesh, Mesh__Output as _gpumesh_v1_Mesh__Output } from '../../gpumesh/v1/Mesh.ts';
+import type { MeshChanged as _gpumesh_v1_MeshChanged, MeshChanged__Output as _gpumesh_v1_MeshChanged__Output } from '../../gpumesh/v1/MeshChanged.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from '../../gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from '../../gpumesh/v1/NoteCheckpointRequest.ts';
+import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from '../../gpumesh/v1/OpenLinkReply.ts';
+import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from '../../gpumesh/v1/OpenLinkRequest.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from '../../gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from '../../gpumesh/v1/PlanPoolRequest.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from '../../gpumesh/v1/PutContentInput.ts';
@@ -90,6 +93,7 @@ import type { RemoveNodeRequest as _gpumesh_v1_RemoveNodeRequest, RemoveNodeRequ
 import type { RemovePersonReply as _gpumesh_v1_RemovePersonReply, RemovePersonReply__Output as _gpumesh_v1_RemovePersonReply__Output } from '../../gpumesh/v1/RemovePersonReply.ts';
 import type { RemovePersonRequest as _gpumesh_v1_RemovePersonRequest, RemovePersonRequest__Output as _gpumesh_v1_RemovePersonRequest__Output } from '../../gpumesh/v1/RemovePersonRequest.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from '../../gpumesh/v1/ReserveNodesRequest.ts';
+import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from '../../gpumesh/v1/ResubmitJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from '../../gpumesh/v1/ResumeNodesRequest.ts';
 import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiTokenReply__Output as _gpumesh_v1_RevokeApiTokenReply__Output } from '../../gpumesh/v1/RevokeApiTokenReply.ts';
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from '../../gpumesh/v1/RevokeApiTokenRequest.ts';
@@ -126,6 +130,7 @@ import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gp
 import type { TunnelOutput as _gpumesh_v1_TunnelOutput, TunnelOutput__Output as _gpumesh_v1_TunnelOutput__Output } from '../../gpumesh/v1/TunnelOutput.ts';
 import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsReply__Output as _gpumesh_v1_UsedContentsReply__Output } from '../../gpumesh/v1/UsedContentsReply.ts';
 import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedContentsRequest__Output as _gpumesh_v1_UsedContentsRequest__Output } from '../../gpumesh/v1/UsedContentsRequest.ts';
+import type { WatchMeshRequest as _gpumesh_v1_WatchMeshRequest, WatchMeshRequest__Output as _gpumesh_v1_WatchMeshRequest__Output } from '../../gpumesh/v1/WatchMeshRequest.ts';
 
 export interface ApiClient extends grpc.Client {
   /**
@@ -591,6 +596,21 @@ export interface ApiClient extends grpc.Client {
   noteCheckpoint(argument: _gpumesh_v1_NoteCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_NoteCheckpointReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Gives the token behind a link, once. On the HTTPS port this call needs no other token.
+   */
+  OpenLink(argument: _gpumesh_v1_OpenLinkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  OpenLink(argument: _gpumesh_v1_OpenLinkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  OpenLink(argument: _gpumesh_v1_OpenLinkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  OpenLink(argument: _gpumesh_v1_OpenLinkRequest, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Gives the token behind a link, once. On the HTTPS port this call needs no other token.
+   */
+  openLink(argument: _gpumesh_v1_OpenLinkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  openLink(argument: _gpumesh_v1_OpenLinkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  openLink(argument: _gpumesh_v1_OpenLinkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  openLink(argument: _gpumesh_v1_OpenLinkRequest, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * What would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob(argument: _gpumesh_v1_SubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
@@ -737,6 +757,21 @@ export interface ApiClient extends grpc.Client {
   reserveNodes(argument: _gpumesh_v1_ReserveNodesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   reserveNodes(argument: _gpumesh_v1_ReserveNodesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   reserveNodes(argument: _gpumesh_v1_ReserveNodesRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Queues a new job like an earlier one, with its code. It waits for no other job. Not for arrays and sweeps.
+   */
+  ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Queues a new job like an earlier one, with its code. It waits for no other job. Not for arrays and sweeps.
+   */
+  resubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Submits the failed and cancelled trials again, then the remaining ones.
@@ -1041,6 +1076,17 @@ export interface ApiClient extends grpc.Client {
   watchJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_Job__Output>;
   watchJob(argument: _gpumesh_v1_GetJobRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_Job__Output>;
   
+  /**
+   * Sends a message now, and then whenever a record of the mesh has changed, at most ten a second.
+   */
+  WatchMesh(argument: _gpumesh_v1_WatchMeshRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_MeshChanged__Output>;
+  WatchMesh(argument: _gpumesh_v1_WatchMeshRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_MeshChanged__Output>;
+  /**
+   * Sends a message now, and then whenever a record of the mesh has changed, at most ten a second.
+   */
+  watchMesh(argument: _gpumesh_v1_WatchMeshRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_MeshChanged__Output>;
+  watchMesh(argument: _gpumesh_v1_WatchMeshRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_MeshChanged__Output>;
+  
 }
 
 export interface ApiHandlers extends grpc.UntypedServiceImplementation {
@@ -1183,6 +1229,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   NoteCheckpoint: grpc.handleUnaryCall<_gpumesh_v1_NoteCheckpointRequest__Output, _gpumesh_v1_NoteCheckpointReply>;
   
   /**
+   * Gives the token behind a link, once. On the HTTPS port this call needs no other token.
+   */
+  OpenLink: grpc.handleUnaryCall<_gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply>;
+  
+  /**
    * What would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob: grpc.handleUnaryCall<_gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation>;
@@ -1236,6 +1287,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * does not count as a retry. A repeated call for the same users replaces the times. Returns the same as DrainNodes.
    */
   ReserveNodes: grpc.handleUnaryCall<_gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply>;
+  
+  /**
+   * Queues a new job like an earlier one, with its code. It waits for no other job. Not for arrays and sweeps.
+   */
+  ResubmitJob: grpc.handleUnaryCall<_gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply>;
   
   /**
    * Submits the failed and cancelled trials again, then the remaining ones.
@@ -1340,6 +1396,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   WatchJob: grpc.handleServerStreamingCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job>;
   
+  /**
+   * Sends a message now, and then whenever a record of the mesh has changed, at most ten a second.
+   */
+  WatchMesh: grpc.handleServerStreamingCall<_gpumesh_v1_WatchMeshRequest__Output, _gpumesh_v1_MeshChanged>;
+  
 }
 
 export interface ApiDefinition extends grpc.ServiceDefinition {
@@ -1381,6 +1442,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ListSweeps: MethodDefinition<_gpumesh_v1_ListSweepsRequest, _gpumesh_v1_ListSweepsReply, _gpumesh_v1_ListSweepsRequest__Output, _gpumesh_v1_ListSweepsReply__Output>
   ListVoters: MethodDefinition<_gpumesh_v1_ListVotersRequest, _gpumesh_v1_ListVotersReply, _gpumesh_v1_ListVotersRequest__Output, _gpumesh_v1_ListVotersReply__Output>
   NoteCheckpoint: MethodDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointRequest__Output, _gpumesh_v1_NoteCheckpointReply__Output>
+  OpenLink: MethodDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply__Output>
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>
   PlanPool: MethodDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply__Output>
   PutContent: MethodDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput__Output>
@@ -1391,6 +1453,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   RemoveNode: MethodDefinition<_gpumesh_v1_RemoveNodeRequest, _gpumesh_v1_RemoveNodeReply, _gpumesh_v1_RemoveNodeRequest__Output, _gpumesh_v1_RemoveNodeReply__Output>
   RemovePerson: MethodDefinition<_gpumesh_v1_RemovePersonRequest, _gpumesh_v1_RemovePersonReply, _gpumesh_v1_RemovePersonRequest__Output, _gpumesh_v1_RemovePersonReply__Output>
   ReserveNodes: MethodDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
+  ResubmitJob: MethodDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   ResubmitSweep: MethodDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_ChangeSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   ResumeNodes: MethodDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ResumeNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   RevokeApiToken: MethodDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenReply, _gpumesh_v1_RevokeApiTokenRequest__Output, _gpumesh_v1_RevokeApiTokenReply__Output>
@@ -1412,4 +1475,5 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   Tunnel: MethodDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput__Output>
   UsedContents: MethodDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsRequest__Output, _gpumesh_v1_UsedContentsReply__Output>
   WatchJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Job, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job__Output>
+  WatchMesh: MethodDefinition<_gpumesh_v1_WatchMeshRequest, _gpumesh_v1_MeshChanged, _gpumesh_v1_WatchMeshRequest__Output, _gpumesh_v1_MeshChanged__Output>
 }

@@ -17,6 +17,10 @@ export interface CreateApiTokenRequest {
    * The only workspace that the role is for; empty for all.
    */
   'workspace'?: (string);
+  /**
+   * The reply's token is only good for OpenLink, within a day.
+   */
+  'asLink'?: (boolean);
 }
 
 export interface CreateApiTokenRequest__Output {
@@ -34,4 +38,8 @@ export interface CreateApiTokenRequest__Output {
    * The only workspace that the role is for; empty for all.
    */
   'workspace': (string);
+  /**
+   * The reply's token is only good for OpenLink, within a day.
+   */
+  'asLink': (boolean);
 }

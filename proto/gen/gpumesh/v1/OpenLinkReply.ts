@@ -1,0 +1,10 @@
+// Original file: proto/gpumesh/v1/people.proto
+
+
+export interface OpenLinkReply {
+  'token'?: (string);
+}
+
+export interface OpenLinkReply__Output {
+  'token': (string);
+}
