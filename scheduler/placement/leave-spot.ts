@@ -106,8 +106,8 @@ function latestOnSpot({ cloud }: Pick<PlanView, "cloud">, job: JobRecord): numbe
   const joinMs = plan === undefined ? 0 : (usualJoinMs(plan) ?? joinMsGuessed);
   // A job that waits could still get spot machines, and lose them before it has done anything.
   const joins = job.state.kind === "queued" ? 2 : 1;
-  const hasSaved = job.state.kind === "running" && job.state.savedAt !== undefined;
-  const beginnings = (job.used?.evictions ?? 0) + (hasSaved ? 1 : 0);
+  // The saved time has the beginning of each attempt that saved.
+  const beginnings = job.savingAttempts ?? 0;
   return latest - stopGraceMs(job.spec) - joins * joinMs - beginnings * beginMs - marginMs;
 }
 

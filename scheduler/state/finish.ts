@@ -91,7 +91,7 @@ function spentBy(
   const ranMs = used.runSeconds * 1_000;
   // A job that saves its work on notice loses nothing when it is told to leave its nodes.
   return spec.savesOnNotice === true && (kind === "move" || kind === "preemption")
-    ? { used, savedRunMs: Math.max(savedRunMs, ranMs - lostRunMs) }
+    ? { used, savedRunMs: Math.max(savedRunMs, ranMs - lostRunMs), savingAttempts: used.evictions }
     : { used, lostRunMs: Math.max(lostRunMs, ranMs - savedRunMs) };
 }
 

@@ -10,6 +10,6 @@ it("a job that loses its nodes is told how often to save its work", () => {
   const text = describeJob(evicted);
   expect(text).toMatch(/^evictions +3, one every 2h; 1h20m of work lost$/m);
   expect(text).toMatch(
-    /^best to save +every 14m if a save takes 1m, every 32m if a save takes 5m; now it saves every 1h$/m,
+    /^best to save +every 15m if a save takes 1m, every 33m if a save takes 5m; now it saves every 1h$/m,
   );
 });

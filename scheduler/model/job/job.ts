@@ -343,7 +343,9 @@ export interface JobRecord extends Submission {
   readonly saveGapMs?: number;
   /** How long its ranks have run for the work that is saved; absent for none, and from before format 2. */
   readonly savedRunMs?: number;
-  /** The same for the work that was lost when attempts ended before the job was done. */
+  /** How many attempts have added to `savedRunMs`. */
+  readonly savingAttempts?: number;
+  /** How long they ran for the work that was lost when attempts ended before the job was done. */
   readonly lostRunMs?: number;
   /** What its ended attempts have used; absent before the first has ended, and from before format 2. */
   readonly used?: Used;

@@ -10,11 +10,11 @@ export interface Past {
  * How long a job should work between two saves, so that it loses the least time to saves and evictions together: Young,
  * "A first order approximation to the optimum checkpoint interval", CACM 17(9), 1974.
  *
- * Few evictions say little about the next one. So it counts half an eviction more (Jeffreys' prior), and a job that never
+ * Few evictions say little about the next one. So it counts a quarter of an eviction more, and a job that never
  * loses its nodes saves ever more rarely.
  *
  * @param saveMs how long one save takes
  */
 export function bestSaveIntervalMs(saveMs: number, { evictions, ranMs }: Past): number {
-  return Math.max(saveMs, Math.sqrt((2 * saveMs * ranMs) / (evictions + 0.5)));
+  return Math.max(saveMs, Math.sqrt((2 * saveMs * ranMs) / (evictions + 0.25)));
 }

@@ -87,6 +87,6 @@ describe("a job on spot machines", () => {
     const minutes = [0, 1, 9, 1e9].map((evictions) =>
       Math.round(bestSaveIntervalMs(day.saveMs, { ...day, evictions }) / minute),
     );
-    expect(minutes).toEqual([76, 44, 17, 1]);
+    expect(minutes).toEqual([107, 48, 18, 1]);
   });
 });

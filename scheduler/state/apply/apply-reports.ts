@@ -99,8 +99,16 @@ const saveGapMinMs = 60_000;
 function saved(view: State, job: JobRecord, running: Running, at: number): JobRecord {
   const gapMs = at - (running.savedAt ?? running.startedAt);
   const state = { ...running, savedAt: at };
-  const savedRunMs = formatOf(view) < 2 ? {} : { savedRunMs: (job.savedRunMs ?? 0) + Math.max(0, gapMs) };
-  return { ...job, state, ...savedRunMs, ...(gapMs < saveGapMinMs ? {} : { saveGapMs: gapMs }) };
+  const sums = {
+    savedRunMs: (job.savedRunMs ?? 0) + Math.max(0, gapMs),
+    savingAttempts: (job.savingAttempts ?? 0) + (running.savedAt === undefined ? 1 : 0),
+  };
+  return {
+    ...job,
+    state,
+    ...(formatOf(view) >= 2 && sums),
+    ...(gapMs < saveGapMinMs ? {} : { saveGapMs: gapMs }),
+  };
 }
 
 function takeSaved({ state, job, current, at }: Context, savedAt: number): ApplyResult {
