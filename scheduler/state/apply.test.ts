@@ -44,21 +44,15 @@ describe("any history", () => {
   });
 
   it("continues from a snapshot as it would from the log", () => {
-    fc.assert(
-      fc.property(histories(100), fc.nat({ max: 100 }), (steps, cut) => {
-        const { log, state } = live(steps);
-        const before = replay(log.slice(0, cut));
-        const records = JSON.parse(JSON.stringify([...recordsOf(before)])) as ReturnType<typeof recordsOf>;
-        const restored = restoreState(records, before.version);
-        checkInvariants(restored);
-        expect(canonicalState(restored)).toBe(canonicalState(before));
-        log.slice(cut).forEach((command, i) => {
-          apply(restored, command, Math.min(cut, log.length) + i + 1);
-        });
-        expect(canonicalState(restored)).toBe(canonicalState(state));
-      }),
-      { numRuns: 50 },
-    );
+    fc.assert(fc.property(histories(100), fc.nat({ max: 100 }), expectSameFromSnapshot), { numRuns: 50 });
+  });
+
+  it("offers no MIG device of a GPU that was split while a job held it, also after a snapshot", () => {
+    const step = (verb: Step["verb"], a: number, b: number): Step => ({ verb, a, b, c: 0, d: 0 });
+    const placed = [step("submit", 0, 0), step("register", 7, 267), step("place", 0, 2), step("place", 0, 2)];
+    const steps = [...placed, step("register", 387, 0)];
+    expect(live(steps).log.at(-1)).toHaveProperty("facts.inventory.gpus.1.mig");
+    expectSameFromSnapshot(steps, Infinity);
   });
 });
 
@@ -77,6 +71,18 @@ describe("apply", () => {
     expect(() => apply(state, cancel, 7)).toThrow("index 7 was applied after index 7");
   });
 });
+
+/** @param cut how many commands the snapshot holds */
+function expectSameFromSnapshot(steps: readonly Step[], cut: number): void {
+  const { log, state } = live(steps);
+  const before = replay(log.slice(0, cut));
+  const records = JSON.parse(JSON.stringify([...recordsOf(before)])) as ReturnType<typeof recordsOf>;
+  const restored = restoreState(records, before.version);
+  checkInvariants(restored);
+  expect(canonicalState(restored)).toBe(canonicalState(before));
+  log.slice(cut).forEach((command, i) => apply(restored, command, cut + i + 1));
+  expect(canonicalState(restored)).toBe(canonicalState(state));
+}
 
 function shorten(state: State): void {
   for (const job of state.jobs.values())

@@ -61,6 +61,8 @@ export function afterGiving(node: Vacancy, allocation: Allocation): Vacancy {
   if (allocation.part !== null) return vacancyOf(record, holders);
   if (allocation.wholeNode) return describe({ record, holders, freeGpus: [], freeParts: [], isIntact }, 0, 0);
   const left = freeGpus.filter(({ uuid }) => !allocation.gpus.includes(uuid));
+  // An attempt that is restored from a snapshot may hold a GPU that was split into MIG devices since.
+  if (left.length + allocation.gpus.length > freeGpus.length) return vacancyOf(record, holders);
   const freeSlots = Math.max(0, traits.freeSlots - allocation.slots);
   const freeMemoryMiB = Math.max(0, traits.freeMemoryMiB - allocation.memoryMiB);
   return describe({ record, holders, freeGpus: left, freeParts, isIntact }, freeSlots, freeMemoryMiB);
