@@ -35,7 +35,7 @@ export class ReplicatedState implements StateMachine {
   readonly #specs = new Map<string, JobSpec>();
   /** Ended jobs whose whole records were handed out to be stored. */
   #handedOut: JobId[] = [];
-  readonly #events = new EventWatch();
+  #events = new EventWatch();
   readonly #onEvents: (events: readonly MeshEvent[]) => void;
 
   /** @param onEvents gets what the commands bring about */
@@ -102,6 +102,7 @@ export class ReplicatedState implements StateMachine {
 
   restore(): Restoration {
     let listening = false;
+    const events = new EventWatch();
     let version = 0;
     const state: State = createState((key) => void (listening && this.#noteChange(key)));
     return {
@@ -112,6 +113,7 @@ export class ReplicatedState implements StateMachine {
         }
         const record = decode(value) as StateRecord;
         if (recordKey(record) !== key) throw outdated(`the record ${key} is not known here`);
+        events.restored(recordKey(record), record);
         const isEnded = record.kind === "job" && hasDetails(record.job);
         restoreRecord(state, isEnded ? { kind: "job", job: this.#inShort(record.job) } : record);
       },
@@ -121,7 +123,7 @@ export class ReplicatedState implements StateMachine {
         listening = true;
         this.#state = state;
         this.#changed = new Set();
-        this.#events.begin(state);
+        this.#events = events;
         this.#handedOut = [];
         this.#storedVersion = version;
       },

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import type { Command } from "../../model/command.ts";
 import type { MeshEvent } from "../../model/mesh-event.ts";
 import { apply } from "../apply.ts";
+import { recordKey, recordsOf } from "../records.ts";
 import type { RecordKey } from "../state-view.ts";
 import { createState } from "../state.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
@@ -16,7 +17,9 @@ function eventsOf(log: readonly Command[], restarts = false): readonly MeshEvent
     touched.clear();
     apply(state, command, at + 1);
     const events = watch.eventsOf(state, touched, { index: at + 1, at: command.at });
-    if (restarts) (watch = new EventWatch()).begin(state);
+    if (!restarts) return events;
+    watch = new EventWatch();
+    for (const record of recordsOf(state)) watch.restored(recordKey(record), record);
     return events;
   });
 }

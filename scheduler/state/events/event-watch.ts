@@ -5,7 +5,7 @@ import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/mesh-event.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
-import { recordAt } from "../records.ts";
+import { recordAt, type StateRecord } from "../records.ts";
 import type { RecordKey, StateView } from "../state-view.ts";
 import { eventOfArray, eventOfJob, type Happening } from "./job-events.ts";
 
@@ -15,14 +15,13 @@ type Watched = JobRecord | JobArray | NodeRecord | Machine | PoolPlan;
 export class EventWatch {
   readonly #known = new Map<RecordKey, Watched>();
 
-  /** Begins with this state, without events. */
-  begin(view: StateView): void {
-    this.#known.clear();
-    for (const job of view.jobs.values()) if (!isTerminal(job.state)) this.#known.set(`job/${job.id}`, job);
-    for (const array of view.arrays()) this.#known.set(`array/${array.id}`, array);
-    for (const node of view.nodes.values()) this.#known.set(`node/${node.id}`, node);
-    for (const machine of view.cloud.machines.values()) this.#known.set(`machine/${machine.name}`, machine);
-    for (const plan of view.cloud.plans.values()) this.#known.set(`plan/${plan.pool}`, plan);
+  /** Takes note of a record that is restored, without an event. All at once would stop a large state for too long. */
+  restored(key: RecordKey, record: StateRecord): void {
+    if (record.kind === "job" && !isTerminal(record.job.state)) this.#known.set(key, record.job);
+    else if (record.kind === "array") this.#known.set(key, record.array);
+    else if (record.kind === "node") this.#known.set(key, record.node);
+    else if (record.kind === "machine") this.#known.set(key, record.machine);
+    else if (record.kind === "plan") this.#known.set(key, record.plan);
   }
 
   /**
