@@ -4,8 +4,20 @@ import { describeFault } from "../../model/fault.ts";
 import { jobFileBytesMax, jobFileDepthMax } from "../limits.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
 import { parseJobDocument, parseJobFile } from "../parse-job-file.ts";
+import { readDocument } from "./read-document.ts";
 
 describe("the document", () => {
+  it("is the same if a program has written it as JSON, with a line end or without", () => {
+    const values = fc.dictionary(fc.string({ unit: "binary" }), fc.jsonValue({ stringUnit: "binary" }));
+    fc.assert(
+      fc.property(values, (value) => {
+        const text = JSON.stringify(value);
+        expect(readDocument(text)).toEqual(readDocument(`${text}\n`));
+      }),
+      { numRuns: 300, seed: 1 },
+    );
+  });
+
   it.each([
     ["a: b\n c: d: [", /^line 1, column 4: found a second colon/],
     ["nodeCount: 1\nnodeCount: 2", /^nodeCount: found the same name again at line 2, column 1/],

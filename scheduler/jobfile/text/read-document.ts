@@ -21,10 +21,30 @@ export function readDocument(text: string, reading: Reading = "typed"): ReadDocu
   const lines = withPlainLineEnds(text);
   const lost = lostCharacter(lines);
   if (lost !== null) return { kind: "faults", faults: [lost] };
+  const written = fromProgram(lines);
+  if (written !== null) return { kind: "document", value: written };
   const read = readYaml(withoutJsonComments(lines), reading);
   if (read.kind === "document" && typeof read.value === "object" && read.value !== null) return read;
   const other = otherText(lines, read.kind === "document" ? read.value : undefined);
   return other === null ? read : { kind: "faults", faults: [other] };
+}
+
+/** A text of this length cannot have too many tokens. */
+const fromProgramLengthMax = jobFileTokensMax / 4;
+
+/**
+ * The value of a short text that is exactly what `JSON.stringify` writes; null for any other text. Such a text has no name
+ * twice, and no number in a form that matters. So the leader needs no YAML parser for the submits of programs.
+ */
+function fromProgram(text: string): object | null {
+  if (!text.startsWith('{"') || text.length > fromProgramLengthMax) return null;
+  if (text.split(/[[{]/).length > jobFileDepthMax) return null;
+  try {
+    const value = JSON.parse(text) as object;
+    return JSON.stringify(value) === text ? value : null;
+  } catch {
+    return null;
+  }
 }
 
 /**
