@@ -8,6 +8,7 @@ import { movesUpFrom, runsUntil, startsBefore, stopLeadMsMax, stopsAt } from "./
 import { Draft } from "./placement/draft.ts";
 import { findPlacement, placeInRoom, type Placement } from "./placement/gang.ts";
 import { jobsTiredOfWaiting, jobsToSecure, leavingSpotDue } from "./placement/leave-spot.ts";
+import { giveWay, yielders } from "./preempt/give-way.ts";
 import { ascentOf, keepForMoving, movingJobs } from "./preempt/move-up.ts";
 import { isOutOfPatience, KeptPlaces } from "./preempt/kept-places.ts";
 import { Allowances, gpusOf } from "./queue/allowances.ts";
@@ -42,7 +43,7 @@ export interface CycleOptions {
  *
  * Some things come first and leave the rest to the next cycle: reservations that begin or end, jobs that have to leave
  * spot machines, and queued jobs that can no longer meet their deadline. If there is nothing else to do, one job may move up to an earlier one of its
- * alternatives, or else pools get the machines that waiting jobs need and give back idle ones.
+ * alternatives or give way to a much smaller one, or else pools get the machines that waiting jobs need and give back idle ones.
  *
  * @param now Unix ms; goes into the commands
  */
@@ -73,6 +74,8 @@ export function cycle(view: PlanView, now: number, options: CycleOptions): reado
   if (commands.length > 0) return commands;
   const rising = moveUp(view, now, { ...options, leaving });
   if (rising.length > 0) return rising;
+  const room = giveWay(view, now, (supposed) => placeQueue(supposed, now, { ...options, leaving }));
+  if (room.length > 0) return room;
   const tired = jobsTiredOfWaiting(view, now);
   return tired.length > 0 ? tired : autoscale(view, now);
 }
@@ -120,6 +123,7 @@ export function nextDue(view: StateView, now: number): number | null {
   };
   for (const job of view.restingJobs()) consider(restsUntil(job, now));
   for (const job of view.risingJobs()) consider(movesUpFrom(job));
+  for (const { from } of yielders(view)) consider(from);
   for (const { drain } of view.drainedNodes()) consider(drain?.deadline ?? null);
   for (const node of view.reservedNodes()) consider(turnsAt(node));
   for (const job of view.limitedJobs()) {

@@ -95,7 +95,7 @@ it("no job waits for ever, whoever comes after it", () => {
           const spec: Partial<JobSpec> = { name: "large", priority, nodeCount, shape, ...limit };
           const id = on.submit(spec, undefined, by);
           // Jobs like it run for a day at most.
-          const need = needOf(on.job(id).spec, dayMs);
+          const need = needOf(on.job(id), dayMs);
           const latest = on.now + (need === null ? 0 : patienceOf(need));
           // Two steps of priority, and less than one for fair share. The rest is for the jobs that came before.
           return [id, latest + 3 * stepMs + (given.reservedDays + 10) * dayMs];

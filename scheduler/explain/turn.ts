@@ -1,8 +1,13 @@
 import type { JobRecord } from "../model/job/job.ts";
-import { patienceOf } from "../model/need.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { letsSmallerGo, needIn } from "../state/queue-order.ts";
+import { lendsUntil, letsSmallerGo, needIn, patientUntil } from "../state/queue-order.ts";
 import type { StateView } from "../state/state-view.ts";
+
+const sources = {
+  limit: "its time limit",
+  history: "as jobs like it took before",
+  run: "as it has run so far",
+};
 
 /**
  * Until when smaller jobs of the same owner may go before a queued job, and what it is taken to need. Null where none
@@ -17,14 +22,17 @@ export function describeTurn(
 ): string | null {
   if (!letsSmallerGo(view, job)) return null;
   const need = needIn(view, job);
+  const lent = lendsUntil(view, job) ?? 0;
+  const lending = `jobs of ${job.submittedBy} without a time limit may use its place if they are submitted before ${formatInstant(lent)}`;
   if (need === null) {
     const why = "it has no time limit, and no job like it has succeeded yet";
-    return `${why}: it waits for its turn in the order of arrival`;
+    const lends = lent > now ? `, and ${lending}` : "";
+    return `${why}: it waits for its turn in the order of arrival${lends}`;
   }
   const gpus = `${Number(need.gpus.toFixed(1))} GPU${need.gpus === 1 ? "" : "s"}`;
-  const source = need.from === "limit" ? "its time limit" : "as jobs like it took before";
-  const size = `${gpus} for ${durationText(need.runMs)}, ${source}`;
-  const latest = job.queuedFrom + patienceOf(need);
+  const size = `${gpus} for ${durationText(need.runMs)}, ${sources[need.from]}`;
+  const latest = patientUntil(job, need);
+  if (latest <= now && lent > now) return `${lending} (it needs ${size})`;
   return latest <= now
     ? `no job of ${job.submittedBy} that is submitted from now on goes first (it needs ${size})`
     : `smaller jobs of ${job.submittedBy} go first if they are submitted before ${formatInstant(latest)} (it needs ${size})`;

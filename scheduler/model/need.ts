@@ -21,28 +21,33 @@ export interface Need {
   readonly runMs: number;
   /** GPUs; 8 CPU slots count as one, where that is more. */
   readonly gpus: number;
-  /** The time limit, or what jobs of the same name, person and size took on average. */
-  readonly from: "limit" | "history";
+  /** The time limit, what jobs of the same name, person and size typically took, or what it had run when it gave way. */
+  readonly from: "limit" | "history" | "run";
 }
 
 const slotsPerGpu = 8;
 
 /** A job lets its owner's smaller jobs go first for at most this many times its run time x GPUs. */
 export const patienceDefault = 4;
+/** A job without a time limit lends a place that is kept for it for this many times its run time x GPUs. */
+export const lendingPatience = 16;
 
-/** @param tookMs what jobs like this one took on average; null if none has ended */
+/** @param tookMs what jobs like this one typically took; null if none has ended */
 export function needOf(
-  { nodeCount, shape, maxRunSeconds }: Pick<JobSpec, "nodeCount" | "shape" | "maxRunSeconds">,
+  { spec, gaveWay }: Pick<JobRecord, "spec" | "gaveWay">,
   tookMs: number | null,
 ): Need | null {
-  const runMs = maxRunSeconds === undefined ? tookMs : maxRunSeconds * 1_000;
-  if (runMs === null) return null;
+  const gpus = sizeOf(spec);
+  if (spec.maxRunSeconds !== undefined) return { runMs: spec.maxRunSeconds * 1_000, gpus, from: "limit" };
+  if (gaveWay !== undefined && gaveWay.ranMs > (tookMs ?? 0))
+    return { runMs: gaveWay.ranMs, gpus, from: "run" };
+  return tookMs === null ? null : { runMs: tookMs, gpus, from: "history" };
+}
+
+/** See `Need.gpus`. */
+export function sizeOf({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
   const each = shape.kind === "share" ? Math.max(shape.gpus, shape.slots / slotsPerGpu) : shape.gpusAtLeast;
-  return {
-    runMs,
-    gpus: nodeCount * Math.max(each, 1 / slotsPerGpu),
-    from: maxRunSeconds === undefined ? "history" : "limit",
-  };
+  return nodeCount * Math.max(each, 1 / slotsPerGpu);
 }
 
 /** GPU-ms. */

@@ -6,6 +6,7 @@ import { findPlacement, type Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/kept-room.ts";
 import { demandOn, type Allocation } from "../state/capacity.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
+import { lendsUntil, ownerOf } from "../state/queue-order.ts";
 import type { PlanView } from "../state/supposition.ts";
 import type { Traits, Vacancy } from "../state/vacancy.ts";
 import { Departures } from "./departures.ts";
@@ -149,11 +150,13 @@ export class KeptPlaces {
 
   /**
    * Places a short job where places are kept for jobs that wait for others to end. The short job must end before
-   * those places are needed.
+   * those places are needed, unless they are lent to it.
    */
   backfill(job: JobRecord, attempt: number): Placement {
     const endsAt = this.#now + (job.spec.maxRunSeconds ?? Infinity) * 1_000;
-    const rooms = this.#waiting.filter(({ freeAt }) => endsAt <= freeAt);
+    const rooms = this.#waiting.filter(
+      ({ job: waiting, freeAt }) => endsAt <= freeAt || this.#lends(waiting, job),
+    );
     if (rooms.length === 0) return { kind: "waits", fits: 0 };
     const checkpoint = this.#draft.checkpoint();
     for (const { job: waiting, parts } of rooms) {
@@ -163,6 +166,17 @@ export class KeptPlaces {
     if (placement.kind === "waits") this.#draft.rollback(checkpoint);
     else for (const { job: waiting, parts } of rooms) keepFree(this.#draft, waiting, parts);
     return placement;
+  }
+
+  /**
+   * Whether a waiting job lets another one of its owner have its place. Without time limits nobody can promise to end in
+   * time, and the place might stand half empty for weeks.
+   */
+  #lends(waiting: JobRecord, job: JobRecord): boolean {
+    const { maxRunSeconds, pool, priority } = job.spec;
+    if (maxRunSeconds !== undefined || ownerOf(waiting) !== ownerOf(job)) return false;
+    const mayPreempt = Math.min(...this.#view.pointsIn(pool)) < priorityPoints(priority);
+    return !mayPreempt && job.queuedFrom < (lendsUntil(this.#view, waiting) ?? 0);
   }
 
   /**

@@ -2,7 +2,7 @@ import { cycle, nextDue, type CycleOptions } from "../cycle.ts";
 import type { Command, MakeRoom } from "../model/command.ts";
 import type { PartReport } from "../model/job/part-report.ts";
 import { DEFAULT_POOL, nodeId, type JobId } from "../model/ids.ts";
-import { activeAttempt, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import type { QueueOrder } from "../model/need.ts";
 import type { NodeFacts } from "../model/node/node.ts";
 import { apply } from "../state/apply.ts";
@@ -79,15 +79,22 @@ class Simulation {
   readonly #state = createState();
   readonly #options: SimulationOptions;
   readonly #events = new Events<Event>();
+  /** When each running attempt saves next. The scheduler hears of it before its next decision. */
+  readonly #saves = new Events<{ readonly job: JobId; readonly attempt: number }>();
   readonly #progress = new Map<JobId, Progress>();
   readonly #ends: SimulatedEnd[] = [];
   readonly #expected: number;
+  readonly #topPriority: number;
   #now = 0;
   #due = Infinity;
 
   constructor(nodes: readonly NodeFacts[], jobs: readonly SimulatedJob[], options: SimulationOptions) {
     this.#options = options;
     this.#expected = jobs.length;
+    this.#topPriority = jobs.reduce(
+      (top, { spec }) => Math.max(top, priorityPoints(spec.priority)),
+      -Infinity,
+    );
     for (const job of jobs) this.#events.plan(job.submitAt, { kind: "submit", job });
     this.#admit(nodes);
     const { order } = options;
@@ -173,7 +180,7 @@ class Simulation {
 
   #start(id: JobId, attempt: number): void {
     const progress = this.#of(id);
-    const { runMs, startMs = 0 } = progress.job;
+    const { spec, runMs, checkpointEveryMs, startMs = 0 } = progress.job;
     const job = this.#state.job(id);
     if (progress.firstStartedAt !== null && job !== undefined)
       progress.lostGpuSeconds += (startMs / 1_000) * gpusHeldBy(job);
@@ -181,17 +188,30 @@ class Simulation {
     progress.firstStartedAt ??= this.#now;
     const endsAt = progress.startedAt + runMs - progress.saved;
     this.#events.plan(endsAt, { kind: "done", job: id, attempt });
+    const { startedAt } = progress;
+    const yieldsAfterSaves = spec.maxRunSeconds === undefined && spec.savesOnNotice !== true;
+    // The saves of other jobs change no decision, and to tell them would take most of the time.
+    if (yieldsAfterSaves || spec.deadline !== undefined || priorityPoints(spec.priority) < this.#topPriority)
+      this.#saves.plan(startedAt + checkpointEveryMs, { job: id, attempt });
+    if (!yieldsAfterSaves) return;
+    // So would a decision after each save.
+    for (let ms = checkpointEveryMs; startedAt + ms < endsAt; ms *= 2)
+      this.#events.plan(startedAt + ms, { kind: "due" });
   }
 
   /** Tells the state machine the newest checkpoint of each running job. */
   #tellCheckpoints(): void {
-    for (const { job, since } of this.#state.stakes.values()) {
-      const { startedAt, job: simulated } = this.#of(job.id);
-      if (since === null) continue;
+    while ((this.#saves.nextAt ?? Infinity) <= this.#now) {
+      const running = this.#saves.next()?.event;
+      if (running === undefined || !this.#isAt(running)) continue;
+      const { job } = running;
+      const { startedAt, job: simulated } = this.#of(job);
+      const since = this.#state.stakes.get(job)?.since ?? Infinity;
       const newest = startedAt + savedOf(simulated, this.#now - startedAt);
       // The scheduler learns from the newest two how often the job saves.
       for (const at of [newest - simulated.checkpointEveryMs, newest])
-        if (at > since) this.#apply({ kind: "noteCheckpoint", at, job: job.id });
+        if (at > Math.max(since, startedAt)) this.#apply({ kind: "noteCheckpoint", at, job });
+      this.#saves.plan(newest + simulated.checkpointEveryMs, running);
     }
   }
 

@@ -17,6 +17,23 @@ export function givesWay(job: JobRecord, to: JobRecord): boolean {
   return isPreemptible(job) && isLessUrgent(job, to);
 }
 
+/**
+ * Whether the job may give way to much smaller ones of its owner: it has not said how long it runs, and it saves its
+ * work.
+ */
+export function mayYield(job: JobRecord): boolean {
+  const { state, spec } = job;
+  if (state.kind !== "running" || spec.maxRunSeconds !== undefined || spec.deadline !== undefined)
+    return false;
+  return isPreemptible(job) && (spec.savesOnNotice === true || state.savedAt !== undefined);
+}
+
+/** How long (ms) the job's ranks have run up to `now`, in all its attempts. */
+export function ranUntil({ state, used }: JobRecord, now: number): number {
+  const presentMs = state.kind === "running" ? Math.max(0, now - state.startedAt) : 0;
+  return (used?.runSeconds ?? 0) * 1_000 + presentMs;
+}
+
 export function isLessUrgent(job: JobRecord, than: JobRecord): boolean {
   return (
     priorityPoints(job.spec.priority) < priorityPoints(than.spec.priority) &&

@@ -162,6 +162,8 @@ export interface StateView {
    * from spot machines to dedicated ones (see `mayLeaveSpot`). For some of them it is too early.
    */
   risingJobs(): Iterable<JobRecord>;
+  /** See `mayYield`. */
+  yieldingJobs(): Iterable<JobRecord>;
   /** The priorities, in points, of the starting and running jobs in the pool, each once. */
   pointsIn(pool: PoolId): Iterable<number>;
   /** The stakes of all starting and running jobs. */

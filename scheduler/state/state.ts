@@ -178,6 +178,10 @@ export class State implements StateView {
   endingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.ending();
   }
+  yieldingJobs(): Iterable<JobRecord> {
+    return this.#jobIndex.yielding();
+  }
+
   risingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.rising();
   }
@@ -354,14 +358,9 @@ export class State implements StateView {
     if (held?.number === attempt?.number) return;
     for (const part of held?.parts ?? []) this.#release(part.node, job.id);
     if (attempt === null) return;
-    const { number, parts, launch } = attempt;
-    const gang = {
-      job: job.id,
-      spec: job.spec,
-      attempt: number,
-      parts,
-      rendezvousPort: launch.rendezvousPort,
-    };
+    const { number, parts } = attempt;
+    const { rendezvousPort } = attempt.launch;
+    const gang = { job: job.id, spec: job.spec, attempt: number, parts, rendezvousPort };
     for (const [node, allocation] of allocationsBy(gang)) this.#hold(node, allocation);
   }
 

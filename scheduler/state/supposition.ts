@@ -24,6 +24,7 @@ export interface PlanView extends Pick<
   | "preparedJobs"
   | "endingJobs"
   | "risingJobs"
+  | "yieldingJobs"
   | "pointsIn"
   | "stakes"
   | "array"
@@ -82,6 +83,7 @@ function delegate(view: PlanView): PlanView {
     preparedJobs: () => view.preparedJobs(),
     endingJobs: () => view.endingJobs(),
     risingJobs: () => view.risingJobs(),
+    yieldingJobs: () => view.yieldingJobs(),
     pointsIn: (pool) => view.pointsIn(pool),
     quotas: view.quotas,
     usageOf: (key) => view.usageOf(key),
@@ -130,6 +132,7 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
     preparedJobs: () => without(view.preparedJobs()),
     endingJobs: () => without(view.endingJobs()),
     risingJobs: () => without(view.risingJobs()),
+    yieldingJobs: () => without(view.yieldingJobs()),
     vacancies: () => {
       const index = view.vacancies();
       for (const { node: name } of activeAttempt(gone)?.parts ?? []) {

@@ -334,8 +334,10 @@ export interface JobRecord extends Submission {
   readonly refusals: number;
   /** Interrupted attempts in a row; a job whose nodes always fail is not tried for ever. */
   readonly interruptions: number;
-  /** How often it has given way to a job of higher priority. */
+  /** How often it has given way to another job. */
   readonly preemptions: number;
+  /** When (Unix ms) it last gave way to a smaller job of its owner, and how long it had run by then; absent for never. */
+  readonly gaveWay?: { readonly at: number; readonly ranMs: number };
   /**
    * How long its ranks ran up to their newest save, from the save before it or from their start; absent if it has
    * never saved.

@@ -3,7 +3,8 @@ import type { ApplyResult, MakeRoom } from "../../model/command.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
-import { givesWay } from "../preemption.ts";
+import { givesWay, mayYield, ranUntil } from "../preemption.ts";
+import { letsSmallerGo, ownerOf } from "../queue-order.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
@@ -15,19 +16,25 @@ export function makeRoom(state: State, command: MakeRoom): ApplyResult {
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
+  const yields = (victim: JobRecord): boolean =>
+    letsSmallerGo(state, victim) && mayYield(victim) && ownerOf(victim) === ownerOf(job);
   const victims: { readonly job: JobRecord; readonly current: ActiveState }[] = [];
   for (const { job: id, attempt } of command.victims) {
     const victim = state.jobs.get(id);
     if (victim === undefined || !("attempt" in victim.state) || victim.state.attempt.number !== attempt) {
       return stale(`attempt ${attempt} of job ${id} is over`);
     }
-    if (!givesWay(victim, job)) return stale(`job ${id} need not give way to job ${job.id}`);
+    if (!givesWay(victim, job) && !yields(victim))
+      return stale(`job ${id} need not give way to job ${job.id}`);
     victims.push({ job: victim, current: victim.state });
   }
-  const reason = `job ${job.id} (${job.spec.priority}) takes its place`;
+  const { at } = command;
   for (const { job: victim, current } of victims) {
+    const isEqual = yields(victim);
+    const reason = `job ${job.id} (${isEqual ? "much smaller" : job.spec.priority}) takes its place`;
+    const leaving = isEqual ? { ...victim, gaveWay: { at, ranMs: ranUntil(victim, at) } } : victim;
     const outcome = { kind: "retry", cause: { kind: "preemption" }, reason } as const;
-    settle(state, victim, terminating(current, current.attempt, outcome), command.at);
+    settle(state, leaving, terminating(current, current.attempt, outcome), at);
   }
   const { kind, since, notBefore, because } = job.state;
   const { room, freeAt } = command;

@@ -1,33 +1,48 @@
 import { kindOf } from "../../model/need.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 
+type Job = Pick<JobRecord, "spec" | "submittedBy">;
+
 interface Sum {
   readonly jobs: number;
-  readonly seconds: number;
+  /** Of `logOf` their times. */
+  readonly logs: number;
+  readonly meanMs: number;
 }
 
-/** How long the jobs of each kind ran that have succeeded. Whole seconds, so that a sum is exact in any order. */
+/** Logarithms are whole multiples of this part, so that a sum is exact in any order. */
+const logScale = 2 ** 28;
+const logOf = (seconds: number): number => Math.round(Math.log1p(seconds) * logScale);
+
+/** Each cycle asks about the same records, which never change. */
+const kinds = new WeakMap<Job, string>();
+
+/** How long the jobs of each kind ran that have succeeded. */
 export class DurationIndex {
   readonly #sums = new Map<string, Sum>();
 
-  /** The mean (ms) over jobs of the same kind; null if none has succeeded. */
-  meanOf(job: Pick<JobRecord, "spec" | "submittedBy">): number | null {
-    const sum = this.#sums.get(kindOf(job));
-    return sum === undefined ? null : (sum.seconds * 1_000) / sum.jobs;
+  /**
+   * The geometric mean (ms) over jobs of the same kind; null if none has succeeded. One run of a month among trials of
+   * minutes would decide the ordinary mean.
+   */
+  meanOf(job: Job): number | null {
+    let kind = kinds.get(job);
+    if (kind === undefined) kinds.set(job, (kind = kindOf(job)));
+    return this.#sums.get(kind)?.meanMs ?? null;
   }
 
   move(before: JobRecord | undefined, job: JobRecord): void {
     const [past, present] = [before === undefined ? null : secondsOf(before), secondsOf(job)];
     if (past === present) return;
-    if (before !== undefined && past !== null) this.#add(kindOf(before), -1, -past);
-    if (present !== null) this.#add(kindOf(job), 1, present);
+    if (before !== undefined && past !== null) this.#add(kindOf(before), -1, -logOf(past));
+    if (present !== null) this.#add(kindOf(job), 1, logOf(present));
   }
 
-  #add(kind: string, jobs: number, seconds: number): void {
-    const before = this.#sums.get(kind) ?? { jobs: 0, seconds: 0 };
-    const after = { jobs: before.jobs + jobs, seconds: before.seconds + seconds };
-    if (after.jobs === 0) this.#sums.delete(kind);
-    else this.#sums.set(kind, after);
+  #add(kind: string, moreJobs: number, moreLogs: number): void {
+    const before = this.#sums.get(kind) ?? { jobs: 0, logs: 0 };
+    const [jobs, logs] = [before.jobs + moreJobs, before.logs + moreLogs];
+    if (jobs === 0) this.#sums.delete(kind);
+    else this.#sums.set(kind, { jobs, logs, meanMs: Math.round(Math.expm1(logs / jobs / logScale)) * 1_000 });
   }
 }
 

@@ -11,6 +11,7 @@ import {
 import { nameOfKind } from "../../model/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
 import { movesUpFrom, runsUntil } from "../../model/job/time-limits.ts";
+import { mayYield } from "../preemption.ts";
 import { stakeOf, type Stake } from "../stake.ts";
 
 const { default: BTree } = sortedBTree;
@@ -52,6 +53,7 @@ export class JobIndex {
   readonly #resting = new Map<JobId, JobRecord>();
   readonly #ending = new Map<JobId, JobRecord>();
   readonly #rising = new Map<JobId, JobRecord>();
+  readonly #yielding = new Map<JobId, JobRecord>();
   readonly #limited = new BTree<Limited, JobRecord>([], (a, b) => a.untilMs - b.untilMs || a.id - b.id);
   readonly #stakes = new Map<JobId, Stake>();
   /** For each pool and priority (in points), how many jobs hold resources and are not about to end. */
@@ -81,6 +83,10 @@ export class JobIndex {
     return this.#rising.values();
   }
 
+  yielding(): Iterable<JobRecord> {
+    return this.#yielding.values();
+  }
+
   /** Sorted by time limit, the earliest first. */
   limited(): Iterable<JobRecord> {
     return this.#limited.values();
@@ -108,6 +114,7 @@ export class JobIndex {
     keep(this.#prepared, id, isPrepared ? job : null);
     keep(this.#ending, id, state.kind === "terminating" ? job : null);
     keep(this.#rising, id, movesUpFrom(job) !== null || mayLeaveSpot(job) ? job : null);
+    keep(this.#yielding, id, mayYield(job) ? job : null);
     keep(this.#stakes, id, stakeOf(job));
     if (before !== undefined) this.#count(before, -1);
     this.#count(job, 1);
@@ -175,8 +182,8 @@ function keep<K, V>(map: Map<K, V>, key: K, value: V | null): void {
 /** The key of the job's line. */
 function keyOf(job: JobRecord): string {
   const { priority, workspace, maxRunSeconds, deadline } = job.spec;
-  // Jobs of one line need the same. Without a time limit, what they need depends on their name.
-  const limit = maxRunSeconds ?? `"${nameOfKind(job.spec)}"`;
+  // Jobs of one line need the same. Without a time limit, what they need depends on their name, or on their own run.
+  const limit = maxRunSeconds ?? (job.gaveWay === undefined ? `"${nameOfKind(job.spec)}"` : `#${job.id}`);
   // One with a deadline waits for no smaller jobs.
   const urgency = deadline === undefined ? "" : "in time";
   return `${priority} ${workspace} ${job.submittedBy} ${limit} ${urgency} ${lineOf(job)}`;
