@@ -1,8 +1,8 @@
-import { lchownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { lchownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { shortPathTo } from "./short-path.ts";
+import { removeShortPaths, shortPathTo } from "./short-path.ts";
 
 let parent: string;
 beforeEach(() => {
@@ -17,6 +17,12 @@ it("is the same for a folder at each start, and another one for each folder", ()
 
 it("is the folder's own path where no link can be made", () => {
   expect(shortPathTo("/data", join(parent, "none"), "gm")).toBe("/data");
+});
+
+it("is removed without the links to other folders", () => {
+  for (const folder of ["/n1", "/n2"]) shortPathTo(folder, parent, "gm");
+  removeShortPaths("/n1", parent);
+  expect(readdirSync(parent)).toEqual(["gm-2"]);
 });
 
 it("leaves alone what others have put under the name", () => {

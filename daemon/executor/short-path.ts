@@ -1,5 +1,8 @@
-import { lstatSync, readlinkSync, symlinkSync } from "node:fs";
+import { lstatSync, readdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasCode } from "./processes/processes.ts";
+import { findTmpfs } from "./shim/deadline-file.ts";
 
 /** More daemons than one machine has. */
 const LINKS_MAX = 1_000;
@@ -35,5 +38,18 @@ export function restoreShortPath(link: string, folder: string): void {
     symlinkSync(folder, link);
   } catch {
     // There is one, or the caller that needs it will report what is wrong.
+  }
+}
+
+/** Removes the links to the folder of a daemon that is gone. */
+export function removeShortPaths(folder: string, parent = findTmpfs() ?? tmpdir()): void {
+  for (const entry of readdirSync(parent, { withFileTypes: true })) {
+    const path = join(parent, entry.name);
+    try {
+      if (entry.isSymbolicLink() && readlinkSync(path) === folder) rmSync(path);
+    } catch (error) {
+      // Another node of this machine may end at the same time, and remove its link.
+      if (!hasCode(error, "ENOENT")) throw error;
+    }
   }
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Lease } from "../agent/link/lease.ts";
 import { cgroupFolders, removeCgroup } from "../executor/processes/cgroup.ts";
-import { removeShortPaths } from "../executor/testing/short-path.fixture.ts";
+import { removeShortPaths } from "../executor/short-path.ts";
 import { DataFolder, SetupError } from "../setup/data-folder.ts";
 import { initMesh } from "../setup/init.ts";
 import { daemonOf } from "../setup/lock.ts";

@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { cgroupFolders, killCgroup, removeCgroup } from "../executor/processes/cgroup.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
+import { removeShortPaths } from "../executor/short-path.ts";
 import { SetupError, type DataFolder } from "../setup/data-folder.ts";
 import { processesOf } from "./processes-of.ts";
 
@@ -26,7 +27,7 @@ export async function endNode(folder: DataFolder): Promise<void> {
   for (const group of groups) await removeCgroup(group);
   const parent = findTmpfs() ?? tmpdir();
   rmSync(join(parent, cgroupBaseName), { recursive: true, force: true });
-  removeShortPaths(parent, folder.path);
+  removeShortPaths(folder.path, parent);
 }
 
 /** The shims and the programs from this folder. */
@@ -40,11 +41,4 @@ function processesIn({ path }: DataFolder): readonly number[] {
         return false;
       }
     });
-}
-
-function removeShortPaths(parent: string, folder: string): void {
-  for (const entry of readdirSync(parent, { withFileTypes: true })) {
-    const path = join(parent, entry.name);
-    if (entry.isSymbolicLink() && readlinkSync(path) === folder) rmSync(path);
-  }
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connectMesh } from "../../cli/client/client.ts";
 import { ancestorsOf } from "../hosts/hosts.ts";
-import { removeShortPaths } from "../../daemon/executor/testing/short-path.fixture.ts";
+import { removeShortPaths } from "../../daemon/executor/short-path.ts";
 import { repositoryRoot } from "../machine.ts";
 import { install } from "./install.ts";
 import { commandOf } from "./test-daemon.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { removeShortPaths } from "../../daemon/executor/testing/short-path.fixture.ts";
+import { removeShortPaths } from "../../daemon/executor/short-path.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 /** This name is too long for a socket path, and breaks if a shell or launcher splits it. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { connectMesh } from "../../cli/client/client.ts";
-import { removeShortPaths } from "../../daemon/executor/testing/short-path.fixture.ts";
+import { removeShortPaths } from "../../daemon/executor/short-path.ts";
 import { daemonProgram } from "../programs.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "gm-set-up-"));

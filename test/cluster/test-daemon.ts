@@ -9,7 +9,7 @@ import {
   removeCgroup,
 } from "../../daemon/executor/processes/cgroup.ts";
 import { findTmpfs } from "../../daemon/executor/shim/deadline-file.ts";
-import { removeShortPaths } from "../../daemon/executor/testing/short-path.fixture.ts";
+import { removeShortPaths } from "../../daemon/executor/short-path.ts";
 import { daemonProgram } from "../programs.ts";
 
 const startMsMax = 60_000;
