@@ -13,7 +13,6 @@ import {
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 
-const folder = "/var/cache/gpumesh-tests/vm-2";
 /** In the order in which they need each other. Debian's kernel has ext4 built in, but no driver for qemu's disks. */
 const modules = [
   "virtio_ring",
@@ -27,6 +26,15 @@ const modules = [
 const packages = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "kmod"];
 /** Clients and servers of the file systems that only a kernel mounts. apt installs them, because debootstrap cannot order them. */
 const fileSharing = ["nfs-common", "cifs-utils", "nfs-ganesha-vfs", "samba", "procps"];
+/** What a cloud's image has. Debian's own cannot be had through apt. */
+const cloud = ["cloud-init", "netplan.io", "udev", "curl", "sudo", "iproute2", "procps"];
+const kinds = {
+  plain: { folder: "/var/cache/gpumesh-tests/vm-2", further: fileSharing },
+  cloud: { folder: "/var/cache/gpumesh-tests/cloud-vm-1", further: cloud },
+} as const;
+/** No other source is asked, so no metadata service is. */
+const cloudSettings =
+  "datasource_list: [NoCloud]\nssh_genkeytypes: []\ncloud_init_modules: [set_hostname]\ncloud_config_modules: []\n";
 /** Without the folder var/log/journal, systemd keeps its journal in memory. */
 const unneeded = [
   "usr/share/doc",
@@ -96,7 +104,8 @@ export interface VmImage {
  * A small Debian 12 with systemd, and Debian's kernel for clouds. Each machine makes it once, which takes some minutes
  * and needs the network.
  */
-export async function vmImage(): Promise<VmImage> {
+export async function vmImage(kind: keyof typeof kinds = "plain"): Promise<VmImage> {
+  const { folder, further } = kinds[kind];
   const image = {
     kernel: join(folder, "kernel"),
     initrd: join(folder, "initrd"),
@@ -108,7 +117,11 @@ export async function vmImage(): Promise<VmImage> {
   mkdirSync(work, { recursive: true });
   await makeKernel(work, image);
   const next = `${image.disk}.next`;
-  await makeDisk(join(work, "root"), join(work, "kernel/lib/modules"), next);
+  const root = join(work, "root");
+  await makeRoot(root, join(work, "kernel/lib/modules"), further);
+  if (kind === "cloud") writeFileSync(join(root, "etc/cloud/cloud.cfg.d/99-test.cfg"), cloudSettings);
+  else addShell(root);
+  await run("mke2fs", ["-q", "-t", "ext4", "-d", root, next, DISK_SIZE]);
   rmSync(work, { recursive: true });
   renameSync(next, image.disk);
   return image;
@@ -134,23 +147,25 @@ async function makeKernel(work: string, { kernel, initrd }: VmImage): Promise<vo
   await run("sh", ["-c", 'find . | busybox cpio -o -H newc 2>/dev/null >"$1"', "sh", initrd], first);
 }
 
-async function makeDisk(root: string, kernelModules: string, disk: string): Promise<void> {
+async function makeRoot(root: string, kernelModules: string, further: readonly string[]): Promise<void> {
   await run("debootstrap", ["--variant=minbase", `--include=${packages.join(",")}`, "bookworm", root]);
   // No package may start its service on this machine.
   writeProgram(join(root, "usr/sbin/policy-rc.d"), "#!/bin/sh\nexit 101\n");
-  const install = ["apt-get", "install", "-y", "--no-install-recommends", ...fileSharing];
+  const install = ["apt-get", "install", "-y", "--no-install-recommends", ...further];
   await run("chroot", [root, "env", "DEBIAN_FRONTEND=noninteractive", ...install]);
   await run("cp", ["-a", kernelModules, join(root, "usr/lib")]);
   await run("chroot", [root, "depmod", only(kernelModules, "cloud")]);
   for (const path of unneeded) rmSync(join(root, path), { recursive: true, force: true });
+  for (const name of unneededUnits) symlinkSync("/dev/null", join(root, "etc/systemd/system", name));
+}
+
+function addShell(root: string): void {
   writeProgram(join(root, "usr/local/sbin/test-shell"), shell);
   writeFileSync(join(root, "etc/systemd/system/test-shell.service"), shellUnit);
   symlinkSync(
     "../test-shell.service",
     join(root, "etc/systemd/system/multi-user.target.wants/test-shell.service"),
   );
-  for (const name of unneededUnits) symlinkSync("/dev/null", join(root, "etc/systemd/system", name));
-  await run("mke2fs", ["-q", "-t", "ext4", "-d", root, disk, DISK_SIZE]);
 }
 
 function writeProgram(path: string, text: string): void {
