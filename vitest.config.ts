@@ -1,8 +1,10 @@
 import { defineConfig } from "vitest/config";
+import { reporters, reportsVariable } from "./test/runner/reports.ts";
 import { testSuites } from "./test/suites.ts";
 
 export default defineConfig({
   test: {
+    reporters: reporters(process.env[reportsVariable]),
     projects: testSuites.map((suite, groupOrder) => ({
       test: {
         name: suite.name,
@@ -16,7 +18,7 @@ export default defineConfig({
         experimental: { viteModuleRunner: false, nodeLoader: false },
         testTimeout: suite.testTimeoutMs,
         hookTimeout: suite.testTimeoutMs,
-        setupFiles: ["test/runner/patience.ts"],
+        setupFiles: ["test/runner/patience.ts", "test/runner/seed.ts"],
         expect: { poll: { timeout: 15_000 } },
       },
     })),

@@ -287,7 +287,8 @@ describe("the plan of a job", () => {
           }
         },
       ),
-      { numRuns: 150 },
+      // Twenty cases a run. `npm run test:plans` has 80,000.
+      { numRuns: Number(process.env["GPUMESH_TEST_PLANS"] ?? 3_000) / 20 },
     );
     for (const kind of ["starts", "getsRoom", "waits"]) expect(kinds.get(kind)).toBeGreaterThan(50);
   });

@@ -38,26 +38,11 @@ const mustRun = named(options["must-run"]) ?? [];
 const chosen = chosenSuites();
 if (chosen.some(({ kind }) => kind === "tests")) await packPrograms();
 for (const suite of chosen) {
-  if (stop.signal.aborted) break;
-  const reasons = whyNotRun(suite);
-  if (reasons.length > 0) {
-    notes.push(`${suite.name} could not run: ${reasons.join("; ")}`);
-    if (mustRun.includes(suite.name)) tally.failed += 1;
-    continue;
-  }
-  const begun = performance.now();
-  const idleMs = idleTime();
-  console.log(
-    `\nSuite ${suite.name}${suite.kind === "program" ? `: npm run ${[suite.script, "--", ...suite.args].join(" ")}` : ""}`,
-  );
-  const outcome = await runSuite(suite, stop.signal);
-  const tookMs = performance.now() - begun;
-  const busy = 1 - (idleTime() - idleMs) / (tookMs * cpus().length);
-  times.push(`${suite.name} ${Math.round(tookMs / 1_000)} s (${Math.round(busy * 100)} % busy)`);
-  tally.passed += outcome.passed;
-  tally.failed += outcome.failed;
-  for (const fault of outcome.faults) notes.push(`${suite.name} failed: ${fault}`);
-  for (const test of outcome.skipped) notes.push(`${suite.name} skipped: ${test}`);
+  if (chosen.some(({ name }) => name === suite.beside)) continue;
+  const runCompany = async (): Promise<void> => {
+    for (const other of chosen.filter(({ beside }) => beside === suite.name)) await runOne(other);
+  };
+  await Promise.all([runOne(suite), runCompany()]);
 }
 if (stop.signal.aborted) {
   tally.failed += 1;
@@ -76,6 +61,29 @@ if (options.only === undefined && options.stage === "test") {
 console.log(`${notes.map((note) => `${note}\n`).join("")}${tally.passed} passed, ${tally.failed} failed`);
 if (options.tally !== undefined) writeFileSync(options.tally, JSON.stringify(tally));
 process.exitCode = tally.failed === 0 ? 0 : 1;
+
+async function runOne(suite: Suite): Promise<void> {
+  if (stop.signal.aborted) return;
+  const reasons = whyNotRun(suite);
+  if (reasons.length > 0) {
+    notes.push(`${suite.name} could not run: ${reasons.join("; ")}`);
+    if (mustRun.includes(suite.name)) tally.failed += 1;
+    return;
+  }
+  const begun = performance.now();
+  const idleMs = idleTime();
+  console.log(
+    `\nSuite ${suite.name}${suite.kind === "program" ? `: npm run ${[suite.script, "--", ...suite.args].join(" ")}` : ""}`,
+  );
+  const outcome = await runSuite(suite, stop.signal);
+  const tookMs = performance.now() - begun;
+  const busy = 1 - (idleTime() - idleMs) / (tookMs * cpus().length);
+  times.push(`${suite.name} ${Math.round(tookMs / 1_000)} s (${Math.round(busy * 100)} % busy)`);
+  tally.passed += outcome.passed;
+  tally.failed += outcome.failed;
+  for (const fault of outcome.faults) notes.push(`${suite.name} failed: ${fault}`);
+  for (const test of outcome.skipped) notes.push(`${suite.name} skipped: ${test}`);
+}
 
 function chosenSuites(): readonly Suite[] {
   const only = named(options.only);

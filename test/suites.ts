@@ -108,6 +108,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "faults",
+    beside: "hosts",
     stage: "ci",
     include: ["test/faults/**/*.test.ts"],
     exclude: variantFiles,
@@ -129,6 +130,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "release",
+    beside: "hosts",
     stage: "ci",
     include: ["test/release/**/*.test.ts"],
     needs: ["release", "mpi"],
@@ -160,6 +162,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "room",
+    beside: "containers",
     stage: "ci",
     include: ["test/room/**/*.test.ts"],
     exclude: [manyJobFiles],
@@ -333,6 +336,7 @@ export const testSuites: readonly TestSuite[] = [
   {
     kind: "tests",
     name: "data",
+    beside: "containers",
     stage: "ci",
     include: ["test/{peers,conformance}/**/*.test.ts"],
     needs: ["shared data"],
@@ -357,10 +361,16 @@ export const suites: readonly Suite[] = [
   ...testSuites,
   ...simulators.map(([name, script]) => program(name, "test", script, ["--seeds", "200", "--from", "1"], 10)),
   program("conformance", "ci", "conformance:raft", ["../shared/data/etcd-raft"], 3, ["shared data"]),
-  program("nvidia-smi", "ci", "fuzz:nvidia-smi", ["--runs", "100000", "--from", "1"], 8, ["shared data"]),
+  {
+    ...program("nvidia-smi", "ci", "fuzz:nvidia-smi", ["--runs", "100000", "--from", "1"], 8, [
+      "shared data",
+    ]),
+    beside: "containers",
+  },
   ...simulators.map(([name, script, seeds]) =>
     program(`long ${name}`, "long", script, ["--seeds", String(seeds), "--from", String(today)], 90),
   ),
+  program("plans", "long", "test:plans", [], 30),
   program("planted bugs", "long", "sim:mutants", [], 90),
 ];
 

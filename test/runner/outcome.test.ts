@@ -22,12 +22,16 @@ describe("outcomeOfTests", () => {
     const report = reportOf([{ status: "failed", tests: {} }]);
     expect(outcomeOfTests(report, ended)).toMatchObject({
       failed: 1,
-      faults: ["file-0.test.ts could not be run"],
+      faults: ["file-0.test.ts could not be run: no such module"],
     });
   });
 
-  it("counts an error outside every test as a failure", () => {
+  it("counts an error outside every test as a failure, and shows it", () => {
     const report = reportOf([{ status: "passed", tests: { a: "passed" } }]);
+    expect(outcomeOfTests(report, ended, "Error: too late")).toMatchObject({
+      failed: 1,
+      faults: ["an error outside every test: Error: too late"],
+    });
     expect(outcomeOfTests(report, ended)).toMatchObject({ passed: 1, failed: 1 });
     expect(outcomeOfTests(report, done)).toMatchObject({ passed: 1, failed: 0 });
   });
@@ -72,6 +76,7 @@ function reportOf(
   const testResults = files.map(({ status, tests }, i) => ({
     name: `file-${i}.test.ts`,
     status,
+    message: status === "failed" ? "no such module" : "",
     assertionResults: Object.entries(tests).map(([fullName, result]) => ({
       fullName,
       status: result,

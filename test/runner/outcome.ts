@@ -18,6 +18,7 @@ const Report = z.object({
     z.object({
       name: z.string(),
       status: z.string(),
+      message: z.string(),
       assertionResults: z.array(
         z.object({
           fullName: z.string(),
@@ -32,8 +33,14 @@ const Report = z.object({
 /**
  * Counts the results in the report of vitest's JSON reporter; undefined if there is no report. A file that could not
  * be loaded, a time-out and an error outside every test count as failures too. vitest counts no test for them.
+ *
+ * @param strayErrors the errors outside every test, as text
  */
-export function outcomeOfTests(report: string | undefined, { code, timedOut }: Exit): Outcome {
+export function outcomeOfTests(
+  report: string | undefined,
+  { code, timedOut }: Exit,
+  strayErrors = "",
+): Outcome {
   const faults: string[] = [];
   if (timedOut) faults.push("took longer than its limit and was stopped");
   if (report === undefined) {
@@ -41,12 +48,14 @@ export function outcomeOfTests(report: string | undefined, { code, timedOut }: E
     return { passed: 0, failed: faults.length, skipped: [], faults };
   }
   const { numPassedTests, numFailedTests, testResults } = Report.parse(JSON.parse(report));
-  for (const { name, status, assertionResults } of testResults) {
+  for (const { name, status, message, assertionResults } of testResults) {
     const hasFailedTest = assertionResults.some((test) => test.status === "failed");
-    if (status === "failed" && !hasFailedTest) faults.push(`${name} could not be run`);
+    if (status === "failed" && !hasFailedTest)
+      faults.push(`${name} could not be run: ${beginningOf(message)}`);
   }
+  if (strayErrors !== "") faults.push(`an error outside every test: ${beginningOf(strayErrors)}`);
   if (code !== 0 && !timedOut && numFailedTests === 0 && faults.length === 0) {
-    faults.push(`vitest ended with ${String(code)}: an error outside every test`);
+    faults.push(`vitest ended with ${String(code)}`);
   }
   const skipped = testResults.flatMap(({ assertionResults }) =>
     assertionResults.filter(({ status }) => !ranStatuses.has(status)).map(({ fullName }) => fullName),

@@ -9,6 +9,7 @@ import { repositoryRoot } from "../machine.ts";
 import type { Program, Suite, TestSuite } from "./suite.ts";
 import { endLeftBehind } from "./left-behind.ts";
 import { outcomeOfProgram, outcomeOfTests, type Exit, type Outcome } from "./outcome.ts";
+import { reportFiles, reportsVariable } from "./reports.ts";
 
 /**
  * Runs one suite until it ends or reaches its time limit, and passes its output on. Then ends all processes that the
@@ -40,21 +41,24 @@ const lastOutputMs = 1_000;
 async function runTests(suite: TestSuite, mark: string, signal: AbortSignal): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-test-"));
   try {
-    const report = join(folder, "report.json");
-    const vitest = join(repositoryRoot, "node_modules/vitest/vitest.mjs");
-    const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
-    const args = [vitest, "run", "--project", suite.name, ...reporters];
-    const exit = await runToEnd(process.execPath, args, suite, mark, signal);
-    return outcomeOfTests(existsSync(report) ? readFileSync(report, "utf8") : undefined, exit);
+    const args = [join(repositoryRoot, "node_modules/vitest/vitest.mjs"), "run", "--project", suite.name];
+    const variables = { [markName]: mark, [reportsVariable]: folder };
+    const exit = await runToEnd(process.execPath, args, suite, variables, signal);
+    const { tests, strayErrors } = reportFiles(folder);
+    return outcomeOfTests(textOf(tests), exit, textOf(strayErrors));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
+function textOf(file: string): string | undefined {
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+}
+
 async function runProgram(program: Program, mark: string, signal: AbortSignal): Promise<Outcome> {
   let tail = "";
   const args = ["run", "--silent", program.script, "--", ...program.args];
-  const exit = await runToEnd("npm", args, program, mark, signal, (text) => {
+  const exit = await runToEnd("npm", args, program, { [markName]: mark }, signal, (text) => {
     tail = (tail + text).slice(-lastLineCharactersMax);
   });
   return outcomeOfProgram(tail.trimEnd().split("\n").at(-1) ?? "", exit);
@@ -68,14 +72,14 @@ async function runToEnd(
   command: string,
   args: readonly string[],
   { limitMinutes }: Suite,
-  mark: string,
+  variables: Readonly<Record<string, string>>,
   signal: AbortSignal,
   onOutput?: (text: string) => void,
 ): Promise<Exit> {
   const child = spawn(command, args, {
     cwd: repositoryRoot,
     detached: true,
-    env: { ...process.env, [markName]: mark },
+    env: { ...process.env, ...variables },
     stdio: ["ignore", onOutput ? "pipe" : "inherit", "inherit"],
   });
   child.stdout?.setEncoding("utf8").on("data", (text: string) => {

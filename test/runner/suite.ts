@@ -25,8 +25,13 @@ export type Stage = "test" | "ci" | "long";
 /** Tests or checks that run in one process of their own. */
 export type Suite = TestSuite | Program;
 
+type Company = {
+  /** A suite that mostly waits. If that one runs too, this one runs meanwhile. */
+  readonly beside?: string;
+};
+
 /** Test files that vitest runs. */
-export type TestSuite = {
+export type TestSuite = Company & {
   readonly kind: "tests";
   readonly name: string;
   readonly stage: Stage;
@@ -49,7 +54,7 @@ export type TestSuite = {
  * An npm script that passes when it exits with 0. It counts as one test, unless its last line is a JSON object with the
  * counts `passed` and `failed`.
  */
-export type Program = {
+export type Program = Company & {
   readonly kind: "program";
   readonly name: string;
   readonly stage: Stage;
