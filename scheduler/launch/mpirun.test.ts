@@ -7,6 +7,7 @@ import { nodeId } from "../model/ids.ts";
 import type { NetworkInterface } from "../model/node/inventory.ts";
 import { launchInput, network } from "./launch-scenario.ts";
 import { launchPart } from "./launch.ts";
+import { lostRace } from "./lost-race.fixture.ts";
 import type { PartLaunch } from "./launch.ts";
 import { hostNames } from "./mpi.ts";
 import { quoteWord } from "./shell.ts";
@@ -145,13 +146,6 @@ function run(
   const result = spawnSync(String(program), args, options);
   return { ...result, stderr: result.stderr.replaceAll(lostRace, ""), hosts };
 }
-
-/**
- * Open MPI 4 puts the remote shell into a process group both in the parent and in the child, and warns if the child was
- * first and has already begun its program. Nothing is wrong then.
- */
-const lostRace =
-  /^.* plm:rsh: Warning: setpgid\(\d+,\d+\) failed in parent with errno=Permission denied.*\n/gm;
 
 function prepared(root: string, host: string, launch: ReturnType<typeof launchPart>): PartLaunch {
   if (launch.kind === "refused") throw new Error(launch.reason);

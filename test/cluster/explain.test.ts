@@ -10,6 +10,8 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 const command = (commandLine: string): { readonly commandLine: string } => ({ commandLine });
+/** The times in a summary count from the submit, which comes later than the plan. */
+const timeless = (summary: string): string => summary.replaceAll(/\d{4}-\d\d-\d\dT[\d:]+Z/g, "TIME");
 
 it("names a change that would start a waiting job, and the change does start it", async () => {
   const sleeper = { slotsPerNode: 3, customToolkitSettings: command("exec sleep 86400") };
@@ -20,7 +22,10 @@ it("names a change that would start a waiting job, and the change does start it"
   const planned = await mesh.client.plan(JSON.stringify(asked));
   const job = await mesh.submit(asked);
   const why = await mesh.client.why(job);
-  expect(why).toEqual(planned);
+  expect({ ...why, summary: timeless(why.summary) }).toEqual({
+    ...planned,
+    summary: timeless(planned.summary),
+  });
   expect(why).toMatchObject({
     outcome: "waits",
     summary: expect.stringContaining(`3 of 4 CPU slots are held by job ${holder} `) as string,

@@ -75,7 +75,8 @@ describe("a development mesh", () => {
     expect(await gpumesh("pool", "plan", "cloud", "-f", file)).toContain("drained by");
     await gpumesh("pool", "resume", "cloud");
     await gpumesh("pool", "delete", "cloud");
-    expect((await mesh.pools()).map(({ name }) => name)).toEqual(["default"]);
+    // The pool stays until its provider's list has none of its machines.
+    await expect.poll(async () => (await mesh.pools()).map(({ name }) => name)).toEqual(["default"]);
   });
 
   describe("its provider", () => {

@@ -18,6 +18,10 @@ describe("a mesh whose folder has a long path with special characters", () => {
   });
   afterAll(() => mesh?.stop());
 
+  /** Not always the first: a node refuses an attempt whose port another program of this machine has. */
+  const succeededAttempt = async (id: number): Promise<string> =>
+    `${id}.${(await mesh.succeeded(id)).attempts.at(-1)?.number}`;
+
   it.each([
     ["Open MPI", "$OMPI_COMM_WORLD_RANK", "$PATH"],
     ["MPICH", "$PMI_RANK", `${join(import.meta.dirname, "stand-ins/mpich")}:$PATH`],
@@ -29,8 +33,8 @@ describe("a mesh whose folder has a long path with special characters", () => {
       environmentVariables: { PATH: path },
       customMpiSettings: { commandLine },
     });
-    await mesh.succeeded(id);
-    const folders = mesh.daemons.map(({ name, folder }, at) => `${at} ${name} ${folder}/jobs/${id}.1`);
+    const attempt = await succeededAttempt(id);
+    const folders = mesh.daemons.map(({ name, folder }, at) => `${at} ${name} ${folder}/jobs/${attempt}`);
     expect((await mesh.log(id)).trimEnd().split("\n").toSorted()).toEqual(folders);
   });
 
@@ -39,10 +43,10 @@ describe("a mesh whose folder has a long path with special characters", () => {
     const script = "import multiprocessing as m\nwith m.Manager() as shared: print(shared.list([1]))";
     const commandLine = `python3 -c '${script}'; echo "$TMPDIR"; realpath "$TMPDIR"`;
     const id = await mesh.submit({ slotsPerNode: 1, customToolkitSettings: { commandLine } });
-    await mesh.succeeded(id);
+    const attempt = await succeededAttempt(id);
     const [list, folder = "", onDisk] = (await mesh.log(id)).split("\n");
     expect(list).toBe("[1]");
-    expect(mesh.daemons.map((daemon) => join(daemon.folder, `jobs/${id}.1/tmp`))).toContain(onDisk);
+    expect(mesh.daemons.map((daemon) => join(daemon.folder, `jobs/${attempt}/tmp`))).toContain(onDisk);
     expect(`${folder}${raySocket}`.length).toBeLessThanOrEqual(socketBytesMax);
   });
 });

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectMesh, type Job, type LogStreamName, type Mesh } from "../../cli/client/client.ts";
+import { lostRace } from "../../scheduler/launch/lost-race.fixture.ts";
 import { TestDaemon, untilOrThrow } from "./test-daemon.ts";
 
 /** The port of every daemon. Their addresses differ. */
@@ -166,7 +167,7 @@ export class TestMesh {
     throw new Error(`job ${id} ended without having been ${state}\n${this.logs()}`);
   }
 
-  /** One whole log stream of the job's newest attempt, with its commands one after the other. */
+  /** One whole log stream of the job's newest attempt, with its commands one after the other, without `lostRace`. */
   async log(id: number, stream: LogStreamName = "stdout"): Promise<string> {
     const texts = new Map<string, string>();
     for await (const piece of this.client.logs(id, { stream })) {
@@ -175,7 +176,7 @@ export class TestMesh {
     }
     return [...texts.entries()]
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([, text]) => text)
+      .map(([, text]) => text.replaceAll(lostRace, ""))
       .join("");
   }
 

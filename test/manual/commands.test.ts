@@ -126,7 +126,9 @@ it.each([...lines.filter(([, line]) => !last.test(line)), ...lines.filter(([, li
     const { code, output } = await run(local, until);
     const expected = until ?? refusal;
     if (expected !== undefined) expect(output).toMatch(expected);
-    if (until === undefined) expect(code === 0, `${local}\n${output}`).toBe(refusal === undefined);
+    // `doctor` exits with 4 after a warning, and on a machine that others use too the default port may be taken.
+    const isGood = code === 0 || (code === 4 && line.includes("doctor --machine"));
+    if (until === undefined) expect(isGood, `${local}\n${output}`).toBe(refusal === undefined);
   },
 );
 

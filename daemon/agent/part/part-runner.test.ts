@@ -72,7 +72,10 @@ describe("a part", () => {
     await vi.waitFor(async () => expect(await runningOf(node.executor)).toEqual(["preparation"]));
     await node.clock.advance(9_000);
     await prepared;
-    expect(node.part.report()).toMatchObject({ kind: "refused", reason: /lease ran out/ });
+    expect(node.part.report()).toMatchObject({
+      kind: "refused",
+      reason: expect.stringContaining("lease ran out"),
+    });
   });
 
   it("uses the network that its start order names, also after a restart", async () => {

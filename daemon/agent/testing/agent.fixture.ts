@@ -22,7 +22,8 @@ export const RUNS: FakeProgram = { runsForMs: null, code: 0, onTerm: "end" };
 export const SUCCEEDS: FakeProgram = { runsForMs: 1_000, code: 0, onTerm: "end" };
 
 export const JOB = jobId(7);
-export const TOKEN = "token-of-an-attempt-in-a-test";
+/** The end of an attempt kills every process of the machine that carries its token, and test files run side by side. */
+export const TOKEN = `token-${process.pid}-of-an-attempt-in-a-test`;
 
 const cleanups: (() => unknown)[] = [];
 

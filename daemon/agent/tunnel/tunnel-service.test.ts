@@ -101,7 +101,9 @@ describe("a user's command", () => {
     caller.call.on("data", ({ data }: TunnelOutput) => {
       if (!data) return;
       read += data.length;
-      furthestAhead = Math.max(furthestAhead, statSync(output).size - read);
+      // The file may be removed while its last pieces are on their way.
+      const written = statSync(output, { throwIfNoEntry: false })?.size ?? bytes;
+      furthestAhead = Math.max(furthestAhead, written - read);
     });
     expect((await caller.exit).code).toBe(0);
     expect(read).toBe(bytes);

@@ -81,10 +81,12 @@ export function testStopping(open: () => ProcessHarness): void {
 
     it("has the rest of its time, and no second TERM, when the daemon starts again meanwhile", async () => {
       const command = await start(`${save} & wait`);
-      void harness.executor.endPart(part, 20_000);
+      const first = harness.executor.endPart(part, 20_000);
       await until(() => harness.output(command).includes("saving 3"));
       expect(await new ProcessExecutor(harness.options).endPart(part, 30_000)).toEqual({ kind: "gone" });
       expect(saves(command)).toBe(1);
+      // A real daemon would be dead. This one still looks at the part, whose folder must stay until then.
+      await first;
     });
 
     it("is killed at once if that is requested while it saves its work", async () => {

@@ -57,7 +57,10 @@ it("a person's token works once, for that person alone, and no longer than the a
   set("cleo", { token: token("t1") });
   expect(logIn("t1", "first").kind).toBe("applied");
   expect(logIn("t1", "first").kind).toBe("applied");
-  expect(logIn("t1", "second")).toMatchObject({ code: "not-permitted", reason: /works once/ });
+  expect(logIn("t1", "second")).toMatchObject({
+    code: "not-permitted",
+    reason: expect.stringContaining("works once"),
+  });
   set("cleo", { token: token("t2") });
   remove("cleo");
   set("cleo");
