@@ -27,6 +27,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   const jobs = await MpiJobs.start();
   try {
     for (let round = 0; round < rounds; round += 1) {
+      console.error(`round ${round + 1} of ${rounds}`);
       for (const mpi of MPIS) {
         for (const [name, fault] of faults) {
           const [endingMs, wrong] = await fault(jobs, mpi).then(

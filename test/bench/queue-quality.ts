@@ -39,6 +39,7 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
     const trace = basename(file, ".csv");
     const { jobs } = readTrace.muri(readFileSync(file, "utf8"));
     for (const seed of isQuick ? [0] : seeds) {
+      console.error(`${trace}${isQuick ? "" : `, seed ${seed}`}`);
       const moved = isQuick ? jobs : delayed(jobs, seed);
       for (const [policy, durations] of runs)
         raw.add("stop", { trace, policy, durations, ...simulateQueue(moved, cluster, policy, durations) });

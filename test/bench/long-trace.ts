@@ -1,0 +1,39 @@
+import { readFileSync } from "node:fs";
+import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
+import { readTrace } from "../../scheduler/simulate/traces/formats.ts";
+import type { TraceJob } from "../../scheduler/simulate/traces/trace-job.ts";
+import { Random } from "../sim/random.ts";
+import type { BenchResult } from "./bench.ts";
+import { givenTraces } from "./queue-quality.ts";
+
+const jobCount = 100_000;
+const nodeCount = 1_000;
+const gpusEach = 8;
+/** The part of the GPUs' time that the jobs ask for. */
+const load = 0.9;
+
+/** How long `simulate queue` takes for many jobs on many nodes. They are drawn from Muri's traces, and come at random times. */
+export function run(): Promise<BenchResult> {
+  const jobs = drawnJobs();
+  const cluster = Array.from({ length: nodeCount }, () => gpusEach);
+  const begun = performance.now();
+  const { finished, avgWaitS } = simulateQueue(jobs, cluster, "gpumesh", "limits");
+  const wallS = Math.round((performance.now() - begun) / 1_000);
+  return Promise.resolve({
+    table: `${finished} of ${jobCount} jobs on ${nodeCount} nodes in ${wallS} s; they waited ${avgWaitS} s on average`,
+    result: { jobs: jobCount, nodes: nodeCount, finished, avgWaitS, wallS },
+    failed: finished < jobCount,
+  });
+}
+
+function drawnJobs(): readonly TraceJob[] {
+  const given = givenTraces().flatMap((file) => readTrace.muri(readFileSync(file, "utf8")).jobs);
+  const gpuMsEach = given.reduce((sum, { gpus, runMs }) => sum + gpus * runMs, 0) / given.length;
+  const gapMs = gpuMsEach / (nodeCount * gpusEach * load);
+  const random = new Random("42");
+  let submitMs = 0;
+  return Array.from({ length: jobCount }, () => {
+    submitMs += Math.round(random.around(gapMs));
+    return { ...random.pick(given), submitMs };
+  });
+}
