@@ -1,9 +1,13 @@
 """Fits a line with DeepSpeed: every rank has points of its own, and all come to the same line."""
 
 import argparse
+import sys
 
 import deepspeed
 import torch
+
+# The launcher starts Python with -u. Each print would be two writes, and the lines of ranks could mix.
+sys.stdout.reconfigure(write_through=False)
 
 parser = argparse.ArgumentParser()
 parser.add_argument("--steps", type=int, default=300)

@@ -2,10 +2,14 @@
 
 import argparse
 import os
+import sys
 
 import torch
 import torch.distributed as dist
 from torch.nn.parallel import DistributedDataParallel
+
+# The launcher starts Python with -u. Each print would be two writes, and the lines of ranks could mix.
+sys.stdout.reconfigure(write_through=False)
 
 parser = argparse.ArgumentParser()
 parser.add_argument("--epochs", type=int, default=3)
