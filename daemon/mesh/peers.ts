@@ -77,9 +77,8 @@ export class Peers {
    * `through` is not known.
    */
   async lineThrough(through: string, name: string): Promise<OwnLine | null> {
-    const carrier = this.line(through);
-    if (carrier === null) return null;
-    const relay = await openRelay(carrier.peer, name);
+    if (this.line(through) === null) return null;
+    const relay = await openRelay(() => this.line(through)?.peer, name);
     const channel = this.#openChannel({ name, address: relay.address });
     const close = (): void => {
       watch.stop();

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { connect, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { PeerServers } from "./peer-server.fixture.ts";
 import { openRelay, serveRelay } from "./relay.ts";
 import type { Relay } from "./relay.ts";
@@ -27,9 +27,7 @@ afterEach(() => {
 });
 
 async function dial(member: string): Promise<Socket> {
-  const line = servers.peers.line("between");
-  if (line === null) throw new Error("no line");
-  relay = await openRelay(line.peer, member);
+  relay = await openRelay(() => servers.peers.line("between")?.peer, member);
   return connect(Number(relay.address.split(":")[1]), "127.0.0.1");
 }
 
@@ -61,4 +59,13 @@ it("ends a connection to a member that the relay does not know or cannot reach",
     await new Promise((resolve) => socket.once("close", resolve));
     relay?.close();
   }
+});
+
+it("carries a call although the connection to the daemon between was dropped meanwhile", async () => {
+  await servers.start("leader", { Admit: (_, answer) => answer(null, { meshId: "reached" }) });
+  const line = await servers.peers.lineThrough("between", "leader");
+  onTestFinished(() => line?.close());
+  servers.peers.drop("between");
+  const answered = new Promise((resolve) => line?.peer.admit({}, (error, reply) => resolve(error ?? reply)));
+  expect(await answered).toMatchObject({ meshId: "reached" });
 });

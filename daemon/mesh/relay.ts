@@ -44,13 +44,17 @@ export interface Relay {
 /**
  * Opens a relay to `member` through another daemon. As on a direct connection, TLS proves the identity of the other
  * end.
+ *
+ * @param through is asked for each connection: a client may have been closed since, and grpc-js then throws
+ *   (`createCall` in its internal-channel.ts).
  */
-export function openRelay(through: PeerClient, member: string): Promise<Relay> {
+export function openRelay(through: () => PeerClient | undefined, member: string): Promise<Relay> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
+    const stream = through()?.relay();
+    if (stream === undefined) return void socket.destroy();
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));
-    const stream = through.relay();
     stream.write({ member, data: NO_DATA });
     joinStream(socket, stream, relayed);
   });
