@@ -67,6 +67,8 @@ async function measureAt(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<R
   const memoryMb = Math.round(residentMb(leader.pid));
   const joinS = await secondsOf(crowd.growTo(nodes + newcomers, newcomers));
   await sleep(restMs / 2);
+  for (const daemon of mesh.daemons)
+    if (daemon.hasEnded) throw new Error(`${daemon.name} has ended:\n${daemon.log().slice(-4_000)}`);
   const term = Math.max(...crowd.nodes.map((node) => node.term));
   await leader.kill();
   const areHeld = (): boolean => crowd.nodes.every((node) => node.term > term);

@@ -1,5 +1,7 @@
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
+import { status, type ServiceError } from "@grpc/grpc-js";
 import { fetchAuthority, openJoiningChannel, unusedCredentials } from "../../../daemon/mesh/channels.ts";
 import { Directory } from "../../../daemon/mesh/directory.ts";
 import { membersOf, witnessesOf } from "../../../daemon/mesh/directory-wire.ts";
@@ -54,7 +56,7 @@ export class Crowd {
   }
 
   async #join(name: string): Promise<void> {
-    const { meshId, certificate, directory } = await this.#ask(name);
+    const { meshId, certificate, directory } = await this.#askPatiently(name, randomUUID());
     if (directory === null) throw new Error(`${name} was told nothing of the mesh`);
     const real = membersOf(directory).filter((member) => this.#dialer.addresses.has(member.name));
     const secure = createSecureContext({
@@ -68,12 +70,24 @@ export class Crowd {
     await node.leased;
   }
 
-  #ask(name: string): Promise<JoinReply__Output> {
+  /** Asks again while the mesh has no leader, as `join` does. */
+  async #askPatiently(name: string, requestId: string): Promise<JoinReply__Output> {
+    for (let triesLeft = 30; ; triesLeft -= 1) {
+      try {
+        return await this.#ask(name, requestId);
+      } catch (error) {
+        if ((error as ServiceError).code !== status.UNAVAILABLE || triesLeft === 0) throw error;
+        await sleep(1_000);
+      }
+    }
+  }
+
+  #ask(name: string, requestId: string): Promise<JoinReply__Output> {
     const { address, id: tokenId, secret: tokenSecret } = this.#token;
     const channelOverride = openJoiningChannel(address, this.#authorityPem);
     const client = new (loadMesh().Join)(address, unusedCredentials, { channelOverride });
     const request = {
-      requestId: randomUUID(),
+      requestId,
       tokenId,
       tokenSecret,
       name,
