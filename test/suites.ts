@@ -267,7 +267,8 @@ export const testSuites: readonly TestSuite[] = [
     stage: "ci",
     include: [torchFiles],
     needs: ["torch"],
-    workers: 2,
+    // PyTorch listens on all addresses, and the first jobs of two meshes get the same port.
+    workers: 1,
     testTimeoutMs: 180_000,
     limitMinutes: 8,
   },

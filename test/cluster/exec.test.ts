@@ -60,8 +60,8 @@ describe("a user's command", () => {
     expect(await command.exit).toEqual({ code: 0, reason: "" });
     expect(written.stdout === sent).toBe(true);
     client.close();
-    await leader.start();
     await mesh.untilAnotherLeads(leader);
+    await leader.start();
   });
 
   it("is found again after the daemon of its node has restarted", async () => {

@@ -34,9 +34,13 @@ it("runs a pool's set-up task on each node before jobs, and its health checks wh
   writeFileSync(scratch, "");
   const healthChecks = [{ name: "scratch", commandLine: `test -e ${scratch}`, intervalSeconds: 1 }];
   const environmentVariables = { TOOLS: tools };
-  const setupTask = { commandLine: 'sleep 1; echo ready > "$TOOLS"', environmentVariables };
+  const mirror = join(mesh.dir, "mirror");
+  // Both nodes write the file, and one may already run the job that reads it.
+  const commandLine = `until [ -e ${mirror} ]; do sleep 0.1; done; echo ready >"$TOOLS.$$"; mv "$TOOLS.$$" "$TOOLS"`;
+  const setupTask = { commandLine, environmentVariables };
   await setPool({ setupTask, healthChecks });
   await untilStates(/^preparing: its pool's set-up task runs there first/);
+  writeFileSync(mirror, "");
   await mesh.succeeded(job);
   expect(await mesh.log(job, "stdout")).toBe("ready\n");
 

@@ -20,8 +20,8 @@ afterAll(() => mesh?.stop());
  */
 const COUNTER = `
 step=$(cat "$AZ_BATCHAI_PREV_OUTPUT_model/step" 2>/dev/null || echo 0)
-echo "from $step"
 trap 'sleep 6; echo "$step" >"$AZ_BATCHAI_OUTPUT_model/step"; exit 1' TERM
+echo "from $step"
 while [ ! -e "$FINISH" ]; do step=$((step + 1)); sleep 0.05; done
 `;
 

@@ -117,16 +117,18 @@ export class TestMesh {
     return found;
   }
 
-  /** Restarts leaders until one of these daemons leads, and returns it. All daemons are idle then. */
+  /** Gives the lead to the first of these daemons, unless one of them has it. Returns the leader. */
   async leaderAmong(names: readonly string[]): Promise<TestDaemon> {
-    for (;;) {
-      const leader = await this.leader();
-      if (names.includes(leader.name)) return leader;
-      await leader.kill();
-      await this.untilAnotherLeads(leader);
-      await leader.start();
-      await this.untilWhole();
-    }
+    await this.until(
+      async () => {
+        if (names.includes((await this.client.status()).leader)) return true;
+        // It is refused while that daemon is behind.
+        await this.client.transferLeader(names[0]).catch(() => undefined);
+        return false;
+      },
+      `${names.join(" or ")} to lead`,
+    );
+    return this.leader();
   }
 
   async untilAnotherLeads(old: TestDaemon): Promise<void> {

@@ -39,12 +39,3 @@ export class Versions {
     rmSync(this.dir, { recursive: true });
   }
 }
-
-/** Makes the node the leader of the mesh. */
-export async function letLead(mesh: TestMesh, node: string): Promise<void> {
-  await mesh.until(async () => {
-    if ((await mesh.client.status()).leader === node) return true;
-    await mesh.client.transferLeader(node).catch(() => undefined);
-    return false;
-  }, `${node} to lead`);
-}

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { FORMAT, whyOutdated } from "../../scheduler/model/format.ts";
 import { install } from "../cluster/install.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
-import { letLead, Versions } from "../cluster/versions.ts";
+import { Versions } from "../cluster/versions.ts";
 
 const names = ["n1", "n2", "n3"];
 const [older, newer] = ["1.0.0", "2.0.0"];
@@ -29,7 +29,7 @@ it("machines are upgraded one after another while jobs run, and can be downgrade
 
   for (const version of [newer, older, newer]) await versions.restart(mesh, "n1", version);
   for (const leader of ["n1", "n2"]) {
-    await letLead(mesh, leader);
+    await mesh.leaderAmong([leader]);
     await mesh.succeeded(await submit(`under-${leader}`, "true"));
   }
   for (const name of ["n2", "n3"]) await versions.restart(mesh, name, newer);

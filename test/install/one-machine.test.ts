@@ -93,8 +93,9 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
   });
 
   it("for a port that is taken", async () => {
-    const listen = `require("net").createServer().listen(7480, "0.0.0.0")`;
-    await second.does(`/srv/gpumesh/bin/node -e '${listen}' >/dev/null 2>&1 & sleep 1; echo $! >/tmp/pid`);
+    const listen = `require("net").createServer().listen(7480, "0.0.0.0", () => console.log(String(process.pid)))`;
+    await second.does(`/srv/gpumesh/bin/node -e '${listen}' >/tmp/pid 2>/dev/null &`);
+    await second.does("until [ -s /tmp/pid ]; do sleep 0.1; done");
     const { output } = await second.type(`${install} join ${token}`);
     expect(output).toMatch(/cannot listen on 10.77.0.2:7480: another program listens there/);
     await second.does("kill $(cat /tmp/pid); rm /tmp/pid");

@@ -7,7 +7,7 @@ import type * as Client from "../../cli/client/client.ts";
 import { whyOutdated } from "../../scheduler/model/format.ts";
 import { install } from "../cluster/install.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
-import { letLead, Versions } from "../cluster/versions.ts";
+import { Versions } from "../cluster/versions.ts";
 import { installRelease } from "./release.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -50,7 +50,7 @@ it("a mesh of the released version is upgraded while it keeps its jobs, client p
   await versions.restart(mesh, "n1", present);
   expect(await read()).toEqual(kept);
   for (const leader of ["n1", "n2"]) {
-    await letLead(mesh, leader);
+    await mesh.leaderAmong([leader]);
     await mesh.succeeded(await submitGang(`under-${leader}`, mpiCommand("true")));
     expect(await read()).toEqual(kept);
   }
