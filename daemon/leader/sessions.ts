@@ -2,7 +2,7 @@ import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
-import { parseNodeFacts, parsePartReport } from "../../scheduler/model/schemas.ts";
+import { parsePartReport } from "../../scheduler/model/schemas.ts";
 import type { FromAgent__Output } from "../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { Hello__Output } from "../../proto/gen/gpumesh/v1/Hello.ts";
@@ -13,6 +13,7 @@ import type { Store } from "../store/store.ts";
 import { DirectoryNews } from "./directory-news.ts";
 import type { Leases } from "./leases.ts";
 import { isNews, ordersFor } from "./orders.ts";
+import { LeftBehind, Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 
 /** A connection without a hello is ended after this time. */
@@ -49,11 +50,13 @@ export class Sessions {
   /** The newest connection of each daemon. Messages of older ones are ignored, and nothing is sent to them. */
   readonly #lines = new Map<NodeId, Line>();
   readonly #news: DirectoryNews<Line>;
+  readonly #registrations: Registrations;
   readonly #stops: (() => void)[] = [];
   #stopped = false;
 
   constructor(options: SessionsOptions) {
     this.#options = options;
+    this.#registrations = new Registrations(options.store, options.now);
     this.#news = new DirectoryNews(options.directory, (line, message) => this.#send(line, message));
   }
 
@@ -133,7 +136,7 @@ export class Sessions {
 
   async #greet(stream: SessionStream, name: string, hello: Hello__Output): Promise<Line> {
     const { store, term } = this.#options;
-    const session = await this.#register(stream, name, hello);
+    const session = await this.#registrations.open(name, hello.factsJson);
     if (this.#stopped) throw new Error("the leadership ended");
     if (!this.#streams.has(stream)) throw new Error("it closed the connection");
     const quiet = { registering: null, activities: {} };
@@ -156,30 +159,18 @@ export class Sessions {
    * before it knows that the GPU's job has ended. So if the new facts are not accepted, the connection is ended.
    */
   #hearFacts(line: Line, hello: Hello__Output): void {
-    const registering = this.#register(line.stream, line.node, hello).then(
+    const registering = this.#registrations.change(line.node, hello.factsJson).then(
       () => {
         if (line.registering === registering) line.registering = null;
       },
       (error: unknown) => {
         this.#options.log(`node ${line.node}: its new facts were not accepted: ${String(error)}`);
-        if (this.#isOpen(line)) this.#close(line);
+        if (!this.#isOpen(line)) return;
+        sayIfLeftBehind(line.stream, error);
+        this.#close(line);
       },
     );
     line.registering = registering;
-  }
-
-  /** Commits what the daemon reports about its node. Returns the node's session. */
-  async #register(stream: SessionStream, name: string, { factsJson }: Hello__Output): Promise<Session> {
-    const facts = parseNodeFacts(factsJson);
-    if (facts.kind === "malformed") throw new Error(`its facts do not parse: ${facts.reason}`);
-    if (facts.value.id !== name) throw new Error(`its facts name node ${facts.value.id}`);
-    const command = { kind: "registerNode", at: this.#options.now(), facts: facts.value } as const;
-    const result = await this.#options.store.propose(command);
-    if (result.kind === "node") return result.session;
-    if (result.kind !== "refused") throw new Error(`unexpected result ${result.kind}`);
-    const { code, reason } = result;
-    if (code === "not-permitted") stream.write({ leftBehind: { reason } });
-    throw new Error(reason);
   }
 
   /**
@@ -309,6 +300,11 @@ export class Sessions {
     this.#options.log(
       `node ${name} was not registered: ${error instanceof Error ? error.message : String(error)}`,
     );
+    sayIfLeftBehind(stream, error);
     stream.end();
   }
+}
+
+function sayIfLeftBehind(stream: SessionStream, error: unknown): void {
+  if (error instanceof LeftBehind) stream.write({ leftBehind: { reason: error.message } });
 }

@@ -1,0 +1,68 @@
+import { FORMAT } from "../../scheduler/model/format.ts";
+import type { NodeId, Session } from "../../scheduler/model/ids.ts";
+import type { NodeFacts } from "../../scheduler/model/node/node.ts";
+import { parseNodeFacts } from "../../scheduler/model/schemas.ts";
+import { formatOf } from "../../scheduler/state/format.ts";
+import type { Store } from "../store/store.ts";
+
+/** The mesh will never take this daemon again. */
+export class LeftBehind extends Error {}
+
+/** Brings what daemons say about their nodes into the state, for one term of a leader. Rejects what it cannot take. */
+export class Registrations {
+  readonly #store: Store;
+  readonly #now: () => number;
+  /** The newest proposal for each node, while it may still be committed. */
+  readonly #proposed = new Map<NodeId, object>();
+
+  constructor(store: Store, now: () => number) {
+    this.#store = store;
+    this.#now = now;
+  }
+
+  /**
+   * For the first hello on a connection. After an election all nodes come at once, and nearly all say what the state has.
+   * They need no entry in the log.
+   */
+  async open(name: string, factsJson: string): Promise<Session> {
+    const facts = factsOf(name, factsJson);
+    if (this.#unchangedSession(facts) === null) return this.#commit(facts);
+    await this.#store.readBarrier();
+    const session = this.#unchangedSession(facts);
+    if (session === null) throw new Error("its record has just changed; it will call again");
+    return session;
+  }
+
+  /** For later hellos. They are committed in the order of the calls. */
+  async change(name: string, factsJson: string): Promise<void> {
+    await this.#commit(factsOf(name, factsJson));
+  }
+
+  /** The node's session, if `registerNode` would change nothing. */
+  #unchangedSession(facts: NodeFacts): Session | null {
+    const view = this.#store.view();
+    const node = view.nodes.get(facts.id);
+    if (node?.state.kind !== "ready" || node.state.silence !== null || node.leftBehindAt !== null)
+      return null;
+    // Each registration may raise an older format.
+    if (this.#proposed.has(node.id) || formatOf(view) !== FORMAT || facts.format !== FORMAT) return null;
+    return JSON.stringify(node.facts) === JSON.stringify(facts) ? node.session : null;
+  }
+
+  async #commit(facts: NodeFacts): Promise<Session> {
+    const command = { kind: "registerNode", at: this.#now(), facts } as const;
+    this.#proposed.set(facts.id, command);
+    const result = await this.#store.propose(command);
+    if (this.#proposed.get(facts.id) === command) this.#proposed.delete(facts.id);
+    if (result.kind === "node") return result.session;
+    if (result.kind !== "refused") throw new Error(`unexpected result ${result.kind}`);
+    throw result.code === "not-permitted" ? new LeftBehind(result.reason) : new Error(result.reason);
+  }
+}
+
+function factsOf(name: string, factsJson: string): NodeFacts {
+  const facts = parseNodeFacts(factsJson);
+  if (facts.kind === "malformed") throw new Error(`its facts do not parse: ${facts.reason}`);
+  if (facts.value.id !== name) throw new Error(`its facts name node ${facts.value.id}`);
+  return facts.value;
+}
