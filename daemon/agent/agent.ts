@@ -90,7 +90,8 @@ export class Agent {
       const moved = this.#lease.hold(sinceMs, leaseMs, bootClockMs());
       if (moved !== null) this.#leaseMoved(moved);
     };
-    this.#holds = new Holds({ self, peers, directory, bootClockMs, onHeld });
+    const deadlineMs = (): number => this.#lease.deadlineMs();
+    this.#holds = new Holds({ self, peers, directory, bootClockMs, deadlineMs, onHeld });
   }
 
   /**

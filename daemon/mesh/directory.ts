@@ -36,6 +36,7 @@ export interface WitnessSet {
   readonly leaseMs: number;
 }
 
+const LARGE_FROM_MEMBERS = 100;
 const NO_WITNESSES: WitnessSet = { generation: 0, members: [], leaseMs: 0 };
 
 /**
@@ -70,6 +71,15 @@ export class Directory {
 
   members(): readonly Member[] {
     return this.#members;
+  }
+
+  size(): number {
+    return this.#members.length;
+  }
+
+  /** Whether work that each member causes is worth saving. */
+  isLarge(): boolean {
+    return this.size() >= LARGE_FROM_MEMBERS;
   }
 
   removed(): Removed {

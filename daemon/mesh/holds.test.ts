@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Holds, heldSince } from "./holds.ts";
@@ -129,5 +130,96 @@ describe("holds", () => {
     answers = true;
     await vi.waitUntil(() => held.length > 0, 10_000);
     expect(held[0]).toBeGreaterThan(3_000);
+  });
+});
+
+describe("pings", () => {
+  let servers: PeerServers;
+  let nowMs: number;
+  let deadlineMs: number;
+  let held: number[];
+  /** The witness's ends of the streams, and the numbers of the pings that it has answered. */
+  let streams: { end(): void }[];
+  let answered: number[];
+
+  async function start(members: number): Promise<void> {
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    servers = new PeerServers();
+    [nowMs, deadlineMs, held, streams, answered] = [1_000, 7_000, [], [], []];
+    await servers.start("w1", {
+      Hold: (call) => {
+        streams.push(call);
+        call.on("data", ({ sequence }: { sequence: number }) => {
+          answered.push(sequence);
+          call.write({ sequence });
+        });
+      },
+    });
+    const { directory, peers } = servers;
+    const others = Array.from({ length: members - 1 }, (_, nth) => {
+      return { name: `n${nth}`, number: nth + 2, address: "", raftRole: "client" } as const;
+    });
+    directory.replace([...directory.members(), ...others], {
+      generation: 1,
+      members: ["w1"],
+      leaseMs: 6_000,
+    });
+    directory.takeNextWitnesses();
+    const times = { bootClockMs: () => nowMs, deadlineMs: () => deadlineMs };
+    const holds = new Holds({ self: "n1", directory, peers, ...times, onHeld: (ms) => held.push(ms) });
+    onTestFinished(() => {
+      holds.stop();
+      servers.stop();
+      vi.useRealTimers();
+    });
+    holds.start();
+    await until(() => held.length > 0);
+  }
+
+  /** Not `vi.waitUntil`, which would advance the fake timers. */
+  async function until(isSo: () => boolean): Promise<void> {
+    while (!isSo()) await nextTurn();
+  }
+
+  async function beat({ isRenewed }: { readonly isRenewed: boolean }): Promise<void> {
+    nowMs += 1_000;
+    if (isRenewed) deadlineMs = nowMs + 5_500;
+    vi.advanceTimersByTime(1_000);
+    await nextTurn();
+  }
+
+  it("go on in a small mesh while renewals come", async () => {
+    await start(99);
+    for (let count = 0; count < 2; count++) await beat({ isRenewed: true });
+    await until(() => answered.length === 3);
+    expect(answered).toEqual([1, 2, 3]);
+  });
+
+  it("pause in a large mesh until a renewal is missing, and then count at once", async () => {
+    await start(100);
+    for (let count = 0; count < 5; count++) await beat({ isRenewed: true });
+    for (let count = 0; count < 2; count++) await beat({ isRenewed: false });
+    await until(() => held.at(-1) === nowMs);
+    expect(answered).toEqual([1, 2]);
+  });
+
+  it("open a stream that has ended, even while they pause", async () => {
+    await start(100);
+    streams[0]?.end();
+    while (answered.length < 2) {
+      vi.advanceTimersByTime(1_000);
+      await nextTurn();
+    }
+    expect(streams).toHaveLength(2);
+  });
+
+  it("do not pause while the next witnesses must hold the node", async () => {
+    await start(100);
+    const { directory } = servers;
+    await servers.start("w2", { Hold: (call) => void call.on("data", () => undefined) });
+    directory.replace(directory.members(), { generation: 2, members: ["w1", "w2"], leaseMs: 6_000 });
+    await beat({ isRenewed: true });
+    await until(() => answered.length === 2);
+    expect(directory.witnesses().generation).toBe(1);
   });
 });

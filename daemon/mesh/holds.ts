@@ -10,6 +10,13 @@ const PING_INTERVAL_MS = 1_000;
  * sends again, and a lease does not last that long.
  */
 const SILENCE_MAX_MS = 2_000;
+/** In a large mesh a witness may just be busy, and new connections of all nodes would keep it so. */
+const SILENCE_MAX_MS_IF_LARGE = 4_000;
+/**
+ * In a large mesh, no ping is sent while the lease is younger than this. Renewals keep it so, and pings would be three of
+ * four messages or more.
+ */
+const FRESH_LEASE_MS = 2_000;
 
 export interface HoldsOptions {
   readonly self: string;
@@ -17,9 +24,12 @@ export interface HoldsOptions {
   readonly peers: Pick<Peers, "line" | "drop">;
   /** Includes the time that the machine sleeps, so that a suspended machine gains no time. */
   readonly bootClockMs: () => number;
+  /** When the lease ends. Without it, pings never pause. */
+  readonly deadlineMs?: () => number;
   /**
    * Called when more than half of the witnesses have answered pings that were sent at `sinceMs` or later. This happens
-   * once a second, and the first time as soon as it is true, because running ranks may have little time left.
+   * once a second. The first time, and where pings may pause, it also happens as soon as it is true, because running
+   * ranks may have little time left.
    */
   readonly onHeld: (sinceMs: number) => void;
 }
@@ -59,7 +69,7 @@ export class Holds {
 
   #beat(): void {
     if (this.#timer === null) return;
-    const { self, directory, bootClockMs } = this.#options;
+    const { self, directory, bootClockMs, deadlineMs } = this.#options;
     const nowMs = bootClockMs();
     const { members: next, leaseMs } = directory.nextWitnesses() ?? { members: [], leaseMs: 0 };
     // The next witnesses must hold this node first: otherwise it would rely on witnesses that it may not reach. Those that
@@ -74,12 +84,24 @@ export class Holds {
       line.close();
       this.#lines.delete(name);
     }
-    for (const name of members) if (name !== self) this.#lineTo(name).ping(nowMs);
+    const silenceMaxMs = directory.isLarge() ? SILENCE_MAX_MS_IF_LARGE : SILENCE_MAX_MS;
+    const leftMs = (deadlineMs?.() ?? nowMs) - nowMs;
+    const pauses = this.#mayPause() && leftMs > directory.witnesses().leaseMs - FRESH_LEASE_MS;
+    for (const name of members) {
+      const line = name === self ? null : this.#lineTo(name);
+      // A line is made ready before it is needed: a witness cannot shake hands with thousands of nodes within a lease.
+      if (!pauses || line?.isReady === false) line?.ping(nowMs, silenceMaxMs);
+    }
     this.#lookForFailure();
   }
 
+  #mayPause(): boolean {
+    const { directory } = this.#options;
+    return directory.isLarge() && directory.nextWitnesses() === null;
+  }
+
   #heard(): void {
-    if (this.#wasHeld || this.#timer === null) return;
+    if (this.#timer === null || (this.#wasHeld && !this.#mayPause())) return;
     this.#tell(this.#options.bootClockMs());
     this.#lookForFailure();
   }
@@ -145,9 +167,14 @@ class HoldLine {
     this.#onNews = onNews;
   }
 
-  ping(nowMs: number): void {
+  /** Whether its stream is open, and has answered every ping. The keepalive of gRPC ends a stream that breaks later. */
+  get isReady(): boolean {
+    return this.#stream !== null && this.#pings.length === 0;
+  }
+
+  ping(nowMs: number, silenceMaxMs: number): void {
     const [oldest] = this.#pings;
-    if (oldest !== undefined && nowMs - oldest.sentMs >= SILENCE_MAX_MS) {
+    if (oldest !== undefined && nowMs - oldest.sentMs >= silenceMaxMs) {
       this.close();
       this.#peers.drop(this.#name);
     }

@@ -1,8 +1,7 @@
 import type { Directory } from "../mesh/directory.ts";
 import type { DataFolder } from "./data-folder.ts";
 
-/** From so many members on, changes that concern only other clients are gathered. */
-const LARGE_FROM_MEMBERS = 100;
+/** In a large mesh, changes that concern only other clients are gathered for this long. */
 const GATHER_MS = 5_000;
 
 /** Keeps the directory on disk, where a restart of this daemon finds it. */
@@ -31,8 +30,7 @@ export class KeptDirectory {
    * must not become one: a restart would begin with the older directory, and not know that it is one.
    */
   follow(): boolean {
-    if (this.#directory.members().length < LARGE_FROM_MEMBERS || this.#essence() !== this.#essenceOnDisk)
-      return this.#write();
+    if (!this.#directory.isLarge() || this.#essence() !== this.#essenceOnDisk) return this.#write();
     this.#timer ??= setTimeout(() => this.#write(), GATHER_MS);
     return true;
   }

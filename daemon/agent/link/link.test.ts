@@ -59,6 +59,22 @@ describe("the connection to the leader", () => {
     expect(machine.log).toContain("the connection to leader is lost");
   });
 
+  it("is not called again at once in a large mesh, where all nodes have lost it", async () => {
+    const leader = await ScriptedLeader.start();
+    const others = Array.from({ length: 999 }, (_, nth): Member => {
+      return { name: `other-${nth}`, number: nth + 2, address: "", raftRole: "client" };
+    });
+    const agent = await daemonOn(machineWith(), leader.member(1), ...others);
+    await until(() => agent.leader() !== null);
+    vi.spyOn(Math, "random").mockReturnValue(0.5);
+    onTestFinished(() => void vi.restoreAllMocks());
+    const line = await leader.line();
+    const endedMs = performance.now();
+    line.end();
+    await leader.line(2);
+    expect(performance.now() - endedMs).toBeGreaterThan(750);
+  });
+
   it("calls everyone while no voter is known, and nobody without an address", async () => {
     const leader = await ScriptedLeader.start("a-client");
     const client: Member = { ...leader.member(1), raftRole: "client" };

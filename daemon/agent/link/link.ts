@@ -17,8 +17,16 @@ import { Reports } from "./reports.ts";
 const RENEWAL_INTERVAL_MS = 1_000;
 /** If the leader accepts no renewal for this long, the link leaves it and calls the other members. */
 const SILENCE_MAX_MS = 3_000;
+/** The leader of a large mesh may just be busy, and new connections of all nodes would keep it so. */
+const SILENCE_MAX_MS_IF_LARGE = 5_000;
 const REDIAL_DELAY_MIN_MS = 50;
 const REDIAL_DELAY_MAX_MS = 1_000;
+/**
+ * The nodes of a large mesh lose their leader all at once. Each waits a random part of this time for each member before it
+ * calls, and the witnesses hold it meanwhile. Otherwise the calls would keep the next leader from sending heartbeats.
+ */
+const SPREAD_MS_A_MEMBER = 1.5;
+const SPREAD_MS_MAX = 3_000;
 
 export interface LinkOptions {
   readonly self: string;
@@ -210,7 +218,8 @@ export class Link {
   #renew(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
     if (stream !== this.#stream) return;
     const now = this.#options.bootClockMs();
-    if (now - this.#lastAcceptedMs > SILENCE_MAX_MS) return this.#silent(stream);
+    const silenceMaxMs = this.#options.directory.isLarge() ? SILENCE_MAX_MS_IF_LARGE : SILENCE_MAX_MS;
+    if (now - this.#lastAcceptedMs > silenceMaxMs) return this.#silent(stream);
     if (this.#leader === null) return;
     const { lease, witnessGeneration, activities } = this.#options;
     const renewal = { witnessGeneration: witnessGeneration(), activities: activities() };
@@ -234,9 +243,10 @@ export class Link {
 
   #lost(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
     if (stream !== this.#stream) return;
-    if (this.#leader !== null) this.#options.log(`the connection to ${this.#leader.name} is lost`);
+    const leader = this.#leader;
+    if (leader !== null) this.#options.log(`the connection to ${leader.name} is lost`);
     this.#hangUp();
-    this.#redial();
+    this.#redial(leader === null ? 0 : spreadMs(this.#options.directory));
   }
 
   #hangUp(): void {
@@ -250,11 +260,16 @@ export class Link {
     this.#closeLine = null;
   }
 
-  #redial(): void {
+  #redial(extraMs = 0): void {
     if (this.#stopped) return;
     // If two members name each other as the leader, this daemon must not call them in turn without a pause.
     const delay = this.#callees.hasHint && this.#callee?.isHinted !== true ? 0 : this.#delayMs;
     this.#delayMs = Math.min(this.#delayMs * 2, REDIAL_DELAY_MAX_MS);
-    this.#timer = setTimeout(() => this.#dial(), delay);
+    this.#timer = setTimeout(() => this.#dial(), delay + extraMs);
   }
+}
+
+function spreadMs(directory: Directory): number {
+  if (!directory.isLarge()) return 0;
+  return Math.random() * Math.min(directory.size() * SPREAD_MS_A_MEMBER, SPREAD_MS_MAX);
 }
