@@ -69,7 +69,7 @@ it("gathers changes in a large mesh, except for a daemon that needs them now", (
     [1, 1],
     [1, 1, 18],
   ]);
-  vi.advanceTimersByTime(200);
+  vi.advanceTimersByTime(400);
   expect([waits.named, hurries.named]).toEqual([
     [1, 1, 18],
     [1, 1, 18],

@@ -5,7 +5,7 @@ import { isSameMember, type Directory, type Member } from "../mesh/directory.ts"
 import { directoryMessage } from "../mesh/directory-wire.ts";
 
 /** After a round of messages, changes are gathered for this long for each full hundred of daemons. */
-const PAUSE_MS_A_HUNDRED = 100;
+const PAUSE_MS_A_HUNDRED = 200;
 
 /** The directory between two of its changes. */
 interface Edition {
@@ -23,7 +23,7 @@ interface Reader {
 
 /**
  * Keeps the directories of all daemons like the leader's. Each gets only the members that have changed, and a large mesh
- * gathers changes. So however many machines join, the leader sends at most 1,000 short messages a second.
+ * gathers changes. So however many machines join, the leader sends at most 500 short messages a second.
  */
 export class DirectoryNews<Line> {
   readonly #directory: Directory;

@@ -21,7 +21,7 @@ export interface EvictionsOptions {
 export function startEvictions({ store, now, log }: EvictionsOptions): () => void {
   let busy = false;
   const check = async (): Promise<void> => {
-    for (const node of [...store.view().nodes.values()].filter(({ state }) => state.kind === "ready")) {
+    for (const node of store.view().nodes.values().filter(mayConcern).toArray()) {
       const at = now();
       const request = { at, requestId: `eviction-${node.session}-${at}`, nodes: [node.id] };
       const drain = drainFor(store.view(), node, at);
@@ -40,6 +40,11 @@ export function startEvictions({ store, now, log }: EvictionsOptions): () => voi
       .finally(() => (busy = false));
   }, checkIntervalMs);
   return () => clearInterval(timer);
+}
+
+/** Most nodes of a large mesh have neither a fault nor a drain. */
+function mayConcern({ state, drain, facts }: NodeRecord): boolean {
+  return state.kind === "ready" && (drain !== null || (facts?.faults?.length ?? 0) > 0);
 }
 
 /** The drain that the node needs now, `resume` if it no longer needs the mesh's own, and null if all is well. */

@@ -18,7 +18,7 @@ import { EventTrail } from "../store/event-trail.ts";
 import { RaftStore } from "../store/raft-store.ts";
 import type { Store } from "../store/store.ts";
 import { tell } from "./telling/tell.ts";
-import { optimize } from "./optimizer.ts";
+import { collectRarely, optimize } from "./optimizer.ts";
 
 export interface ReplicaOptions {
   readonly number: number;
@@ -62,7 +62,10 @@ export class Replica {
     this.#transport = transport;
     this.#directory = directory;
     const unfollowLead = followLead(store, directory, events, now);
-    const followDirectory = (): void => transport.setPeers(raftPeers(directory, options.number));
+    const followDirectory = (): void => {
+      transport.setPeers(raftPeers(directory, options.number));
+      if (directory.isLarge()) collectRarely();
+    };
     // Subscribe before the leader starts, because it may change the directory at once. The first call covers changes
     // since the log was opened.
     const unfollowDirectory = directory.onChange(followDirectory);

@@ -12,6 +12,7 @@ import { serveProbe } from "../agent/network/remote-prober.ts";
 import { serveShell } from "../agent/remote-shell/shell-service.ts";
 import type { AttendedCommands } from "../agent/tunnel/attended-commands.ts";
 import { serveTunnel } from "../agent/tunnel/tunnel-service.ts";
+import { Turns } from "../executor/turns.ts";
 import { FileSystemHangs } from "../files/file-child.ts";
 import { apiService } from "../api/api-service.ts";
 import { CallError, callErrorOf } from "../api/call-error.ts";
@@ -104,7 +105,7 @@ export function createServers(options: ServersOptions): {
   });
   raft.addTo(mutual);
   const joining = new grpc.Server(serverOptions);
-  joining.addService(mesh.Join.service, { Join: joinHandler(context, leaderName) });
+  joining.addService(mesh.Join.service, { Join: inTurn(joinHandler(context, leaderName)) });
   const certificates = certificatesService(context, leaderName);
   for (const server of [mutual, joining]) server.addService(mesh.Certificates.service, certificates);
   mutual.addService(mesh.UserCertificates.service, userCertificates(context, leaderName));
@@ -114,7 +115,7 @@ export function createServers(options: ServersOptions): {
 
 function peerService(options: ServersOptions): PeerHandlers {
   const { context, leaderName } = options;
-  const admit = joinHandler(context, () => null);
+  const admit = inTurn(joinHandler(context, () => null));
   const isDaemon = (call: unknown): boolean => daemonName(call as Asked) !== null;
   return {
     Session: (call) => {
@@ -196,6 +197,15 @@ function peerService(options: ServersOptions): PeerHandlers {
       else serveProbe(context.peers, call);
     },
   };
+}
+
+/**
+ * Begins one join in each turn of the event loop. A hundred at once would keep the leader from renewals and heartbeats for
+ * seconds, and the busier it is, the fewer begin.
+ */
+function inTurn(handler: ReturnType<typeof joinHandler>): typeof handler {
+  const turns = new Turns();
+  return (call, callback) => void turns.next().then(() => handler(call, callback));
 }
 
 function outputIsGone(where: string): CallError {
