@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { Crowd } from "../bench/nodes/crowd.ts";
 import type { RankLife } from "../cluster/rank-scripts.ts";
 import { bootSeconds, overlaps, rankLives, writeRecorder } from "../cluster/rank-scripts.ts";
 import type { TestDaemon } from "../cluster/test-daemon.ts";
@@ -137,6 +138,27 @@ describe("ten spot machines beside three dedicated ones", () => {
     }, "every job to be queued or to run on a machine that is there");
     await finishAll(finish, mesh, runners);
     for (const { lives } of runners) expect(overlaps(lives())).toEqual([]);
+  });
+});
+
+describe("a large mesh, whose pings pause", () => {
+  it("keeps its jobs and leases while it has no leader", { timeout: 240_000 }, async () => {
+    const mesh = await TestMesh.start({ daemons: 5, slots: 1 });
+    onTestFinished(() => mesh.stop());
+    const finish = join(mesh.dir, "finish");
+    await mesh.client.configure({ votersMax: 3 });
+    await mesh.until(async () => (await mesh.client.status()).voters.length === 3, "three voters");
+    const runners = await byNode(mesh, await startRunners(mesh, 5, finish));
+    const crowd = await Crowd.of(mesh);
+    onTestFinished(() => crowd.stop());
+    await crowd.growTo(110, 10);
+
+    const dying = (await mesh.client.status()).voters.slice(0, 2);
+    await Promise.all(dying.map((name) => mesh.daemon(name).killNode()));
+    await sleep(untouchedMs);
+    const others = [...runners].filter(([name]) => !dying.includes(name));
+    expect(others.map(([, { lives }]) => lives().map(isAlive))).toEqual([[true], [true], [true]]);
+    expect(crowd.nodes.filter(({ hasLostLease }) => hasLostLease)).toEqual([]);
   });
 });
 

@@ -1,20 +1,17 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
-import { status, type ServiceError } from "@grpc/grpc-js";
 import { fetchAuthority, openJoiningChannel, unusedCredentials } from "../../../daemon/mesh/channels.ts";
 import { Directory } from "../../../daemon/mesh/directory.ts";
 import { membersOf, witnessesOf } from "../../../daemon/mesh/directory-wire.ts";
 import { createKeyAndRequest } from "../../../daemon/security/ca.ts";
 import { parseJoinToken, type JoinToken } from "../../../daemon/security/join-token.ts";
+import { askMesh } from "../../../daemon/setup/ask-mesh.ts";
 import type { JoinReply__Output } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import type { TestMesh } from "../../cluster/test-mesh.ts";
 import { Dialer } from "./dialer.ts";
 import { LightPeers } from "./light-peers.ts";
 import { PlayedNode } from "./played-node.ts";
-
-const joinMsMax = 30_000;
 
 type Key = Awaited<ReturnType<typeof createKeyAndRequest>>;
 
@@ -56,49 +53,36 @@ export class Crowd {
   }
 
   async #join(name: string): Promise<void> {
-    const { meshId, certificate, directory } = await this.#askPatiently(name, randomUUID());
+    const { meshId, certificate, directory } = await this.#ask(name);
     if (directory === null) throw new Error(`${name} was told nothing of the mesh`);
     const real = membersOf(directory).filter((member) => this.#dialer.addresses.has(member.name));
     const secure = createSecureContext({
       ca: this.#authorityPem,
       cert: certificate,
       key: this.#key.privateKeyPem,
+      // Daemons agree on this group. A spare key share for another one may cost as much as the rest of the handshake.
+      ecdhCurve: "X25519MLKEM768",
     });
     const peers = new LightPeers(this.#dialer, secure);
-    const node = new PlayedNode(name, new Directory(meshId, real, witnessesOf(directory)), peers);
+    // It lists only the real daemons, but the node must behave as in a mesh of this size.
+    const size = (): number => real.length + this.nodes.length;
+    const known = Object.assign(new Directory(meshId, real, witnessesOf(directory)), { size });
+    const node = new PlayedNode(name, known, peers);
     this.nodes.push(node);
     await node.leased;
   }
 
-  /** Asks again while the mesh has no leader, as `join` does. */
-  async #askPatiently(name: string, requestId: string): Promise<JoinReply__Output> {
-    for (let triesLeft = 30; ; triesLeft -= 1) {
-      try {
-        return await this.#ask(name, requestId);
-      } catch (error) {
-        if ((error as ServiceError).code !== status.UNAVAILABLE || triesLeft === 0) throw error;
-        await sleep(1_000);
-      }
-    }
-  }
-
-  #ask(name: string, requestId: string): Promise<JoinReply__Output> {
+  #ask(name: string): Promise<JoinReply__Output> {
     const { address, id: tokenId, secret: tokenSecret } = this.#token;
     const channelOverride = openJoiningChannel(address, this.#authorityPem);
     const client = new (loadMesh().Join)(address, unusedCredentials, { channelOverride });
     const request = {
-      requestId,
+      requestId: randomUUID(),
       tokenId,
       tokenSecret,
       name,
       certificateRequest: this.#key.requestPem,
     };
-    return new Promise((resolve, reject) => {
-      client.join(request, { deadline: Date.now() + joinMsMax }, (error, reply) => {
-        channelOverride.close();
-        if (reply === undefined) reject(error);
-        else resolve(reply);
-      });
-    });
+    return askMesh(address, channelOverride, (options, done) => client.join(request, options, done));
   }
 }

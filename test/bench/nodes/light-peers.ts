@@ -1,31 +1,19 @@
-import { EventEmitter } from "node:events";
-import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import type { SecureContext } from "node:tls";
 import type { PeerLine, Peers } from "../../../daemon/mesh/peers.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import type { Dialer } from "./dialer.ts";
+import { LightConnection } from "./light-connection.ts";
 
-/** A byte for compression and four for the length (grpc/doc/PROTOCOL-HTTP2.md). */
-const prefixBytes = 5;
 const { Session, Hold } = loadMesh().Peer.service;
 /** The same directory comes to all nodes, and is decoded once. */
 let lastDirectory: { readonly bytes: Buffer; readonly message: FromLeader__Output } | null = null;
 
-interface Method<Request, Reply> {
-  readonly path: string;
-  readonly requestSerialize: (request: Request) => Buffer;
-  readonly responseDeserialize: (bytes: Buffer) => Reply;
-}
-
-/**
- * One node's connections to the real daemons, for sessions and pings. It speaks gRPC over HTTP/2 itself, because
- * thousands of clients of grpc-js would cost more than the leader that is measured.
- */
+/** One node's connections to the real daemons, for sessions and pings. */
 export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> {
   readonly #dialer: Dialer;
   readonly #secureContext: SecureContext;
-  readonly #connections = new Map<string, ClientHttp2Session>();
+  readonly #connections = new Map<string, LightConnection>();
 
   constructor(dialer: Dialer, secureContext: SecureContext) {
     this.#dialer = dialer;
@@ -35,11 +23,8 @@ export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> 
   line(name: string): PeerLine | null {
     const connection = this.#connect(name);
     if (connection === null) return null;
-    const responseDeserialize = (bytes: Buffer): FromLeader__Output => this.#withoutPlayed(bytes);
-    const peer = {
-      session: () => new Call(connection, { ...Session, responseDeserialize }),
-      hold: () => new Call(connection, Hold),
-    };
+    const session = { ...Session, responseDeserialize: (bytes: Buffer) => this.#withoutPlayed(bytes) };
+    const peer = { session: () => connection.call(session), hold: () => connection.call(Hold) };
     // Links and holds use nothing else.
     return { peer } as unknown as PeerLine;
   }
@@ -55,7 +40,7 @@ export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> 
   drop(): void {}
 
   close(): void {
-    for (const connection of this.#connections.values()) connection.destroy();
+    for (const connection of this.#connections.values()) connection.close();
   }
 
   /** Each played node would otherwise keep all others, in this one process. */
@@ -69,55 +54,13 @@ export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> 
     return message;
   }
 
-  #connect(name: string): ClientHttp2Session | null {
-    const open = this.#connections.get(name);
-    if (open !== undefined && !open.closed && !open.destroyed) return open;
+  #connect(name: string): LightConnection | null {
+    const known = this.#connections.get(name);
+    if (known?.isOpen === true) return known;
     const socket = this.#dialer.dial(name, this.#secureContext);
     if (socket === null) return null;
-    const connection = connect(`http://${name}`, { createConnection: () => socket });
-    // Its calls end, and so report it.
-    for (const part of [socket, connection] as EventEmitter[]) part.on("error", () => connection.destroy());
+    const connection = new LightConnection(socket);
     this.#connections.set(name, connection);
     return connection;
-  }
-}
-
-/** A stream in both directions, with the events `data` and `end`. */
-class Call<Request, Reply> extends EventEmitter {
-  readonly #stream: ClientHttp2Stream;
-  readonly #method: Method<Request, Reply>;
-  #unread: Buffer = Buffer.alloc(0);
-
-  constructor(connection: ClientHttp2Session, method: Method<Request, Reply>) {
-    super();
-    this.#method = method;
-    const headers = { ":method": "POST", ":path": method.path, "content-type": "application/grpc" };
-    this.#stream = connection.request({ ...headers, te: "trailers" });
-    this.#stream.on("data", (bytes: Buffer) => this.#read(bytes));
-    this.#stream.on("error", () => undefined);
-    this.#stream.on("end", () => this.cancel());
-    this.#stream.on("close", () => this.emit("end"));
-  }
-
-  write(request: Request): void {
-    if (!this.#stream.writable) return;
-    const message = this.#method.requestSerialize(request);
-    const prefix = Buffer.alloc(prefixBytes);
-    prefix.writeUInt32BE(message.length, 1);
-    this.#stream.write(Buffer.concat([prefix, message]));
-  }
-
-  cancel(): void {
-    this.#stream.close(constants.NGHTTP2_CANCEL);
-  }
-
-  #read(bytes: Buffer): void {
-    let rest = this.#unread.length === 0 ? bytes : Buffer.concat([this.#unread, bytes]);
-    while (rest.length >= prefixBytes && rest.length >= prefixBytes + rest.readUInt32BE(1)) {
-      const end = prefixBytes + rest.readUInt32BE(1);
-      this.emit("data", this.#method.responseDeserialize(rest.subarray(prefixBytes, end)));
-      rest = rest.subarray(end);
-    }
-    this.#unread = rest;
   }
 }

@@ -44,6 +44,7 @@ export class PlayedNode {
     });
     this.#holds = new Holds({
       ...common,
+      deadlineMs: () => this.#lease.deadlineMs(),
       onHeld: (sinceMs) => this.#lease.hold(sinceMs, directory.witnesses().leaseMs, performance.now()),
     });
     this.#link.start();
