@@ -113,12 +113,12 @@ export interface PeerClient extends grpc.Client {
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   
   /**
-   * A node pings a witness once a second. Each answer extends the lease of its ranks, counted from the ping.
+   * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
    */
   Hold(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer__Output>;
   Hold(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer__Output>;
   /**
-   * A node pings a witness once a second. Each answer extends the lease of its ranks, counted from the ping.
+   * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
    */
   hold(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer__Output>;
   hold(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer__Output>;
@@ -345,7 +345,7 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   CountLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
   /**
-   * A node pings a witness once a second. Each answer extends the lease of its ranks, counted from the ping.
+   * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
    */
   Hold: grpc.handleBidiStreamingCall<_gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer>;
   
