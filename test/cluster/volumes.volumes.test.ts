@@ -78,13 +78,15 @@ it("a pool's volumes are there for each of its jobs, beside those of the job", a
 
 it("a restarted daemon goes on with the volumes of its jobs, and a helper that dies is replaced", async () => {
   const commandLine =
-    'cd "$GPUMESH_JOB_MOUNT_ROOT/a" && until [ -e go ]; do sleep 0.2; cd "$GPUMESH_JOB_MOUNT_ROOT/a"; done; echo done >result';
+    'cd "$GPUMESH_JOB_MOUNT_ROOT/a" && echo ready && until [ -e go ]; do sleep 0.2; cd "$GPUMESH_JOB_MOUNT_ROOT/a"; done; echo done >result';
   const id = await mesh.submit({
     slotsPerNode: 1,
     volumes: { a: bucket(s3) },
     customToolkitSettings: { commandLine },
   });
-  const { attempts } = await mesh.inState(id, "running");
+  // A job is running before its rank has entered the volume.
+  await mesh.until(async () => (await mesh.log(id).catch(() => "")) === "ready\n", "the job to be ready");
+  const { attempts } = await mesh.client.job(id);
   const node = mesh.daemon(attempts[0]?.parts[0]?.node ?? "");
   await node.kill();
   await node.start();
