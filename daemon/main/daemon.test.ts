@@ -71,6 +71,10 @@ function portOf(server: Server): number {
   return address.port;
 }
 
+function childProcesses(): number {
+  return process.getActiveResourcesInfo().filter((kind) => kind === "ProcessWrap").length;
+}
+
 async function until(holds: () => boolean): Promise<void> {
   const deadline = performance.now() + 10_000;
   while (!holds()) {
@@ -125,9 +129,11 @@ describe("a daemon", () => {
     expect(daemonOf(folder)).toBeNull();
   });
 
-  it("does not start without its certificate, and unlocks the folder", async () => {
+  it("does not start without its certificate, and leaves no lock and no process", async () => {
     rmSync(folder.identity, { recursive: true });
+    const before = childProcesses();
     await expect(start()).rejects.toThrow(/holds no certificate/);
+    expect(childProcesses()).toBeLessThanOrEqual(before);
     expect(daemonOf(folder)).toBeNull();
   });
 });

@@ -131,13 +131,13 @@ export class Daemon {
       log: options.log,
     });
     disk.start();
-    const unlockFolder = await lockDataFolder(folder).catch((error: unknown) => {
-      disk.stop();
+    const unlockFolder = await lockDataFolder(folder).catch(async (error: unknown) => {
+      await disk.stop();
       throw error;
     });
-    const unlock = (): Promise<void> => {
-      disk.stop();
-      return unlockFolder();
+    const unlock = async (): Promise<void> => {
+      await disk.stop();
+      await unlockFolder();
     };
     try {
       const config = await followAddress(folder, stored);

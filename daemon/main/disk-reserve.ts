@@ -33,7 +33,7 @@ export class DiskReserve {
   readonly #disk: string;
   readonly #folder: string;
   readonly #log: (line: string) => void;
-  #isMaking = false;
+  #making: Promise<void> | null = null;
   #cannotBeMade = false;
 
   /** @param dataDir the daemon's data folder */
@@ -47,8 +47,14 @@ export class DiskReserve {
   hasRoom(): boolean {
     const { freeBytes, freeFiles, wantedBytes } = this.#look();
     const hasMuch = freeBytes > 4 * wantedBytes && freeFiles > 4 * FILES;
-    if (hasMuch && this.#heldBytes < wantedBytes) void this.#make(wantedBytes);
+    if (hasMuch && !this.#cannotBeMade && this.#heldBytes < wantedBytes)
+      this.#making ??= this.#make(wantedBytes);
     return freeBytes >= FREE_BYTES_MIN && freeFiles >= FREE_FILES_MIN;
+  }
+
+  /** Resolves when a refill that has begun no longer writes to the data folder. */
+  async refilled(): Promise<void> {
+    await this.#making;
   }
 
   /** Releases one piece of the reserved bytes and files, if one is left. */
@@ -85,11 +91,9 @@ export class DiskReserve {
   }
 
   async #make(bytes: number): Promise<void> {
-    if (this.#isMaking || this.#cannotBeMade) return;
-    this.#isMaking = true;
     const words = ["-c", MAKE, "sh", this.#folder, String(bytes), String(FILES)];
     const end = await runCommand("/bin/sh", words, { timeoutMs: MAKING_MS_MAX });
-    this.#isMaking = false;
+    this.#making = null;
     if (end.kind === "exited" && end.exitCode === 0) return;
     this.#cannotBeMade = true;
     const why = end.kind === "exited" ? end.stderr.trim() : end.kind === "failed" ? end.reason : "no shell";

@@ -49,8 +49,9 @@ export class DiskWatch {
     this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     clearInterval(this.#timer);
+    await this.#reserve.refilled();
   }
 
   /** What has happened to the data folder; null while it is unchanged. */
