@@ -165,6 +165,22 @@ describe("spot", () => {
     expect(savedRunMs + lostRunMs).toBe((used?.runSeconds ?? 0) * 1_000);
   });
 
+  it.each([
+    ["takes spot machines again if it can save there in time", {}, 10, "spot"],
+    ["takes none that it would have to leave before its next save", {}, 25, "dedicated"],
+    ["takes them all the same for a job that saves on notice", { savesOnNotice: true }, 25, "spot"],
+  ])("prefer, with an hour to spare and 40 minutes between saves, %s", (_, more, waited, node) => {
+    const deadline = new Date(mesh.now + 240 * minute).toISOString();
+    const limits = { deadline, constraints: { maxWallClockTime: "PT3H" } };
+    const job = mesh.submit(specOf({ spot: "prefer", ...limits, ...more }));
+    expect(mesh.begin(job)).toBe("spot");
+    mesh.skip(40 * minute);
+    mesh.must({ kind: "noteCheckpoint", at: mesh.now, job });
+    mesh.evict(job);
+    mesh.skip(waited * minute);
+    expect(mesh.begin(job)).toBe(node);
+  });
+
   it("prefer lets a job that saves on notice stay, and its deadline counts only the work that is left", () => {
     const hour = 60 * minute;
     const deadline = new Date(mesh.now + 4 * hour).toISOString();

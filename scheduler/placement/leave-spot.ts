@@ -104,11 +104,18 @@ function latestOnSpot({ cloud }: Pick<PlanView, "cloud">, job: JobRecord): numbe
   if (latest === null || job.spec.maxRunSeconds === undefined) return null;
   const plan = cloud.plans.get(job.spec.pool);
   const joinMs = plan === undefined ? 0 : (usualJoinMs(plan) ?? joinMsGuessed);
-  // A job that waits could still get spot machines, and lose them before it has done anything.
-  const joins = job.state.kind === "queued" ? 2 : 1;
+  // A job that waits could still get spot machines, and lose them before it has done anything. Nor are they of any use
+  // if it has to leave them before its next save.
+  const earlierMs = job.state.kind === "queued" ? Math.max(joinMs, unsavedMs(job)) : 0;
   // The saved time has the beginning of each attempt that saved.
   const beginnings = job.savingAttempts ?? 0;
-  return latest - stopGraceMs(job.spec) - joins * joinMs - beginnings * beginMs - marginMs;
+  return latest - stopGraceMs(job.spec) - joinMs - earlierMs - beginnings * beginMs - marginMs;
+}
+
+/** How long a new attempt runs until it saves or ends; 0 if that is not known, or if it saves whenever it must leave. */
+function unsavedMs({ spec, saveGapMs = 0, savedRunMs = 0 }: JobRecord): number {
+  const leftMs = (spec.maxRunSeconds ?? 0) * 1_000 - savedRunMs;
+  return spec.savesOnNotice === true ? 0 : Math.min(saveGapMs, leftMs);
 }
 
 function canLeave(view: PlanView, { spec }: JobRecord): boolean {
