@@ -13,3 +13,9 @@ it("a job that loses its nodes is told how often to save its work", () => {
     /^best to save +every 15m if a save takes 1m, every 33m if a save takes 5m; now it saves every 1h$/m,
   );
 });
+
+it("a job that has lost no work with its nodes is not told to save more often", () => {
+  const text = describeJob(job({ evictions: 3, lostMs: 0, ranMs: 6 * hour }));
+  expect(text).toMatch(/^evictions +3, one every 2h; no work lost$/m);
+  expect(text).not.toContain("best to save");
+});

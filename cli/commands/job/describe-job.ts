@@ -56,13 +56,16 @@ function describeEvictions({
   saveGapMs,
 }: Job): readonly (readonly [string, string])[] {
   if (evictions === 0) return [];
+  const howOften = `${evictions}, one every ${span(ranMs / evictions)}`;
+  // It saves on notice, so more saves would only cost time.
+  if (lostMs === 0) return [["evictions", `${howOften}; no work lost`]];
   const every = (minutes: number): string => {
     const best = Math.round(bestSaveIntervalMs(minutes * minuteMs, { evictions, ranMs }) / minuteMs);
     return `every ${span(best * minuteMs)} if a save takes ${minutes}m`;
   };
   const now = saveGapMs === 0 ? "" : `; now it saves every ${span(saveGapMs)}`;
   return [
-    ["evictions", `${evictions}, one every ${span(ranMs / evictions)}; ${span(lostMs)} of work lost`],
+    ["evictions", `${howOften}; ${span(lostMs)} of work lost`],
     ["best to save", `${every(1)}, ${every(5)}${now}`],
   ];
 }
