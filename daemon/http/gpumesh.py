@@ -11,10 +11,11 @@
 `gpumesh --output json api-token create NAME --role contributor` prints the three values. Without arguments, connect()
 takes them from $GPUMESH_URL, $GPUMESH_TOKEN and $GPUMESH_CA_FILE.
 
-Inside a job, report() and checkpointed() need no connection.
+Inside a job, report(), saving() and checkpointed() need no connection.
 """
 
 import base64
+import contextlib
 import http.client
 import json
 import os
@@ -23,7 +24,7 @@ import time
 import urllib.parse
 import uuid
 
-__all__ = ["GpumeshError", "JobRefused", "Mesh", "checkpointed", "connect", "report"]
+__all__ = ["GpumeshError", "JobRefused", "Mesh", "checkpointed", "connect", "report", "saving"]
 
 ENDED = ("succeeded", "failed", "cancelled")
 _RETRY_SECONDS = 60
@@ -71,10 +72,22 @@ def report(**metrics):
 
 def checkpointed():
     """Says that this job has just saved its work, so that it may give way to others. Does nothing outside a job."""
+    _touch_mark("")
+
+
+@contextlib.contextmanager
+def saving():
+    """Like checkpointed() after the `with` block, if it raises nothing. The mesh also learns how long the save took."""
+    _touch_mark(".begin")
+    yield
+    checkpointed()
+
+
+def _touch_mark(ending):
     mark = os.environ.get("GPUMESH_CHECKPOINT_MARK")
     if mark:
-        with open(mark, "a"):
-            os.utime(mark)
+        with open(mark + ending, "a"):
+            os.utime(mark + ending)
 
 
 class Mesh:

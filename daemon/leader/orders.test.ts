@@ -224,6 +224,20 @@ describe("a report is new", () => {
     });
   }
 
+  it("to a job that has saved since: only how long the save took", () => {
+    const cluster = new TestCluster();
+    cluster.register("dev1", { format: 2 });
+    const id = cluster.submit();
+    cluster.run(id, "dev1");
+    cluster.skip(90_000);
+    const saved = { kind: "saved", at: cluster.now } as const;
+    cluster.must(cluster.report(id, "dev1", { ...saved, tookMs: 7 }));
+    const news = [{}, { tookMs: 7 }, { tookMs: 8 }].map((took) =>
+      isNews({ kind: "started" }, { ...saved, ...took }, cluster.job(id)),
+    );
+    expect(news).toEqual([false, false, true]);
+  });
+
   it("to a part that has exited with success: a later failure, once", () => {
     const failed = [{ command: "task-2", code: 5, endedBy: "itself", reason: null }] as const;
     const report = { kind: "exited", exits: failed } as const;

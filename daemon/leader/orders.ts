@@ -153,9 +153,16 @@ const PROGRESS_ORDER = ["assigned", "prepared", "started", "exited", "stopped", 
 const REPORT_RANK = { prepared: 1, refused: 4, exited: 3, stopped: 4 } as const;
 
 /** Whether the report would move the part forward. Reports that the state already contains need no entry in the log. */
-export function isNews(progress: PartProgress, report: PartReport, state?: JobState): boolean {
-  if (report.kind === "saved")
-    return state?.kind === "running" && report.at > (state.savedAt ?? state.startedAt);
+export function isNews(
+  progress: PartProgress,
+  report: PartReport,
+  job?: Pick<JobRecord, "state" | "saveMs">,
+): boolean {
+  if (report.kind === "saved") {
+    if (job?.state.kind !== "running") return false;
+    const { savedAt, startedAt } = job.state;
+    return report.at > (savedAt ?? startedAt) || (report.tookMs ?? job.saveMs) !== job.saveMs;
+  }
   if (report.kind === "exited" && progress.kind === "exited")
     return hasFailedSince(progress.exits, report.exits);
   return REPORT_RANK[report.kind] > PROGRESS_ORDER.indexOf(progress.kind);

@@ -217,8 +217,7 @@ export class Sessions {
         if (report !== null) this.#settle(line, status, report.value.kind);
       }
     } else if (report !== null && part !== undefined) {
-      if (!isNews(part.progress, report.value, record?.state))
-        return this.#settle(line, status, report.value.kind);
+      if (!isNews(part.progress, report.value, record)) return this.#settle(line, status, report.value.kind);
       const command = {
         kind: "reportPart",
         at: this.#options.now(),

@@ -32,6 +32,8 @@ export interface Layout {
 
 /** Names in the attempt's folder. */
 export const checkpointMarkName = "checkpointed";
+/** A job may touch it before it saves, so that the mesh knows how long that takes. */
+export const saveBeginName = `${checkpointMarkName}.begin`;
 export const stopFileName = "stop-at";
 export const remoteFolderName = "rsh";
 export const logsFolderName = "logs";

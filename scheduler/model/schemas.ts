@@ -154,7 +154,7 @@ const partReport = z.discriminatedUnion("kind", [
     survey,
     outage: z.enum(["engine", "registry", "code", "storage"]).exactOptional(),
   }),
-  z.object({ kind: z.literal("saved"), at: time }),
+  z.object({ kind: z.literal("saved"), at: time, tookMs: count.exactOptional() }),
   z.object({ kind: z.literal("exited"), exits }),
   stopped,
 ]);

@@ -42,6 +42,14 @@ it("a job whose steps are copied loses the work since the newest copy, whatever 
   expect(stakeOf(cluster.job(job))?.since).toBe(copiedAt);
 });
 
+it("a job whose steps are copied learns how long a save took from a report that comes after the copy", () => {
+  const { cluster, job } = start();
+  attempt(cluster, job, "1");
+  const { state } = cluster.job(job);
+  cluster.must(cluster.report(job, "dev1", { kind: "saved", at: cluster.now - 5_000, tookMs: 40_000 }));
+  expect(cluster.job(job)).toMatchObject({ state, saveMs: 40_000 });
+});
+
 it("interruptions are no longer counted as in a row once a step was saved between them", () => {
   const { cluster, job } = start();
   for (let nth = 0; nth < 30; nth++) {

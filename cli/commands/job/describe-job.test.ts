@@ -19,3 +19,28 @@ it("a job that has lost no work with its nodes is not told to save more often", 
   expect(text).toMatch(/^evictions +3, one every 2h; no work lost$/m);
   expect(text).not.toContain("best to save");
 });
+
+it("the advice is for the time that the job's save has taken", () => {
+  const text = describeJob(job({ evictions: 3, lostMs: hour, ranMs: 6 * hour, saveMs: 15_000 }));
+  expect(text).toMatch(/^best to save +every 7m, since a save takes 15s$/m);
+});
+
+it.each([
+  ["before the job's first eviction", { evictions: 0, ranMs: 1_000 }, "none yet", "15m"],
+  [
+    "if the job has had more luck",
+    { evictions: 1, lostMs: hour, ranMs: 9 * hour },
+    "1, one every 9h; 1h of work lost",
+    "15m",
+  ],
+  [
+    "only if the job has not had less",
+    { evictions: 4, lostMs: hour, ranMs: 2 * hour },
+    "4, one every 30m; 1h of work lost",
+    "8m",
+  ],
+])("the advice goes by the pool %s", (_, own, evictions, every) => {
+  const text = describeJob(job({ ...own, saveMs: 60_000, poolEvictions: 50, poolRanMs: 100 * hour }));
+  expect(text).toContain(`  ${evictions}; in its pool one every 2h\n`);
+  expect(text).toContain(`  every ${every}, since a save takes 1m\n`);
+});

@@ -49,25 +49,32 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
 const minuteMs = 60_000;
 
 /** What it costs the job that it loses its nodes, and how often it should save its work. */
-function describeEvictions({
-  evictions,
-  lostMs,
-  ranMs,
-  saveGapMs,
-}: Job): readonly (readonly [string, string])[] {
-  if (evictions === 0) return [];
-  const howOften = `${evictions}, one every ${span(ranMs / evictions)}`;
-  // It saves on notice, so more saves would only cost time.
-  if (lostMs === 0) return [["evictions", `${howOften}; no work lost`]];
-  const every = (minutes: number): string => {
-    const best = Math.round(bestSaveIntervalMs(minutes * minuteMs, { evictions, ranMs }) / minuteMs);
-    return `every ${span(best * minuteMs)} if a save takes ${minutes}m`;
+function describeEvictions(job: Job): readonly (readonly [string, string])[] {
+  const { evictions, ranMs, lostMs, poolEvictions, poolRanMs } = job;
+  if (evictions + poolEvictions === 0) return [];
+  const lost = lostMs === 0 ? "no work lost" : `${span(lostMs)} of work lost`;
+  const own = evictions === 0 ? "none yet" : `${evictions}, one every ${span(ranMs / evictions)}; ${lost}`;
+  const pool = poolEvictions === 0 ? "" : `; in its pool one every ${span(poolRanMs / poolEvictions)}`;
+  // A job that has lost no work with its nodes saves on notice, so more saves would only cost time.
+  const advice = evictions > 0 && lostMs === 0 ? [] : [["best to save", adviceFor(job)] as const];
+  return [["evictions", own + pool], ...advice];
+}
+
+/** By the job's own evictions or by those of its pool, whichever come more often. Others may have had safer machines. */
+function adviceFor({ evictions, ranMs, poolEvictions, poolRanMs, saveMs, saveGapMs }: Job): string {
+  const pasts = [
+    { evictions, ranMs },
+    { evictions: poolEvictions, ranMs: poolRanMs },
+  ].filter((past) => past.evictions > 0);
+  const every = (tookMs: number): string => {
+    const bestMs = Math.min(...pasts.map((past) => bestSaveIntervalMs(tookMs, past)));
+    return `every ${span(Math.max(1, Math.round(bestMs / minuteMs)) * minuteMs)}`;
   };
-  const now = saveGapMs === 0 ? "" : `; now it saves every ${span(saveGapMs)}`;
-  return [
-    ["evictions", `${howOften}; ${span(lostMs)} of work lost`],
-    ["best to save", `${every(1)}, ${every(5)}${now}`],
-  ];
+  const best =
+    saveMs === 0
+      ? `${every(minuteMs)} if a save takes 1m, ${every(5 * minuteMs)} if a save takes 5m`
+      : `${every(saveMs)}, since a save takes ${span(Math.max(saveMs, 1_000))}`;
+  return saveGapMs === 0 ? best : `${best}; now it saves every ${span(saveGapMs)}`;
 }
 
 /** What each of the nodes lacks. */

@@ -1,19 +1,24 @@
+import { join } from "node:path";
+import { checkpointMarkName, saveBeginName } from "../../../scheduler/launch/layout.ts";
+import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { files } from "../../files/files.ts";
 
 /** How often the mesh hears of saved work at most. A job may save more often. */
 const LOOK_EVERY_MS = 30_000;
 
+type Saved = Extract<PartReport, { readonly kind: "saved" }>;
+
 /** Checks from time to time whether a job has touched the file that says that its work is saved. */
 export class CheckpointWatch {
-  readonly #path: string;
-  readonly #onSaved: (at: number) => void;
+  readonly #folder: string;
+  readonly #onSaved: (saved: Saved) => void;
   readonly #everyMs: number;
   #begun = false;
   #newest = 0;
 
-  /** @param onSaved is called with the time of each save that is seen (Unix ms) */
-  constructor(path: string, onSaved: (at: number) => void, everyMs = LOOK_EVERY_MS) {
-    this.#path = path;
+  /** @param folder the folder of the attempt */
+  constructor(folder: string, onSaved: (saved: Saved) => void, everyMs = LOOK_EVERY_MS) {
+    this.#folder = folder;
     this.#onSaved = onSaved;
     this.#everyMs = everyMs;
   }
@@ -27,13 +32,21 @@ export class CheckpointWatch {
   }
 
   async #look(signal: AbortSignal): Promise<void> {
-    // Most jobs never make the file.
-    const at = await files.look(this.#path).then(
+    const at = await this.#touchedAt(checkpointMarkName);
+    if (at <= this.#newest) return;
+    const beganAt = await this.#touchedAt(saveBeginName);
+    if (at <= this.#newest || signal.aborted) return;
+    // Otherwise it is the beginning of an earlier save, or of the next one.
+    const isTimed = beganAt > this.#newest && beganAt <= at;
+    this.#newest = at;
+    this.#onSaved({ kind: "saved", at, ...(isTimed && { tookMs: Math.max(1, at - beganAt) }) });
+  }
+
+  /** Unix ms; 0 for never. Most jobs make neither file. */
+  #touchedAt(name: string): Promise<number> {
+    return files.look(join(this.#folder, name)).then(
       (found) => found?.changedAt ?? 0,
       () => 0,
     );
-    if (at <= this.#newest || signal.aborted) return;
-    this.#newest = at;
-    this.#onSaved(at);
   }
 }

@@ -5,7 +5,7 @@ import type { Session } from "../../../scheduler/model/ids.ts";
 import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
 import type { ReportedExit, Part } from "../../../scheduler/model/job/job.ts";
 import type { PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
-import { checkpointMarkName, remoteFolderName, stopFileName } from "../../../scheduler/launch/layout.ts";
+import { remoteFolderName, stopFileName } from "../../../scheduler/launch/layout.ts";
 import { onItsNetwork } from "../../../scheduler/launch/gang.ts";
 import { partOfHost } from "../../../scheduler/launch/mpi.ts";
 import { partOfSetup } from "../../../scheduler/model/job/setup-command.ts";
@@ -71,8 +71,7 @@ export class PartRunner implements GpuHolder {
     this.#preparation = new Preparation(context, plan, secrets, this);
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
-    const savedMark = join(plan.handle.dir, checkpointMarkName);
-    this.#checkpoints = new CheckpointWatch(savedMark, (at) => this.#move({ kind: "saved", at }));
+    this.#checkpoints = new CheckpointWatch(plan.handle.dir, (saved) => this.#move(saved));
     this.#hangs = new HangWatch(context.executor, plan.handle, entry, () => context.gpus.idleMs(this));
     this.#usage = new UsageLog(plan.handle.dir, plan.owner, () => context.gpus.useBy(this));
   }

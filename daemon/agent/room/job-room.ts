@@ -12,6 +12,7 @@ import {
   logsFolderName,
   rankMarkName,
   remoteFolderName,
+  saveBeginName,
   setupLinkName,
   stopFileName,
 } from "../../../scheduler/launch/layout.ts";
@@ -39,6 +40,7 @@ const TRACES = [
   "mounts",
   rankMarkName,
   checkpointMarkName,
+  saveBeginName,
   stopFileName,
   setupLinkName,
 ] as const;

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { parseSavedStep } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
@@ -69,7 +70,10 @@ export async function noteCheckpoint(
 export async function getJob(context: ApiContext, request: GetJobRequest__Output): Promise<Job> {
   const store = await freshStore(context);
   const found = findAny(store, request.jobId);
-  return presentAny(store.view(), "together" in found ? found : await store.wholeJob(found), context);
+  if ("together" in found) return presentAny(store.view(), found, context);
+  const job = await store.wholeJob(found);
+  const { evictions, ranMs } = pastOfPool(store.view(), job, context.now());
+  return { ...presentAny(store.view(), job, context), poolEvictions: evictions, poolRanMs: ranMs };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { JobRecord, JobSpec, Outcome, PastAttempt } from "../../../schedule
 import { activeAttempt } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
+import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { explainWait } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
@@ -49,10 +50,10 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     alternative: writtenNumber(spec, spec.alternative),
     secrets: namesOfSecrets(spec),
     ...presentRemoval(record),
-    evictions: record.used?.evictions ?? 0,
+    ...pastOf(record, now),
     lostMs: record.lostRunMs ?? 0,
-    ranMs: (record.used?.runSeconds ?? 0) * 1_000 + (state.kind === "running" ? now - state.startedAt : 0),
     saveGapMs: record.saveGapMs ?? 0,
+    saveMs: record.saveMs ?? 0,
     trial: spec.trial === undefined ? null : presentTrial(spec.trial),
     member: spec.member === undefined ? null : { arrayId: spec.member.array, index: spec.member.index },
   };

@@ -343,6 +343,8 @@ export interface JobRecord extends Submission {
    * never saved.
    */
   readonly saveGapMs?: number;
+  /** How long the newest save took of which it has marked the beginning; absent for none. */
+  readonly saveMs?: number;
   /** How long its ranks have run for the work that is saved; absent for none, and from before format 2. */
   readonly savedRunMs?: number;
   /** How many attempts have added to `savedRunMs`. */

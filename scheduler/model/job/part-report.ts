@@ -17,8 +17,8 @@ export type PartReport =
       readonly survey?: NetworkSurvey;
       readonly outage?: Outage;
     }
-  /** When the job had saved its work (Unix ms, by the node's clock). */
-  | { readonly kind: "saved"; readonly at: number }
+  /** When the job had saved its work (Unix ms, by the node's clock), and how long that took if it has marked the beginning. */
+  | { readonly kind: "saved"; readonly at: number; readonly tookMs?: number }
   /** All tasks of the part ended by themselves. */
   | { readonly kind: "exited"; readonly exits: readonly ReportedExit[] }
   /** Nothing of the attempt runs here any more, and the ledger says so on disk. */

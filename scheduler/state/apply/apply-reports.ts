@@ -53,7 +53,7 @@ function take(context: Context, report: PartReport): ApplyResult {
     case "refused":
       return takeRefused(context, report);
     case "saved":
-      return takeSaved(context, report.at);
+      return takeSaved(context, report);
     case "exited":
       return takeExited(context, report.exits);
     case "stopped":
@@ -111,12 +111,19 @@ function saved(view: State, job: JobRecord, running: Running, at: number): JobRe
   };
 }
 
-function takeSaved({ state, job, current, at }: Context, savedAt: number): ApplyResult {
-  if (current.kind !== "running" || savedAt <= (current.savedAt ?? current.startedAt)) return APPLIED;
+function takeSaved(
+  { state, job, current, at }: Context,
+  { at: savedAt, tookMs }: Report<"saved">,
+): ApplyResult {
+  if (current.kind !== "running") return APPLIED;
+  const isNewFormat = formatOf(state) >= 2;
+  const timed = isNewFormat && tookMs !== undefined ? { ...job, saveMs: tookMs } : job;
   // Only what is copied is safe.
-  if (job.spec.checkpoint !== undefined && formatOf(state) >= 2) return APPLIED;
+  const isSafe = job.spec.checkpoint === undefined || !isNewFormat;
+  const isNewer = savedAt > (current.savedAt ?? current.startedAt);
   // The clock of the node may be ahead.
-  moveJob(state, saved(state, job, current, Math.min(savedAt, at)));
+  const next = isSafe && isNewer ? saved(state, timed, current, Math.min(savedAt, at)) : timed;
+  if (next !== job) moveJob(state, next);
   return APPLIED;
 }
 

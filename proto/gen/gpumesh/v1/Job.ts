@@ -91,6 +91,16 @@ export interface Job {
    * How long they ran up to the newest save, from the one before it or from their start; 0 if that is not known.
    */
   'saveGapMs'?: (number | string | Long);
+  /**
+   * How long its newest save took; 0 if it has never marked the beginning of one.
+   */
+  'saveMs'?: (number | string | Long);
+  /**
+   * How often the pool's other recent jobs lost their nodes, and in how much run time of a job of this size. Only GetJob
+   * sets them, for a job that has lost work, or is on spot machines where it could.
+   */
+  'poolEvictions'?: (number);
+  'poolRanMs'?: (number | string | Long);
 }
 
 export interface Job__Output {
@@ -177,4 +187,14 @@ export interface Job__Output {
    * How long they ran up to the newest save, from the one before it or from their start; 0 if that is not known.
    */
   'saveGapMs': (number);
+  /**
+   * How long its newest save took; 0 if it has never marked the beginning of one.
+   */
+  'saveMs': (number);
+  /**
+   * How often the pool's other recent jobs lost their nodes, and in how much run time of a job of this size. Only GetJob
+   * sets them, for a job that has lost work, or is on spot machines where it could.
+   */
+  'poolEvictions': (number);
+  'poolRanMs': (number);
 }

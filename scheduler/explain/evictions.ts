@@ -1,0 +1,38 @@
+import { jobId } from "../model/ids.ts";
+import { activeAttempt, type JobRecord } from "../model/job/job.ts";
+import type { Past } from "../model/job/save-interval.ts";
+import type { StateView } from "../state/state-view.ts";
+
+/** Only jobs with so many of the newest numbers count. What a cloud did long ago says little. */
+const recentMax = 1_000;
+
+/** How often the job has lost its nodes, and how long it has run by `now` (Unix ms). */
+export function pastOf({ used, state }: JobRecord, now: number): Past {
+  const runningMs = state.kind === "running" ? now - state.startedAt : 0;
+  return { evictions: used?.evictions ?? 0, ranMs: (used?.runSeconds ?? 0) * 1_000 + runningMs };
+}
+
+/**
+ * The same for the other recent jobs of its pool, as if they had had its size: a job with twice the nodes loses one twice
+ * as often. Their preemptions do not count, because these depend on their priority.
+ *
+ * Nothing unless the job has lost work, or is on spot machines where it could.
+ */
+export function pastOfPool(
+  view: Pick<StateView, "jobs" | "newestJob" | "nodes">,
+  job: JobRecord,
+  now: number,
+): Past {
+  const isOnSpot = activeAttempt(job)?.parts.some(({ node }) => view.nodes.get(node)?.facts?.spot) === true;
+  const isAtRisk = isOnSpot && job.spec.savesOnNotice !== true;
+  if (!isAtRisk && (job.lostRunMs ?? 0) === 0) return { evictions: 0, ranMs: 0 };
+  let [evictions, nodeMs] = [0, 0];
+  for (let id = Math.max(1, view.newestJob - recentMax + 1); id <= view.newestJob; id++) {
+    const other = view.jobs.get(jobId(id));
+    if (other?.spec.pool !== job.spec.pool || other.id === job.id) continue;
+    const past = pastOf(other, now);
+    evictions += Math.max(0, past.evictions - other.preemptions);
+    nodeMs += past.ranMs * other.spec.nodeCount;
+  }
+  return { evictions, ranMs: Math.round(nodeMs / job.spec.nodeCount) };
+}
