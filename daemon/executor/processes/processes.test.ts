@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { sleeperWith } from "../testing/sleeper.ts";
 import { environmentCarriers } from "./carriers.ts";
 import { isAlive, liveProcess, parseStat, sendSignal } from "./processes.ts";
 
@@ -40,12 +41,14 @@ describe("processes", () => {
 
   it("finds carriers by a whole entry of their environment", async () => {
     const entry = `MARK=${process.pid}-of-this-test`;
-    const start = (env: Record<string, string>) => spawn("sleep", ["100"], { env, stdio: "ignore" });
     const [name, value] = entry.split("=") as [string, string];
-    const carrier = start({ FIRST: "x", [name]: value });
-    const others = [start({ [name]: `${value}x` }), start({ OTHER: entry }), start({})];
+    const carrier = sleeperWith({ FIRST: "x", [name]: value });
+    const others = [
+      sleeperWith({ [name]: `${value}x` }),
+      sleeperWith({ OTHER: entry }),
+      spawn("sleep", ["100"], { env: {}, stdio: "ignore" }),
+    ];
     try {
-      await Promise.all([carrier, ...others].map((child) => once(child, "spawn")));
       expect(await environmentCarriers(entry)).toEqual([carrier.pid]);
     } finally {
       for (const child of [carrier, ...others]) child.kill("SIGKILL");
@@ -56,8 +59,7 @@ describe("processes", () => {
     const value = `${process.pid}-late`;
     const earlier = environmentCarriers(`MARK=${value}`);
     await Promise.resolve();
-    const env = { LONG: "x".repeat(100_000), MARK: value };
-    const carrier = spawn("sleep", ["100"], { env, stdio: "ignore" });
+    const carrier = sleeperWith({ LONG: "x".repeat(100_000), MARK: value });
     try {
       const later = await Promise.all([`MARK=${value}`, "MARK=of-nobody"].map(environmentCarriers));
       expect([await earlier, ...later]).toEqual([[], [carrier.pid], []]);

@@ -8,6 +8,7 @@ import { bootClockMs } from "../boot-clock.ts";
 import type { CommandExit, PartHandle } from "../executor.ts";
 import { PartFolder, type CommandFolder } from "../part-folder.ts";
 import { until, type ProcessHarness } from "./process-executor-harness.ts";
+import { sleeperWith } from "./sleeper.ts";
 import { ProcessExecutor } from "../process-executor.ts";
 import { liveProcess, sendSignal } from "../processes/processes.ts";
 
@@ -195,8 +196,7 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
     });
 
     it("ends a process that carries the token, whoever started it", async () => {
-      const stray = spawn("sleep", ["1000"], { env: { GPUMESH_ATTEMPT_TOKEN: part.token }, stdio: "ignore" });
-      await once(stray, "spawn");
+      const stray = sleeperWith({ GPUMESH_ATTEMPT_TOKEN: part.token });
       expect(await new ProcessExecutor(harness.options).endPart(part, 0)).toEqual({ kind: "gone" });
       await until(() => stray.signalCode === "SIGKILL");
     });
