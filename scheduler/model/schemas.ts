@@ -191,6 +191,7 @@ const attempt = z.object({
   launch: z.object({ rendezvousPort: z.int().min(1).max(65_535), token: z.string().min(16).max(256) }),
   onNodeLost: z.enum(NODE_LOSS_RULES),
   previous: z.int().min(1).nullable(),
+  format: count.exactOptional(),
   from: savedStep.exactOptional(),
   survey,
   interfaces: interfaces.exactOptional(),

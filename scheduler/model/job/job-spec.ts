@@ -32,6 +32,7 @@ import { volume } from "./volume.ts";
 import { STEP_SAVERS } from "./saved-step.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 
+const jobNumber = z.int().min(1).transform(jobId);
 const pythonScript = z.object({ interpreter: text, path: text, arguments: text });
 
 const configFile = z.object({ configFile: text, arguments: text });
@@ -119,7 +120,7 @@ const exitCodeRule: z.ZodType<ExitCodeRule> = z.discriminatedUnion("kind", [
 ]);
 
 const arrayMember: z.ZodType<ArrayMember> = z.object({
-  array: z.int().min(1).transform(jobId),
+  array: jobNumber,
   index: count,
 });
 
@@ -156,12 +157,12 @@ const jobData: z.ZodType<JobData> = z.object({
 
 const dependency: z.ZodType<Dependency> = z.object({
   rule: z.enum(DEPENDENCY_RULES),
-  job: z.int().min(1).transform(jobId),
+  job: jobNumber,
   member: arrayMember.exactOptional(),
 });
 
 const trial: z.ZodType<Trial> = z.object({
-  sweep: z.int().min(1).transform(jobId),
+  sweep: jobNumber,
   index: count,
   parameters: z.record(name, z.union([text, z.number()])),
 });
@@ -243,8 +244,25 @@ export const jobSpec = z.object({
   stopGrace: name.exactOptional(),
   /** The job saves its work in time after SIGTERM, so preempting it loses little. */
   savesOnNotice: z.literal(true).exactOptional(),
-  /** Where the job saves steps of its work; absent if the mesh does not copy them. */
-  checkpoint: z.object({ path: text, savedBy: z.enum(STEP_SAVERS) }).exactOptional(),
+  /**
+   * The checkpoint directory; absent if the mesh replicates none. With `automatic` (format 3), snapshots are taken
+   * between saves, until the job touches its mark. Without it, they are taken only at marks.
+   */
+  checkpoint: z
+    .object({ path: text, savedBy: z.enum(STEP_SAVERS), automatic: z.literal(true).exactOptional() })
+    .exactOptional(),
+  /** Shell words that are appended to the command of an attempt that restores a checkpoint. Format 3. */
+  resumeArgs: text.exactOptional(),
+  /** The job from whose checkpoint this one starts, and the first job of that chain, whose paths it has. Format 3. */
+  resumes: z.object({ job: jobNumber, first: jobNumber }).exactOptional(),
+  /** At its time limit the job is requeued if the attempt has made a checkpoint; absent if it fails. Format 3. */
+  onTimeLimit: z.literal("requeue").exactOptional(),
+  /** The jobs whose output files are laid over the working directory, in this order. `after` has them too. Format 3. */
+  inputsFrom: listOf(jobNumber).exactOptional(),
+  /** The commit of the checkout from which the job was submitted. */
+  git: z.object({ commit: name, dirty: z.literal(true).exactOptional() }).exactOptional(),
+  /** The conda environment or venv on its nodes in which the job runs. Format 3. */
+  pythonEnvironment: z.object({ kind: z.enum(["conda", "venv"]), prefix: text }).exactOptional(),
   /** After this time, `job show` reports a command that does nothing; null for never, absent for 10 minutes. */
   hangAfterSeconds: count.nullable().exactOptional(),
   after: listOf(dependency).exactOptional(),

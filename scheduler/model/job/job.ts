@@ -165,6 +165,8 @@ export interface Attempt {
   readonly number: number;
   readonly fence: Fence;
   readonly placedAt: number;
+  /** The format that was in force then, by which all of its nodes go until it ends; absent before format 3. */
+  readonly format?: number;
   /** The first part is the head: rank 0 and mpirun run there. */
   readonly parts: readonly Part[];
   readonly launch: LaunchChoice;
@@ -357,6 +359,8 @@ export interface JobRecord extends Submission {
   readonly isShort?: true;
   /** The newest complete steps of its work, the newest last; absent for none. */
   readonly steps?: readonly SavedStep[];
+  /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
+  readonly checkpointProblem?: string;
   /** Newest last, at most `historyLengthMax`. */
   readonly history: readonly PastAttempt[];
 }

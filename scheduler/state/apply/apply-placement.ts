@@ -8,6 +8,7 @@ import { describeHolder, permits, quotaKey, quotasOf } from "../../model/quota.t
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { demandOn, memoryAskedBy } from "../capacity.ts";
+import { formatOf } from "../format.ts";
 import { areTogether } from "../nodes/domains.ts";
 import { nodeToLeave } from "../nodes/drain.ts";
 import { restsUntil } from "../interruption.ts";
@@ -75,6 +76,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         number: command.attempt,
         fence: { epoch: state.mesh?.recoveryEpoch ?? 0, index },
         placedAt: command.at,
+        ...(formatOf(state) >= 3 && { format: formatOf(state) }),
         parts,
         launch: command.launch,
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
