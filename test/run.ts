@@ -14,7 +14,7 @@ import { suites } from "./suites.ts";
  *
  *   --stage S       test (the default), ci or long: see test/suites.ts
  *   --only A,B      these suites, of any stage
- *   --must-run A,B  a failure where one of these cannot run here
+ *   --must-run A,B  these suites too, of any stage; a failure where one of them cannot run here
  *   --tally FILE    add the counts and notes that FILE holds, and write the sums back, so that two runs count as one
  */
 const { values: options } = parseArgs({
@@ -32,10 +32,13 @@ const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => stop.abort());
 
 const tally = readTally(options.tally);
-const { notes } = tally;
 const times: string[] = [];
 const mustRun = named(options["must-run"]) ?? [];
 const chosen = chosenSuites();
+// This run decides anew about a suite that the earlier one had to skip.
+const notes = tally.notes.filter(
+  (note) => !chosen.some(({ name }) => note.startsWith(`${name} could not run:`)),
+);
 if (chosen.some(({ kind }) => kind === "tests")) await packPrograms();
 for (const suite of chosen) {
   if (chosen.some(({ name }) => name === suite.beside)) continue;
@@ -59,7 +62,7 @@ if (options.only === undefined && options.stage === "test") {
   console.log(`Left out: ${others("ci")} (.ci/run runs them too); ${others("long")} (npm run test:long)`);
 }
 console.log(`${notes.map((note) => `${note}\n`).join("")}${tally.passed} passed, ${tally.failed} failed`);
-if (options.tally !== undefined) writeFileSync(options.tally, JSON.stringify(tally));
+if (options.tally !== undefined) writeFileSync(options.tally, JSON.stringify({ ...tally, notes }));
 process.exitCode = tally.failed === 0 ? 0 : 1;
 
 async function runOne(suite: Suite): Promise<void> {
@@ -86,14 +89,11 @@ async function runOne(suite: Suite): Promise<void> {
 }
 
 function chosenSuites(): readonly Suite[] {
-  const only = named(options.only);
-  if (only === undefined) {
-    const ofStage = suites.filter(({ stage }) => stage === options.stage);
-    if (ofStage.length > 0) return ofStage;
-    console.error(`There is no stage ${options.stage}; there are test, ci and long.`);
-    process.exit(2);
-  }
-  return suites.filter(({ name }) => only.includes(name));
+  const names =
+    named(options.only) ?? suites.filter(({ stage }) => stage === options.stage).map(({ name }) => name);
+  if (names.length > 0) return suites.filter(({ name }) => names.includes(name) || mustRun.includes(name));
+  console.error(`There is no stage ${options.stage}; there are test, ci and long.`);
+  process.exit(2);
 }
 
 /** How long the cores of this machine have had nothing to do, in ms. */

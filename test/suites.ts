@@ -24,6 +24,9 @@ const historyFiles = "scheduler/**/*.{histories,forecast}.test.ts";
 /** Five hundred times a GPU changes hands: a fifth of a second each, and more where the machine does much else. */
 const raceFiles = "daemon/agent/process-races.test.ts";
 
+/** Public workloads, and the results that were published for them. */
+const traceFiles = "test/conformance/traces.test.ts";
+
 /** As many jobs as a busy mesh runs in months: their folders are real. */
 const manyJobFiles = "test/room/{hundred-thousand,real}-jobs.test.ts";
 
@@ -36,10 +39,8 @@ const variantFiles = [
   "test/{cluster/lost-daemon,recipes/recipes}.docker.test.ts",
 ];
 
-/** The suites of vitest, in the order in which they run. vitest.config.ts makes one project out of each. */
-export const testSuites: readonly TestSuite[] = [
+const projects: readonly Omit<TestSuite, "kind">[] = [
   {
-    kind: "tests",
     name: "unit",
     stage: "test",
     include: [
@@ -54,7 +55,15 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 15,
   },
   {
-    kind: "tests",
+    name: "traces",
+    stage: "test",
+    include: [traceFiles],
+    needs: ["shared data"],
+    workers: 1,
+    testTimeoutMs: 120_000,
+    limitMinutes: 5,
+  },
+  {
     name: "processes",
     stage: "ci",
     include: processFiles,
@@ -65,7 +74,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 10,
   },
   {
-    kind: "tests",
     name: "races",
     stage: "long",
     include: [raceFiles],
@@ -75,7 +83,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 15,
   },
   {
-    kind: "tests",
     name: "sim",
     stage: "test",
     include: ["test/{contract,sim}/**/*.test.ts", historyFiles],
@@ -85,7 +92,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 6,
   },
   {
-    kind: "tests",
     name: "cluster",
     stage: "test",
     include: ["test/cluster/**/*.test.ts", timerFiles],
@@ -96,7 +102,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 30,
   },
   {
-    kind: "tests",
     name: "meshes",
     stage: "ci",
     include: [lastingFiles],
@@ -106,7 +111,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 20,
   },
   {
-    kind: "tests",
     name: "faults",
     beside: "hosts",
     stage: "ci",
@@ -118,7 +122,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 20,
   },
   {
-    kind: "tests",
     name: "clocks",
     stage: "long",
     include: ["test/clocks/**/*.test.ts"],
@@ -128,7 +131,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 10,
   },
   {
-    kind: "tests",
     name: "release",
     beside: "hosts",
     stage: "ci",
@@ -139,7 +141,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 10,
   },
   {
-    kind: "tests",
     name: "packages",
     stage: "long",
     include: ["test/packages/**/*.test.ts"],
@@ -149,7 +150,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 15,
   },
   {
-    kind: "tests",
     name: "install",
     stage: "ci",
     include: ["test/install/**/*.test.ts"],
@@ -160,7 +160,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 20,
   },
   {
-    kind: "tests",
     name: "room",
     beside: "containers",
     stage: "ci",
@@ -172,7 +171,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 10,
   },
   {
-    kind: "tests",
     name: "many jobs",
     stage: "long",
     include: [manyJobFiles],
@@ -182,7 +180,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 120,
   },
   {
-    kind: "tests",
     name: "endurance",
     stage: "long",
     include: ["test/endurance/**/*.test.ts"],
@@ -192,7 +189,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 40,
   },
   {
-    kind: "tests",
     name: "monitoring",
     stage: "long",
     include: ["test/monitoring/**/*.test.ts"],
@@ -202,7 +198,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 5,
   },
   {
-    kind: "tests",
     name: "browser",
     stage: "ci",
     include: ["test/browser/**/*.test.ts"],
@@ -212,7 +207,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 5,
   },
   {
-    kind: "tests",
     name: "manual",
     stage: "ci",
     include: ["test/manual/**/*.test.ts"],
@@ -222,7 +216,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 10,
   },
   {
-    kind: "tests",
     name: "vm",
     stage: "long",
     include: ["test/vm/**/*.test.ts"],
@@ -232,7 +225,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 30,
   },
   {
-    kind: "tests",
     name: "storage",
     stage: "long",
     include: [storageFiles],
@@ -242,7 +234,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 10,
   },
   {
-    kind: "tests",
     name: "volumes",
     stage: "ci",
     include: [volumeFiles],
@@ -252,7 +243,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 8,
   },
   {
-    kind: "tests",
     name: "mpi",
     stage: "test",
     include: [mpiFiles],
@@ -262,7 +252,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 12,
   },
   {
-    kind: "tests",
     name: "torch",
     stage: "ci",
     include: [torchFiles],
@@ -273,7 +262,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 8,
   },
   {
-    kind: "tests",
     name: "hosts",
     stage: "ci",
     include: ["test/hosts/**/*.test.ts"],
@@ -284,7 +272,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 20,
   },
   {
-    kind: "tests",
     name: "networks",
     stage: "long",
     include: ["test/networks/**/*.test.ts"],
@@ -294,7 +281,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 8,
   },
   {
-    kind: "tests",
     name: "containers",
     stage: "ci",
     include: [containerFiles],
@@ -305,7 +291,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 20,
   },
   {
-    kind: "tests",
     name: "variants",
     stage: "long",
     include: variantFiles,
@@ -324,7 +309,6 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 40,
   },
   {
-    kind: "tests",
     name: "recipes",
     stage: "long",
     include: ["test/recipes/**/*.test.ts"],
@@ -335,17 +319,20 @@ export const testSuites: readonly TestSuite[] = [
     limitMinutes: 20,
   },
   {
-    kind: "tests",
     name: "data",
     beside: "containers",
     stage: "ci",
     include: ["test/{peers,conformance}/**/*.test.ts"],
+    exclude: [traceFiles],
     needs: ["shared data"],
     workers: "all cores",
     testTimeoutMs: 120_000,
     limitMinutes: 10,
   },
 ];
+
+/** The suites of vitest, in the order in which they run. vitest.config.ts makes one project out of each. */
+export const testSuites: readonly TestSuite[] = projects.map((suite) => ({ kind: "tests", ...suite }));
 
 const simulators: readonly (readonly [name: string, script: string, seeds: number])[] = [
   ["simulator", "sim", 5_000],

@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseClusterSize } from "../traces/cluster.ts";
-import { readTrace } from "../traces/formats.ts";
 import type { TraceJob } from "../traces/trace-job.ts";
 import { queuePolicies, type QueuePolicy } from "./choices.ts";
 import { simulateQueue } from "./queue.ts";
@@ -12,11 +10,6 @@ const cluster = parseClusterSize("1x8") ?? [];
 function job(submitHour: number, gpus: number, hours: number): TraceJob {
   const times = { submitMs: submitHour * HOUR, runMs: hours * HOUR, startMs: 0 };
   return { name: "train", user: "ann", gpus, limitMs: null, ...times };
-}
-
-function muri(name: string): readonly TraceJob[] {
-  const url = new URL(`../../../../shared/data/traces/muri/${name}.csv`, import.meta.url);
-  return readTrace.muri(readFileSync(url, "utf8")).jobs;
 }
 
 describe("simulateQueue", () => {
@@ -52,15 +45,5 @@ describe("simulateQueue", () => {
   it("lets EASY start only jobs that do not delay the first one that waits", () => {
     const jobs = [job(0, 6, 2), job(0, 8, 1), job(0, 2, 2), job(0, 2, 3)];
     expect(simulateQueue(jobs, cluster, "easy", "known")).toMatchObject({ makespanS: 6 * 3_600 });
-  });
-
-  it.each([
-    ["trace1", "srsf", 980_141],
-    ["trace1", "tiresias", 3_330_371],
-    ["trace3", "srsf", 185_022],
-    ["trace3", "tiresias", 347_213],
-  ] as const)("comes near to the published mean of %s under %s", (trace, policy, published) => {
-    const { avgJctS } = simulateQueue(muri(trace), parseClusterSize("8x8") ?? [], policy, "known");
-    expect(Math.abs(avgJctS / published - 1)).toBeLessThan(0.1);
   });
 });

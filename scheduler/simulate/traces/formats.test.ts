@@ -1,11 +1,7 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseClusterSize, readCluster } from "./cluster.ts";
 import { readTrace } from "./formats.ts";
 import { describeFault, TraceFault } from "./trace-fault.ts";
-
-const data = new URL("../../../../shared/data/traces/", import.meta.url);
-const given = (name: string): string => readFileSync(new URL(name, data), "utf8");
 
 /** What a reader says about a text that does not fit. */
 function faultOf(read: (text: string) => unknown, text: string): string {
@@ -19,23 +15,6 @@ function faultOf(read: (text: string) => unknown, text: string): string {
 }
 
 describe("traces", () => {
-  it("reads the public traces of Muri and of the Parallel Workloads Archive", () => {
-    const muri = readTrace.muri(given("muri/trace3.csv"));
-    expect(muri).toMatchObject({ withoutRun: 0, jobs: { length: 992 } });
-    expect(muri.jobs[0]).toEqual({
-      name: "shufflenet_v2_x1_0",
-      user: "somebody",
-      gpus: 4,
-      submitMs: 0,
-      runMs: 927_475_000,
-      limitMs: null,
-      startMs: 5_000,
-    });
-    const swf = readTrace.swf(given("swf/lublin_256.swf"));
-    expect(swf).toMatchObject({ withoutRun: 0, jobs: { length: 10_000 } });
-    expect(swf.jobs[1]).toMatchObject({ gpus: 1, submitMs: 76_000, runMs: 2_000, limitMs: null });
-  });
-
   it("reads a table as a spreadsheet saves it", () => {
     const text = '\uFEFFnum_gpu;submit_time;duration;model_name\r\n2;1000;"5000";"a ""b"""\r\n\r\n';
     expect(readTrace.muri(text).jobs).toMatchObject([{ gpus: 2, submitMs: 0, runMs: 5_000, name: 'a "b"' }]);
@@ -108,10 +87,9 @@ describe("traces", () => {
     expect(faultOf(readTrace.gpumesh, '{"jobs": 7}')).toMatch(/^t:1:10: jobs: expected the output of/);
   });
 
-  it("reads a cluster as a size, as Muri's table, or as a list of machines", () => {
+  it("reads a cluster as a size or as a list of machines", () => {
     expect(parseClusterSize("2x4")).toEqual([4, 4]);
     expect(parseClusterSize("0x4")).toBeNull();
-    expect(readCluster(given("muri/n8g8.csv"))).toEqual(Array(8).fill(8));
     expect(readCluster("sn,cpu_milli,gpu\na,1,2\nb,1,0\n")).toEqual([2, 0]);
   });
 });
