@@ -5,6 +5,7 @@ const lastingFiles =
   "test/cluster/{adoption,archive,array,azure,checkpoints,data,evictions,installed-package,lost-shim,machines,moved-folder,removal,results,room,set-up,sweep}.test.ts";
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
 const timerFiles = "daemon/leader/{leases,scheduling,voters}.test.ts";
+const ciFiles = "test/cluster/**/*.ci.test.ts";
 const mpiFiles = "test/cluster/**/*.mpi.test.ts";
 const torchFiles = "test/cluster/**/*.torch.test.ts";
 /** Disks that are full or broken. */
@@ -95,7 +96,16 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     name: "cluster",
     stage: "test",
     include: ["test/cluster/**/*.test.ts", timerFiles],
-    exclude: [...variantFiles, lastingFiles, mpiFiles, torchFiles, storageFiles, volumeFiles, containerFiles],
+    exclude: [
+      ...variantFiles,
+      lastingFiles,
+      ciFiles,
+      mpiFiles,
+      torchFiles,
+      storageFiles,
+      volumeFiles,
+      containerFiles,
+    ],
     needs: [],
     workers: 2,
     testTimeoutMs: 120_000,
@@ -104,7 +114,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "meshes",
     stage: "ci",
-    include: [lastingFiles],
+    include: [lastingFiles, ciFiles],
     needs: [],
     workers: 2,
     testTimeoutMs: 120_000,
