@@ -3,11 +3,15 @@ import { memberId } from "../model/job/job-array.ts";
 import { DEPENDENCY_RULES, type Dependency } from "../model/job/job.ts";
 
 /**
- * `afterok:12`, or `afterok:12_7` for member 7 of array 12; alone, a job means `afterok`. Whoever submits the file
- * replaces a job's name by its number. Digits, `-` and `_` alone are no name.
+ * `12`, `12_7` for task 7 of array 12, or a name. The command line replaces a name by the job's number. Digits, `-` and
+ * `_` alone are no name.
  */
-export const dependencyPattern =
-  /^(?:(after|afterok|afternotok):)?(?:([1-9]\d{0,14})(?:_(\d{1,5}))?|((?=.*[^-\d_])[-\w][-.\w]{0,63}))$/;
+const JOB = String.raw`(?:([1-9]\d{0,14})(?:_(\d{1,5}))?|((?=.*[^-\d_])[-\w][-.\w]{0,63}))`;
+export const jobPattern = new RegExp(`^${JOB}$`);
+export const jobAllowed = "a job's number or name, such as 12 or train";
+
+/** `afterok:12`; alone, a job means `afterok`. */
+export const dependencyPattern = new RegExp(`^(?:(after|afterok|afternotok):)?${JOB}$`);
 export const dependencyAllowed =
   "a job's number or name, such as 12, or after, afterok or afternotok with it, such as afternotok:12";
 

@@ -67,6 +67,7 @@ export function normalise(file: NativeProperties): NormalisedJob {
       list.map(({ name, path }) => defined({ name, path: path?.replace(/\/$/, "") })),
     ),
     after: given(file.after, (jobs) => jobs.map(fullDependency)),
+    inputsFrom: file.inputsFrom?.length === 0 ? undefined : file.inputsFrom,
     deadline: given(file.deadline, (time) => formatInstant(parseInstant(time) ?? 0)),
     maxRetries: file.maxRetries ?? 0,
     moveUpAfter: given(file.moveUpAfter, (duration) => isoDuration(durationSeconds(duration) ?? 0)),

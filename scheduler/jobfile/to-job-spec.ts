@@ -7,7 +7,7 @@ import { poolId } from "../model/ids.ts";
 import { parseInstant } from "../model/text/instant.ts";
 import type { ExitCodeRule, JobSpec, NodeLimits, NodeShape } from "../model/job/job.ts";
 import { jobSpec } from "../model/job/job-spec.ts";
-import { dependencyOf } from "./dependency.ts";
+import { dependencyOf, fullDependency } from "./dependency.ts";
 import { parseGpus } from "./gpu-syntax.ts";
 import { memoryMiB, sizeBytes } from "./memory-size.ts";
 import { patched } from "./merge-patch.ts";
@@ -48,7 +48,9 @@ function specOf(job: NormalisedJob): JobSpec {
     limits: given(job.resources, limitsOf),
     container: given(job.containerSettings, containerOf),
     preparation: job.jobPreparation?.commandLine,
-    checkpoint: given(job.checkpoint, ({ path, savedBy = "everyNode" }) => ({ path, savedBy })),
+    checkpoint: given(job.checkpoint, checkpointOf),
+    onTimeLimit: job.onTimeLimit === "requeue" ? job.onTimeLimit : undefined,
+    inputsFrom: job.inputsFrom?.map((source) => dependencyOf(source).job),
     toolkit: toolkitOf(job),
     environment: job.environmentVariables,
     secrets: given(job.secrets, keptSecrets),
@@ -57,7 +59,7 @@ function specOf(job: NormalisedJob): JobSpec {
     workingDirectory: job.workingDirectory ?? null,
     retryOn: retryOnOf(job),
     onNodeLost: job.onNodeLost ?? null,
-    after: job.after?.map(dependencyOf),
+    after: dependenciesOf(job),
     deadline: given(job.deadline, (instant) => valueOf(parseInstant, instant)),
     moveUpAfterSeconds: given(job.moveUpAfter, secondsOf),
     hangAfterSeconds: job.hangAfter === "never" ? null : given(job.hangAfter, secondsOf),
@@ -79,6 +81,16 @@ function valueOf(read: (text: string) => number | null, text: string): number {
   const value = read(text);
   if (value === null) throw new Error(`a normalised job is checked, and has no ${JSON.stringify(text)}`);
   return value;
+}
+
+function checkpointOf(checkpoint: NonNullable<NormalisedJob["checkpoint"]>): JobSpec["checkpoint"] {
+  if (typeof checkpoint === "string") return { path: checkpoint, savedBy: "everyNode", automatic: true };
+  return { path: checkpoint.path, savedBy: checkpoint.savedBy ?? "everyNode" };
+}
+
+function dependenciesOf({ after, inputsFrom }: NormalisedJob): JobSpec["after"] {
+  if (inputsFrom === undefined) return after?.map(dependencyOf);
+  return [...new Set([...(after ?? []), ...inputsFrom.map(fullDependency)])].map(dependencyOf);
 }
 
 function shapeOf(job: NormalisedJob): NodeShape {

@@ -12,6 +12,37 @@ export interface CommonFlags {
   readonly after?: readonly string[];
 }
 
+/** The options of `run` and `job submit` for jobs that continue earlier work. */
+export interface ResumeFlags {
+  readonly checkpoint?: string;
+  readonly resumeArgs?: string;
+  readonly onTimeLimit?: "fail" | "requeue";
+  readonly inputsFrom?: readonly string[];
+}
+
+export function addResumeOptions(command: Command): Command {
+  return command
+    .option(
+      "--checkpoint <directory>",
+      "replicate this directory between saves, and restore it when the job restarts",
+    )
+    .option(
+      "--resume-args <arguments>",
+      "append these to the command when a checkpoint was restored: '--ckpt last'",
+    )
+    .addOption(
+      new Option(
+        "--on-time-limit <action>",
+        "with requeue, continue from the checkpoint at the time limit",
+      ).choices(["fail", "requeue"]),
+    )
+    .option(
+      "--inputs-from <job>",
+      "wait for this job to succeed, and start with its output files; may be repeated",
+      another,
+    );
+}
+
 export function addCommonOptions(command: Command): Command {
   return command
     .option("--name <name>", "the job's name")
@@ -33,8 +64,18 @@ export function another(word: string, words: readonly string[] | undefined): rea
 }
 
 /** The options as properties of a native job file, except the variables. */
-export function commonProperties({ name, workspace, priority, after }: CommonFlags) {
-  return { name, workspace, schedulingPriority: priority, after: after?.map(fullDependency) };
+export function commonProperties(flags: CommonFlags & ResumeFlags) {
+  const { name, workspace, priority, after, checkpoint, resumeArgs, onTimeLimit, inputsFrom } = flags;
+  return {
+    name,
+    workspace,
+    schedulingPriority: priority,
+    after: after?.map(fullDependency),
+    checkpoint,
+    resumeArgs,
+    onTimeLimit,
+    inputsFrom,
+  };
 }
 
 export function variablesOfOptions({ env = [] }: CommonFlags): readonly NamedValue[] {

@@ -9,7 +9,7 @@ import { jsonDocument } from "../../output/json.ts";
 import { visibleLines } from "../../output/visible.ts";
 import { sendCode } from "./code/send-code.ts";
 import { withJobNumbers } from "./after-names.ts";
-import { addCommonOptions, type CommonFlags } from "./common-options.ts";
+import { addCommonOptions, addResumeOptions, type CommonFlags, type ResumeFlags } from "./common-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { placeOfFault, withOptions } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
@@ -45,7 +45,7 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     .option("--array <indexes>", ARRAY_HELP)
     .option("-f, --file <file>", FILE_HELP)
     .option("--workdir <folder>", "give each node a copy of this folder, in which the commands start");
-  bind<FileOption & SubmitFlags>(addCommonOptions(submit), async (cli, options, words) => {
+  bind<FileOption & SubmitFlags>(addResumeOptions(addCommonOptions(submit)), async (cli, options, words) => {
     const paths = options.file === undefined ? words : [options.file, ...words];
     const [only, ...others] = paths;
     if (only === undefined)
@@ -58,7 +58,7 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
   });
 }
 
-interface SubmitFlags extends CommonFlags {
+interface SubmitFlags extends CommonFlags, ResumeFlags {
   readonly array?: string;
   readonly workdir?: string;
 }

@@ -1,13 +1,18 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { NamedValue } from "../../../scheduler/model/job/job.ts";
-import { commonProperties, variablesOfOptions, type CommonFlags } from "./common-options.ts";
+import {
+  commonProperties,
+  variablesOfOptions,
+  type CommonFlags,
+  type ResumeFlags,
+} from "./common-options.ts";
 
 /**
  * The job file with the options in place of what it says. A file that cannot be read stays as it is: the mesh says what
  * is wrong with it.
  */
-export async function withOptions(jobFile: string, flags: CommonFlags): Promise<string> {
+export async function withOptions(jobFile: string, flags: CommonFlags & ResumeFlags): Promise<string> {
   const properties = defined(commonProperties(flags));
   const variables = variablesOfOptions(flags);
   if (Object.keys(properties).length === 0 && variables.length === 0) return jobFile;
@@ -48,6 +53,9 @@ function withVariables(given: unknown, own: readonly NamedValue[]): unknown {
 
 /** The place of a fault in a job file: the option, if the value came from there. */
 export function placeOfFault(path: string, typed: object): string {
-  const [, property = ""] = /^(?:properties\.)?(name|workspace|after|array)\b/.exec(path) ?? [];
-  return Object.hasOwn(typed, property) ? `--${property}` : path;
+  const [, property = ""] =
+    /^(?:properties\.)?(name|workspace|after|array|checkpoint|resumeArgs|onTimeLimit|inputsFrom)\b/.exec(
+      path,
+    ) ?? [];
+  return Object.hasOwn(typed, property) ? `--${property.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : path;
 }

@@ -6,6 +6,7 @@ import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { attendState } from "../job/attend-state.ts";
 import { commandLineOf } from "./command-line.ts";
+import { addResumeOptions, type ResumeFlags } from "./common-options.ts";
 import { copyLogs } from "../job/copy-logs.ts";
 import { describeEnd } from "../job/describe-job.ts";
 import { withJobNumbers } from "./after-names.ts";
@@ -20,7 +21,7 @@ import { ownSecrets } from "./own-secrets.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 
-export interface RunFlags extends JobFlags {
+export interface RunFlags extends JobFlags, ResumeFlags {
   readonly nodes?: string;
   readonly mpi?: true;
   readonly processes?: string;
@@ -46,7 +47,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .option("-d, --detach", "print the job's number, and leave it running")
     .option("--upload", "give its nodes a copy of the folder, in which the command starts")
     .option("--no-upload", "never do that (default: when the command names files that not all nodes have)");
-  bind<RunFlags>(addJobOptions(command), async (cli, options, words) => {
+  bind<RunFlags>(addResumeOptions(addJobOptions(command)), async (cli, options, words) => {
     const { workdir: _, ...others } = options;
     const document = jobDocument(others, words);
     return withMesh(cli, options, async (mesh) => {

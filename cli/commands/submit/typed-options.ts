@@ -23,6 +23,10 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["nodeCount", "--nodes"],
   ["commandLine", COMMAND],
   ["launch", COMMAND],
+  ["checkpoint", "--checkpoint"],
+  ["resumeArgs", "--resume-args"],
+  ["onTimeLimit", "--on-time-limit"],
+  ["inputsFrom", "--inputs-from"],
   ["gpu", "--gpu"],
   ["pool", "--pool"],
   ["workspace", "--workspace"],
@@ -43,7 +47,9 @@ export function faultsOfOptions(faults: readonly Fault[], typed: object): readon
   const named = faults.map(({ path, found, allowed }) => {
     const names = path.split(/[.[\]]+/);
     const option = OPTIONS.find(([property]) => names.includes(property))?.[1];
-    const text = texts.get(option?.slice(2) ?? "");
+    const text = texts.get(
+      option?.slice(2).replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase()) ?? "",
+    );
     // One option makes two properties: `--nodes 2:4`.
     const range = `--nodes ${String(texts.get("nodes"))}`;
     const fault = {

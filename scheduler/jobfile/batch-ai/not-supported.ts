@@ -15,12 +15,18 @@ export interface NotSupported {
  * What keeps this job from running; empty if it can. Our command line fills in the numbers of jobs, and Batch AI's did
  * so with the storage account, which its recipes leave open.
  */
-export function notSupportedYet({ volumes = {}, after = [] }: NormalisedJob): readonly NotSupported[] {
-  const named = after.flatMap((text, nth) => {
-    const job = namedDependency(text);
-    const instead = "the number of that job, which gpumesh job submit finds";
-    return job === null ? [] : [{ path: `after[${nth}]`, reason: job.name, instead }];
-  });
+export function notSupportedYet({
+  volumes = {},
+  after = [],
+  inputsFrom = [],
+}: NormalisedJob): readonly NotSupported[] {
+  const named = Object.entries({ after, inputsFrom }).flatMap(([property, jobs]) =>
+    jobs.flatMap((text, nth) => {
+      const job = namedDependency(text);
+      const instead = "the number of that job, which gpumesh job submit finds";
+      return job === null ? [] : [{ path: `${property}[${nth}]`, reason: job.name, instead }];
+    }),
+  );
   const open = Object.entries(volumes)
     .filter(([, { url }]) => url?.includes(accountPlaceholder))
     .map(([path]) => ({
@@ -40,6 +46,6 @@ export function faultOfUnsupported({ path, reason, instead }: NotSupported): Fau
 /** The job without the volumes that cannot be mounted, and without the jobs before it. */
 export function runnablePartOf(job: NormalisedJob): NormalisedJob {
   if (notSupportedYet(job).length === 0) return job;
-  const { volumes: _, after: __, ...runnable } = job;
+  const { volumes: _, after: __, inputsFrom: ___, ...runnable } = job;
   return runnable;
 }

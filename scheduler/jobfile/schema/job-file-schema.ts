@@ -8,7 +8,7 @@ import { labelAllowed, labelPattern } from "../../model/node/node-label.ts";
 import { stopGraceSecondsMax } from "../../model/job/time-limits.ts";
 import { resultCopiesMax } from "../../model/schema-words.ts";
 import { arrayTextLengthMax } from "../array-syntax.ts";
-import { dependencyAllowed, dependencyPattern } from "../dependency.ts";
+import { dependencyAllowed, dependencyPattern, jobAllowed, jobPattern } from "../dependency.ts";
 import { gpuAllowed, gpuPattern } from "../gpu-syntax.ts";
 import {
   alternativesMax,
@@ -36,6 +36,7 @@ import {
 } from "./resource-schema.ts";
 import {
   absolutePath,
+  anyPath,
   duration,
   filledText,
   list,
@@ -115,6 +116,14 @@ const changeable = [
 ];
 const alternative = record(Object.fromEntries(changeable.map((name) => [name, z.unknown().optional()])));
 const alternatives = `a list of at most ${alternativesMax} alternatives`;
+
+const checkpointSettings = record({
+  path: filledText("the checkpoint directory"),
+  savedBy: z
+    .enum(STEP_SAVERS, STEP_SAVERS.join(", "))
+    .describe("The nodes that touch $GPUMESH_CHECKPOINT_MARK after each save. Default: everyNode.")
+    .optional(),
+});
 
 const gpuAmount = `a whole number from 0 to ${gpusPerNodeMax}, or a part of one GPU in thousandths, such as 0.5`;
 
@@ -241,16 +250,24 @@ const nativeOnlyShape = {
   )
     .describe("job show reports a rank that has done nothing for this long. Default: PT10M.")
     .optional(),
-  checkpoint: record({
-    path: filledText("the folder with one entry for each saved step"),
-    savedBy: z
-      .enum(STEP_SAVERS, STEP_SAVERS.join(", "))
-      .describe("Which nodes save a part of each step. Default: everyNode.")
-      .optional(),
-  })
-    .describe(
-      "Where the job saves steps of its work. They are copied, and the next attempt begins with the newest.",
+  checkpoint: z
+    .union(
+      [anyPath("the checkpoint directory"), checkpointSettings],
+      "a directory such as out, or {path, savedBy}",
     )
+    .describe(
+      "The directory in which the job saves checkpoints. It is replicated, and restored for the next attempt.",
+    )
+    .optional(),
+  resumeArgs: filledText("arguments such as --resume last")
+    .describe("Appended to the command when a checkpoint was restored.")
+    .optional(),
+  onTimeLimit: z
+    .enum(["fail", "requeue"], "fail or requeue")
+    .describe("With requeue, a job that reaches its time limit continues from its checkpoint. Default: fail.")
+    .optional(),
+  inputsFrom: list(z.string(jobAllowed).regex(jobPattern, jobAllowed))
+    .describe("Jobs that must succeed first. Their output files are laid over the working directory.")
     .optional(),
   savesOnNotice: z
     .boolean("true or false")

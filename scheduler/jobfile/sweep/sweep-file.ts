@@ -240,8 +240,9 @@ function faultsOfSweep({ parameters, search = "grid", trials, job }: SweepFile):
   if (names.length === 0) report("parameters", "none", "one parameter or more");
   if ("name" in job)
     report("job.name", "a name", "nothing: trials are named after the sweep and their parameters");
-  if ("after" in job)
-    report("job.after", "jobs to wait for", "nothing: create the sweep when they have ended");
+  for (const name of ["after", "inputsFrom"])
+    if (name in job)
+      report(`job.${name}`, "jobs to wait for", "nothing: create the sweep when they have ended");
   if ("array" in job) report("job.array", "an array", "nothing: each trial is one job");
   if (search === "random" && trials === undefined)
     report("trials", "nothing", "how many trials to draw at random");

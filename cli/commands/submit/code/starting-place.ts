@@ -2,11 +2,12 @@ import { existsSync } from "node:fs";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
+import type { ResumeFlags } from "../common-options.ts";
 import { folderOfFiles } from "../folder-of-files.ts";
 import { filePath, shownPath } from "../file-path.ts";
 import { nodesWithout, sendCode } from "./send-code.ts";
 
-export interface PlaceFlags {
+export interface PlaceFlags extends ResumeFlags {
   /** A path from `filePath`. */
   readonly workdir?: string;
   readonly pool?: string;
@@ -27,7 +28,7 @@ export type StartingPlace =
 export async function startingPlace(
   cli: Cli,
   mesh: Mesh,
-  { workdir: typed, pool, upload }: PlaceFlags,
+  { workdir: typed, pool, upload, checkpoint, inputsFrom }: PlaceFlags,
   words: readonly string[],
 ): Promise<StartingPlace> {
   const here = process.cwd();
@@ -35,7 +36,7 @@ export async function startingPlace(
   const folder = workdir === undefined ? here : shownPath(workdir);
   // The dot makes it false for a file.
   const isHere = existsSync(`${folder}/.`);
-  if (upload === true) {
+  if (upload ?? (checkpoint ?? inputsFrom) !== undefined) {
     if (!isHere) throw new CliError(`--upload: there is no folder ${folder} on this machine`, EXIT.usage);
     return { kind: "copy", code: await sendCode(cli, mesh, folder) };
   }
