@@ -1,22 +1,31 @@
-import type { JobSpec } from "../model/job/job.ts";
-import type { Expanded, Expander } from "../model/text/expand.ts";
+import type { Expander } from "../model/text/expand.ts";
+import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
+import { isWithin } from "./layout.ts";
 
-/** The folder in which the job saves its steps; null if the mesh copies none. Each attempt has one of its own. */
+/**
+ * The job's checkpoint directory on this node; null if it has none. Outside the attempt's folder it must be shared by
+ * the nodes: a volume is, and admission has proven it for an automatic checkpoint.
+ */
 export function checkpointFolder(
-  { checkpoint }: Pick<JobSpec, "checkpoint">,
-  { attemptDir, workingDirectory }: { readonly attemptDir: string; readonly workingDirectory: string },
+  { spec: { checkpoint }, paths }: LaunchInput,
+  workingDirectory: string,
   expander: Expander,
-): Expanded | null {
+): CheckpointFolder | LaunchRefused | null {
   if (checkpoint === undefined) return null;
   const found = expander.path(checkpoint.path, "checkpoint.path");
   if (found.kind === "refused") return found;
   const whole = found.text.startsWith("/") ? found.text : `${workingDirectory}/${found.text}`;
   const segments = whole.split("/").filter((segment) => segment !== "" && segment !== ".");
   const path = `/${segments.join("/")}`;
-  if (path.startsWith(`${attemptDir}/`) && !segments.includes("..")) return { kind: "text", text: path };
+  if (!segments.includes("..") && path !== paths.attemptDir) {
+    if (isWithin(path, paths.attemptDir)) return { kind: "replicated", path };
+    const volumes = paths.mountRoot ?? paths.poolMountRoot;
+    if (checkpoint.automatic === true || (volumes !== undefined && isWithin(path, volumes)))
+      return { kind: "shared", path };
+  }
   const reason = `checkpoint.path becomes ${path}, which is not in the attempt's own folder`;
   return {
     kind: "refused",
-    reason: `${reason}: write $GPUMESH_JOB_TEMP/steps, and let the job save in $GPUMESH_CHECKPOINT_DIR`,
+    reason: `${reason}: write $GPUMESH_JOB_TEMP/checkpoints, and let the job save in $GPUMESH_CHECKPOINT_DIR`,
   };
 }

@@ -7,8 +7,8 @@ import { rankCount } from "../model/job/ranks.ts";
 import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
-import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
-import { codeFolderName, dataFolderOf, layoutOf } from "./layout.ts";
+import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
+import { codeFolderName, dataFolderOf, hasCodeFolder, layoutOf } from "./layout.ts";
 import type { Layout } from "./layout.ts";
 import { mpiEnvironment } from "./mpi.ts";
 import { ncclEnvironment } from "./nccl.ts";
@@ -29,6 +29,7 @@ export interface NodeEnvironment {
   readonly folders: readonly string[];
   readonly logDirectory: string;
   readonly workingDirectory: string;
+  readonly checkpoint: CheckpointFolder | null;
   readonly expander: Expander;
 }
 
@@ -112,17 +113,15 @@ function assemble(
   }
   const logs = directories[logVariable];
   if (logs === undefined) throw new Error("Every job has a folder for its output files");
-  const ownFolder =
-    spec.code === undefined ? "$GPUMESH_ATTEMPT_DIR" : `$GPUMESH_ATTEMPT_DIR/${codeFolderName}`;
+  const ownFolder = hasCodeFolder(spec) ? `$GPUMESH_ATTEMPT_DIR/${codeFolderName}` : "$GPUMESH_ATTEMPT_DIR";
   const workingDirectory = absolute(
     expand.path(spec.workingDirectory ?? ownFolder, "workingDirectory"),
     "workingDirectory",
   );
   if (workingDirectory.kind === "refused") return workingDirectory;
 
-  const place = { attemptDir: input.paths.attemptDir, workingDirectory: workingDirectory.text };
-  const checkpoints = checkpointFolder(spec, place, expand);
-  if (checkpoints?.kind === "refused") return checkpoints;
+  const checkpoint = checkpointFolder(input, workingDirectory.text, expand);
+  if (checkpoint?.kind === "refused") return checkpoint;
 
   const folders = { ...directories, ...previous };
   const length = Object.values({ ...user, ...folders }).reduce((sum, text) => sum + text.length, 0);
@@ -141,7 +140,7 @@ function assemble(
     ...(Object.fromEntries(both) as Record<string, string>),
     GPUMESH_WORKING_DIRECTORY: workingDirectory.text,
     AZ_BATCHAI_JOB_WORK_DIR: workingDirectory.text,
-    ...(checkpoints === null ? {} : { GPUMESH_CHECKPOINT_DIR: checkpoints.text }),
+    ...(checkpoint && { GPUMESH_CHECKPOINT_DIR: checkpoint.path }),
   };
   return {
     kind: "environment",
@@ -151,6 +150,7 @@ function assemble(
     shared: directories[sharedVariable] ?? null,
     logDirectory: logs,
     workingDirectory: workingDirectory.text,
+    checkpoint,
     expander: expand,
   };
 }

@@ -69,6 +69,14 @@ export interface PartLaunch {
   readonly logDirectory: string;
   /** The folder in which every command starts, including those of the remote shell. */
   readonly workingDirectory: string;
+  /** Null for a job without a checkpoint directory. */
+  readonly checkpoint: CheckpointFolder | null;
+}
+
+export interface CheckpointFolder {
+  /** A shared one outlasts the attempt and its nodes, so the mesh neither copies nor restores it. */
+  readonly kind: "replicated" | "shared";
+  readonly path: string;
 }
 
 export interface TaskLaunch {

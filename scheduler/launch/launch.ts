@@ -33,6 +33,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const layout = layoutOf(input);
   const own = [layout.jobTemp, layout.tmp, layout.mounts, layout.remote];
   const shared = node.shared === null ? [] : [node.shared];
+  const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];
   return {
     kind: "launch",
     tasks: tasksOfPart(input.spec, input.partIndex).length > 0 ? tasksOf(input, node, line.text) : [],
@@ -42,15 +43,16 @@ export function launchPart(given: LaunchInput): LaunchResult {
     check: line.check ?? null,
     ports: portsOf(input),
     environment: node.environment,
-    directories: [...own, ...shared, node.logDirectory, ...node.outputs],
+    directories: [...own, ...shared, node.logDirectory, ...node.outputs, ...checkpoints],
     files: [
       ...hostFiles(input),
       { path: layout.stopFile, content: "", mode: 0o644 },
       ...(isUnderMpirun(input.spec) ? [rankMark(input)] : []),
     ],
-    folders: node.folders,
+    folders: [...node.folders, ...checkpoints],
     logDirectory: node.logDirectory,
     workingDirectory: node.workingDirectory,
+    checkpoint: node.checkpoint,
   };
 }
 

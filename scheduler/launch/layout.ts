@@ -1,3 +1,4 @@
+import type { JobSpec } from "../model/job/job.ts";
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
 
 /** The folders and files of an attempt on one node. */
@@ -42,6 +43,17 @@ export const codeFolderName = "code";
 export const usageFolderName = "usage";
 export const setupLinkName = "setup";
 export const tmpFolderName = "tmp";
+
+/** Whether the job has a folder `code`. Without uploaded code it is empty at first. */
+export function hasCodeFolder({ code, workingDirectory, checkpoint, inputsFrom }: JobSpec): boolean {
+  const isNeeded = checkpoint?.automatic === true || inputsFrom !== undefined;
+  return code !== undefined || (workingDirectory === null && isNeeded);
+}
+
+/** Whether the path is the folder or lies below it. Both are normalised. */
+export function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}
 
 /** Where the node has its data sets. */
 export function dataFolderOf({ dataSets, attemptDir }: Pick<NodePaths, "dataSets" | "attemptDir">): string {

@@ -18,7 +18,12 @@ import type { PartContext } from "./part-context.ts";
 export interface PartPlan {
   readonly handle: PartHandle;
   readonly setup: PartSetup;
+  /** With the daemon's own paths. */
   readonly launch: LaunchResult;
+  /** The same with the paths that the job's processes see. Commands start from this one. */
+  readonly jobLaunch: LaunchResult;
+  /** The checkpoint directory by the daemon's own path; null if none is replicated. */
+  readonly checkpointDir: string | null;
   /** The uid of its user; null for the daemon's own. */
   readonly owner: number | null;
   /** Where its user has the results of set-ups, by the path that jobs see. */
@@ -91,7 +96,20 @@ export function planPart(
     },
   };
   const outputs = partIndex === 0 ? spec.outputDirectories.map(({ id }) => id) : [];
-  return { handle, setup, launch, owner, setups, volumes, mountRoot, outputs };
+  const checkpoint = launch.kind === "launch" ? launch.checkpoint : null;
+  const checkpointDir = checkpoint?.kind === "replicated" ? checkpoint.path : null;
+  return {
+    handle,
+    setup,
+    launch,
+    jobLaunch: launch,
+    checkpointDir,
+    owner,
+    setups,
+    volumes,
+    mountRoot,
+    outputs,
+  };
 }
 
 /** Those of the job and its pool, and the folder of the first node that this one shares. */
