@@ -1,19 +1,21 @@
 import { constants } from "node:fs";
 import { chown, mkdir, readdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { status } from "@grpc/grpc-js";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import { filesBelow } from "../../agent/output/job-files.ts";
 import { openOutput } from "../../agent/output/output-file.ts";
+import { CallError } from "../../api/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
 import { resultsKey } from "../../mesh/preferred.ts";
 import { untar } from "../untar.ts";
 
 const UNPACK = "umask 077; tar -x --no-same-owner --no-same-permissions -f -";
-const FOLDER_NAME = /^(?:code|logs|work|outputs\/\w{1,64})$/;
+const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
 const NODE_NAME = /^[\w][-.\w]{0,252}$/;
 const PIECE_BYTES = 262_144;
 
@@ -98,12 +100,14 @@ export class KeptResults {
   }
 
   #placeOf({ name, ...part }: ResultsFolder__Output): string {
-    if (!FOLDER_NAME.test(name)) throw new Error(`${JSON.stringify(name)} is no folder of a job`);
+    if (!FOLDER_NAME.test(name))
+      throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(name)} is no folder of a job`);
     return join(this.#folderOf(part), name);
   }
 
   #folderOf({ jobId, attempt, node }: PartOfJob): string {
-    if (!NODE_NAME.test(node)) throw new Error(`${JSON.stringify(node)} is not the name of a node`);
+    if (!NODE_NAME.test(node))
+      throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(node)} is not the name of a node`);
     return join(this.#folder, resultsKey(jobId, attempt, node));
   }
 }

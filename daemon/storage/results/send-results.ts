@@ -1,15 +1,15 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { status } from "@grpc/grpc-js";
 import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
-import type { MadeResults, WrittenFolder } from "../../agent/part/job-storage.ts";
-import { systemPath } from "../../executor/processes/system-programs.ts";
-import { asUser, runAs } from "../../executor/run-as.ts";
+import type { MadeResults } from "../../agent/part/job-storage.ts";
+import { CallError } from "../../api/call-error.ts";
 import { files } from "../../files/files.ts";
 import type { Directory } from "../../mesh/directory.ts";
 import type { Peers, PeerLine } from "../../mesh/peers.ts";
 import { preferred, resultsKey } from "../../mesh/preferred.ts";
+import { messageOf } from "../bring-code.ts";
+import { packFolder, UnreadableResults } from "./archive.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** For so long nodes are asked again, for example while all are restarted. */
@@ -17,90 +17,93 @@ const TRY_MS_MAX = 600_000;
 const TRY_EVERY_MS = 5_000;
 const FAULTS_NAMED_MAX = 3;
 
-const PACK = `find . \\( -type f -o -type l \\) "$@" -print0 |
-  tar -c --format=posix --null --no-recursion -T - -f -`;
-
 interface Mesh {
   readonly self: string;
   readonly directory: Directory;
   readonly peers: Peers;
 }
 
-/** Copies what a job has written here to other nodes. Returns why that cannot be done, or null. */
-export async function sendResults(mesh: Mesh, made: MadeResults): Promise<string | null> {
-  const { self, directory, peers } = mesh;
-  const wanted = made.keep - 1;
+/**
+ * Copies what a job has written here to other nodes. Returns why that cannot be done, or null. Retries only while
+ * enough nodes are left that may still take a copy.
+ */
+export async function sendResults(
+  { self, directory, peers }: Mesh,
+  made: MadeResults,
+): Promise<string | null> {
   const until = performance.now() + TRY_MS_MAX;
-  const keepers = new Set<string>();
+  const holders = new Set([self]);
+  const refusing = new Set<string>();
+  const faults = new Map<string, string>();
   for (;;) {
-    const faults: string[] = [];
-    const others = directory.members().filter(({ name, address }) => name !== self && address !== "");
-    const names = others.map(({ name }) => name);
-    for (const name of preferred(names, resultsKey(made.job, made.attempt, self))) {
-      if (keepers.size >= wanted) return null;
-      if (keepers.has(name)) continue;
-      const line = peers.line(name);
-      const fault = line === null ? "its address is not known" : await sendAll(line, self, made);
-      if (fault === null) keepers.add(name);
-      else faults.push(`${name}: ${fault}`);
+    const names = directory.members().flatMap(({ name, address }) => (address === "" ? [] : name));
+    const isCandidate = (name: string): boolean => !holders.has(name) && !refusing.has(name);
+    for (const name of preferred(names.filter(isCandidate), resultsKey(made.job, made.attempt, self))) {
+      try {
+        await sendPart(peers.line(name), self, made);
+        faults.delete(name);
+        if (holders.add(name).size >= made.keep) return null;
+      } catch (error) {
+        if (error instanceof UnreadableResults)
+          return `its results cannot be read (outputs.keep): ${error.message}`;
+        if (error instanceof CallError && error.code === status.INVALID_ARGUMENT) refusing.add(name);
+        faults.set(name, `${name}: ${messageOf(error)}`);
+      }
     }
-    if (keepers.size >= wanted) return null;
-    if (performance.now() > until) {
-      const why = faults.slice(0, FAULTS_NAMED_MAX).join("; ") || "the mesh has no other node";
-      return `its results are on ${keepers.size + 1} of ${made.keep} nodes (outputs.keep): ${why}`;
-    }
+    const why = [...faults.values()].slice(0, FAULTS_NAMED_MAX).join("; ") || "the mesh has no other node";
+    const canPass = holders.size + names.filter(isCandidate).length >= made.keep;
+    if (!canPass || performance.now() > until)
+      return `its results are on ${holders.size} of ${made.keep} nodes (outputs.keep): ${why}`;
     await sleep(TRY_EVERY_MS, undefined, { ref: false });
   }
 }
 
-/** Returns what went wrong, or null. */
-async function sendAll(line: PeerLine, node: string, made: MadeResults): Promise<string | null> {
-  const { job: jobId, attempt } = made;
-  for (const folder of made.folders) {
-    if ((await files.look(folder.path)) === null) continue;
-    const fault = await send(line, { jobId, attempt, node, name: folder.name }, folder, made);
-    if (fault !== null) return fault;
+/** Copies the folders that a job has written on `node` to one other daemon. */
+async function sendPart(
+  line: PeerLine | null,
+  node: string,
+  { job: jobId, attempt, folders, user, onBytes }: MadeResults,
+): Promise<void> {
+  if (line === null) throw new Error("its address is not known");
+  for (const folder of folders) {
+    const { name, path } = folder;
+    if ((await files.look(path)) === null) continue;
+    try {
+      await sendArchive(line, { jobId, attempt, node, name }, packFolder(folder, user), onBytes);
+    } catch (error) {
+      // Daemons before format 3 refuse the usage log, and no job should fail for it.
+      if (name !== "usage") throw error;
+    }
   }
-  return null;
 }
 
-async function send(
+async function sendArchive(
   line: PeerLine,
-  name: ResultsFolder,
-  { path, newerThan }: WrittenFolder,
-  { user, onBytes }: MadeResults,
-): Promise<string | null> {
-  const as = runAs(user);
-  if (as.kind === "refused") return as.reason;
-  const argv = ["/bin/sh", "-c", PACK, "sh", ...(newerThan === undefined ? [] : ["-cnewer", newerThan])];
-  const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
-  const env = { PATH: systemPath, LC_ALL: "C" };
-  const child = spawn(program, words, { cwd: path, env, stdio: ["ignore", "pipe", "pipe"] });
-  const said = text(child.stderr);
-  const exit = once(child, "exit") as Promise<[number | null]>;
-  const answer = Promise.withResolvers<string | null>();
-  const call = line.peer.keepResults((error) => answer.resolve(error === null ? null : error.details));
+  folder: ResultsFolder,
+  archive: AsyncIterable<Buffer>,
+  onBytes: (bytes: number) => void,
+): Promise<void> {
+  const answer = Promise.withResolvers<CallError | null>();
+  const call = line.peer.keepResults((error) =>
+    answer.resolve(error && new CallError(error.code, error.details)),
+  );
   try {
-    call.write({ folder: name });
-    for await (const data of child.stdout as AsyncIterable<Buffer>) {
+    call.write({ folder });
+    for await (const data of archive) {
       onBytes(data.length);
       if (call.write({ data })) continue;
-      const signal = AbortSignal.timeout(IDLE_MS_MAX);
-      const taken = once(call, "drain", { signal }).then(
-        () => true,
-        () => false,
+      const taken = once(call, "drain", { signal: AbortSignal.timeout(IDLE_MS_MAX) }).then(
+        () => "taken" as const,
+        () => new Error(`it took nothing for ${IDLE_MS_MAX / 1_000} s`),
       );
       // The other node may refuse before it has everything.
-      const isTaken = await Promise.race([taken, answer.promise]);
-      if (isTaken === false) return `it took nothing for ${IDLE_MS_MAX / 1_000} s`;
-      if (isTaken !== true) return isTaken ?? "it ended the call early";
+      const outcome = await Promise.race([taken, answer.promise]);
+      if (outcome !== "taken") throw outcome ?? new Error("it ended the call early");
     }
-    const [code] = await exit;
-    if (code !== 0) return (await said).split("\n", 1)[0] || `tar ended with code ${code}`;
     call.end();
-    return await answer.promise;
+    const refusal = await answer.promise;
+    if (refusal !== null) throw refusal;
   } finally {
-    child.kill("SIGKILL");
     call.cancel();
   }
 }
