@@ -1,13 +1,8 @@
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { codeFolderName, tmpFolderName } from "../../../../scheduler/launch/layout.ts";
-import { systemPath } from "../../../executor/processes/system-programs.ts";
-import { asUser, runAs } from "../../../executor/run-as.ts";
 import { unpackedMark } from "../../output/job-files.ts";
-
-const CLEAN_MS_MAX = 60_000;
+import { runScript } from "./run-script.ts";
 
 /** Leaves what the job has written into its copy of a folder, and its mark. */
 const SCRIPT = `rm -rf "$1"
@@ -26,14 +21,8 @@ export async function cleanUp(
   const code = join(attemptDir, codeFolderName);
   const tmp = join(attemptDir, tmpFolderName);
   if (!existsSync(code) && namesIn(tmp).length === 0) return;
-  const as = runAs(user);
-  if (as.kind === "refused") return;
-  const argv = ["/bin/sh", "-c", SCRIPT, "sh", tmp, code, unpackedMark(code)];
-  const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
-  const options = { env: { PATH: systemPath }, timeout: CLEAN_MS_MAX };
-  await promisify(execFile)(program, words, options).catch((error: unknown) =>
-    log(`${attemptDir} is not cleaned up: ${String(error)}`),
-  );
+  const fault = await runScript(SCRIPT, [tmp, code, unpackedMark(code)], user);
+  if (fault !== null) log(`${attemptDir} is not cleaned up: ${fault}`);
 }
 
 function namesIn(folder: string): readonly string[] {

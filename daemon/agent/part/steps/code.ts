@@ -1,19 +1,28 @@
 import { join } from "node:path";
 import { codeFolderName } from "../../../../scheduler/launch/layout.ts";
+import { unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
-import { ready, type Step } from "./step.ts";
+import { runScript } from "./run-script.ts";
+import { ready, readyUnless, type Step } from "./step.ts";
 
-/** Brings the folder that travels with the job. */
+const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
+
+/** Brings the folder that travels with the job, or makes an empty one for a job that needs a folder of its own. */
 export function codeOf({ storage }: Pick<PartContext, "storage">, { handle, setup }: PartPlan): Step {
   /** Null while none is on its way. */
   let bytes: number | null = null;
   const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
   return {
-    begin: async ({ spec: { code }, attempt }, signal) => {
-      if (code === undefined) return ready;
-      const gang = attempt.parts.map(({ node }) => node);
+    begin: async ({ spec, attempt }, signal) => {
+      const { code } = spec;
       const folder = join(handle.dir, codeFolderName);
+      if (code === undefined) {
+        const needsFolder = spec.checkpoint?.automatic === true || spec.inputsFrom !== undefined;
+        if (!needsFolder || spec.workingDirectory !== null) return ready;
+        return readyUnless(await runScript(MAKE_EMPTY, [folder, unpackedMark(folder)], setup.user));
+      }
+      const gang = attempt.parts.map(({ node }) => node);
       bytes = 0;
       try {
         return await storage.bringCode({ code, gang, folder, user: setup.user, onBytes }, signal);
