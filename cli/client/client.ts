@@ -14,8 +14,6 @@ import type { ListSharesReply__Output } from "../../proto/gen/gpumesh/v1/ListSha
 import type { Quota__Output } from "../../proto/gen/gpumesh/v1/Quota.ts";
 import type { Share__Output } from "../../proto/gen/gpumesh/v1/Share.ts";
 import type { Sweep__Output } from "../../proto/gen/gpumesh/v1/Sweep.ts";
-import type { SubmitJobReply__Output } from "../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
-import type { SubmitJobsReply__Output } from "../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
 import type { Fault } from "../../scheduler/model/fault.ts";
 import { Connection } from "./connection.ts";
@@ -34,6 +32,7 @@ import { poolCalls, type PoolCalls } from "./calls/pool-calls.ts";
 import { dataCalls, type DataCalls } from "./calls/data-calls.ts";
 import { removalCalls, type RemovalCalls } from "./calls/removal-calls.ts";
 import { secretCalls, type SecretCalls } from "./calls/secret-calls.ts";
+import { submitCalls, type SubmitCalls, type SubmitOptions } from "./calls/submit-calls.ts";
 import { subscriptionCalls, type SubscriptionCalls } from "./calls/subscription-calls.ts";
 import { sweepCalls, type SweepCalls } from "./calls/sweep-calls.ts";
 import { jobPages, type JobList, type JobsOptions } from "./job-pages.ts";
@@ -59,6 +58,7 @@ export type { JobList, JobsOptions } from "./job-pages.ts";
 export type { DrainOptions, ReserveOptions } from "./calls/node-calls.ts";
 export type { LogPiece, LogStreamName } from "./log-piece.ts";
 export type { EndedJobsOptions, FreedRoom } from "./calls/removal-calls.ts";
+export type { RerunOptions, SubmitOptions, Submitted, SubmittedTogether } from "./calls/submit-calls.ts";
 export type { SubmittedSweep, SweepList } from "./calls/sweep-calls.ts";
 export { MeshUnreachable, type TriedAddress } from "./mesh-unreachable.ts";
 export type { CommandOptions, ExecOptions, UserCommand } from "./user-command.ts";
@@ -100,27 +100,6 @@ export interface ConnectOptions {
   readonly signal?: AbortSignal;
 }
 
-export type Submitted =
-  | { readonly kind: "submitted"; readonly jobId: number }
-  /** All faults of the job file. Nothing was queued. */
-  | { readonly kind: "faults"; readonly faults: readonly Fault[] };
-
-/** One job of several that were submitted together. */
-export type SubmittedTogether =
-  | Submitted
-  /** The job has no faults. It was not queued because another one has faults. */
-  | { readonly kind: "heldBack" };
-
-export interface SubmitOptions {
-  readonly requestId?: string;
-  /** One job for each of these indexes, e.g. `0-999%50`, instead of the job file's `array`. */
-  readonly array?: string;
-  /** Values, by name, for the secrets that have no value in the job file. */
-  readonly secrets?: Readonly<Record<string, string>>;
-  /** A folder as a tar file, from `putContent`. Each node gets a copy, in which the job's commands start. */
-  readonly code?: StoredContent;
-}
-
 /** A limit that is left out stays as it is; null removes it. */
 export interface QuotaLimits {
   /** Give a workspace or a user. */
@@ -150,6 +129,7 @@ export interface Mesh
     PoolCalls,
     RemovalCalls,
     SecretCalls,
+    SubmitCalls,
     SubscriptionCalls,
     SweepCalls {
   readonly meshId: string;
@@ -157,15 +137,6 @@ export interface Mesh
   readonly user: string;
   /** `host:port` of the daemon that is asked next. After a call that succeeded, it is the one that has answered. */
   readonly address: string;
-  /** Queues a job. All tries carry the same request id (8 to 64 of `[A-Za-z0-9-]`), so the job is queued only once. */
-  submit(jobFile: string, options?: SubmitOptions): Promise<Submitted>;
-  /**
-   * Queues 1 to 1000 jobs with one call, with at most 3 MiB of job files: all of them, or none if one has faults. The
-   * answers are in the order of the jobs. A job without a request id gets one here.
-   */
-  submitAll(
-    jobs: readonly (Pick<SubmitOptions, "requestId" | "secrets" | "code"> & { readonly jobFile: string })[],
-  ): Promise<readonly SubmittedTogether[]>;
   job(id: number): Promise<Job>;
   /** Sets what the jobs of a workspace may hold of a pool at one time. */
   setQuota(quota: QuotaLimits, options?: { readonly requestId?: string }): Promise<void>;
@@ -263,24 +234,6 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       return connection.address;
     },
     job,
-    async submit(jobFile, { requestId = randomUUID(), ...options } = {}) {
-      const request = { requestId, jobFile, ...options };
-      const reply = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
-        api.submitJob(request, call, done),
-      );
-      return submitted(reply);
-    },
-    async submitAll(jobs) {
-      const request = {
-        jobs: jobs.map(({ requestId = randomUUID(), ...job }) => ({ requestId, ...job })),
-      };
-      const reply = await connection.unary<SubmitJobsReply__Output>((api, call, done) =>
-        api.submitJobs(request, call, done),
-      );
-      return reply.jobs.map((job) =>
-        job.jobId === 0 && job.faults.length === 0 ? { kind: "heldBack" } : submitted(job),
-      );
-    },
     async setQuota({ workspace = "", user = "", pool, gpus, jobs }, { requestId = randomUUID() } = {}) {
       const request = {
         requestId,
@@ -321,6 +274,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     ...poolCalls(connection),
     ...removalCalls(connection),
     ...secretCalls(connection),
+    ...submitCalls(connection),
     ...subscriptionCalls(connection),
     ...sweepCalls(connection),
     why: (jobId) => connection.unary<Explanation>((api, call, done) => api.explainJob({ jobId }, call, done)),
@@ -374,8 +328,4 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     execOnNode: (node, options) => new StreamedCommand(connection, { node }, options),
     close: () => connection.close(),
   };
-}
-
-function submitted({ jobId, faults }: SubmitJobReply__Output): Submitted {
-  return faults.length > 0 ? { kind: "faults", faults } : { kind: "submitted", jobId };
 }

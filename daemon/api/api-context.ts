@@ -70,9 +70,9 @@ export function authorityKeyOf(store: Store): string {
   throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
 }
 
-/** Throws a CallError while some nodes are too old for jobs with code, set-ups or volumes: they would miss these. */
-export function needFormat(context: Pick<ApiContext, "store">, what: string): void {
-  if ((storeOf(context).view().mesh?.format ?? 0) >= STORAGE_FORMAT) return;
+/** Throws a CallError while some nodes are too old for a feature that came with `format`: they would miss it. */
+export function needFormat(context: Pick<ApiContext, "store">, what: string, format = STORAGE_FORMAT): void {
+  if ((storeOf(context).view().mesh?.format ?? 0) >= format) return;
   throw new CallError(
     status.FAILED_PRECONDITION,
     `some nodes run an older gpumesh, which cannot ${what}: upgrade them first`,

@@ -115,6 +115,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
     ...options.localCalls,
     SubmitJob: unary("submitJob", (api, ...rest) => api.submitJob(...rest)),
     SubmitJobs: unary("submitJobs", (api, ...rest) => api.submitJobs(...rest)),
+    ResumeJob: unary("resumeJob", (api, ...rest) => api.resumeJob(...rest)),
     ResubmitJob: unary("resubmitJob", (api, ...rest) => api.resubmitJob(...rest)),
     CancelJob: unary("cancelJob", (api, ...rest) => api.cancelJob(...rest)),
     NoteCheckpoint: (call, callback) => {

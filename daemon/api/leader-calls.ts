@@ -28,7 +28,7 @@ import { createJoinToken, listJoinTokens, revokeJoinToken } from "./token-calls.
 import { findEndedJobs, getLeftovers, removeJobs, settledJobs } from "./jobs/removal-calls.ts";
 import { removeNode } from "./nodes/remove-node.ts";
 import { configureMesh, listVoters, setVote, transferLeader } from "./nodes/voter-calls.ts";
-import { resubmitJob } from "./jobs/resubmit-job.ts";
+import { resubmitJob, resumeJob } from "./jobs/resubmit-job.ts";
 import { watchMesh } from "./watch-mesh.ts";
 import { watchJob } from "./jobs/watch-job.ts";
 
@@ -132,4 +132,5 @@ const unaryCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "
   stopSweep,
   resubmitSweep,
   resubmitJob,
+  resumeJob,
 });

@@ -52,6 +52,7 @@ import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Outp
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from './gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from './gpumesh/v1/GetUsageRequest.ts';
+import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
@@ -129,6 +130,7 @@ import type { PoolPlan as _gpumesh_v1_PoolPlan, PoolPlan__Output as _gpumesh_v1_
 import type { Provider as _gpumesh_v1_Provider, Provider__Output as _gpumesh_v1_Provider__Output } from './gpumesh/v1/Provider.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from './gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from './gpumesh/v1/PutContentOutput.ts';
+import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from './gpumesh/v1/PythonEnvironment.ts';
 import type { Quota as _gpumesh_v1_Quota, Quota__Output as _gpumesh_v1_Quota__Output } from './gpumesh/v1/Quota.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
@@ -144,6 +146,7 @@ import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gp
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from './gpumesh/v1/ResubmitJobRequest.ts';
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
+import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
 import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiTokenReply__Output as _gpumesh_v1_RevokeApiTokenReply__Output } from './gpumesh/v1/RevokeApiTokenReply.ts';
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from './gpumesh/v1/RevokeApiTokenRequest.ts';
@@ -256,6 +259,7 @@ export interface ProtoGrpcType {
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GetUsageReply: MessageTypeDefinition<_gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageReply__Output>
       GetUsageRequest: MessageTypeDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageRequest__Output>
+      GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
@@ -334,6 +338,7 @@ export interface ProtoGrpcType {
       Provider: MessageTypeDefinition<_gpumesh_v1_Provider, _gpumesh_v1_Provider__Output>
       PutContentInput: MessageTypeDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentInput__Output>
       PutContentOutput: MessageTypeDefinition<_gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentOutput__Output>
+      PythonEnvironment: MessageTypeDefinition<_gpumesh_v1_PythonEnvironment, _gpumesh_v1_PythonEnvironment__Output>
       Quota: MessageTypeDefinition<_gpumesh_v1_Quota, _gpumesh_v1_Quota__Output>
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>
@@ -349,6 +354,7 @@ export interface ProtoGrpcType {
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
       ResubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_ResubmitJobRequest__Output>
       ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
+      ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>
       ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
       RevokeApiTokenReply: MessageTypeDefinition<_gpumesh_v1_RevokeApiTokenReply, _gpumesh_v1_RevokeApiTokenReply__Output>
       RevokeApiTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenRequest__Output>

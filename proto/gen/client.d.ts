@@ -1567,6 +1567,60 @@ interface SecretCalls {
   /** All secrets, without their values. */
   secrets(): Promise<readonly KeptSecret__Output[]>;
 }
+type Submitted = {
+  readonly kind: "submitted";
+  readonly jobId: number;
+} |
+/** All faults of the job file. Nothing was queued. */
+{
+  readonly kind: "faults";
+  readonly faults: readonly Fault[];
+};
+/** One job of several that were submitted together. */
+type SubmittedTogether = Submitted |
+/** The job has no faults. It was not queued because another one has faults. */
+{
+  readonly kind: "heldBack";
+};
+interface SubmitOptions {
+  readonly requestId?: string;
+  /** One job for each of these indexes, e.g. `0-999%50`, instead of the job file's `array`. */
+  readonly array?: string;
+  /** Values, by name, for the secrets that have no value in the job file. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** A folder as a tar file, from `putContent`. Each node gets a copy, in which the job's commands start. */
+  readonly code?: Content__Output;
+  /** The checkout from which the job is submitted; `dirty` if it has uncommitted changes. */
+  readonly git?: {
+    readonly commit: string;
+    readonly dirty?: boolean;
+  };
+  /** The environment on its nodes in which the job runs, unless it has a container or `setup`. */
+  readonly pythonEnvironment?: {
+    readonly kind: "conda" | "venv";
+    readonly prefix: string;
+  };
+}
+interface RerunOptions {
+  readonly requestId?: string;
+  /** Start from the last checkpoint of the earlier job, which has ended, and with its paths. */
+  readonly resume?: boolean;
+  /** Shell words that replace the job's `resumeArgs`. Implies `resume`. */
+  readonly resumeArgs?: string;
+}
+interface SubmitCalls {
+  /** Queues a job. All tries carry the same request id (8 to 64 of `[A-Za-z0-9-]`), so the job is queued only once. */
+  submit(jobFile: string, options?: SubmitOptions): Promise<Submitted>;
+  /**
+   * Queues 1 to 1000 jobs with one call, with at most 3 MiB of job files: all of them, or none if one has faults. The
+   * answers are in the order of the jobs. A job without a request id gets one here.
+   */
+  submitAll(jobs: readonly (Omit<SubmitOptions, "array"> & {
+    readonly jobFile: string;
+  })[]): Promise<readonly SubmittedTogether[]>;
+  /** Queues a new job like an earlier one, with the same code, secrets and data. */
+  rerun(id: number, options?: RerunOptions): Promise<Submitted>;
+}
 /** Who is told of which events. */
 interface SubscriptionWish {
   /** Kinds as in `MeshEvent`, or their groups: `job`, `node`, `pool`, `mesh`. */
@@ -1727,30 +1781,6 @@ export interface ConnectOptions {
   /** Closes the connection when aborted. */
   readonly signal?: AbortSignal;
 }
-export type Submitted = {
-  readonly kind: "submitted";
-  readonly jobId: number;
-} |
-/** All faults of the job file. Nothing was queued. */
-{
-  readonly kind: "faults";
-  readonly faults: readonly Fault[];
-};
-/** One job of several that were submitted together. */
-export type SubmittedTogether = Submitted |
-/** The job has no faults. It was not queued because another one has faults. */
-{
-  readonly kind: "heldBack";
-};
-export interface SubmitOptions {
-  readonly requestId?: string;
-  /** One job for each of these indexes, e.g. `0-999%50`, instead of the job file's `array`. */
-  readonly array?: string;
-  /** Values, by name, for the secrets that have no value in the job file. */
-  readonly secrets?: Readonly<Record<string, string>>;
-  /** A folder as a tar file, from `putContent`. Each node gets a copy, in which the job's commands start. */
-  readonly code?: StoredContent;
-}
 /** A limit that is left out stays as it is; null removes it. */
 export interface QuotaLimits {
   /** Give a workspace or a user. */
@@ -1766,21 +1796,12 @@ export interface QuotaLimits {
  * call, with `MeshUnreachable` if no daemon could carry it out in time, and with the signal's reason if a signal was
  * aborted.
  */
-export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubscriptionCalls, SweepCalls {
+export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
   readonly meshId: string;
   /** The name by which the mesh knows the caller, as in `Job.submittedBy`. */
   readonly user: string;
   /** `host:port` of the daemon that is asked next. After a call that succeeded, it is the one that has answered. */
   readonly address: string;
-  /** Queues a job. All tries carry the same request id (8 to 64 of `[A-Za-z0-9-]`), so the job is queued only once. */
-  submit(jobFile: string, options?: SubmitOptions): Promise<Submitted>;
-  /**
-   * Queues 1 to 1000 jobs with one call, with at most 3 MiB of job files: all of them, or none if one has faults. The
-   * answers are in the order of the jobs. A job without a request id gets one here.
-   */
-  submitAll(jobs: readonly (Pick<SubmitOptions, "requestId" | "secrets" | "code"> & {
-    readonly jobFile: string;
-  })[]): Promise<readonly SubmittedTogether[]>;
   job(id: number): Promise<Job>;
   /** Sets what the jobs of a workspace may hold of a pool at one time. */
   setQuota(quota: QuotaLimits, options?: {
@@ -1870,4 +1891,4 @@ export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, Fi
 }
 /** Reads the context and makes a client for its mesh. The first call connects. Rejects with `ContextError`. */
 export declare function connectMesh(options?: ConnectOptions): Promise<Mesh>;
-export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, ReserveOptions, SubmittedSweep, SweepList, TriedAddress, UserCommand };
+export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, TriedAddress, UserCommand };

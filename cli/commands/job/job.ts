@@ -19,13 +19,15 @@ import { addJobLogsCommand } from "./job-logs.ts";
 import { jobTable } from "./job-table.ts";
 import { jobsShown, LIMIT_OPTION, noteMore } from "./jobs-shown.ts";
 import { lastWords } from "./last-words.ts";
+import { addRerunCommand } from "./rerun.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
 
-/** `gpumesh job validate|layout|submit|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|cancel|remove` */
+/** `gpumesh job validate|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
   const group = program.command("job").description("submit, follow and end jobs");
   addJobFileCommands(group, bind);
+  addRerunCommand(group, bind);
   addLayoutCommand(group, bind);
   addListCommand(group, bind);
   addShowCommand(group, bind);

@@ -1,42 +1,110 @@
 import { status } from "@grpc/grpc-js";
 import type { ResubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResubmitJobRequest.ts";
+import type { ResumeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeJobRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
+import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
+import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import { retainedUntil } from "../../../scheduler/model/job/retention.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secret.ts";
+import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { seal, unseal } from "../../security/sealing.ts";
-import { authorityKeyOf, checkRequestId, freshStore, type ApiContext } from "../api-context.ts";
+import type { Store } from "../../store/store.ts";
+import { authorityKeyOf, checkRequestId, freshStore, needFormat, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { findAny } from "./job-calls.ts";
 import { judge, queue } from "./submit-calls.ts";
 
-/** Queues a new job like an earlier one. It is judged like any other. */
-export async function resubmitJob(
+/** Queues a new job like an earlier one, which starts from scratch. */
+export function resubmitJob(
+  context: ApiContext,
+  request: ResubmitJobRequest__Output,
+  user: string,
+): Promise<SubmitJobReply> {
+  return rerun(context, request, user, () => ({}));
+}
+
+/** Queues a new job like an earlier one, which starts from that job's checkpoint. `apply` checks that it has one. */
+export function resumeJob(
+  context: ApiContext,
+  request: ResumeJobRequest__Output,
+  user: string,
+): Promise<SubmitJobReply> {
+  return rerun(context, request, user, ({ id, spec }) => {
+    needFormat(context, "resume a job", 3);
+    if (spec.checkpoint === undefined) {
+      const why = `job ${id} has no checkpoint: it was submitted without --checkpoint`;
+      throw new CallError(
+        status.FAILED_PRECONDITION,
+        `${why}; to start from scratch: gpumesh job rerun ${id}`,
+      );
+    }
+    return { resumes: { job: id, first: spec.resumes?.first ?? id }, ...parseResumeArgs(request) };
+  });
+}
+
+function parseResumeArgs({ resumeArgs }: ResumeJobRequest__Output): Pick<JobSpec, "resumeArgs"> {
+  if (resumeArgs === "") return {};
+  const parsed = text("arguments for the command").safeParse(resumeArgs);
+  if (parsed.success) return { resumeArgs: parsed.data };
+  throw new CallError(status.INVALID_ARGUMENT, `--resume-args: give ${parsed.error.issues[0]?.message}`);
+}
+
+/** The new job is admitted like any other of this user. */
+async function rerun(
   context: ApiContext,
   { requestId, jobId }: ResubmitJobRequest__Output,
   user: string,
+  changes: (earlier: JobRecord) => Partial<JobSpec>,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
-  const refused = (why: string, code = status.FAILED_PRECONDITION): CallError =>
-    new CallError(code, `job ${jobId} ${why}; submit its file: gpumesh job submit`);
+  const known = store.view().madeByRequest(requestId);
+  if (known !== null) return { jobId: known, faults: [] };
   const found = findAny(store, jobId);
   if ("together" in found || found.spec.member !== undefined || found.spec.trial !== undefined)
-    throw refused("belongs to an array or a sweep");
-  if (found.removed !== undefined) throw refused("was removed");
+    throw refusal(jobId, "belongs to an array or a sweep");
+  if (found.removed !== undefined) throw refusal(jobId, "was removed");
   const earlier = await store.wholeJob(found);
-  const { after: _, ...same } = specBy(earlier.spec);
-  if (found.submittedBy !== user && secretsIn(same).some((secret) => !("kept" in secret)))
-    throw refused(`has secrets of ${found.submittedBy}`, status.PERMISSION_DENIED);
-  // A value opens only for the request that it was sealed for.
-  const key = authorityKeyOf(store);
-  const spec = withValues(same, (secret) => {
-    if ("kept" in secret) return secret;
-    const { name } = secret;
-    const value = unseal(key, { owner: earlier.requestId, name }, secret.sealed);
-    if (value === null) throw refused(`has a secret ${name} that cannot be read`);
-    return { sealed: seal(key, { owner: requestId, name }, value) };
-  });
+  if (found.submittedBy !== user && secretsIn(earlier.spec).some((secret) => !("kept" in secret)))
+    throw refusal(jobId, `has secrets of ${found.submittedBy}`, status.PERMISSION_DENIED);
+  checkRetention(store, earlier, context.now());
+  const spec = { ...standalone(reseal(store, earlier, requestId)), ...changes(earlier) };
   const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], user);
   if (judged?.kind !== "job") return { jobId: 0, faults: [...(judged?.faults ?? [])] };
   return { jobId: await queue(context, judged, user), faults: [] };
+}
+
+/** Throws a CallError if the mesh no longer keeps the job's code, or the version of a data set that the job read. */
+function checkRetention(store: Store, job: JobRecord, now: number): void {
+  if (now < retainedUntil(job)) return;
+  const { code, data = [] } = job.spec;
+  const current = new Set(store.view().mesh?.dataSets?.map(({ id }) => id));
+  const replaced = data.find(({ content }) => content !== undefined && !current.has(content.id));
+  const lost = code === undefined ? replaced && `its version of data set ${replaced.name}` : "its code";
+  if (lost !== undefined)
+    throw refusal(job.id, `is past its retention: ${lost} expired at ${formatInstant(retainedUntil(job))}`);
+}
+
+/** The job by its preferred alternative, with no tie to other jobs except those that it takes inputs from. */
+function standalone(spec: JobSpec): JobSpec {
+  const { after = [], resumes: _, ...same } = specBy(spec);
+  const inputs = after.filter(({ job }) => spec.inputsFrom?.includes(job));
+  return inputs.length === 0 ? same : { ...same, after: inputs };
+}
+
+/** A secret opens only for the request that it was sealed for. */
+function reseal(store: Store, earlier: JobRecord, requestId: string): JobSpec {
+  const key = authorityKeyOf(store);
+  return withValues(earlier.spec, (secret) => {
+    if ("kept" in secret) return secret;
+    const { name } = secret;
+    const value = unseal(key, { owner: earlier.requestId, name }, secret.sealed);
+    if (value === null) throw refusal(earlier.id, `has a secret ${name} that cannot be read`);
+    return { sealed: seal(key, { owner: requestId, name }, value) };
+  });
+}
+
+function refusal(id: number, why: string, code = status.FAILED_PRECONDITION): CallError {
+  return new CallError(code, `job ${id} ${why}; submit it anew with gpumesh run or gpumesh job submit`);
 }

@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { missingDataSets } from "../../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { deadlineFaults, feasibility } from "../../../scheduler/explain/feasibility.ts";
+import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
 import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
 import { faultOfUnsupported } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
 import { defaultWorkspace } from "../../../scheduler/jobfile/normalise.ts";
@@ -25,7 +26,9 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { mustReachAll } from "../people/reach.ts";
+import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
+import { submitterFacts } from "./submitter-facts.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -178,7 +181,8 @@ function parse(context: ApiContext, request: SubmitJobRequest__Output, placed: N
     )
       needFormat(context, "give parts of slots");
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
-    return { kind: "job", requestId, spec: { ...spec, ...code }, array: array?.array ?? null };
+    const whole = { ...spec, ...code, ...submitterFacts(context, request, spec) };
+    return { kind: "job", requestId, spec: whole, array: array?.array ?? null };
   }
   return { kind: "faults", faults: parsed.notSupportedYet.map(faultOfUnsupported) };
 }
@@ -241,6 +245,8 @@ async function judgedBy(
     const isNew = job.kind === "job" && view.madeByRequest(job.requestId) === null;
     const faults = isNew
       ? [
+          ...formatFaults(view, job.spec),
+          ...(await inputFaults(store, job.spec, user)),
           ...deadlineFaults(job.spec, now),
           ...missingSecrets(view, job.spec),
           ...missingDataSets(view, job.spec),

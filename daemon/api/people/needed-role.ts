@@ -53,6 +53,7 @@ const neededRole: Readonly<Record<Method, PersonRole>> = {
   CreateSweep: "contributor",
   StopSweep: "contributor",
   ResubmitJob: "contributor",
+  ResumeJob: "contributor",
   ResubmitSweep: "contributor",
   /** Into a job. A command on a node itself needs the role operator. */
   Tunnel: "contributor",

@@ -18,6 +18,7 @@ import { formatOf } from "../format.ts";
 import { newJob, submissionOf } from "../nodes/newcomer.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
+import { inheritedCheckpoints, missingSource } from "../source-jobs.ts";
 import type { State } from "../state.ts";
 import { enterJob, moveJob } from "../transition.ts";
 import { nameJob, whyNotNew } from "./apply-resources.ts";
@@ -30,12 +31,13 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
   const { array, spec, resource } = command;
   const taken = resource === undefined ? null : whyNotNew(state, resource);
   if (taken !== null) return taken;
-  const broken = brokenDependency(state, spec.after);
+  const broken = brokenDependency(state, spec.after) ?? missingSource(state, spec, command.at);
   if (broken !== null) return refused("impossible", broken);
   const submission = submissionOf(state, command);
   const waitsFor = openDependencies(state, spec.after);
   const waits = waitsFor === undefined ? {} : { waitsFor };
-  if (array === undefined) enterJob(state, newJob(submission, waits));
+  if (array === undefined)
+    enterJob(state, { ...newJob(submission, waits), ...inheritedCheckpoints(state, spec) });
   else state.putArray({ ...submission, ...array, ...waits, together: array.indexes, cancelled: null });
   if (resource !== undefined) nameJob(state, resource, submission.id, command.at);
   return { kind: "job", job: submission.id };

@@ -8,6 +8,7 @@ import {
   type JobSpec,
   type Submission,
 } from "../../model/job/job.ts";
+import { formatOf } from "../format.ts";
 import { nextJob } from "../numbering.ts";
 import type { StateView } from "../state-view.ts";
 
@@ -31,6 +32,8 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
   const data = spec.data.map((one) => {
     const found = mesh?.dataSets?.find(({ name }) => name === one.name);
     if (found === undefined) return one;
+    // A rerun comes with the version that the earlier job read.
+    if (formatOf({ mesh }) >= 3 && one.content !== undefined && one.content.id !== found.id) return one;
     const { id, bytes, nodes } = found;
     return { ...one, content: { id, bytes, nodes } };
   });

@@ -94,6 +94,7 @@ import type { RemovePersonReply as _gpumesh_v1_RemovePersonReply, RemovePersonRe
 import type { RemovePersonRequest as _gpumesh_v1_RemovePersonRequest, RemovePersonRequest__Output as _gpumesh_v1_RemovePersonRequest__Output } from '../../gpumesh/v1/RemovePersonRequest.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from '../../gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from '../../gpumesh/v1/ResubmitJobRequest.ts';
+import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from '../../gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from '../../gpumesh/v1/ResumeNodesRequest.ts';
 import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiTokenReply__Output as _gpumesh_v1_RevokeApiTokenReply__Output } from '../../gpumesh/v1/RevokeApiTokenReply.ts';
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from '../../gpumesh/v1/RevokeApiTokenRequest.ts';
@@ -759,14 +760,14 @@ export interface ApiClient extends grpc.Client {
   reserveNodes(argument: _gpumesh_v1_ReserveNodesRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Queues a new job like an earlier one, with its code. It waits for no other job. Not for arrays and sweeps.
+   * Queues a new job like an earlier one, with its code and data. It waits only for its inputs. Not for arrays and sweeps.
    */
   ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Queues a new job like an earlier one, with its code. It waits for no other job. Not for arrays and sweeps.
+   * Queues a new job like an earlier one, with its code and data. It waits only for its inputs. Not for arrays and sweeps.
    */
   resubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   resubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
@@ -787,6 +788,21 @@ export interface ApiClient extends grpc.Client {
   resubmitSweep(argument: _gpumesh_v1_ChangeSweepRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   resubmitSweep(argument: _gpumesh_v1_ChangeSweepRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   resubmitSweep(argument: _gpumesh_v1_ChangeSweepRequest, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The same, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
+   */
+  ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The same, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
+   */
+  resumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  resumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  resumeJob(argument: _gpumesh_v1_ResumeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  resumeJob(argument: _gpumesh_v1_ResumeJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Lets drained nodes take jobs again. Returns the same as DrainNodes.
@@ -1289,7 +1305,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ReserveNodes: grpc.handleUnaryCall<_gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply>;
   
   /**
-   * Queues a new job like an earlier one, with its code. It waits for no other job. Not for arrays and sweeps.
+   * Queues a new job like an earlier one, with its code and data. It waits only for its inputs. Not for arrays and sweeps.
    */
   ResubmitJob: grpc.handleUnaryCall<_gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply>;
   
@@ -1297,6 +1313,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * Submits the failed and cancelled trials again, then the remaining ones.
    */
   ResubmitSweep: grpc.handleUnaryCall<_gpumesh_v1_ChangeSweepRequest__Output, _gpumesh_v1_Sweep>;
+  
+  /**
+   * The same, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
+   */
+  ResumeJob: grpc.handleUnaryCall<_gpumesh_v1_ResumeJobRequest__Output, _gpumesh_v1_SubmitJobReply>;
   
   /**
    * Lets drained nodes take jobs again. Returns the same as DrainNodes.
@@ -1455,6 +1476,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ReserveNodes: MethodDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   ResubmitJob: MethodDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   ResubmitSweep: MethodDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_ChangeSweepRequest__Output, _gpumesh_v1_Sweep__Output>
+  ResumeJob: MethodDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_ResumeJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   ResumeNodes: MethodDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ResumeNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   RevokeApiToken: MethodDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenReply, _gpumesh_v1_RevokeApiTokenRequest__Output, _gpumesh_v1_RevokeApiTokenReply__Output>
   RevokeJoinToken: MethodDefinition<_gpumesh_v1_RevokeJoinTokenRequest, _gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenRequest__Output, _gpumesh_v1_RevokeJoinTokenReply__Output>

@@ -1,6 +1,8 @@
 // Original file: proto/gpumesh/v1/submit.proto
 
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
+import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from '../../gpumesh/v1/GitCommit.ts';
+import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
 
 export interface SubmitJobRequest {
   /**
@@ -23,6 +25,16 @@ export interface SubmitJobRequest {
    * The folder in which the job's commands start, as PutContent has stored it. Each node gets its own copy.
    */
   'code'?: (_gpumesh_v1_Content | null);
+  /**
+   * The checkout from which the job is submitted. Ignored until all nodes support it.
+   */
+  'git'?: (_gpumesh_v1_GitCommit | null);
+  /**
+   * The environment on its nodes in which the job runs. Ignored likewise, and for a job with a container or `setup`.
+   */
+  'pythonEnvironment'?: (_gpumesh_v1_PythonEnvironment | null);
+  '_git'?: "git";
+  '_pythonEnvironment'?: "pythonEnvironment";
 }
 
 export interface SubmitJobRequest__Output {
@@ -46,4 +58,14 @@ export interface SubmitJobRequest__Output {
    * The folder in which the job's commands start, as PutContent has stored it. Each node gets its own copy.
    */
   'code': (_gpumesh_v1_Content__Output | null);
+  /**
+   * The checkout from which the job is submitted. Ignored until all nodes support it.
+   */
+  'git'?: (_gpumesh_v1_GitCommit__Output | null);
+  /**
+   * The environment on its nodes in which the job runs. Ignored likewise, and for a job with a container or `setup`.
+   */
+  'pythonEnvironment'?: (_gpumesh_v1_PythonEnvironment__Output | null);
+  '_git'?: "git";
+  '_pythonEnvironment'?: "pythonEnvironment";
 }

@@ -1,0 +1,88 @@
+import { randomUUID } from "node:crypto";
+import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
+import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
+import type { SubmitJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
+import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Connection } from "../connection.ts";
+
+export type Submitted =
+  | { readonly kind: "submitted"; readonly jobId: number }
+  /** All faults of the job file. Nothing was queued. */
+  | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+
+/** One job of several that were submitted together. */
+export type SubmittedTogether =
+  | Submitted
+  /** The job has no faults. It was not queued because another one has faults. */
+  | { readonly kind: "heldBack" };
+
+export interface SubmitOptions {
+  readonly requestId?: string;
+  /** One job for each of these indexes, e.g. `0-999%50`, instead of the job file's `array`. */
+  readonly array?: string;
+  /** Values, by name, for the secrets that have no value in the job file. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** A folder as a tar file, from `putContent`. Each node gets a copy, in which the job's commands start. */
+  readonly code?: StoredContent;
+  /** The checkout from which the job is submitted; `dirty` if it has uncommitted changes. */
+  readonly git?: { readonly commit: string; readonly dirty?: boolean };
+  /** The environment on its nodes in which the job runs, unless it has a container or `setup`. */
+  readonly pythonEnvironment?: { readonly kind: "conda" | "venv"; readonly prefix: string };
+}
+
+export interface RerunOptions {
+  readonly requestId?: string;
+  /** Start from the last checkpoint of the earlier job, which has ended, and with its paths. */
+  readonly resume?: boolean;
+  /** Shell words that replace the job's `resumeArgs`. Implies `resume`. */
+  readonly resumeArgs?: string;
+}
+
+export interface SubmitCalls {
+  /** Queues a job. All tries carry the same request id (8 to 64 of `[A-Za-z0-9-]`), so the job is queued only once. */
+  submit(jobFile: string, options?: SubmitOptions): Promise<Submitted>;
+  /**
+   * Queues 1 to 1000 jobs with one call, with at most 3 MiB of job files: all of them, or none if one has faults. The
+   * answers are in the order of the jobs. A job without a request id gets one here.
+   */
+  submitAll(
+    jobs: readonly (Omit<SubmitOptions, "array"> & { readonly jobFile: string })[],
+  ): Promise<readonly SubmittedTogether[]>;
+  /** Queues a new job like an earlier one, with the same code, secrets and data. */
+  rerun(id: number, options?: RerunOptions): Promise<Submitted>;
+}
+
+export function submitCalls(connection: Connection): SubmitCalls {
+  return {
+    async submit(jobFile, { requestId = randomUUID(), ...options } = {}) {
+      const request = { requestId, jobFile, ...options };
+      const reply = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
+        api.submitJob(request, call, done),
+      );
+      return submitted(reply);
+    },
+    async submitAll(jobs) {
+      const request = {
+        jobs: jobs.map(({ requestId = randomUUID(), ...job }) => ({ requestId, ...job })),
+      };
+      const reply = await connection.unary<SubmitJobsReply__Output>((api, call, done) =>
+        api.submitJobs(request, call, done),
+      );
+      return reply.jobs.map((job) =>
+        job.jobId === 0 && job.faults.length === 0 ? { kind: "heldBack" } : submitted(job),
+      );
+    },
+    async rerun(jobId, { requestId = randomUUID(), resume = false, resumeArgs = "" } = {}) {
+      const reply = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
+        resume || resumeArgs !== ""
+          ? api.resumeJob({ requestId, jobId, resumeArgs }, call, done)
+          : api.resubmitJob({ requestId, jobId }, call, done),
+      );
+      return submitted(reply);
+    },
+  };
+}
+
+function submitted({ jobId, faults }: SubmitJobReply__Output): Submitted {
+  return faults.length > 0 ? { kind: "faults", faults } : { kind: "submitted", jobId };
+}

@@ -1,0 +1,41 @@
+import { status } from "@grpc/grpc-js";
+import { z } from "zod";
+import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { storeOf, type ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+const submitterFactsSchema = z.object({
+  git: z
+    .object({ commit: z.string().regex(/^[0-9a-f]{7,64}$/, "give a commit hash"), dirty: z.boolean() })
+    .nullish(),
+  pythonEnvironment: z
+    .object({
+      kind: z.enum(["conda", "venv"], "give conda or venv"),
+      prefix: z.string().regex(/^\/\P{Cc}{0,4095}$/u, "give an absolute path"),
+    })
+    .nullish(),
+});
+
+/**
+ * The checkout and the Python environment that the client found around the submitter. The user did not ask for these,
+ * so a mesh with older nodes leaves them out instead of refusing the job. Throws a CallError if they are malformed.
+ */
+export function submitterFacts(
+  context: ApiContext,
+  request: SubmitJobRequest__Output,
+  { container, setup }: JobSpec,
+): Pick<JobSpec, "git" | "pythonEnvironment"> {
+  const parsed = submitterFactsSchema.safeParse(request);
+  if (!parsed.success) {
+    const faults = parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`);
+    throw new CallError(status.INVALID_ARGUMENT, faults.join("; "));
+  }
+  if ((storeOf(context).view().mesh?.format ?? 0) < 3) return {};
+  const { git, pythonEnvironment } = parsed.data;
+  const hasOwnEnvironment = container !== undefined || setup !== undefined;
+  return {
+    ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),
+    ...(pythonEnvironment && !hasOwnEnvironment && { pythonEnvironment }),
+  };
+}

@@ -1,0 +1,22 @@
+import type { Fault } from "../model/fault.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { formatOf } from "../state/format.ts";
+import type { StateView } from "../state/state-view.ts";
+
+/** A fault for each field of the job that daemons from before format 3 would ignore, while the mesh has such daemons. */
+export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): readonly Fault[] {
+  if (formatOf(view) >= 3) return [];
+  const fields = [
+    ["checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
+    ["resumeArgs", spec.resumeArgs, "arguments for resuming"],
+    ["onTimeLimit", spec.onTimeLimit, "requeue"],
+    ["inputsFrom", spec.inputsFrom, "inputs from another job"],
+  ] as const;
+  return fields
+    .filter(([, value]) => value !== undefined)
+    .map(([path, , feature]) => ({
+      path,
+      found: `${feature}, which the older gpumesh on some nodes does not support`,
+      allowed: "leave it out, or upgrade them first: gpumesh mesh upgrade",
+    }));
+}

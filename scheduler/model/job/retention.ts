@@ -1,0 +1,9 @@
+import type { JobRecord } from "./job.ts";
+
+/** The mesh keeps the code, data versions and checkpoints of an ended job for this long. */
+export const retentionMs = 7 * 86_400_000;
+
+/** Until when (Unix ms) the mesh keeps them; Infinity for a job that has not ended. */
+export function retainedUntil({ state, removed }: Pick<JobRecord, "state" | "removed">): number {
+  return Math.min(removed?.at ?? Infinity, "endedAt" in state ? state.endedAt + retentionMs : Infinity);
+}

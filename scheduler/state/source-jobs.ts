@@ -1,0 +1,39 @@
+// A new job may start from the files of earlier ones. An ended job may be in memory only in short (see `inShort`), so
+// these checks read none of its details.
+import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { retainedUntil } from "../model/job/retention.ts";
+import { formatInstant } from "../model/text/instant.ts";
+import type { StateView } from "./state-view.ts";
+
+/** Why a job that is submitted at `at` (Unix ms) cannot have its inputs or its checkpoint; null if it can. */
+export function missingSource(view: StateView, spec: JobSpec, at: number): string | null {
+  const removed = spec.inputsFrom?.find((id) => (view.job(id) ?? view.array(id))?.removed !== undefined);
+  if (removed !== undefined) return `job ${removed} was removed, with its output files: submit it again`;
+  return spec.resumes === undefined ? null : whyNotResumable(view, spec.resumes, at);
+}
+
+/** The checkpoints with which a new job enters the queue. None of its own attempts made them, so they have attempt 0. */
+export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pick<JobRecord, "steps"> {
+  const steps = resumes && view.job(resumes.job)?.steps;
+  return steps === undefined ? {} : { steps: steps.map((step) => ({ ...step, attempt: 0 })) };
+}
+
+function whyNotResumable(
+  view: StateView,
+  { job: id, first }: NonNullable<JobSpec["resumes"]>,
+  at: number,
+): string | null {
+  const job = view.job(id);
+  if (job === undefined) return `there is no job ${id}`;
+  if (job.removed !== undefined) return `job ${id} was removed, with its checkpoint: submit it again`;
+  if (!isTerminal(job.state))
+    return `job ${id} is still ${job.state.kind}: wait for its end (gpumesh job wait ${id}), or cancel it first`;
+  const fromScratch = `to start from scratch: gpumesh job rerun ${id}`;
+  if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
+  if (at >= retainedUntil(job))
+    return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(job))}; ${fromScratch}`;
+  for (const other of view.jobs.values())
+    if (!isTerminal(other.state) && other.spec.resumes?.first === first)
+      return `job ${other.id} already continues this run, in the same paths; to end it: gpumesh job cancel ${other.id}`;
+  return null;
+}
