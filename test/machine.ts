@@ -11,8 +11,11 @@ export const sharedData = join(repositoryRoot, "../shared/data");
 /** Where test/set-up.sh puts the servers that come from npm. */
 const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules");
 
-/** The newest commit that people run. What was written against it, or stored with it, has to go on working. */
-export const releasedCommit = "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e";
+/** The commit of each released version. Programs written against it, and data stored with it, have to go on working. */
+export const releasedCommits = {
+  "0.1.0": "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e",
+  "0.2.0": "3c444b59223a7cdb3ba0aba0ef6937d099d001a5",
+};
 
 /** The distribution's Python, which has its mpi4py and numpy; another python3 may stand before it on PATH. */
 export const systemPython = "/usr/bin/python3";
@@ -74,9 +77,11 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
   },
   "shared data": () => (existsSync(sharedData) ? undefined : "no folder ../shared/data beside the checkout"),
   release: () =>
-    works("git", ["-C", repositoryRoot, "cat-file", "-e", `${releasedCommit}^{commit}`])
+    Object.values(releasedCommits).every((commit) =>
+      works("git", ["-C", repositoryRoot, "cat-file", "-e", `${commit}^{commit}`]),
+    )
       ? undefined
-      : "the released commit is not in this clone (git fetch --unshallow)",
+      : "a released commit is not in this clone (git fetch --unshallow)",
 };
 
 function whyNoBusybox(): string | undefined {

@@ -147,8 +147,8 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     include: ["test/release/**/*.test.ts"],
     needs: ["release", "mpi"],
     workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 10,
+    testTimeoutMs: 300_000,
+    limitMinutes: 15,
   },
   {
     name: "packages",

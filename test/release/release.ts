@@ -1,13 +1,15 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { releasedCommit, repositoryRoot } from "../machine.ts";
+import { releasedCommits, repositoryRoot } from "../machine.ts";
 
-/** Installs the released commit into a new folder. It uses the npm packages of this checkout. */
-export function installRelease(folder: string): void {
+export type Release = keyof typeof releasedCommits;
+export const releases = Object.keys(releasedCommits) as readonly Release[];
+
+/** Installs a released version into a new folder. It uses the npm packages of this checkout. */
+export function installRelease(folder: string, version: Release): void {
   mkdirSync(folder);
-  const parts = ["cli", "daemon", "proto", "scheduler", "examples", "package.json"];
-  const archive = execFileSync("git", ["archive", releasedCommit, ...parts], {
+  const archive = execFileSync("git", ["archive", releasedCommits[version], ":!test"], {
     cwd: repositoryRoot,
     maxBuffer: 2 ** 28,
   });

@@ -2,40 +2,32 @@ import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterEach, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
 import { whyOutdated } from "../../scheduler/model/format.ts";
 import { install } from "../cluster/install.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import { Versions } from "../cluster/versions.ts";
-import { installRelease } from "./release.ts";
+import { installRelease, releases, type Release } from "./release.ts";
 
 const names = ["n1", "n2", "n3"];
-const [released, present] = ["0.1.0", "present"];
+const present = "present";
 const clientProgram = join(import.meta.dirname, "client-program.ts");
-const versions = new Versions();
+let versions: Versions;
 let mesh: TestMesh;
 /** The client of the released version, with the context that its `init` made. */
 let user: Client.Mesh;
 let sweepId = 0;
 /** The names of the jobs that are submitted during the upgrade. */
 const laterNames = /^(word|under)-/;
-beforeAll(async () => {
-  installRelease(versions.folder(released));
-  install(versions.folder(present), present);
-  for (const name of names) versions.choose(name, released);
-  const program = (number: number): string => versions.program(`n${number}`);
-  mesh = await TestMesh.start({ daemons: names.length, slots: 4, program });
-  const client = (await import(clientPath())) as typeof Client;
-  user = await client.connectMesh({ context: mesh.contextDir });
-});
-afterAll(async () => {
+afterEach(async () => {
   user?.close();
   await mesh?.stop();
   versions.remove();
 });
 
-it("a mesh of the released version is upgraded while it keeps its jobs, client programs and stored data", async () => {
+it.each(releases)("an upgrade from %s keeps jobs, client programs and stored data", async (released) => {
+  await start(released);
   await fill();
   const kept = await read();
   const finish = join(mesh.dir, "finish");
@@ -44,7 +36,7 @@ it("a mesh of the released version is upgraded while it keeps its jobs, client p
   const mpi = await submitGang("mpi", mpiCommand(`sh -c '${hold}'`));
   for (const id of [gang, mpi]) await mesh.inState(id, "running");
   const later = await mesh.submit({ name: "later", after: [`afterok:${gang}`], ...command("true") });
-  const words = [clientPath(), mesh.contextDir, String(gang), finish];
+  const words = [clientPath(released), mesh.contextDir, String(gang), finish];
   const program = promisify(execFile)(process.execPath, [clientProgram, ...words]);
 
   await versions.restart(mesh, "n1", present);
@@ -73,6 +65,17 @@ it("a mesh of the released version is upgraded while it keeps its jobs, client p
   await mesh.until(() => last.hasEnded, "the release's daemon to end");
   expect(last.log()).toContain(whyOutdated);
 });
+
+async function start(released: Release): Promise<void> {
+  versions = new Versions();
+  installRelease(versions.folder(released), released);
+  install(versions.folder(present), present);
+  for (const name of names) versions.choose(name, released);
+  const program = (number: number): string => versions.program(`n${number}`);
+  mesh = await TestMesh.start({ daemons: names.length, slots: 4, program });
+  const client = (await import(clientPath(released))) as typeof Client;
+  user = await client.connectMesh({ context: mesh.contextDir });
+}
 
 /** Stores one item of each kind that a mesh can store. */
 async function fill(): Promise<void> {
@@ -133,7 +136,7 @@ function mpiCommand(commandLine: string): Readonly<Record<string, unknown>> {
   return { customMpiSettings: { commandLine, processCount: names.length } };
 }
 
-function clientPath(): string {
+function clientPath(released: Release): string {
   return join(versions.folder(released), "cli/client/client.ts");
 }
 
