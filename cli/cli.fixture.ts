@@ -32,6 +32,8 @@ export interface Ran {
 /** A context folder, and a daemon whose answers the test defines. */
 export class TestBench {
   folder = "";
+  /** Further variables of the caller. */
+  environment: Readonly<Record<string, string>> = {};
   #mesh: TestMesh | null = null;
   #server: TestServer | null = null;
 
@@ -73,7 +75,7 @@ export class TestBench {
         stdin: Readable.from([Buffer.from(stdin)]),
         stdout: collector("stdout"),
         stderr: collector("stderr"),
-        environment: { GPUMESH_CONTEXT: this.folder },
+        environment: { ...this.environment, GPUMESH_CONTEXT: this.folder },
         onInterrupt(handler) {
           interrupt = handler;
           return () => (interrupt = () => undefined);

@@ -8,8 +8,10 @@ export const PROCESS_COUNTS: readonly string[] = ["processCount", "workerCount"]
 /** One document for each alternative: the file with that alternative's changes. */
 export function documentsOfAlternatives(document: unknown): readonly unknown[] {
   if (!isObject(document)) return [];
-  const { alternatives, ...base } = document;
+  const { alternatives } = document;
   if (!Array.isArray(alternatives)) return [];
+  // With the empty list, the rules still refuse a range of nodes beside alternatives.
+  const base = { ...document, alternatives: [] };
   return alternatives.map((patch) => (isObject(patch) ? patched(base, patch) : base));
 }
 

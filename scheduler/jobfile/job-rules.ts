@@ -1,12 +1,13 @@
 import { dataVariable } from "../model/data-set.ts";
-import { durationSeconds } from "../model/text/duration.ts";
+import { durationSeconds, isoDuration } from "../model/text/duration.ts";
 import type { Fault } from "../model/fault.ts";
 import { nameAllowed, namePattern } from "../model/text/resource-name.ts";
 import { PROCESS_COUNTS } from "./alternatives.ts";
 import { parseArray } from "./array-syntax.ts";
 import { gpuPattern, parseGpus, type AskedGpus } from "./gpu-syntax.ts";
-import { alternativesMax, wallClockSecondsMax } from "./limits.ts";
+import { alternativesMax, timeLimitSecondsMax, wallClockSecondsMax } from "./limits.ts";
 import { poolOfCluster } from "./normalise.ts";
+import { resumeRules } from "./resume-rules.ts";
 import { shownText } from "./text/odd-character.ts";
 import { citing } from "./batch-ai/batch-ai-rule.ts";
 import { credentialRules } from "./batch-ai/credential-rules.ts";
@@ -30,7 +31,7 @@ export function faultsOfRules(properties: unknown, base: "properties" | ""): rea
   const job = documentView(properties);
   if (job === null) return [];
   const isBatchAi = base !== "";
-  oneToolkit(job, isBatchAi ? TOOLKIT_NAMES : [...TOOLKIT_NAMES, "launch"], report);
+  oneToolkit(job, isBatchAi ? TOOLKIT_NAMES : ["command", ...TOOLKIT_NAMES, "launch"], report);
   // Jobs of Batch AI are accepted as they are.
   if (!isBatchAi) onceMpirun(job, report);
   cntkLanguage(job, report);
@@ -45,7 +46,8 @@ export function faultsOfRules(properties: unknown, base: "properties" | ""): rea
   priority(job, report);
   exitCodes(job, report);
   uniqueNames(job, report);
-  wallClock(job, report);
+  wallClock(job, isBatchAi, report);
+  resumeRules(job, report);
   array(job, report);
   credentialRules(job, isBatchAi, report);
   return faults;
@@ -329,14 +331,19 @@ function once(
   else report(path, JSON.stringify(shown), `each one once; ${first} already has it`);
 }
 
-function wallClock(job: DocumentView, report: Report): void {
+function wallClock(job: DocumentView, isBatchAi: boolean, report: Report): void {
+  const limitMax = isBatchAi ? wallClockSecondsMax : timeLimitSecondsMax;
   const durations = [
-    ["constraints.maxWallClockTime", job.object("constraints")?.text("maxWallClockTime")],
-    ["moveUpAfter", job.text("moveUpAfter")],
+    ["constraints.maxWallClockTime", job.object("constraints")?.text("maxWallClockTime"), limitMax],
+    ["moveUpAfter", job.text("moveUpAfter"), wallClockSecondsMax],
   ] as const;
-  for (const [path, given] of durations) {
+  for (const [path, given, secondsMax] of durations) {
     const seconds = given === undefined ? null : durationSeconds(given);
-    if (seconds !== null && (seconds <= 0 || seconds > wallClockSecondsMax))
-      report(path, JSON.stringify(given), "more than 0 s, at most 7 days (P7D)");
+    if (seconds !== null && (seconds <= 0 || seconds > secondsMax))
+      report(
+        path,
+        JSON.stringify(given),
+        `more than 0 s, at most ${secondsMax / 86_400} days (${isoDuration(secondsMax)})`,
+      );
   }
 }

@@ -36,3 +36,5 @@ export const textLengthMax = 32_768;
 export const listEntriesMax = 1_000;
 /** Batch AI's longest and default run time. */
 export const wallClockSecondsMax = 7 * 24 * 3_600;
+/** The longest time limit of a native job. */
+export const timeLimitSecondsMax = 3_650 * 24 * 3_600;

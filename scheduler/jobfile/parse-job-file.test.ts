@@ -204,7 +204,7 @@ describe("faults", () => {
         "environmentVariables.GPUMESH_X: found this name; allowed: a variable name: letters, digits and _, not starting with a digit; GPUMESH_*, AZ_BATCH* and CUDA_VISIBLE_DEVICES are set by gpumesh alone",
         "environmentVariables.OK: found a list of 1; allowed: the variable's value, "" for an empty one, of at most 32768 characters, without NUL",
         "nodeCuont: found an unknown property; did you mean nodeCount?",
-        "job file: found customMpiSettings, customToolkitSettings; allowed: exactly one of cntkSettings, caffeSettings, caffe2Settings, chainerSettings, pyTorchSettings, tensorFlowSettings, horovodSettings, customMpiSettings, customToolkitSettings, launch",
+        "job file: found customMpiSettings, customToolkitSettings; allowed: exactly one of command, cntkSettings, caffeSettings, caffe2Settings, chainerSettings, pyTorchSettings, tensorFlowSettings, horovodSettings, customMpiSettings, customToolkitSettings, launch",
       ]
     `);
   });
@@ -224,7 +224,7 @@ describe("faults", () => {
       "deepspeed: {script: a}",
       "deepspeed: found an unknown property; did you mean launch: { deepspeed: ... }?",
     ],
-    ["nodes: 2", "nodes: found an unknown property; did you mean nodeCount?"],
+    ["nnodes: 2", "nnodes: found an unknown property; did you mean nodeCount?"],
     [
       "launch: {torchrun: {script: a, args: b}}",
       "launch.torchrun.args: found an unknown property; did you mean arguments?",
@@ -269,7 +269,7 @@ describe("faults", () => {
     ["environmentVariables: {__proto__: a}", "environmentVariables.__proto__: found this name"],
     ["inputDirectories: [{id: A, path: /a}, {id: A, path: /b}]", 'inputDirectories[1].id: found "A"'],
     ["outputDirectories: [{id: stdOutErr, pathPrefix: /a}]", "outputDirectories[0].id: found stdouterr"],
-    ["constraints: {maxWallClockTime: P8D}", 'constraints.maxWallClockTime: found "P8D"'],
+    ["constraints: {maxWallClockTime: P3651D}", 'constraints.maxWallClockTime: found "P3651D"'],
     ["constraints: {maxWallClockTime: a week}", 'constraints.maxWallClockTime: found "a week"'],
     ["workingDirectory: relative", 'workingDirectory: found "relative"'],
     ['name: "a\\0b"', 'name: found "a\\u0000b"'],

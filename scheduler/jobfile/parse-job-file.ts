@@ -15,6 +15,7 @@ import type { NotSupported } from "./batch-ai/not-supported.ts";
 import { readDocument } from "./text/read-document.ts";
 import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
 import { secretValuesOf } from "./secrets.ts";
+import { expandShorthands, type LongForm } from "./shorthands.ts";
 import { faultsOfVolumes } from "./volumes/volumes.ts";
 
 export type ParsedJob =
@@ -59,14 +60,22 @@ function parseTyped(document: unknown): ParsedJob {
     const faults = faultsOfRules(batchAi["properties"], "properties");
     return check(batchAiJobFile, batchAi, faults, "properties.", nativeFormOf);
   }
-  const parsed = checkNative(document);
-  const plain = parsed.kind === "job" ? spelledOut(document) : document;
-  if (plain !== document) return parseTyped(plain);
-  return joined(parsed, documentsOfAlternatives(document).map(checkNative));
+  const long = expandShorthands(document);
+  const parsed = checkNative(long);
+  const plain = parsed.kind === "job" ? spelledOut(long.document) : long.document;
+  if (plain !== long.document) return parseTyped(plain);
+  return joined(parsed, documentsOfAlternatives(document).map(expandShorthands).map(checkNative));
 }
 
-function checkNative(document: unknown): ParsedJob {
-  return check(nativeJobFile, document, faultsOfRules(document, ""), "", (file) => file);
+function checkNative({ document, faults, asWritten }: LongForm): ParsedJob {
+  const parsed = check(
+    nativeJobFile,
+    document,
+    [...faults, ...faultsOfRules(document, "")],
+    "",
+    (file) => file,
+  );
+  return parsed.kind === "job" ? parsed : { ...parsed, faults: parsed.faults.map(asWritten) };
 }
 
 /** The job with its alternatives, or the faults of all. A fault of the job itself is not repeated for its alternatives. */

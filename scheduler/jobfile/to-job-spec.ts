@@ -85,7 +85,9 @@ function valueOf(read: (text: string) => number | null, text: string): number {
 
 function checkpointOf(checkpoint: NonNullable<NormalisedJob["checkpoint"]>): JobSpec["checkpoint"] {
   if (typeof checkpoint === "string") return { path: checkpoint, savedBy: "everyNode", automatic: true };
-  return { path: checkpoint.path, savedBy: checkpoint.savedBy ?? "everyNode" };
+  const { path, savedBy = "everyNode", shared = false } = checkpoint;
+  // A node takes an automatic checkpoint outside the attempt's own folder to be shared.
+  return { path, savedBy, ...(shared && { automatic: true }) };
 }
 
 function dependenciesOf({ after, inputsFrom }: NormalisedJob): JobSpec["after"] {

@@ -24,7 +24,7 @@ const schedulerRooms: readonly Room[] = [
     "scheduler/queue",
   ]),
   pure("scheduler/explain", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
-  pure("scheduler/jobfile", ["scheduler/model"]),
+  pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
   pure("scheduler/launch", ["scheduler/model"]),
 ];
 const wholeScheduler = [...schedulerRooms.map((room) => room.name), "scheduler/cycle", "scheduler/simulate"];

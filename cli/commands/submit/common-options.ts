@@ -1,6 +1,7 @@
 import { Option, type Command } from "commander";
 import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
 import { PRIORITIES, type NamedValue, type Priority } from "../../../scheduler/model/job/job.ts";
+import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** The options that a job has with and without a job file. */
@@ -50,7 +51,11 @@ export function addCommonOptions(command: Command): Command {
     .addOption(
       new Option("--priority <priority>", "jobs with a higher priority start first").choices(PRIORITIES),
     )
-    .option("--env <NAME=VALUE>", "an environment variable for the command; may be repeated", another)
+    .option(
+      "--env <NAME=VALUE>",
+      "an environment variable for the command, or NAME alone for your value; may be repeated",
+      another,
+    )
     .option(
       "--after <job>",
       "begin once this job has succeeded, or with after:12 has ended; may be repeated",
@@ -76,6 +81,20 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     onTimeLimit,
     inputsFrom,
   };
+}
+
+/** The options with the caller's value for each `--env NAME`. */
+export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli, flags: Flags): Flags {
+  const env = flags.env?.map((word) => {
+    if (word.includes("=")) return word;
+    const value = environment[word];
+    if (typeof value === "string") return `${word}=${value}`;
+    throw new CliError(
+      `--env ${JSON.stringify(word)}: your environment has no such variable; export it, or give NAME=VALUE`,
+      EXIT.usage,
+    );
+  });
+  return env === undefined ? flags : { ...flags, env };
 }
 
 export function variablesOfOptions({ env = [] }: CommonFlags): readonly NamedValue[] {

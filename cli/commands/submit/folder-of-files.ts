@@ -16,7 +16,18 @@ export function folderOfFiles(words: readonly string[], folder: string): string 
   ]);
   const isHere = (path: string): boolean =>
     path !== "" && !path.startsWith("/") && existsSync(join(folder, path));
-  return paths.some(isHere) ? folder : undefined;
+  // Python looks for the module of `-m` in the working directory first.
+  const modules = others
+    .filter((_, nth) => others[nth - 1] === "-m")
+    .map((name) => name.replaceAll(".", "/"));
+  return [...paths, ...modules.flatMap((path) => [path, `${path}.py`])].some(isHere) ? folder : undefined;
+}
+
+/** The first word of each command in a shell command line. */
+export function programsIn(line: string): readonly string[] {
+  return line
+    .split(/[;&|\n]/)
+    .flatMap((command) => wordsOf(command.replace(/^\s*(?:env|exec)\s/, "")).slice(0, 1));
 }
 
 /** The words of a shell command line, without the variables that are set before its program. */
@@ -38,8 +49,17 @@ function wordsOf(line: string): readonly string[] {
  * others.
  */
 export function textStartingIn(folder: string, job: Readonly<Record<string, unknown>>): string {
-  const start = `cd ${quoteWord(folder)} 2>/dev/null; `;
+  const start = tryToEnter(folder);
   return JSON.stringify(job, (name, value: unknown) =>
     name === "commandLine" ? `${start}${String(value)}` : value,
   );
+}
+
+/** Whether `textStartingIn` has made this command line for the folder. */
+export function startsIn(folder: string, commandLine: string): boolean {
+  return commandLine.startsWith(tryToEnter(folder));
+}
+
+function tryToEnter(folder: string): string {
+  return `cd ${quoteWord(folder)} 2>/dev/null; `;
 }

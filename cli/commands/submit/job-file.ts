@@ -1,18 +1,22 @@
-import { createReadStream, existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { createReadStream } from "node:fs";
+import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import type { Command } from "commander";
-import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jsonDocument } from "../../output/json.ts";
 import { visibleLines } from "../../output/visible.ts";
-import { sendCode } from "./code/send-code.ts";
-import { withJobNumbers } from "./after-names.ts";
-import { addCommonOptions, addResumeOptions, type CommonFlags, type ResumeFlags } from "./common-options.ts";
+import { noteEnvironment } from "./code/python-environment.ts";
+import {
+  addCommonOptions,
+  addResumeOptions,
+  withCallerValues,
+  type CommonFlags,
+  type ResumeFlags,
+} from "./common-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { placeOfFault, withOptions } from "./over-file.ts";
-import { ownSecrets } from "./own-secrets.ts";
+import { filePreparer, type Submission, type UploadFlags } from "./prepare-files.ts";
 import { jobFileBytesMax } from "../../../scheduler/jobfile/limits.ts";
 import { accountPlaceholder } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
 import { oddLetter } from "../../../scheduler/jobfile/text/odd-character.ts";
@@ -44,7 +48,12 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     .argument("[files...]", FILES_HELP)
     .option("--array <indexes>", ARRAY_HELP)
     .option("-f, --file <file>", FILE_HELP)
-    .option("--workdir <folder>", "give each node a copy of this folder, in which the commands start");
+    .option("--workdir <folder>", "give each node a copy of this folder, in which the commands start")
+    .option("--upload", "the same for the working directory")
+    .option(
+      "--no-upload",
+      "never upload (default: as run does, if the file has command, checkpoint or inputsFrom)",
+    );
   bind<FileOption & SubmitFlags>(addResumeOptions(addCommonOptions(submit)), async (cli, options, words) => {
     const paths = options.file === undefined ? words : [options.file, ...words];
     const [only, ...others] = paths;
@@ -58,33 +67,23 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
   });
 }
 
-interface SubmitFlags extends CommonFlags, ResumeFlags {
+interface SubmitFlags extends CommonFlags, ResumeFlags, UploadFlags {
   readonly array?: string;
-  readonly workdir?: string;
-}
-
-/** The folder of `--workdir`, once it is stored in the mesh. */
-async function codeOf(cli: Cli, mesh: Mesh, { workdir }: SubmitFlags): Promise<Pick<SubmitOptions, "code">> {
-  if (workdir === undefined) return {};
-  const folder = resolve(workdir);
-  if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
-  return { code: await sendCode(cli, mesh, folder) };
 }
 
 async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: string): Promise<number> {
   const text = await readJobFile(cli, path);
-  const asked = await withOptions(text, options);
+  const asked = await withOptions(text, withCallerValues(cli, options));
   return withMesh(cli, options, async (mesh) => {
-    const jobFile = await withJobNumbers(mesh, asked);
-    const secrets = await ownSecrets(cli, jobFile);
+    const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
     const { array } = options;
-    const code = await codeOf(cli, mesh, options);
-    const choice = { secrets, ...code, ...(array === undefined ? {} : { array }) };
+    const choice = { ...prepared, ...(array === undefined ? {} : { array }) };
     const submitted = await mesh.submit(jobFile, choice);
     if (submitted.kind === "faults") {
       return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
     }
     noteOddLetter(cli, path, text);
+    await noteEnvironment(cli, mesh, submitted.jobId, prepared.pythonEnvironment);
     return leaveRunning(cli, options, mesh, submitted.jobId);
   });
 }
@@ -97,16 +96,15 @@ async function submitSeveral(
 ): Promise<number> {
   const texts: string[] = [];
   for (const path of paths) texts.push(await readJobFile(cli, path));
-  const asked = await Promise.all(texts.map((text) => withOptions(text, options)));
+  const asked = await Promise.all(texts.map((text) => withOptions(text, withCallerValues(cli, options))));
   return withMesh(cli, options, async (mesh) => {
-    const jobs: { readonly jobFile: string; readonly secrets: Readonly<Record<string, string>> }[] = [];
+    const prepare = filePreparer(cli, mesh, options);
+    const jobs: Submission[] = [];
     for (const one of asked) {
       const others = asked.filter((other) => other !== one);
-      const jobFile = await withJobNumbers(mesh, one, others);
-      jobs.push({ jobFile, secrets: await ownSecrets(cli, jobFile) });
+      jobs.push(await prepare(one, others));
     }
-    const code = await codeOf(cli, mesh, options);
-    const submitted = await mesh.submitAll(jobs.map((job) => ({ ...job, ...code })));
+    const submitted = await mesh.submitAll(jobs);
     const results = submitted.map((one, nth) => ({
       file: paths[nth] ?? "",
       jobId: one.kind === "submitted" ? one.jobId : 0,
@@ -116,6 +114,8 @@ async function submitSeveral(
     await present(cli, options, { jobs: results }, () => queued.map(({ jobId }) => `${jobId}\n`).join(""));
     if (queued.length === results.length) {
       for (const [nth, text] of texts.entries()) noteOddLetter(cli, paths[nth] ?? "", text);
+      const first = jobs.findIndex((job) => job.pythonEnvironment !== undefined);
+      await noteEnvironment(cli, mesh, results[first]?.jobId ?? 0, jobs[first]?.pythonEnvironment);
       return EXIT.ok;
     }
     if (options.output === "table") {

@@ -15,6 +15,8 @@ export interface JobFlags extends CommonFlags {
   readonly gpu?: string;
   readonly gpus?: string;
   readonly slots?: string;
+  readonly memory?: string;
+  readonly data?: readonly string[];
   readonly pool?: string;
   readonly image?: string;
   /** A path from `filePath`. */
@@ -32,6 +34,12 @@ export function addJobOptions(command: Command): Command {
       "GPUs on each node: 0.5 for half a GPU, 0 for a CPU slot (default: whole nodes)",
     )
     .option("--slots <number>", "CPU slots on each node, such as 4 or 0.5 (default: whole nodes)")
+    .option("--memory <size>", "memory on each node, such as 64GB; the job ends if it uses more")
+    .option(
+      "--data <name[:path]>",
+      "read this data set, at the path or in $GPUMESH_DATA_name; may be repeated",
+      another,
+    )
     .option("--pool <name>", "run on nodes of this pool")
     .option("--image <name>", "run in a container of this image")
     .option("--workdir <folder>", "start in this folder", (path) => filePath(path))
@@ -51,6 +59,8 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     gpu: flags.gpu,
     gpusPerNode: numberOf("--gpus", flags.gpus),
     slotsPerNode: numberOf("--slots", flags.slots),
+    resources: flags.memory === undefined ? undefined : { memory: flags.memory },
+    data: flags.data?.map((word) => word.split(/:(.*)/s)).map(([name, path]) => ({ name, path })),
     pool: flags.pool,
     containerSettings:
       flags.image === undefined ? undefined : { imageSourceRegistry: { image: flags.image } },

@@ -1,6 +1,8 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { NamedValue } from "../../../scheduler/model/job/job.ts";
+import type { StartingPlace } from "./code/starting-place.ts";
+import { variablesOf } from "./file-path.ts";
 import {
   commonProperties,
   variablesOfOptions,
@@ -38,6 +40,21 @@ function changed(job: Entries, properties: Entries, variables: readonly NamedVal
     ...properties,
     environmentVariables: withVariables(job["environmentVariables"], variables),
   };
+}
+
+/** A native job file that starts at this place. */
+export function withPlace(job: Entries, place: StartingPlace): Entries {
+  const listed = (name: string): readonly unknown[] => [job[name] ?? []].flat();
+  const { sharedCheckpoint: path } = place;
+  const placed = { ...job, ...(path !== undefined && { checkpoint: { path, shared: true } }) };
+  if (place.kind !== "there") return placed;
+  const { workdir, hasInputs } = place;
+  const inputs = hasInputs && { inputsFrom: undefined, after: [...listed("after"), ...listed("inputsFrom")] };
+  if ("workingDirectory" in job) return { ...placed, ...inputs };
+  const mount = ("image" in job || "containerSettings" in job) && {
+    inputDirectories: [...listed("inputDirectories"), { id: "WORKDIR", path: workdir }],
+  };
+  return changed(placed, { workingDirectory: workdir, ...inputs, ...mount }, variablesOf(workdir));
 }
 
 /** A job file has its variables as a list or as a map. */

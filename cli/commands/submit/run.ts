@@ -1,4 +1,11 @@
 import type { Command } from "commander";
+import {
+  everyNode as onEveryNode,
+  launchOf,
+  type LaunchOfLine,
+} from "../../../scheduler/jobfile/command/launch-of.ts";
+import { nodeRangeAllowed, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { noticeMs } from "../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
@@ -6,17 +13,19 @@ import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { attendState } from "../job/attend-state.ts";
 import { commandLineOf } from "./command-line.ts";
-import { addResumeOptions, type ResumeFlags } from "./common-options.ts";
+import { addResumeOptions, withCallerValues, type ResumeFlags } from "./common-options.ts";
 import { copyLogs } from "../job/copy-logs.ts";
 import { describeEnd } from "../job/describe-job.ts";
 import { withJobNumbers } from "./after-names.ts";
-import { startingPlace } from "./code/starting-place.ts";
-import { shownPath } from "./file-path.ts";
-import { textStartingIn } from "./folder-of-files.ts";
-import { printFaults } from "./job-file.ts";
-import { everyNode as onEveryNode, launchOf, type LaunchOfLine } from "./launch-of.ts";
+import { readGitCommit } from "./code/git-commit.ts";
+import { chooseEnvironment, noteEnvironment, usesEnvironment } from "./code/python-environment.ts";
+import { notePlace, startingPlace, type PlaceRequest } from "./code/starting-place.ts";
+import { filePath, shownPath } from "./file-path.ts";
+import { folderOfFiles, textStartingIn } from "./folder-of-files.ts";
+import { ARRAY_HELP, printFaults } from "./job-file.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
 import { leaveRunning } from "./leave-running.ts";
+import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -26,6 +35,8 @@ export interface RunFlags extends JobFlags, ResumeFlags {
   readonly mpi?: true;
   readonly processes?: string;
   readonly everyNode?: true;
+  readonly retries?: string;
+  readonly array?: string;
   readonly upload?: boolean;
   readonly detach?: true;
 }
@@ -44,36 +55,67 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .option("--mpi", "start the command as the ranks of an MPI job: python3 -m mpi4py train.py")
     .option("--processes <number>", "with --mpi: total number of ranks (default: one on each node)")
     .option("--every-node", "run the command on each node, not only on the first")
+    .option(
+      "--retries <number>",
+      "how often to try again after a failure; a lost node does not count (default: 0)",
+    )
+    .option("--array <indexes>", ARRAY_HELP)
     .option("-d, --detach", "print the job's number, and leave it running")
     .option("--upload", "give its nodes a copy of the folder, in which the command starts")
-    .option("--no-upload", "never do that (default: when the command names files that not all nodes have)");
+    .option(
+      "--no-upload",
+      "never do that (default: when the job needs a folder that its nodes do not share)",
+    );
   bind<RunFlags>(addResumeOptions(addJobOptions(command)), async (cli, options, words) => {
-    const { workdir: _, ...others } = options;
+    const { workdir: _, ...others } = withCallerValues(cli, options);
     const document = jobDocument(others, words);
     return withMesh(cli, options, async (mesh) => {
-      const place = await startingPlace(cli, mesh, options, words);
+      const request = placeRequest(options, words);
+      const place = await startingPlace(cli, mesh, request);
+      const placed = withPlace(document, place);
       const ownFile =
-        place.kind === "anywhere"
-          ? textStartingIn(process.cwd(), document)
-          : JSON.stringify(
-              place.kind === "there" ? jobDocument({ ...others, workdir: place.workdir }, words) : document,
-            );
+        place.kind === "anywhere" ? textStartingIn(process.cwd(), placed) : JSON.stringify(placed);
       const jobFile = await withJobNumbers(mesh, ownFile);
-      const code = place.kind === "copy" ? { code: place.code } : {};
-      const submitted = await mesh.submit(jobFile, { secrets: await ownSecrets(cli, jobFile), ...code });
+      const environment =
+        request.inContainer || options.setup !== undefined
+          ? {}
+          : await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)));
+      const submitted = await mesh.submit(jobFile, {
+        secrets: await ownSecrets(cli, jobFile),
+        ...(place.kind === "copy" && { code: place.code }),
+        ...(await readGitCommit(shownPath(options.workdir ?? "."))),
+        ...environment,
+      });
       if (submitted.kind === "faults") {
         const faults = faultsOfOptions(submitted.faults, options);
         const output = options.detach === true ? options.output : "table";
         return printFaults(cli, { output }, { jobId: 0, faults });
       }
-      if (place.kind === "there") note(cli, `it starts in ${shownPath(place.workdir)} on its nodes`);
+      if (place.kind === "anywhere")
+        note(cli, `it runs in place, in ${process.cwd()} where a node has that folder, else in an empty one`);
+      notePlace(cli, place);
+      await noteEnvironment(cli, mesh, submitted.jobId, environment.pythonEnvironment);
       if (Number(document["nodeCount"] ?? 1) > 1 && runsOnce(document))
         note(cli, "it runs only on the first of its nodes; to run it on each node, add --every-node");
       return options.detach === true
         ? leaveRunning(cli, options, mesh, submitted.jobId)
-        : attend(cli, mesh, submitted.jobId);
+        : attend(cli, mesh, submitted.jobId, options.array);
     });
   });
+}
+
+function placeRequest(flags: RunFlags, words: readonly string[]): PlaceRequest {
+  const { pool = "default", upload, checkpoint, inputsFrom = [], image } = flags;
+  const here = process.cwd();
+  const workdir = flags.workdir ?? (folderOfFiles(words, here) && filePath(here));
+  return {
+    nodes: { pools: [pool], runAs: "" },
+    workdir,
+    upload,
+    checkpoint,
+    inputsFrom,
+    inContainer: image !== undefined,
+  };
 }
 
 /** The native job file for a command line. Throws a usage error for options that cannot be written there. */
@@ -99,13 +141,18 @@ export function jobDocument(flags: RunFlags, words: readonly string[]): Readonly
     name: nameOf(words[0] ?? ""),
     ...nodeCounts(flags.nodes ?? nodes?.count),
     ...jobProperties(flags),
+    ...defined({ maxRetries: wholeNumber("--retries", flags.retries), array: flags.array }),
     ...block,
   };
 }
 
 function blockOf({ mpi, everyNode, processes }: RunFlags, commandLine: string): LaunchOfLine {
   if (everyNode === true) return { block: onEveryNode(commandLine) };
-  if (mpi !== true) return launchOf(commandLine);
+  if (mpi !== true) {
+    const launch = launchOf(commandLine);
+    if ("refused" in launch) throw new CliError(`${launch.refused}: ${launch.cure}`, EXIT.usage);
+    return launch;
+  }
   const processCount = wholeNumber("--processes", processes);
   return {
     block: { customMpiSettings: { commandLine, ...(processCount === undefined ? {} : { processCount }) } },
@@ -114,14 +161,13 @@ function blockOf({ mpi, everyNode, processes }: RunFlags, commandLine: string): 
 
 function nodeCounts(text: string | undefined): Readonly<Record<string, number>> {
   if (text === undefined) return {};
-  const [, fewest, most] = /^(?:(\d{1,9}):)?(\d{1,9})$/.exec(text) ?? [];
-  if (most === undefined) {
-    const allowed = "give a whole number, or the fewest and the most: 2:4";
-    throw new CliError(`--nodes ${JSON.stringify(text)}: ${allowed}`, EXIT.usage);
-  }
-  if (Number(fewest ?? 0) > Number(most))
+  const range = parseNodeRange(text);
+  if (range === null)
+    throw new CliError(`--nodes ${JSON.stringify(text)}: give ${nodeRangeAllowed}`, EXIT.usage);
+  const { nodeCount: most, minNodeCount: fewest = 0 } = range;
+  if (fewest > most)
     throw new CliError(`--nodes ${text}: give the fewest first, ${most}:${fewest}`, EXIT.usage);
-  return { nodeCount: Number(most), ...(fewest === undefined ? {} : { minNodeCount: Number(fewest) }) };
+  return range;
 }
 
 /**
@@ -136,8 +182,13 @@ function runsOnce(document: Readonly<Record<string, unknown>>): boolean {
  * Shows the job's state and output until it has ended. The first Ctrl-C cancels the job. The second returns while the
  * job still saves its work.
  */
-async function attend(cli: Cli, mesh: Mesh, jobId: number): Promise<number> {
+async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Promise<number> {
   note(cli, `job ${jobId} is submitted; Ctrl-C cancels it`);
+  if (array !== undefined)
+    note(
+      cli,
+      `each array task has its own output: gpumesh job logs -f ${jobId}_${Number.parseInt(array, 10)}`,
+    );
   let interrupts = 0;
   const left = new AbortController();
   const release = cli.onInterrupt(() => {
@@ -158,7 +209,9 @@ async function attend(cli: Cli, mesh: Mesh, jobId: number): Promise<number> {
   const { signal } = left;
   try {
     const [{ lost }, job] = await Promise.all([
-      copyLogs(cli, { output: "table" }, mesh, jobId, { follow: true, signal }),
+      array === undefined
+        ? copyLogs(cli, { output: "table" }, mesh, jobId, { follow: true, signal })
+        : { lost: 0 },
       attendState(cli, mesh, jobId, signal),
     ]);
     note(cli, describeEnd(job));

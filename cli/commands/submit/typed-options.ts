@@ -27,6 +27,10 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["resumeArgs", "--resume-args"],
   ["onTimeLimit", "--on-time-limit"],
   ["inputsFrom", "--inputs-from"],
+  ["maxRetries", "--retries"],
+  ["memory", "--memory"],
+  ["array", "--array"],
+  ["data", "--data"],
   ["gpu", "--gpu"],
   ["pool", "--pool"],
   ["workspace", "--workspace"],
@@ -54,7 +58,10 @@ export function faultsOfOptions(faults: readonly Fault[], typed: object): readon
     const range = `--nodes ${String(texts.get("nodes"))}`;
     const fault = {
       path: option ?? path,
-      found: typeof text === "string" && !found.includes(text) ? JSON.stringify(text) : found,
+      found:
+        typeof text === "string" && !found.includes(text) && option !== "--checkpoint"
+          ? JSON.stringify(text)
+          : found,
       allowed: unmistakable.reduce(
         (said, [property, own]) =>
           said.replaceAll(new RegExp(`(?:\\w+\\.)*\\b${property}\\b(?:\\[\\d+\\])?(?:\\.\\w+)*`, "g"), own),

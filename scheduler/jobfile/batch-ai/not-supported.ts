@@ -1,6 +1,7 @@
 import type { Fault } from "../../model/fault.ts";
 import { namedDependency } from "../dependency.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
+import { reportForeignFolders } from "../resume-rules.ts";
 import { accountPlaceholder } from "./placeholders.ts";
 
 /** A property of a valid file with which the job cannot run as it stands. */
@@ -15,16 +16,13 @@ export interface NotSupported {
  * What keeps this job from running; empty if it can. Our command line fills in the numbers of jobs, and Batch AI's did
  * so with the storage account, which its recipes leave open.
  */
-export function notSupportedYet({
-  volumes = {},
-  after = [],
-  inputsFrom = [],
-}: NormalisedJob): readonly NotSupported[] {
+export function notSupportedYet(job: NormalisedJob): readonly NotSupported[] {
+  const { volumes = {}, after = [], inputsFrom = [] } = job;
   const named = Object.entries({ after, inputsFrom }).flatMap(([property, jobs]) =>
     jobs.flatMap((text, nth) => {
-      const job = namedDependency(text);
+      const other = namedDependency(text);
       const instead = "the number of that job, which gpumesh job submit finds";
-      return job === null ? [] : [{ path: `${property}[${nth}]`, reason: job.name, instead }];
+      return other === null ? [] : [{ path: `${property}[${nth}]`, reason: other.name, instead }];
     }),
   );
   const open = Object.entries(volumes)
@@ -35,7 +33,9 @@ export function notSupportedYet({
       instead:
         "your storage account: put AZURE_BATCHAI_STORAGE_ACCOUNT into your environment, or its name into the file",
     }));
-  return [...named, ...open];
+  const all: NotSupported[] = [...named, ...open];
+  reportForeignFolders(job, (path, reason, instead) => void all.push({ path, reason, instead }));
+  return all;
 }
 
 /** The fault for a job that is submitted with such a property. */
@@ -43,9 +43,9 @@ export function faultOfUnsupported({ path, reason, instead }: NotSupported): Fau
   return { path, found: reason, allowed: instead };
 }
 
-/** The job without the volumes that cannot be mounted, and without the jobs before it. */
+/** The job without the properties that `notSupportedYet` may name. */
 export function runnablePartOf(job: NormalisedJob): NormalisedJob {
   if (notSupportedYet(job).length === 0) return job;
-  const { volumes: _, after: __, inputsFrom: ___, ...runnable } = job;
+  const { volumes: _, after: __, inputsFrom: ___, checkpoint: ____, ...runnable } = job;
   return runnable;
 }

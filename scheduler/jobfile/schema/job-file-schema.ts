@@ -3,12 +3,12 @@ import { slotStep } from "../../model/schema-words.ts";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
 import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
 import { NODE_LOSS_RULES, PRIORITIES, priorityPointsMax } from "../../model/job/job.ts";
-import { STEP_SAVERS } from "../../model/job/saved-step.ts";
 import { labelAllowed, labelPattern } from "../../model/node/node-label.ts";
 import { stopGraceSecondsMax } from "../../model/job/time-limits.ts";
 import { resultCopiesMax } from "../../model/schema-words.ts";
 import { arrayTextLengthMax } from "../array-syntax.ts";
-import { dependencyAllowed, dependencyPattern, jobAllowed, jobPattern } from "../dependency.ts";
+import { nodeRangeAllowed, nodeRangePattern } from "../command/node-range.ts";
+import { dependencyAllowed, dependencyPattern } from "../dependency.ts";
 import { gpuAllowed, gpuPattern } from "../gpu-syntax.ts";
 import {
   alternativesMax,
@@ -36,7 +36,6 @@ import {
 } from "./resource-schema.ts";
 import {
   absolutePath,
-  anyPath,
   duration,
   filledText,
   list,
@@ -46,6 +45,7 @@ import {
   text,
   wholeNumber,
 } from "./schema-parts.ts";
+import { resumeShape } from "./resume-schema.ts";
 import { volumes } from "../volumes/volume-schema.ts";
 import { launch, TOOLKIT_NAMES, toolkitShape } from "./toolkit-schema.ts";
 
@@ -99,6 +99,9 @@ const commonShape = {
  * from the change.
  */
 const changeable = [
+  "command",
+  "nodes",
+  "gpus",
   "pool",
   "cluster",
   "nodeCount",
@@ -116,14 +119,6 @@ const changeable = [
 ];
 const alternative = record(Object.fromEntries(changeable.map((name) => [name, z.unknown().optional()])));
 const alternatives = `a list of at most ${alternativesMax} alternatives`;
-
-const checkpointSettings = record({
-  path: filledText("the checkpoint directory"),
-  savedBy: z
-    .enum(STEP_SAVERS, STEP_SAVERS.join(", "))
-    .describe("The nodes that touch $GPUMESH_CHECKPOINT_MARK after each save. Default: everyNode.")
-    .optional(),
-});
 
 const gpuAmount = `a whole number from 0 to ${gpusPerNodeMax}, or a part of one GPU in thousandths, such as 0.5`;
 
@@ -250,25 +245,7 @@ const nativeOnlyShape = {
   )
     .describe("job show reports a rank that has done nothing for this long. Default: PT10M.")
     .optional(),
-  checkpoint: z
-    .union(
-      [anyPath("the checkpoint directory"), checkpointSettings],
-      "a directory such as out, or {path, savedBy}",
-    )
-    .describe(
-      "The directory in which the job saves checkpoints. It is replicated, and restored for the next attempt.",
-    )
-    .optional(),
-  resumeArgs: filledText("arguments such as --resume last")
-    .describe("Appended to the command when a checkpoint was restored.")
-    .optional(),
-  onTimeLimit: z
-    .enum(["fail", "requeue"], "fail or requeue")
-    .describe("With requeue, a job that reaches its time limit continues from its checkpoint. Default: fail.")
-    .optional(),
-  inputsFrom: list(z.string(jobAllowed).regex(jobPattern, jobAllowed))
-    .describe("Jobs that must succeed first. Their output files are laid over the working directory.")
-    .optional(),
+  ...resumeShape,
   savesOnNotice: z
     .boolean("true or false")
     .describe(
@@ -286,6 +263,30 @@ const nativeOnlyShape = {
     .describe(
       "What happens to a running job that loses a node. Default: restart; wait in a mesh of two nodes.",
     )
+    .optional(),
+};
+
+const command = "a command line, or a list of its words";
+
+/** Short for longer properties, see `shorthands.ts`. */
+export const shorthandShape = {
+  command: z
+    .union([filledText("a command line"), list(text("a word")).min(1, command)], command)
+    .describe(
+      "As after gpumesh run --: a launcher such as torchrun starts on each node, any other command on the first.",
+    )
+    .optional(),
+  nodes: z
+    .union(
+      [nodeCount, z.string(nodeRangeAllowed).regex(nodeRangePattern, nodeRangeAllowed)],
+      nodeRangeAllowed,
+    )
+    .describe("Short for nodeCount; 2:4 also sets minNodeCount.")
+    .optional(),
+  gpus: nativeOnlyShape.gpusPerNode.describe("Short for gpusPerNode."),
+  time: duration.describe("The time limit. Short for constraints.maxWallClockTime.").optional(),
+  image: filledText("a container image")
+    .describe("Short for containerSettings.imageSourceRegistry.image.")
     .optional(),
 };
 
@@ -322,6 +323,7 @@ export const batchAiJobFile = record({
 /** gpumesh's own form: the same properties at top level, and more. */
 export const nativeJobFile = record({
   ...schemaReference,
+  ...shorthandShape,
   ...nativeOnlyShape,
   ...commonShape,
   nodeCount: nodeCount.describe("Nodes that the job runs on, all at once. Default: 1.").optional(),
@@ -337,10 +339,10 @@ export const nativeJobFile = record({
     .optional(),
 });
 
-export type NativeProperties = z.infer<typeof nativeJobFile>;
+export type NativeProperties = Omit<z.infer<typeof nativeJobFile>, keyof typeof shorthandShape>;
 export type BatchAiJobFile = z.infer<typeof batchAiJobFile>;
 
-export const NATIVE_ONLY_NAMES: readonly string[] = Object.keys(nativeOnlyShape);
+export const NATIVE_ONLY_NAMES: readonly string[] = Object.keys({ ...shorthandShape, ...nativeOnlyShape });
 
 /** JSON Schema (draft 2020-12) of both forms, for editors and other tools. */
 export function jobFileJsonSchema(): Readonly<Record<string, unknown>> {

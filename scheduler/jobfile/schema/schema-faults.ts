@@ -62,7 +62,9 @@ function faultsOf(issue: z.core.$ZodIssue, base: Path, document: unknown): reado
 
 /** The faults of the choice whose outer type fits. If none fits, the fault says so. */
 function faultsOfUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path, document: unknown): readonly Fault[] {
-  const meant = issue.errors.find((issues) => issues.every((inner) => inner.path.length > 0));
+  const meant = issue.errors.find((issues) =>
+    issues.every((inner) => inner.path.length > 0 || inner.code === "unrecognized_keys"),
+  );
   if (meant !== undefined) return meant.flatMap((inner) => faultsOf(inner, path, document));
   const found = describeFound(valueAt(document, path), path);
   return [{ path: pathText(path), found, allowed: issue.message }];

@@ -5,7 +5,10 @@ import { TOOLKIT_NAMES } from "../schema/toolkit-schema.ts";
 const KINDS = {
   sweep: { names: ["parameters", "job"], use: "gpumesh sweep create FILE submits it" },
   pool: { names: ["setupTask", "healthChecks"], use: "gpumesh pool set POOL -f FILE takes it" },
-  job: { names: [...TOOLKIT_NAMES, "launch", "properties"], use: "gpumesh job submit FILE submits it" },
+  job: {
+    names: [...TOOLKIT_NAMES, "launch", "command", "properties"],
+    use: "gpumesh job submit FILE submits it",
+  },
 } as const;
 
 type FileKind = keyof typeof KINDS;

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -7,32 +8,24 @@ import type { FolderFile } from "./files-of-folder.ts";
 
 const BYTES_MAX = 1024 ** 3;
 const LARGEST_NAMED = 5;
-/** More nodes are not asked. Those asked are spread over all of them. */
-const NODES_ASKED_MAX = 64;
 
-/** The nodes that would have to run the job without its folder: some of those that lack it. */
-export async function nodesWithout(
+/**
+ * Stores the files of the folder in the mesh, for one job, and says what it does.
+ *
+ * @param checkpoint the job's checkpoint directory
+ */
+export async function sendCode(
+  cli: Cli,
   mesh: Mesh,
   folder: string,
-  pool: string | undefined,
-): Promise<readonly string[]> {
-  const all = await mesh.nodes();
-  const names = all
-    .filter((node) => node.state !== "lost" && (pool === undefined || node.pool === pool))
-    .map(({ name }) => name);
-  const step = Math.max(1, names.length / NODES_ASKED_MAX);
-  const asked = names.filter((_, nth) => Math.floor(nth / step) !== Math.floor((nth - 1) / step));
-  return mesh.nodesWithout(folder, asked.slice(0, NODES_ASKED_MAX));
-}
-
-/** Stores the files of the folder in the mesh, for one job, and says what it does. */
-export async function sendCode(cli: Cli, mesh: Mesh, folder: string): Promise<StoredContent> {
+  checkpoint?: string,
+): Promise<StoredContent> {
   const { filesOfFolder } = await import("./files-of-folder.ts");
   const { packFolder } = await import("./pack-folder.ts");
   const files = await filesOfFolder(folder);
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   if (bytes > BYTES_MAX) throw tooLarge(folder, files, bytes);
-  const what = `${folder} (${files.length} files, ${bytesText(bytes)})`;
+  const what = `${folder} (${files.length} ${files.length === 1 ? "file" : "files"}, ${bytesText(bytes)})`;
   const progress = new Progress(cli, `uploading ${folder}`, bytes);
   let [done, sent] = [0, 0];
   const stored = await mesh
@@ -45,7 +38,12 @@ export async function sendCode(cli: Cli, mesh: Mesh, folder: string): Promise<St
     )
     .finally(() => progress.end());
   const news = sent === 0 ? "nothing has changed since it was last sent" : `sent ${bytesText(sent)}`;
-  note(cli, `its nodes get a copy of ${what}: ${news}`);
+  note(cli, `it runs on a copy of ${what}: ${news}`);
+  if (checkpoint !== undefined && files.some(({ path }) => path.startsWith(join(checkpoint, "/"))))
+    note(
+      cli,
+      `the copy includes the files that are already in ${checkpoint}, so the job may resume from them; to start afresh, add ${checkpoint} to .gpumeshignore`,
+    );
   return stored;
 }
 

@@ -1,48 +1,115 @@
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { dependencyOf, jobPattern, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
+import { locatePath } from "../../../../scheduler/jobfile/resume-rules.ts";
+import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import type { ResumeFlags } from "../common-options.ts";
-import { folderOfFiles } from "../folder-of-files.ts";
+import { newestNamed } from "../../job/choice/job-words.ts";
 import { filePath, shownPath } from "../file-path.ts";
-import { nodesWithout, sendCode } from "./send-code.ts";
+import { startsIn } from "../folder-of-files.ts";
+import { isShared, whyMissing, type JobNodes } from "./node-folders.ts";
+import { sendCode } from "./send-code.ts";
 
-export interface PlaceFlags extends ResumeFlags {
-  /** A path from `filePath`. */
-  readonly workdir?: string;
-  readonly pool?: string;
-  /** Absent if the user left it to the mesh. */
-  readonly upload?: boolean;
+/** Everything about a job that decides where it starts. */
+export interface PlaceRequest {
+  readonly nodes: JobNodes;
+  /** The folder whose files the job needs, as from `filePath`; undefined if it names none. */
+  readonly workdir: string | undefined;
+  /** Undefined if the user left it to the mesh. */
+  readonly upload: boolean | undefined;
+  /** The directory of an automatic checkpoint. */
+  readonly checkpoint: string | undefined;
+  readonly inputsFrom: readonly string[];
+  readonly inContainer: boolean;
 }
 
 /** Where the command of a job starts. */
-export type StartingPlace =
-  /** In the present folder on a node that has it, else in the job's own: the command needs no file of it. */
+type Start =
+  /** The command needs no file of the caller's folder. */
   | { readonly kind: "anywhere" }
-  /** In this folder, which its nodes have. */
-  | { readonly kind: "there"; readonly workdir: string }
+  /** In this folder, which its nodes have. With `hasInputs`, the jobs of `inputsFrom` write their files there. */
+  | { readonly kind: "there"; readonly workdir: string; readonly hasInputs: boolean }
   /** In a copy that each of its nodes gets. */
   | { readonly kind: "copy"; readonly code: StoredContent };
 
-/** Sends the folder to the mesh if the job needs it and not all nodes have it, or if the user says so. */
-export async function startingPlace(
-  cli: Cli,
-  mesh: Mesh,
-  { workdir: typed, pool, upload, checkpoint, inputsFrom }: PlaceFlags,
-  words: readonly string[],
-): Promise<StartingPlace> {
-  const here = process.cwd();
-  const workdir = typed ?? (folderOfFiles(words, here) && filePath(here));
-  const folder = workdir === undefined ? here : shownPath(workdir);
-  // The dot makes it false for a file.
-  const isHere = existsSync(`${folder}/.`);
-  if (upload ?? (checkpoint ?? inputsFrom) !== undefined) {
-    if (!isHere) throw new CliError(`--upload: there is no folder ${folder} on this machine`, EXIT.usage);
-    return { kind: "copy", code: await sendCode(cli, mesh, folder) };
+export type StartingPlace = Start & {
+  /** The checkpoint directory, if it is proven that the job's nodes share it. */
+  readonly sharedCheckpoint?: string;
+};
+
+/**
+ * Sends the folder to the mesh if the user says so, if the job needs it and not all nodes have it, or if a checkpoint or
+ * inputs would have to be restored into it.
+ */
+export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<StartingPlace> {
+  const { nodes, checkpoint, inContainer } = request;
+  const workdir = request.workdir ?? filePath(process.cwd());
+  if (checkpoint === undefined) return chooseStart(cli, mesh, request);
+  const isInside = locatePath(checkpoint) === "workingDirectory";
+  const isAbsolute = checkpoint.startsWith("/");
+  // Only nodes know the values of variables, and a container sees nothing around its working directory.
+  const canProbe =
+    !/^[$~]/.test(checkpoint) && (isAbsolute || workdir.startsWith("/")) && (isInside || !inContainer);
+  const shared = canProbe && (await isShared(mesh, nodes, resolve(shownPath(workdir), checkpoint)));
+  const upload = request.upload ?? (isInside && !shared && isFolder(workdir) ? true : undefined);
+  const needsFolder = isInside || (shared && !isAbsolute);
+  const start = await chooseStart(cli, mesh, { ...request, upload, ...(needsFolder && { workdir }) });
+  return shared && (isAbsolute || start.kind === "there")
+    ? { ...start, sharedCheckpoint: checkpoint }
+    : start;
+}
+
+async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<Start> {
+  const { nodes, upload, checkpoint, inputsFrom, workdir = filePath(process.cwd()) } = request;
+  const folder = shownPath(workdir);
+  const copy = async (): Promise<Start> => ({
+    kind: "copy",
+    code: await sendCode(cli, mesh, folder, checkpoint),
+  });
+  if (upload === true) {
+    if (isFolder(workdir)) return copy();
+    throw new CliError(`--upload: there is no folder ${folder} on this machine`, EXIT.usage);
   }
-  if (workdir === undefined) return { kind: "anywhere" };
-  const lacking = upload === false || !isHere ? [] : await nodesWithout(mesh, folder, pool);
-  if (lacking.length === 0) return { kind: "there", workdir };
-  note(cli, `${lacking.slice(0, 3).join(", ")} ${lacking.length === 1 ? "does" : "do"} not have ${folder}`);
-  return { kind: "copy", code: await sendCode(cli, mesh, folder) };
+  const mayCopy = upload !== false && isFolder(workdir);
+  if (inputsFrom.length > 0) {
+    const hasInputs =
+      (await allRunIn(mesh, inputsFrom, workdir)) &&
+      isFolder(workdir) &&
+      (await isShared(mesh, nodes, folder));
+    return mayCopy && !hasInputs ? copy() : { kind: "there", workdir, hasInputs };
+  }
+  if (request.workdir === undefined) return { kind: "anywhere" };
+  const missing = mayCopy ? await whyMissing(mesh, nodes, folder) : null;
+  if (missing === null) return { kind: "there", workdir, hasInputs: false };
+  note(cli, missing);
+  return copy();
+}
+
+function isFolder(workdir: string): boolean {
+  // The dot makes it false for a file.
+  return existsSync(`${shownPath(workdir)}/.`);
+}
+
+/** Whether these jobs run, or ran, in place in the folder. */
+async function allRunIn(mesh: Mesh, jobs: readonly string[], workdir: string): Promise<boolean> {
+  for (const word of jobs) {
+    if (!jobPattern.test(word)) return false;
+    const id = namedDependency(word) === null ? dependencyOf(word).job : (await newestNamed(mesh, word)).id;
+    const { workingDirectory, toolkit } = JSON.parse((await mesh.job(id)).specJson) as JobSpec;
+    const entersIt = "commandLine" in toolkit && startsIn(shownPath(workdir), toolkit.commandLine);
+    if (workingDirectory !== workdir && !entersIt) return false;
+  }
+  return true;
+}
+
+/** Says that the job runs in place, and that its checkpoints stay where they are. `sendCode` speaks for a copy. */
+export function notePlace(cli: Cli, place: StartingPlace): void {
+  if (place.kind === "there") note(cli, `it runs in place, in ${shownPath(place.workdir)} on its nodes`);
+  const { sharedCheckpoint: path } = place;
+  if (path === undefined) return;
+  const otherwise =
+    locatePath(path) === "workingDirectory" ? "; with --upload it runs on a copy, and they are" : "";
+  note(cli, `its nodes share ${path}, so its checkpoints are not replicated${otherwise}`);
 }

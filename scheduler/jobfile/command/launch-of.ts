@@ -1,6 +1,6 @@
-import { accelerateCall } from "../../../scheduler/launch/accelerate.ts";
-import { deepspeedCall } from "../../../scheduler/launch/deepspeed.ts";
-import { CliError, EXIT } from "../../exit-code.ts";
+import { accelerateCall } from "../../launch/accelerate.ts";
+import { deepspeedCall } from "../../launch/deepspeed.ts";
+import { splitRunner } from "./environment-runner.ts";
 import { optionsBefore, type LauncherOption } from "./launcher-words.ts";
 
 type Block = Readonly<Record<string, unknown>>;
@@ -18,9 +18,15 @@ export interface LaunchOfLine {
   readonly gpus?: number;
 }
 
+/** An option of a launcher that cannot work in a mesh. */
+interface RefusedOption {
+  readonly refused: string;
+  readonly cure: string;
+}
+
 /** Variables and a path may come before the launcher's name. */
 const LAUNCHER =
-  /^(?<start>(?:env\s+)?(?:\w+=\S*\s+)*(?:\S*\/)?(?:python[\d.]*\s+(?:-u\s+)?-m\s+)?(?<name>torchrun|torch\.distributed\.(?:run|launch)|accelerate[\s-]\s*launch|accelerate\.commands\.launch|deepspeed(?:\.launcher\.runner)?|horovodrun))\s+(?<text>\S.*)$/s;
+  /^(?<launcher>(?:env\s+)?(?:\w+=\S*\s+)*(?:\S*\/)?(?:python[\d.]*\s+(?:-u\s+)?-m\s+)?(?<name>torchrun|torch\.distributed\.(?:run|launch)|accelerate[\s-]\s*launch|accelerate\.commands\.launch|deepspeed(?:\.launcher\.runner)?|horovodrun))\s+(?<text>\S.*)$/s;
 /**
  * These options are left out: gpumesh tells each node its own place, while the user's line has the same for all nodes.
  */
@@ -40,11 +46,14 @@ const CHOICE_OF_NODES = ["-H", "--hosts", "--hostfile", "-i", "--include", "-e",
 
 /**
  * How to start a command line. The launchers of frameworks start on each node, and learn there which other nodes there
- * are. Every other command runs once, on the first node. Throws a usage error if the line chooses the nodes, because
- * the mesh does that.
+ * are. Every other command runs once, on the first node. A line that chooses its nodes is refused, because the mesh
+ * does that.
  */
-export function launchOf(commandLine: string): LaunchOfLine {
-  const { start = "", name = "", text = "" } = LAUNCHER.exec(commandLine)?.groups ?? {};
+export function launchOf(line: string): LaunchOfLine | RefusedOption {
+  const { runner, command } = splitRunner(line);
+  const commandLine = runner + command;
+  const { launcher = "", name = "", text = "" } = LAUNCHER.exec(command)?.groups ?? {};
+  const start = runner + launcher;
   if (name === "") return { block: { customToolkitSettings: { commandLine } } };
   const { options, rest } = optionsBefore(text);
   if (name.startsWith("torch")) return torchrun(start, options, rest);
@@ -75,7 +84,11 @@ function accelerate(start: string, options: readonly LauncherOption[], rest: str
  * Replaces the `deepspeed` command, which would reach the other nodes by ssh and choose GPUs by their numbers on the
  * machine.
  */
-function deepspeed(start: string, options: readonly LauncherOption[], rest: string): LaunchOfLine {
+function deepspeed(
+  start: string,
+  options: readonly LauncherOption[],
+  rest: string,
+): LaunchOfLine | RefusedOption {
   const counts = options.flatMap(({ name, value = "" }) => {
     if (["--num_gpus", "--num_accelerators"].includes(name)) return [Number(value)];
     const [, here] = ["-i", "--include"].includes(name)
@@ -90,14 +103,15 @@ function deepspeed(start: string, options: readonly LauncherOption[], rest: stri
     ...(counts.length > 0 ? ["-i", "--include"] : []),
   ];
   const others = options.filter(({ name }) => !DEEPSPEED_PLACES.concat(counted).includes(name));
-  refuseChoiceOfNodes("deepspeed", others);
+  const choice = choiceOfNodes("deepspeed", others);
+  if (choice !== null) return choice;
   const unknown = others.find(({ name }) => !DEEPSPEED_OWN.includes(name));
   if (unknown !== undefined) {
     const instead = "leave it out, or run the unchanged line on the first node alone: gpumesh run -- sh -c";
-    throw new CliError(
-      `deepspeed ${unknown.name} does not work on nodes of a mesh: ${instead} 'deepspeed ...'`,
-      EXIT.usage,
-    );
+    return {
+      refused: `deepspeed ${unknown.name}`,
+      cure: `it does not work on nodes of a mesh; ${instead} 'deepspeed ...'`,
+    };
   }
   const [processesPerNode] = counts;
   const processes = processesPerNode === undefined ? {} : { processesPerNode };
@@ -114,13 +128,18 @@ function deepspeed(start: string, options: readonly LauncherOption[], rest: stri
  * Uses the Python that the line names, or the one beside `deepspeed` if that has a path, as in a virtual environment.
  */
 function deepspeedLine(start: string, options: readonly LauncherOption[], rest: string): string {
-  const call = deepspeedCall(start.replace(/\s+-m\s+\S+$/, "").replace(/deepspeed$/, "python3"));
+  const call = deepspeedCall(start.replace(/\s-m\s+\S+$/, "").replace(/deepspeed$/, "python3"));
   return [call, ...typedWithout(options, []), rest].join(" ");
 }
 
 /** `horovodrun` is a short form of `mpirun`. Where it does not use `mpirun`, it reaches other nodes by ssh. */
-function horovod(commandLine: string, options: readonly LauncherOption[], rest: string): LaunchOfLine {
-  refuseChoiceOfNodes("horovodrun", options);
+function horovod(
+  commandLine: string,
+  options: readonly LauncherOption[],
+  rest: string,
+): LaunchOfLine | RefusedOption {
+  const choice = choiceOfNodes("horovodrun", options);
+  if (choice !== null) return choice;
   const [processes, ...others] = options;
   if (
     !commandLine.startsWith("horovodrun") ||
@@ -137,11 +156,12 @@ function horovod(commandLine: string, options: readonly LauncherOption[], rest: 
   return { block: { horovodSettings: { ...script, processCount } } };
 }
 
-function refuseChoiceOfNodes(tool: string, options: readonly LauncherOption[]): void {
+function choiceOfNodes(tool: string, options: readonly LauncherOption[]): RefusedOption | null {
   const choice = options.find(({ name }) => CHOICE_OF_NODES.includes(name));
-  if (choice === undefined) return;
-  const instead = "the mesh chooses them; say how many with --nodes and --gpus before the command";
-  throw new CliError(`${tool} ${choice.name}: leave out which nodes and GPUs to use: ${instead}`, EXIT.usage);
+  if (choice === undefined) return null;
+  const cure =
+    "leave out which nodes and GPUs to use: the mesh chooses them; say how many with --nodes and --gpus, or nodes and gpus in a job file";
+  return { refused: `${tool} ${choice.name}`, cure };
 }
 
 export function everyNode(commandLine: string): Block {

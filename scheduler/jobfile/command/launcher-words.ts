@@ -1,4 +1,4 @@
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../launch/shell.ts";
 
 export interface LauncherOption {
   /** The name in the tools' sources: `--num_gpus`, also for `--num-gpus`. */
@@ -23,29 +23,34 @@ const FLAGS: ReadonlySet<string> = new Set(
   ),
 );
 
-/** One word of a shell command line, and the space after it. */
-const WORD = /^(?:[^\s'"\\]|\\[^]|'[^']*'|"(?:\\[^]|[^"\\])*")*\s*/;
+/** One word of a shell command line, and the space after it. A backslash at the end of a line counts as space. */
+const WORD = /^((?:[^\s'"\\]|\\[^\n]|'[^']*'|"(?:\\[^]|[^"\\])*")*)(?:\s|\\\n)*/;
 
 /** Splits a launcher's own options from the command that it starts. */
-export function optionsBefore(text: string): {
+export function optionsBefore(
+  text: string,
+  takesValue = (name: string): boolean => !FLAGS.has(name),
+): {
   readonly options: readonly LauncherOption[];
   readonly rest: string;
 } {
   const options: LauncherOption[] = [];
-  let rest = text;
+  let rest = text.replace(/^(?:\s|\\\n)+/, "");
   const next = (): string => {
-    const [word] = WORD.exec(rest) ?? [""];
-    rest = rest.slice(word.length);
-    return word.trim();
+    const [spaced, word = ""] = WORD.exec(rest) ?? [""];
+    rest = rest.slice(spaced.length);
+    return word;
   };
   while (/^'?-/.test(rest)) {
     const typed = next();
+    // A quote is never closed. The shell will say so.
+    if (typed === "") break;
     const quoted = /^'([^']*)'$/.exec(typed)?.[1];
     const [option = "", value] = (quoted ?? typed).split(/=(.*)/s, 2);
     const name = option.replaceAll(/(?<=\w)-/g, "_");
     if (value !== undefined)
       options.push({ name, value: quoted === undefined ? value : quoteWord(value), typed });
-    else if (FLAGS.has(name)) options.push({ name, typed });
+    else if (!takesValue(name)) options.push({ name, typed });
     else {
       const following = next();
       options.push({ name, value: following, typed: `${typed} ${following}` });

@@ -1,0 +1,26 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import type { SubmitOptions } from "../../../client/client.ts";
+
+const GIT_MS_MAX = 5_000;
+const STATUS_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
+ * The commit that is checked out in the folder; nothing if git cannot tell. As for `git describe --dirty`, only changes
+ * to tracked files count. The format is in git-status(1), "Porcelain Format Version 2".
+ */
+export async function readGitCommit(folder: string): Promise<Pick<SubmitOptions, "git">> {
+  const words = [
+    "--no-optional-locks",
+    "-C",
+    folder,
+    "status",
+    "--porcelain=v2",
+    "--branch",
+    "--untracked-files=no",
+  ];
+  const limits = { timeout: GIT_MS_MAX, maxBuffer: STATUS_BYTES_MAX };
+  const { stdout } = await promisify(execFile)("git", words, limits).catch(() => ({ stdout: "" }));
+  const commit = /^# branch\.oid ([\da-f]+)$/m.exec(stdout)?.[1];
+  return commit === undefined ? {} : { git: { commit, dirty: /^[12u] /m.test(stdout) } };
+}

@@ -1,0 +1,83 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
+import type { Mesh } from "../../../client/client.ts";
+import { note, type Cli } from "../../../cli.ts";
+import { programsIn } from "../folder-of-files.ts";
+import { whyMissing, type JobNodes } from "./node-folders.ts";
+
+type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
+
+/** The caller's conda environment or venv. If one was activated on top of the other, the first in PATH counts. */
+export function activeEnvironment({ environment }: Pick<Cli, "environment">): PythonEnvironment | null {
+  const { VIRTUAL_ENV: venv, CONDA_PREFIX: conda, PATH: path = "" } = environment;
+  for (const folder of path.split(":")) {
+    if (venv && resolve(venv, "bin") === resolve(folder)) return { kind: "venv", prefix: resolve(venv) };
+    if (conda && resolve(conda, "bin") === resolve(folder)) return { kind: "conda", prefix: resolve(conda) };
+  }
+  return null;
+}
+
+/** Whether the command line calls a program of the active environment. */
+export function usesEnvironment(cli: Cli, commandLine: string): boolean {
+  const prefix = activeEnvironment(cli)?.prefix;
+  if (prefix === undefined) return false;
+  return programsIn(commandLine).some((program) =>
+    program.includes("/")
+      ? program.endsWith(".py") || resolve(program).startsWith(`${prefix}/`)
+      : existsSync(join(prefix, "bin", program)),
+  );
+}
+
+/** The active environment, if the job's nodes have it. If they do not, warns about a command that uses it. */
+export async function chooseEnvironment(
+  cli: Cli,
+  mesh: Mesh,
+  nodes: JobNodes,
+  isUsed: boolean,
+): Promise<Pick<JobSpec, "pythonEnvironment">> {
+  const active = activeEnvironment(cli);
+  if (active === null) return {};
+  const why = (await whyUnknown(mesh, nodes)) ?? (await whyMissing(mesh, nodes, join(active.prefix, "bin")));
+  if (why === null) return { pythonEnvironment: active };
+  if (isUsed) warn(cli, active, why);
+  return {};
+}
+
+/** In a pool that makes machines, only one of those shows which folders their image has. */
+async function whyUnknown(mesh: Mesh, { pools }: JobNodes): Promise<string | null> {
+  const [allPools, nodes] = await Promise.all([mesh.pools(), mesh.nodes()]);
+  const ready = new Set(nodes.filter(({ state }) => state === "ready").map(({ name }) => name));
+  const unknown = allPools.find(
+    ({ name, plan, machines }) =>
+      pools.includes(name) && plan !== null && !machines.some((machine) => ready.has(machine.name)),
+  );
+  return unknown === undefined ? null : `pool ${unknown.name} has no machine yet on which to look for it`;
+}
+
+/** Says whether a submitted job got the environment. A mesh with older daemons leaves it out. */
+export async function noteEnvironment(
+  cli: Cli,
+  mesh: Mesh,
+  jobId: number,
+  sent: PythonEnvironment | undefined,
+): Promise<void> {
+  if (sent === undefined) return;
+  // The job is queued, so the command must not fail for the sake of a note.
+  const job = await mesh.job(jobId).catch(() => null);
+  if (job === null) return;
+  if ("pythonEnvironment" in (JSON.parse(job.specJson) as JobSpec)) note(cli, `it uses ${describe(sent)}`);
+  else warn(cli, sent, "some nodes have an older gpumesh");
+}
+
+function warn(cli: Cli, environment: PythonEnvironment, why: string): void {
+  note(cli, `warning: the job does not use ${describe(environment)}: ${why}`);
+  note(
+    cli,
+    "To install its packages on the nodes: --setup 'pip install -r requirements.txt', or setup in a job file",
+  );
+}
+
+function describe({ kind, prefix }: PythonEnvironment): string {
+  return `your ${kind === "conda" ? "conda environment" : "venv"} ${prefix}`;
+}

@@ -1,0 +1,136 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
+import type { Mesh, SubmitOptions } from "../../client/client.ts";
+import type { Cli } from "../../cli.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import { withJobNumbers } from "./after-names.ts";
+import { readGitCommit } from "./code/git-commit.ts";
+import type { JobNodes } from "./code/node-folders.ts";
+import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./code/python-environment.ts";
+import { notePlace, startingPlace, type PlaceRequest } from "./code/starting-place.ts";
+import { commandLineOf } from "./command-line.ts";
+import { filePath } from "./file-path.ts";
+import { folderOfFiles } from "./folder-of-files.ts";
+import { withPlace } from "./over-file.ts";
+import { ownSecrets } from "./own-secrets.ts";
+
+export interface UploadFlags {
+  readonly workdir?: string;
+  readonly upload?: boolean;
+}
+
+export type Submission = SubmitOptions & { readonly jobFile: string };
+
+/** A valid job file in the native form. */
+interface NativeFile {
+  readonly written: Entries;
+  readonly job: NormalisedJob;
+}
+
+/** Returns a function that adds to a job file what only the caller has: code, commit, environment, secrets and jobs' names. */
+export function filePreparer(
+  cli: Cli,
+  mesh: Mesh,
+  flags: UploadFlags,
+): (text: string, others?: readonly string[]) => Promise<Submission> {
+  const folder = resolve(flags.workdir ?? ".");
+  if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
+  const gitFor = memoize(readGitCommit);
+  const environmentFor = memoize((nodes: JobNodes, isUsed: boolean) =>
+    chooseEnvironment(cli, mesh, nodes, isUsed),
+  );
+  const placeFor = memoize(async (request: PlaceRequest) => {
+    const place = await startingPlace(cli, mesh, request);
+    notePlace(cli, place);
+    return place;
+  });
+  return async (text, others) => {
+    const numbered = await withJobNumbers(mesh, text, others);
+    // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
+    const needsParser =
+      /\b(?:command|checkpoint|inputsFrom|workingDirectory)\b/.test(text) || activeEnvironment(cli) !== null;
+    const file = needsParser ? await parseNative(numbered) : null;
+    const request = placeRequest(file, flags);
+    const place = await placeFor(request);
+    const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
+    const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
+    const takesEnvironment = file !== null && !request.inContainer && file.job.setup === undefined;
+    return {
+      jobFile,
+      secrets: await ownSecrets(cli, jobFile),
+      ...(place.kind === "copy" && { code: place.code }),
+      ...(await gitFor(file?.job.workingDirectory ?? folder)),
+      ...(takesEnvironment &&
+        (await environmentFor(request.nodes, usesEnvironment(cli, commandLineIn(file))))),
+    };
+  };
+}
+
+async function parseNative(text: string): Promise<NativeFile | null> {
+  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
+  const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
+  const { parseJobDocument } = await import("../../../scheduler/jobfile/parse-job-file.ts");
+  const read = readDocument(text);
+  if (read.kind === "faults" || !isObject(read.value) || batchAiDocument(read.value) !== null) return null;
+  const parsed = parseJobDocument(read.value);
+  return parsed.kind === "job" ? { written: read.value, job: parsed.job } : null;
+}
+
+/** A job file needs the caller's folder only for files that `command` names, a checkpoint directory or inputs. */
+function placeRequest(file: NativeFile | null, flags: UploadFlags): PlaceRequest {
+  const job: Partial<NormalisedJob> = file?.job ?? {};
+  const {
+    pool = "default",
+    alternatives = [],
+    runAs = "",
+    checkpoint,
+    inputsFrom = [],
+    workingDirectory,
+  } = job;
+  const pools = [
+    pool,
+    ...alternatives.map((patch) => patch["pool"]).filter((name) => typeof name === "string"),
+  ];
+  const named =
+    file !== null && "command" in file.written
+      ? folderOfFiles([commandLineIn(file)], process.cwd())
+      : undefined;
+  const folder = flags.workdir ?? named;
+  const upload = flags.upload ?? (flags.workdir === undefined ? undefined : true);
+  const request = {
+    nodes: { pools, runAs },
+    workdir: folder && filePath(folder),
+    upload,
+    checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
+    inputsFrom,
+    inContainer: job.containerSettings !== undefined,
+  };
+  if (workingDirectory !== undefined && upload !== true)
+    return { ...request, workdir: workingDirectory, upload: false };
+  // Such a job starts in an empty folder of its own, into which everything can be restored.
+  if (upload === false && folder === undefined) return { ...request, checkpoint: undefined, inputsFrom: [] };
+  return request;
+}
+
+/** Toolkits without a command line run a Python script. */
+function commandLineIn({ written: { command }, job }: NativeFile): string {
+  if (command !== undefined) return commandLineOf([command].flat().map(String));
+  return (
+    (job.customToolkitSettings ?? job.customMpiSettings ?? job.launch?.everyNode)?.commandLine ?? "python3"
+  );
+}
+
+/** Most files of one call need the same, which is then probed, uploaded and said once. */
+function memoize<Args extends readonly unknown[], Result>(
+  compute: (...args: Args) => Promise<Result>,
+): (...args: Args) => Promise<Result> {
+  const results = new Map<string, Promise<Result>>();
+  return (...args) => {
+    const key = JSON.stringify(args);
+    const result = results.get(key) ?? compute(...args);
+    results.set(key, result);
+    return result;
+  };
+}

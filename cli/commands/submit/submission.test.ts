@@ -1,0 +1,164 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
+import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { TestBench } from "../../cli.fixture.ts";
+import { job } from "../../client/test-mesh.fixture.ts";
+
+const bench = new TestBench();
+let project: string;
+let sent: SubmitJobRequest__Output;
+let mesh: { sees: (path: string, node: string) => boolean; state: string; pool: Pool; spec: object };
+
+beforeEach(async () => {
+  await bench.begin();
+  bench.environment = {};
+  project = join(bench.folder, "project");
+  mkdirSync(project);
+  mesh = { sees: existsSync, state: "ready", pool: { name: "default" }, spec: {} };
+  await bench.serve({
+    ListPools: (_, reply) => reply(null, { pools: [mesh.pool] }),
+    ListNodes: (_, reply) =>
+      reply(null, {
+        nodes: Array.from({ length: 70 }, (__, nth) => ({
+          name: `n${nth}`,
+          pool: "default",
+          state: mesh.state,
+        })),
+      }),
+    FindFolder: ({ request: { path, nodes } }, reply) =>
+      reply(null, { lacking: nodes.filter((node) => !mesh.sees(path, node)) }),
+    GetJob: (_, reply) => reply(null, job({ specJson: JSON.stringify(mesh.spec) })),
+    SubmitJob: ({ request }, reply) => {
+      sent = request;
+      reply(null, { jobId: 12, faults: [] });
+    },
+    WatchJob: (call) => void call.write(job({ id: 12 })),
+  });
+});
+afterEach(() => bench.end());
+
+/** Runs in place, and returns the notes. */
+async function run(words: string): Promise<string> {
+  const { exitCode, stderr } = await bench.run([
+    "run",
+    "-d",
+    "--no-upload",
+    "--workdir",
+    project,
+    ...words.split(" "),
+  ]);
+  expect(exitCode, stderr).toBe(0);
+  return stderr;
+}
+
+const sentFile = (): unknown => JSON.parse(sent.jobFile);
+
+describe("a shared folder", () => {
+  it("is proven by a probe that leaves nothing behind", async () => {
+    expect(await run("--checkpoint out ls")).toContain("its nodes share out");
+    expect(sentFile()).toMatchObject({
+      workingDirectory: project,
+      checkpoint: { path: "out", shared: true },
+    });
+    expect(readdirSync(project)).toEqual([]);
+  });
+
+  it("is proven for a job file too", async () => {
+    await bench.run(["job", "submit", "-"], `{command: ls, checkpoint: out, workingDirectory: ${project}}`);
+    expect(sentFile()).toMatchObject({ checkpoint: { path: "out", shared: true } });
+  });
+
+  it.each<[string, Partial<typeof mesh>]>([
+    [
+      "one node has only a folder of the same name",
+      { sees: (path, node) => node !== "n69" || path === project },
+    ],
+    ["nodes are lost", { state: "lost" }],
+    ["the pool makes machines", { pool: { name: "default", plan: { provider: "azure" } } }],
+  ])("is not proven if %s", async (_, change) => {
+    Object.assign(mesh, change);
+    await run("--checkpoint out ls");
+    expect(sentFile()).toMatchObject({ checkpoint: "out" });
+  });
+
+  it("has the outputs of a job that ran there, and of no other", async () => {
+    mesh.spec = { workingDirectory: project, toolkit: {} };
+    await run("--inputs-from 3 ls");
+    expect(sentFile()).toMatchObject({ after: ["3"] });
+    expect(sentFile()).not.toHaveProperty("inputsFrom");
+    mesh.spec = { workingDirectory: null, toolkit: {} };
+    await run("--inputs-from 3 ls");
+    expect(sentFile()).toMatchObject({ inputsFrom: ["3"] });
+  });
+});
+
+describe("the active environment", () => {
+  beforeEach(() => {
+    mkdirSync(join(project, "bin"));
+    writeFileSync(join(project, "bin/python"), "");
+    bench.environment = { CONDA_PREFIX: project, VIRTUAL_ENV: "/venv", PATH: `${project}/bin:/venv/bin` };
+  });
+
+  it("is the first in PATH, for run and for job files", async () => {
+    const pythonEnvironment = { kind: "conda", prefix: project };
+    mesh.spec = { pythonEnvironment };
+    await bench.run(["job", "submit", "-"], "command: python");
+    expect(sent).toMatchObject({ pythonEnvironment });
+    expect(await run("python")).toContain(`it uses your conda environment ${project}`);
+  });
+
+  it.each(["--image i", "--setup make"])("is left out with %s", async (option) => {
+    expect(await run(`${option} python`)).not.toContain("environment");
+    expect(sent.pythonEnvironment).toBeUndefined();
+  });
+
+  it("is missed only by its own programs", async () => {
+    mesh.sees = (_, node) => node !== "n0";
+    expect(await run("A=1 python")).toMatch(/warning: .* n0 does not have .*\n.*--setup/);
+    expect(sent.pythonEnvironment).toBeUndefined();
+    expect(await run("echo python")).not.toContain("warning");
+  });
+
+  it("is not assumed on machines that do not exist yet", async () => {
+    mesh.pool = { name: "default", plan: { provider: "azure" } };
+    expect(await run("python")).toContain("pool default has no machine yet");
+  });
+
+  it("gives a warning if an older mesh has dropped it", async () => {
+    expect(await run("python")).toContain("some nodes have an older gpumesh");
+  });
+});
+
+it("sends the commit, and whether tracked files have changed", async () => {
+  const git = (words: string): string =>
+    execFileSync("git", `-c user.name=test -c user.email=test@example.org ${words}`.split(" "), {
+      cwd: project,
+      encoding: "utf8",
+    }).trim();
+  git("init -q");
+  await run("ls");
+  expect(sent.git).toBeUndefined();
+  git("commit -q --no-gpg-sign --allow-empty -m first");
+  writeFileSync(join(project, "new"), "");
+  await run("ls");
+  expect(sent.git).toEqual({ commit: git("rev-parse HEAD"), dirty: false });
+  git("add new");
+  await run("ls");
+  expect(sent.git?.dirty).toBe(true);
+});
+
+it("turns the options of run into properties", async () => {
+  bench.environment = { LR: "a=b" };
+  await run("--env LR --retries 2 --memory 4GB --array 0-3 --data a --data b:/b:c ls");
+  expect(sentFile()).toMatchObject({
+    environmentVariables: [{ name: "LR", value: "a=b" }],
+    maxRetries: 2,
+    resources: { memory: "4GB" },
+    array: "0-3",
+    data: [{ name: "a" }, { name: "b", path: "/b:c" }],
+  });
+  expect((await bench.run(["run", "--env", "UNSET", "ls"])).stderr).toContain("no such variable");
+});

@@ -1,0 +1,53 @@
+import { expect, it } from "vitest";
+import { describeFault } from "../model/fault.ts";
+import { faultOfUnsupported } from "./batch-ai/not-supported.ts";
+import { parseJobFile } from "./parse-job-file.ts";
+import { toJobSpec } from "./to-job-spec.ts";
+
+/** The job's spec, or why it cannot be submitted. */
+function admit(properties: string): object {
+  const parsed = parseJobFile(`{command: ls, ${properties}}`);
+  if (parsed.kind === "faults") return parsed.faults.map(describeFault);
+  const faults = parsed.notSupportedYet.map(faultOfUnsupported).map(describeFault);
+  return faults.length > 0 ? faults : toJobSpec(parsed.job);
+}
+
+it.each([
+  "checkpoint: out",
+  "checkpoint: .",
+  "checkpoint: $GPUMESH_JOB_MOUNT_ROOT/v/out, workingDirectory: /w",
+  "checkpoint: $GPUMESH_JOB_TEMP/out, workingDirectory: /w",
+  "checkpoint: out, workingDirectory: $GPUMESH_MOUNT_ROOT/v",
+  "checkpoint: {path: /nfs/out, shared: true}",
+])("needs no marks with %s", (properties) => {
+  expect(admit(properties)).toMatchObject({ checkpoint: { savedBy: "everyNode", automatic: true } });
+});
+
+it("goes by marks in the form {path}", () => {
+  expect(admit("checkpoint: {path: out}")).toHaveProperty("checkpoint", {
+    path: "out",
+    savedBy: "everyNode",
+  });
+});
+
+it("waits once for each job whose outputs it takes", () => {
+  expect(admit("inputsFrom: [4, 3], after: [3]")).toMatchObject({
+    inputsFrom: [4, 3],
+    after: [3, 4].map((job) => ({ rule: "afterok", job })),
+  });
+});
+
+it.each([
+  ["checkpoint: /scratch/out", "outside the working directory"],
+  ["checkpoint: a/../../out", "outside the working directory"],
+  ["checkpoint: ~/out", "outside the working directory"],
+  ["checkpoint: $HOME/out", "outside the working directory"],
+  ["checkpoint: out, workingDirectory: /w", "runs in place in /w"],
+  ["checkpoint: {path: out, savedby: firstNode}", "did you mean savedBy?"],
+  ["inputsFrom: [3], workingDirectory: /w", "inputs overwrite files"],
+  ["inputsFrom: [train]", "the number of that job"],
+  ["resumeArgs: --resume", "only with a checkpoint directory"],
+  ["onTimeLimit: requeue", "only with a checkpoint directory"],
+])("refuses %s", (properties, cause) => {
+  expect(admit(properties)).toEqual([expect.stringContaining(cause)]);
+});

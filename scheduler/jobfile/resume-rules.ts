@@ -1,0 +1,59 @@
+import type { NormalisedJob } from "./normalised-job.ts";
+import type { DocumentView, Report } from "./text/document-view.ts";
+import { shownText } from "./text/odd-character.ts";
+
+/** Reports properties that have no effect without a checkpoint. */
+export function resumeRules(job: DocumentView, report: Report): void {
+  if (job.has("checkpoint")) return;
+  const allowed = "only with a checkpoint directory: --checkpoint out, or checkpoint: out in a job file";
+  const resumeArgs = job.text("resumeArgs");
+  if (resumeArgs !== undefined) report("resumeArgs", shownText(resumeArgs), allowed);
+  if (job.text("onTimeLimit") === "requeue") report("onTimeLimit", '"requeue"', allowed);
+}
+
+const ON_VOLUME = /^\$\{?(?:GPUMESH|AZ_BATCHAI)_(?:JOB_)?MOUNT_ROOT\}?\/./;
+const IN_OWN_FOLDER = /^\$\{?(?:GPUMESH_JOB_TEMP|AZ_BATCHAI_JOB_TEMP(?:_DIR)?)\}?(?:\/|$)/;
+
+/** Where a path of a job file leads, as far as its text tells. */
+export function locatePath(path: string): "workingDirectory" | "ownFolder" | "volume" | "elsewhere" {
+  if (path.split("/").includes("..")) return "elsewhere";
+  if (ON_VOLUME.test(path)) return "volume";
+  if (IN_OWN_FOLDER.test(path)) return "ownFolder";
+  return /^[/$~]/.test(path) ? "elsewhere" : "workingDirectory";
+}
+
+/**
+ * Reports a checkpoint directory or inputs in a folder of the nodes: gpumesh restores only into folders that it has
+ * created. The command line resolves this if it can prove that the nodes share the folder.
+ */
+export function reportForeignFolders(
+  { checkpoint, inputsFrom, workingDirectory }: NormalisedJob,
+  report: Report,
+): void {
+  const start = workingDirectory === undefined ? "ownFolder" : locatePath(workingDirectory);
+  const inPlace = `a job that runs in place in ${workingDirectory}`;
+  const onCopy = "a job on a copy (--upload, or a job file that names no working directory)";
+  if (inputsFrom !== undefined && start !== "ownFolder")
+    report(
+      "inputsFrom",
+      inPlace,
+      `${onCopy}, because inputs overwrite files; to wait for a job without its files, use --after`,
+    );
+  if (typeof checkpoint !== "string") return;
+  const place = locatePath(checkpoint);
+  const unproven = "not proven to be shared and writable on all nodes";
+  const others =
+    "a directory on a volume, or checkpoint: {path: ..., shared: true} in a job file if the nodes do share it";
+  if (place === "elsewhere")
+    report(
+      "checkpoint",
+      `${shownText(checkpoint)}, which is outside the working directory and ${unproven}`,
+      `a relative path such as out, ${others}`,
+    );
+  else if (place === "workingDirectory" && start === "elsewhere")
+    report(
+      "checkpoint",
+      `${shownText(checkpoint)} of ${inPlace}, which is ${unproven}`,
+      `${onCopy}, ${others}`,
+    );
+}

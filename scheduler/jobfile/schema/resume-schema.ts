@@ -1,0 +1,39 @@
+import { z } from "zod";
+import { STEP_SAVERS } from "../../model/job/saved-step.ts";
+import { jobAllowed, jobPattern } from "../dependency.ts";
+import { anyPath, filledText, list, record } from "./schema-parts.ts";
+
+const checkpointSettings = record({
+  path: filledText("the checkpoint directory"),
+  savedBy: z
+    .enum(STEP_SAVERS, STEP_SAVERS.join(", "))
+    .describe("The nodes that touch $GPUMESH_CHECKPOINT_MARK after each save. Default: everyNode.")
+    .optional(),
+  shared: z
+    .boolean("true or false")
+    .describe("All nodes share the directory, so it is not replicated. Default: false.")
+    .optional(),
+});
+
+/** The properties of a job that continues its own work, or that of other jobs. */
+export const resumeShape = {
+  checkpoint: z
+    .union(
+      [anyPath("the checkpoint directory"), checkpointSettings],
+      "a directory such as out, or {path, savedBy}",
+    )
+    .describe(
+      "The directory in which the job saves checkpoints. It is replicated, and restored for the next attempt.",
+    )
+    .optional(),
+  resumeArgs: filledText("arguments such as --resume last")
+    .describe("Appended to the command when a checkpoint was restored.")
+    .optional(),
+  onTimeLimit: z
+    .enum(["fail", "requeue"], "fail or requeue")
+    .describe("With requeue, a job that reaches its time limit continues from its checkpoint. Default: fail.")
+    .optional(),
+  inputsFrom: list(z.string(jobAllowed).regex(jobPattern, jobAllowed))
+    .describe("Jobs that must succeed first. Their output files are laid over the working directory.")
+    .optional(),
+};
