@@ -48,6 +48,11 @@ export function callErrorOf(error: unknown, shape: "unary" | "stream"): unknown 
       return shape === "stream" || isTransportLoss(details)
         ? new BrokenCall(code, details)
         : new ApiError(code, details);
+    case "UNIMPLEMENTED":
+      return new ApiError(
+        code,
+        `${details}; if some nodes run an older gpumesh, upgrade them: gpumesh mesh upgrade`,
+      );
     default:
       return new ApiError(code, details);
   }

@@ -171,6 +171,8 @@ export function job(fields: Partial<Job> = {}): Job {
     saveMs: 0,
     poolEvictions: 0,
     poolRanMs: 0,
+    invocation: null,
+    checkpoint: null,
     specJson: "{}",
     toolkit: "customToolkit",
     ...fields,
@@ -186,6 +188,7 @@ export function attempt(fields: Partial<Attempt> = {}, commands: readonly string
     endedAtMs: 0,
     outcome: "",
     reason: "",
+    resumedFromMs: 0,
     networks: [],
     parts: [
       {

@@ -14,6 +14,7 @@ import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from './gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from './gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
+import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from './gpumesh/v1/CheckpointStatus.ts';
 import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from './gpumesh/v1/ClearNodesRequest.ts';
 import type { Clearing as _gpumesh_v1_Clearing, Clearing__Output as _gpumesh_v1_Clearing__Output } from './gpumesh/v1/Clearing.ts';
 import type { CommandEnd as _gpumesh_v1_CommandEnd, CommandEnd__Output as _gpumesh_v1_CommandEnd__Output } from './gpumesh/v1/CommandEnd.ts';
@@ -59,6 +60,7 @@ import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__O
 import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_v1_HeldShare__Output } from './gpumesh/v1/HeldShare.ts';
 import type { IdleJob as _gpumesh_v1_IdleJob, IdleJob__Output as _gpumesh_v1_IdleJob__Output } from './gpumesh/v1/IdleJob.ts';
 import type { Interface as _gpumesh_v1_Interface, Interface__Output as _gpumesh_v1_Interface__Output } from './gpumesh/v1/Interface.ts';
+import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpumesh_v1_Invocation__Output } from './gpumesh/v1/Invocation.ts';
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from './gpumesh/v1/Job.ts';
 import type { JobArray as _gpumesh_v1_JobArray, JobArray__Output as _gpumesh_v1_JobArray__Output } from './gpumesh/v1/JobArray.ts';
 import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_v1_JobChange__Output } from './gpumesh/v1/JobChange.ts';
@@ -221,6 +223,7 @@ export interface ProtoGrpcType {
       ChangePoolReply: MessageTypeDefinition<_gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolReply__Output>
       ChangePoolRequest: MessageTypeDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolRequest__Output>
       ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
+      CheckpointStatus: MessageTypeDefinition<_gpumesh_v1_CheckpointStatus, _gpumesh_v1_CheckpointStatus__Output>
       ClearNodesRequest: MessageTypeDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ClearNodesRequest__Output>
       Clearing: MessageTypeDefinition<_gpumesh_v1_Clearing, _gpumesh_v1_Clearing__Output>
       CommandEnd: MessageTypeDefinition<_gpumesh_v1_CommandEnd, _gpumesh_v1_CommandEnd__Output>
@@ -266,6 +269,7 @@ export interface ProtoGrpcType {
       HeldShare: MessageTypeDefinition<_gpumesh_v1_HeldShare, _gpumesh_v1_HeldShare__Output>
       IdleJob: MessageTypeDefinition<_gpumesh_v1_IdleJob, _gpumesh_v1_IdleJob__Output>
       Interface: MessageTypeDefinition<_gpumesh_v1_Interface, _gpumesh_v1_Interface__Output>
+      Invocation: MessageTypeDefinition<_gpumesh_v1_Invocation, _gpumesh_v1_Invocation__Output>
       Job: MessageTypeDefinition<_gpumesh_v1_Job, _gpumesh_v1_Job__Output>
       JobArray: MessageTypeDefinition<_gpumesh_v1_JobArray, _gpumesh_v1_JobArray__Output>
       JobChange: MessageTypeDefinition<_gpumesh_v1_JobChange, _gpumesh_v1_JobChange__Output>

@@ -192,7 +192,8 @@ interface Attempt__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node) or cancelled; empty while the attempt is active.
+   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (at its time limit) or
+   * cancelled; empty while the attempt is active.
    */
   'outcome': (string);
   'reason': (string);
@@ -201,6 +202,10 @@ interface Attempt__Output {
    * The networks that the nodes found between them, the best first; empty if they did not need to search.
    */
   'networks': (AttemptNetwork__Output)[];
+  /**
+   * When the checkpoint that it restored was saved.
+   */
+  'resumedFromMs': (number);
 }
 interface JobArray__Output {
   /**
@@ -226,6 +231,90 @@ interface Trial__Output {
   'parameters': ({
     [key: string]: string;
   });
+}
+interface PythonEnvironment__Output {
+  /**
+   * conda or venv.
+   */
+  'kind': (string);
+  /**
+   * Its absolute path.
+   */
+  'prefix': (string);
+}
+interface GitCommit__Output {
+  /**
+   * The commit's hash.
+   */
+  'commit': (string);
+  /**
+   * The checkout has uncommitted changes.
+   */
+  'dirty': (boolean);
+}
+/**
+ * The command of a job, and where it runs.
+ */
+interface Invocation__Output {
+  /**
+   * Without the options that gpumesh gives to launchers.
+   */
+  'command': (string);
+  /**
+   * The folder in which the job runs in place; empty if it runs in a folder of its own.
+   */
+  'workingDirectory': (string);
+  /**
+   * Each node runs it in a copy of the uploaded folder.
+   */
+  'onCopy': (boolean);
+  'pythonEnvironment': (PythonEnvironment__Output | null);
+  'git': (GitCommit__Output | null);
+  /**
+   * The container's image, and the command line that sets up the job's environment.
+   */
+  'image': (string);
+  'setup': (string);
+  /**
+   * Appended to the command of an attempt that restores a checkpoint.
+   */
+  'resumeArgs': (string);
+}
+/**
+ * The newest checkpoint of a job.
+ */
+interface CheckpointStatus__Output {
+  /**
+   * The checkpoint directory as it was submitted; empty if the job has none.
+   */
+  'directory': (string);
+  /**
+   * The directory is on a volume or a shared folder, so the mesh does not copy it.
+   */
+  'shared': (boolean);
+  /**
+   * When it was saved; 0 if there is none, and then `why_none` says why.
+   */
+  'savedAtMs': (number);
+  'whyNone': (string);
+  'bytes': (number);
+  /**
+   * The nodes that hold all or a part of it, and those of them that are not in touch with the mesh.
+   */
+  'nodes': (string)[];
+  'lostNodes': (string)[];
+  /**
+   * Why the newest snapshot was not taken, and the cure.
+   */
+  'problem': (string);
+  /**
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet.
+   */
+  'resumableUntilMs': (number);
+  /**
+   * The job from whose checkpoint this job started.
+   */
+  'resumesJobId': (number);
 }
 interface Job__Output {
   'id': (number);
@@ -321,6 +410,11 @@ interface Job__Output {
    */
   'poolEvictions': (number);
   'poolRanMs': (number);
+  /**
+   * Neither is set for a removed job, and an array has no checkpoint.
+   */
+  'invocation': (Invocation__Output | null);
+  'checkpoint': (CheckpointStatus__Output | null);
 }
 /**
  * What ended jobs take on the disk of a node.

@@ -13,7 +13,7 @@ import type {
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { formatOf } from "./format.ts";
 import { endOfRest, outageOf } from "./interruption.ts";
-import { vainLaunch } from "./outcome.ts";
+import { stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
 import type { State } from "./state.ts";
 import { learnFrom } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
@@ -56,8 +56,9 @@ export function settle(state: State, job: JobRecord, next: ActiveState, at: numb
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
-  const outcome = afterLaunch ?? next.outcome;
+  const outcome = afterLaunch ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
+  const { format, from } = next.attempt;
   const past: PastAttempt = {
     number: next.attempt.number,
     placedAt: next.attempt.placedAt,
@@ -66,6 +67,7 @@ export function settle(state: State, job: JobRecord, next: ActiveState, at: numb
     nodes,
     ...choiceOf(job.spec),
     ...(next.attempt.survey === undefined ? {} : { survey: next.attempt.survey }),
+    ...(format === undefined || from === undefined ? {} : { resumedFromAt: from.at }),
     ...(noRankBegan ? { noRankBegan } : {}),
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     outcome,
@@ -89,16 +91,20 @@ function spentBy(
   if (outcome.kind !== "retry") return { used };
   const { kind } = outcome.cause;
   const ranMs = used.runSeconds * 1_000;
+  const allSavedMs = Math.max(savedRunMs, ranMs - lostRunMs);
+  // The lost time measures evictions, and a job's own time limit is none.
+  if (kind === "timeLimit") return { used, savedRunMs: allSavedMs };
   // A job that saves its work on notice loses nothing when it is told to leave its nodes.
   return spec.savesOnNotice === true && (kind === "move" || kind === "preemption")
-    ? { used, savedRunMs: Math.max(savedRunMs, ranMs - lostRunMs), savingAttempts: used.evictions }
+    ? { used, savedRunMs: allSavedMs, savingAttempts: used.evictions }
     : { used, lostRunMs: Math.max(lostRunMs, ranMs - savedRunMs) };
 }
 
 function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt): Used {
   const { runSeconds = 0, gpuSeconds = 0, slotSeconds = 0, evictions = 0 } = job.used ?? {};
   const spent = spentInAttempt(job, endedAt);
-  const isEvicted = outcome.kind === "retry" && startedAt !== null && outcome.cause.kind !== "failure";
+  const isEvicted =
+    outcome.kind === "retry" && startedAt !== null && !["failure", "timeLimit"].includes(outcome.cause.kind);
   return {
     runSeconds: runSeconds + secondsOf(Math.max(0, endedAt - (startedAt ?? endedAt))),
     gpuSeconds: gpuSeconds + spent.gpuSeconds,
@@ -136,6 +142,8 @@ function tally(job: JobRecord, outcome: Outcome): Partial<JobRecord> {
       return { failures: job.failures + 1, interruptions: 0 };
     case "interruption":
       return { interruptions: outcome.cause.inARow };
+    case "timeLimit":
+      return { interruptions: 0 };
     case "move":
     case "outage":
       return {};

@@ -8,7 +8,9 @@ import type {
   Part,
   PastAttempt,
 } from "../model/job/job.ts";
+import { overdueExitCode } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
+import { hasAdvanced } from "./saved-steps.ts";
 
 /** After this many refused preparations in a row the job fails, because no node seems able to prepare it. */
 export const refusalsMax = 3;
@@ -115,6 +117,17 @@ function nodeOfFailedAgent({ parts: [head, ...others] }: Attempt): NodeId | null
 function failuresOn(part: Part | undefined): readonly ReportedExit[] {
   const exits = part !== undefined && "exits" in part.progress ? part.progress.exits : [];
   return exits.filter(({ code, endedBy }) => code !== 0 && endedBy !== "stopped");
+}
+
+/**
+ * The failure of a job that asks to be requeued at its time limit, but whose attempt ended with no new checkpoint: it
+ * would repeat the same work for ever. Null in any other case.
+ */
+export function stalledAtTimeLimit(job: JobRecord, outcome: Outcome): Outcome | null {
+  if (outcome.kind !== "retry" || outcome.cause.kind !== "timeLimit" || hasAdvanced(job)) return null;
+  const cure = job.checkpointProblem ?? "save more often, or raise the limit";
+  const reason = `${outcome.reason} with no new checkpoint, so the job is not requeued: ${cure}`;
+  return { kind: "fail", exitCode: overdueExitCode, reason };
 }
 
 /** What follows the attempt if a node could not prepare its part. */

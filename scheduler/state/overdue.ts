@@ -1,16 +1,14 @@
 import type { ApplyResult, EndOverdue } from "../model/command.ts";
+import type { JobSpec, Outcome } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
+import { overdueExitCode, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
 import { settle, terminating } from "./finish.ts";
 import { APPLIED, stale } from "./refusal.ts";
 import type { State } from "./state.ts";
 
-/** The exit code of a job that ran for too long. `timeout` uses the same code. */
-const OVERDUE_EXIT_CODE = 124;
-
 /**
- * Ends a gang that has reached its time limit or deadline. The job is not tried again, because it would take as long
- * or end too late.
+ * Ends a gang that has reached its time limit or deadline. Unless it asks to be requeued at its time limit, the job is
+ * not tried again, because it would take as long or end too late.
  */
 export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   const { at, job: id, attempt, withNotice } = command;
@@ -22,13 +20,22 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   const until = withNotice === true ? stopsAt(job) : limit;
   if (limit === null || until === null || until > at)
     return stale(`no limit ends attempt ${attempt} of job ${id} now`);
-  const { deadline, maxRunSeconds } = job.spec;
-  const reason =
-    deadline !== undefined && (limit === deadline || limit > at)
-      ? `it was not over by its deadline, ${formatInstant(deadline)}`
-      : `it ran for longer than the ${maxRunSeconds} s that it may (maxWallClockTime)`;
-  const outcome = { kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason } as const;
+  const outcome = overdueOutcome(job.spec, limit, at);
   const grace = withNotice === true ? { graceMs: stopGraceMs(job.spec) } : {};
   settle(state, job, { ...terminating(job.state, job.state.attempt, outcome), ...grace }, at);
   return APPLIED;
+}
+
+/** A requeue is provisional: the job may still save in its grace period, see `stalledAtTimeLimit`. */
+function overdueOutcome(
+  { deadline, maxRunSeconds, onTimeLimit }: JobSpec,
+  limit: number,
+  at: number,
+): Outcome {
+  const fail = (reason: string): Outcome => ({ kind: "fail", exitCode: overdueExitCode, reason });
+  if (deadline !== undefined && (limit === deadline || limit > at))
+    return fail(`it was not over by its deadline, ${formatInstant(deadline)}`);
+  return onTimeLimit === "requeue"
+    ? { kind: "retry", cause: { kind: "timeLimit" }, reason: `time limit (${maxRunSeconds} s) reached` }
+    : fail(`it ran for longer than the ${maxRunSeconds} s that it may (maxWallClockTime)`);
 }

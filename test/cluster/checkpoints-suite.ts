@@ -37,15 +37,13 @@ export function itGoesOnFromSavedSteps(kills: number): void {
 
       const fast = join(mesh.dir, "fast");
       const id = await submit("disturbed", fast);
-      let safe = "";
+      let replicatedAt = 0;
       for (let kill = 0; kill < kills; kill++) {
         const job = await mesh.inState(id, "running");
         const { startedAtMs = 0, parts = [] } = job.attempts.at(-1) ?? {};
         await mesh.until(async () => {
-          const { reason } = await mesh.client.job(id);
-          const [, step = "", at = ""] = /step (\S+) of (\S+) is safe/.exec(reason) ?? [];
-          safe = step;
-          return Date.parse(at) > startedAtMs;
+          replicatedAt = (await mesh.client.job(id)).checkpoint?.savedAtMs ?? 0;
+          return replicatedAt > startedAtMs;
         }, "the attempt to save a step on both nodes");
         // So the kills meet the next copy at different moments.
         await sleep((kill * 130) % 1_000);
@@ -54,10 +52,11 @@ export function itGoesOnFromSavedSteps(kills: number): void {
         await daemon.start();
       }
       writeFileSync(fast, "");
-      await mesh.succeeded(id);
+      const { attempts } = await mesh.succeeded(id);
       expect(existsSync(`${fast}.wrong`)).toBe(false);
       const begun = Number(/begins at (\d+)/.exec(await mesh.log(id))?.[1]);
-      expect(begun).toBeGreaterThanOrEqual(Number(safe.slice("step-".length)));
+      expect(begun).toBeGreaterThanOrEqual(kills);
+      expect(attempts.at(-1)?.resumedFromMs).toBeGreaterThanOrEqual(replicatedAt);
       expect(await resultsOf(id)).toEqual(await resultsOf(undisturbed));
     },
   );

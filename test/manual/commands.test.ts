@@ -31,8 +31,8 @@ const sweep = lazily(async () => {
 
 /** The manual's names and numbers, and what they are in this mesh. */
 const names: readonly (readonly [RegExp, (page: string) => string | Promise<string>])[] = [
-  [/(?<=job .*)\b(?:12|1|2)(?= [^1]|$)/, running],
-  [/12 13 14_7/, ended],
+  [/(?<=job (?!rerun).*)\b(?:12|1|2)(?= [^1]|$)/, running],
+  [/12 13 14_7|(?<=job rerun )12/, ended],
   [/(?<=job wait )12/, () => typed("gpumesh job submit --array 0-9 job.json")],
   [/(?<=sweep [a-z-]+ )12/, sweep],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
@@ -73,6 +73,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/shell --gpus/, /no node of pool default has any/],
   [/shell --gpu /, /pool research has no node yet/],
   [/simulate queue/, /has no job that ran on GPUs/],
+  [/job rerun .*--resume/, /submitted without --checkpoint/],
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
   [/confirm-dead/, /Make sure that the machine is off/],
   [/mesh upgrade/, /Upgrade one machine first/],

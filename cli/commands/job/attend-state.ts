@@ -1,12 +1,13 @@
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
+import { describeRestart } from "./describe-checkpoint.ts";
 
 /** A job that fits is placed sooner than this, so its short wait is not reported. */
 const waitToldAfterMs = 500;
 
 /**
- * Reports why the job waits, each time the reason changes. Returns the job when `isEnough` accepts it, or when it has
- * ended.
+ * Reports why the job waits, each time the reason changes, and once each restart and each problem with its checkpoints.
+ * Returns the job when `isEnough` accepts it, or when it has ended.
  */
 export async function attendState(
   cli: Cli,
@@ -16,6 +17,7 @@ export async function attendState(
   isEnough: (job: Job) => boolean = () => false,
 ): Promise<Job> {
   let told = "";
+  const noted = new Set<string>();
   let timer: NodeJS.Timeout | undefined;
   try {
     let newest: Job | undefined;
@@ -23,6 +25,10 @@ export async function attendState(
       newest = job;
       clearTimeout(timer);
       if (isEnough(job)) break;
+      for (const text of [describeRestart(job), job.checkpoint?.problem ?? ""]) {
+        if (text !== "" && !noted.has(text)) note(cli, `job ${jobId}: ${text}`);
+        noted.add(text);
+      }
       if (job.state !== "queued" || job.reason === told) continue;
       timer = setTimeout(() => {
         told = job.reason;

@@ -1,6 +1,8 @@
 import type { Attempt, Job } from "../../client/client.ts";
 import { bestSaveIntervalMs } from "../../../scheduler/model/job/save-interval.ts";
 import { facts, table } from "../../output/table.ts";
+import { checkpointFacts } from "./describe-checkpoint.ts";
+import { invocationFacts } from "./describe-invocation.ts";
 import { describeCuts } from "./describe-network.ts";
 import { describeGpus } from "../node/describe-node.ts";
 import { instant, span } from "../../output/times.ts";
@@ -11,6 +13,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
   const { wait, array } = job;
   const summary = facts([
     ["name", job.name],
+    ...factRows(invocationFacts(job)),
     ["priority", job.priority],
     ["pool", job.pool],
     ["nodes", String(job.nodeCount)],
@@ -22,6 +25,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     ...(job.removedAtMs === 0
       ? []
       : [["removed", `${instant(job.removedAtMs)} by ${job.removedBy}, with its files`] as const]),
+    ...factRows(checkpointFacts(job, Date.now())),
     ...describeEvictions(job),
     ["workspace", `${job.workspace}/${job.experiment}`],
     ["submitted", `${instant(job.submittedAtMs)} by ${job.submittedBy}`],
@@ -44,6 +48,13 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
   if (array !== null) parts.push(`All members: gpumesh job list --array ${job.id}\n`);
   if (job.attempts.length > 0) parts.push(table(TITLES, job.attempts.flatMap(attemptRows), width));
   return parts.join("\n");
+}
+
+/** A row for each line of each value that is not empty. */
+function factRows(values: Readonly<Record<string, string>>): readonly (readonly [string, string])[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    (value.match(/.+/g) ?? []).map((line, nth) => [nth === 0 ? name : " ", line] as const),
+  );
 }
 
 const minuteMs = 60_000;

@@ -4,6 +4,7 @@ import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
 import type { Store } from "../../store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
+import { presentInvocation } from "./present-invocation.ts";
 import { presentJob, presentRemoval } from "./present-job.ts";
 
 type StateView = ReturnType<Store["view"]>;
@@ -53,6 +54,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     attempts: [],
     specJson: JSON.stringify(withoutSealed(array.spec)),
     toolkit: array.removed === undefined ? array.spec.toolkit.kind : "",
+    invocation: presentInvocation(array),
     secrets: namesOfSecrets(array.spec),
     ...presentRemoval(array),
     array: {

@@ -7,11 +7,12 @@ import type { JobRecord, JobSpec, Outcome, PastAttempt } from "../../../schedule
 import { activeAttempt } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
+import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { explainWait } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
-import { movesUpFrom, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
+import { movesUpFrom, overdueExitCode, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
 import type { Trial } from "../../../scheduler/model/sweep.ts";
 import type { Store } from "../../store/store.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
@@ -20,6 +21,7 @@ import type { AttemptPart } from "../../../proto/gen/gpumesh/v1/AttemptPart.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../present-slots.ts";
+import { presentInvocation } from "./present-invocation.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -28,6 +30,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
   const { spec, state } = record;
   const times = timesOf(record);
   const waits = explainWait(view, record.id, now);
+  const checkpoint = checkpointStatus(view, record, now);
   return {
     id: record.id,
     name: spec.name,
@@ -42,11 +45,13 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     startedAtMs: times.startedAt,
     endedAtMs: times.endedAt,
     exitCode: state.kind === "failed" ? state.exitCode : 0,
-    reason: waits === null ? reasonOf(record) : waits.summary,
+    reason: waits === null ? reasonOf(record, checkpoint) : waits.summary,
     wait: waits?.kind === "resources" ? presentWait(waits) : null,
     attempts: attemptsOf(view, record),
     specJson: JSON.stringify(withoutSealed(spec)),
     toolkit: record.removed === undefined ? spec.toolkit.kind : "",
+    invocation: presentInvocation(record),
+    checkpoint,
     alternative: writtenNumber(spec, spec.alternative),
     secrets: namesOfSecrets(spec),
     ...presentRemoval(record),
@@ -88,28 +93,32 @@ function timesOf(record: JobRecord): { readonly startedAt: number; readonly ende
   return { startedAt: now ?? past, endedAt: ended ? state.endedAt : 0 };
 }
 
-/** With what a running job would begin again now; empty if the mesh copies no steps of it. */
-function safeStepOf({ spec, steps = [] }: JobRecord): string {
-  if (spec.checkpoint === undefined) return "";
-  const step = steps.at(-1);
-  if (step === undefined) return "no saved step is copied yet, so another attempt would begin anew";
-  return `step ${step.name} of ${formatInstant(step.at)} is safe, and another attempt would begin with it`;
+/** Empty if the mesh copies no checkpoints of the job. */
+function describeReplication(checkpoint: CheckpointStatus | null): string {
+  if (!checkpoint?.directory || checkpoint.shared) return "";
+  return checkpoint.savedAtMs
+    ? `checkpoint of ${formatInstant(checkpoint.savedAtMs)} is replicated`
+    : "no checkpoint yet";
 }
 
-function reasonOf(record: JobRecord): string {
+function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): string {
   const { state } = record;
   switch (state.kind) {
     case "queued":
       return state.because ?? "";
     case "terminating":
       return "reason" in state.outcome ? state.outcome.reason : "";
-    case "failed":
+    case "failed": {
+      const isOutOfTime = state.exitCode === overdueExitCode && record.spec.deadline === undefined;
+      const cure = `; to continue from its checkpoint: gpumesh job rerun ${record.id} --resume`;
+      return state.reason + (isOutOfTime && checkpoint?.resumableUntilMs ? cure : "");
+    }
     case "cancelled":
       return state.reason;
     case "running": {
       const [until, up] = [runsUntil(record), movesUpFrom(record)];
       return [
-        safeStepOf(record),
+        describeReplication(checkpoint),
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
         up === null ? "" : `moves up from ${formatInstant(up)} on, once an earlier alternative has room`,
       ]
@@ -138,6 +147,7 @@ function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
     endedAtMs: 0,
     outcome: "",
     reason: "",
+    resumedFromMs: active.from?.at ?? 0,
     networks: networksOf(active.survey, nodes),
     parts: active.parts.map(({ node, network, gpus, slots, progress }, index) => ({
       node,
@@ -162,6 +172,7 @@ function pastAttempt(record: JobRecord, attempt: PastAttempt): Attempt {
     endedAtMs: attempt.endedAt,
     outcome: outcomeWord(attempt.outcome),
     reason: "reason" in attempt.outcome ? attempt.outcome.reason : "",
+    resumedFromMs: attempt.resumedFromAt ?? 0,
     networks: networksOf(attempt.survey, attempt.nodes),
     parts: attempt.nodes.map((node, index) => ({
       node,
@@ -203,6 +214,7 @@ function networksOf(survey: NetworkSurvey | undefined, nodes: readonly string[])
 function outcomeWord(outcome: Outcome): string {
   if (outcome.kind !== "retry") return OUTCOME_WORDS[outcome.kind];
   const { kind } = outcome.cause;
+  if (kind === "timeLimit") return "requeued";
   return kind === "move" ? "moved" : kind === "preemption" ? "preempted" : "retried";
 }
 

@@ -238,6 +238,8 @@ export type RetryCause =
   | { readonly kind: "outage"; readonly of: Outage; readonly inARow: number }
   /** An operator wants a node to be free, or the job moves up to a better place. This counts against no limit. */
   | { readonly kind: "move" }
+  /** It reached its time limit, and has `onTimeLimit: requeue`. */
+  | { readonly kind: "timeLimit" }
   /** A job that goes before this one has preempted it. */
   | { readonly kind: "preemption" };
 
@@ -303,6 +305,8 @@ export interface PastAttempt {
   /** As in the spec of that attempt. */
   readonly alternative?: number;
   readonly survey?: NetworkSurvey;
+  /** When the checkpoint that it restored was saved (Unix ms); absent for none, and before format 3. */
+  readonly resumedFromAt?: number;
   /** Its mpirun had started no rank on any node; absent where one may have begun. */
   readonly noRankBegan?: true;
   /** No rank began because mpirun itself had failed. */

@@ -12,6 +12,9 @@ export function runsUntil({
   return until === Infinity ? null : until;
 }
 
+/** The exit code of a job that ran for too long. `timeout` uses the same code. */
+export const overdueExitCode = 124;
+
 /** Time for SIGKILL, and for the nodes to report that nothing of the job is left. */
 export const lastWordMs = 1_000;
 

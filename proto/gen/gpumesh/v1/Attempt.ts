@@ -10,7 +10,8 @@ export interface Attempt {
   'startedAtMs'?: (number | string | Long);
   'endedAtMs'?: (number | string | Long);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node) or cancelled; empty while the attempt is active.
+   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (at its time limit) or
+   * cancelled; empty while the attempt is active.
    */
   'outcome'?: (string);
   'reason'?: (string);
@@ -19,6 +20,10 @@ export interface Attempt {
    * The networks that the nodes found between them, the best first; empty if they did not need to search.
    */
   'networks'?: (_gpumesh_v1_AttemptNetwork)[];
+  /**
+   * When the checkpoint that it restored was saved.
+   */
+  'resumedFromMs'?: (number | string | Long);
 }
 
 export interface Attempt__Output {
@@ -27,7 +32,8 @@ export interface Attempt__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node) or cancelled; empty while the attempt is active.
+   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (at its time limit) or
+   * cancelled; empty while the attempt is active.
    */
   'outcome': (string);
   'reason': (string);
@@ -36,4 +42,8 @@ export interface Attempt__Output {
    * The networks that the nodes found between them, the best first; empty if they did not need to search.
    */
   'networks': (_gpumesh_v1_AttemptNetwork__Output)[];
+  /**
+   * When the checkpoint that it restored was saved.
+   */
+  'resumedFromMs': (number);
 }

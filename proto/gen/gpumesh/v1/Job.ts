@@ -5,6 +5,8 @@ import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Att
 import type { JobArray as _gpumesh_v1_JobArray, JobArray__Output as _gpumesh_v1_JobArray__Output } from '../../gpumesh/v1/JobArray.ts';
 import type { ArrayMember as _gpumesh_v1_ArrayMember, ArrayMember__Output as _gpumesh_v1_ArrayMember__Output } from '../../gpumesh/v1/ArrayMember.ts';
 import type { Trial as _gpumesh_v1_Trial, Trial__Output as _gpumesh_v1_Trial__Output } from '../../gpumesh/v1/Trial.ts';
+import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpumesh_v1_Invocation__Output } from '../../gpumesh/v1/Invocation.ts';
+import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from '../../gpumesh/v1/CheckpointStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -101,6 +103,11 @@ export interface Job {
    */
   'poolEvictions'?: (number);
   'poolRanMs'?: (number | string | Long);
+  /**
+   * Neither is set for a removed job, and an array has no checkpoint.
+   */
+  'invocation'?: (_gpumesh_v1_Invocation | null);
+  'checkpoint'?: (_gpumesh_v1_CheckpointStatus | null);
 }
 
 export interface Job__Output {
@@ -197,4 +204,9 @@ export interface Job__Output {
    */
   'poolEvictions': (number);
   'poolRanMs': (number);
+  /**
+   * Neither is set for a removed job, and an array has no checkpoint.
+   */
+  'invocation': (_gpumesh_v1_Invocation__Output | null);
+  'checkpoint': (_gpumesh_v1_CheckpointStatus__Output | null);
 }

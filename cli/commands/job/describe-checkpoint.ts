@@ -1,0 +1,56 @@
+import type { Job } from "../../client/client.ts";
+import { bytesText } from "../../output/bytes.ts";
+import { instant, span } from "../../output/times.ts";
+
+const holdersNamedMax = 8;
+
+/** The rows of `job show` on the job's checkpoint at `now` (Unix ms). An older daemon reports none. */
+export function checkpointFacts(job: Job, now: number): Readonly<Record<string, string>> {
+  const { checkpoint } = job;
+  if (checkpoint === null) return {};
+  const { savedAtMs, whyNone, problem, resumesJobId, resumableUntilMs } = checkpoint;
+  return {
+    checkpoint: savedAtMs === 0 ? `none: ${whyNone}` : describeNewest(checkpoint, now),
+    warning: problem,
+    continues: resumesJobId === 0 ? "" : `job ${resumesJobId}`,
+    restart: describeRestart(job),
+    "to resume":
+      resumableUntilMs === 0 || job.state === "succeeded"
+        ? ""
+        : `gpumesh job rerun ${job.id} --resume (until ${instant(resumableUntilMs)})`,
+  };
+}
+
+function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number): string {
+  const { directory, shared, savedAtMs, bytes, nodes, lostNodes } = checkpoint;
+  const saved = `${directory}, saved ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
+  if (shared) return `${saved}, on a volume or a shared folder, so not copied`;
+  const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
+  return `${saved}, ${bytesText(bytes)}, replicated on ${listNodes(nodes)}${lost}`;
+}
+
+function listNodes(nodes: readonly string[]): string {
+  const more = nodes.length - holdersNamedMax;
+  return nodes.slice(0, holdersNamedMax).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+/** Says from where the newest attempt that started takes up the work; empty if no work came before it. */
+export function describeRestart({ attempts, checkpoint }: Job): string {
+  const started = attempts.filter(({ startedAtMs }) => startedAtMs > 0);
+  const newest = started.at(-1);
+  if (newest === undefined || checkpoint === null) return "";
+  const { number, resumedFromMs, startedAtMs, endedAtMs } = newest;
+  if (resumedFromMs > 0) {
+    const age = `${span(startedAtMs - resumedFromMs)} before its start`;
+    return `attempt ${number} resumes from the checkpoint of ${instant(resumedFromMs)}, ${age}`;
+  }
+  if (started.length === 1) return "";
+  const { directory, shared, savedAtMs } = checkpoint;
+  if (shared) return `attempt ${number} finds ${directory} as the one before left it`;
+  const scratch = `attempt ${number} begins from scratch`;
+  if (directory === "")
+    return `${scratch}, unless the job saves to shared storage; to keep its progress, submit it with --checkpoint DIR`;
+  // An attempt that ended before format 3 has no record of the checkpoint that it restored.
+  const isKnown = endedAtMs === 0 || savedAtMs === 0;
+  return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before it` : "";
+}

@@ -1,0 +1,35 @@
+import type { Job } from "../../client/client.ts";
+import { shownPath } from "../submit/file-path.ts";
+
+type Invocation = NonNullable<Job["invocation"]>;
+
+/** `run` puts this before a command that names no file, see `textStartingIn`. */
+const optionalDirectory = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
+
+/** The rows of `job show` on the job's command. An older daemon reports none. */
+export function invocationFacts({ invocation }: Job): Readonly<Record<string, string>> {
+  if (invocation === null) return {};
+  const { command, resumeArgs, git } = invocation;
+  return {
+    command: command.replace(optionalDirectory, ""),
+    "resume args": resumeArgs,
+    directory: describeDirectory(invocation),
+    environment: describeEnvironment(invocation),
+    "git commit": git === null ? "" : `${git.commit}${git.dirty ? ", with uncommitted changes" : ""}`,
+  };
+}
+
+function describeDirectory({ command, workingDirectory, onCopy }: Invocation): string {
+  if (onCopy) return "a copy of the uploaded folder on each node";
+  const [, quoted] = optionalDirectory.exec(command) ?? [];
+  if (quoted !== undefined) return `${quoted}, in place on nodes that have it, else the job's own folder`;
+  return workingDirectory === ""
+    ? "the job's own folder on each node"
+    : `${shownPath(workingDirectory)}, in place`;
+}
+
+function describeEnvironment({ pythonEnvironment, image, setup }: Invocation): string {
+  if (pythonEnvironment !== null) return `${pythonEnvironment.kind} ${pythonEnvironment.prefix}`;
+  const base = image === "" ? "the programs installed on its nodes" : `image ${image}`;
+  return setup === "" ? base : `${base}, with setup: ${setup}`;
+}

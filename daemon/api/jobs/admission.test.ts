@@ -1,0 +1,129 @@
+import { expect, it } from "vitest";
+import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { jobId } from "../../../scheduler/model/ids.ts";
+import { retentionMs } from "../../../scheduler/model/job/retention.ts";
+import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { resubmitJob, resumeJob } from "./resubmit-job.ts";
+import { submitJob } from "./submit-calls.ts";
+
+const content = (digit: string) => ({ id: digit.repeat(64), bytes: 1, nodes: ["one"] });
+
+async function meshOfFormat(format: number) {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+  let requests = 0;
+  const next = () => ({ requestId: `request-${++requests}`, at: NOW, by: "ann" });
+  return {
+    submit: (lines = "", fields: Partial<SubmitJobRequest__Output> = {}, user = "ann") =>
+      submitJob(contextOf(store), { ...jobRequest(next().requestId, JOB_FILE + lines), ...fields }, user),
+    rerun: (id: number, afterMs = 0, user = "ann") =>
+      resubmitJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id }, user),
+    resume: (id: number, resumeArgs = "") =>
+      resumeJob(contextOf(store), { ...next(), jobId: id, resumeArgs }, "ann"),
+    cancel: (id: number) => propose(store, { kind: "cancelJob", ...next(), job: jobId(id) }),
+    remove: (id: number) => propose(store, { kind: "removeJobs", ...next(), jobs: [jobId(id)] }),
+    putData: (digit: string) =>
+      propose(store, {
+        kind: "setDataSet",
+        ...next(),
+        name: "mnist",
+        content: { ...content(digit), files: 1 },
+      }),
+    addContributor: (name: string, workspace: string) =>
+      propose(store, {
+        kind: "setPerson",
+        ...next(),
+        name,
+        workspace,
+        token: { id: name, secretHash: "hash", expiresAt: NOW + 1 },
+      }),
+    spec: (id: number) => store.view().job(jobId(id))?.spec,
+  };
+}
+
+it.each([
+  [2, ["checkpoint", "resumeArgs", "onTimeLimit", "inputsFrom"]],
+  [3, []],
+])("a mesh of format %d refuses the fields %j", async (format, paths) => {
+  const mesh = await meshOfFormat(format);
+  await mesh.submit();
+  const { faults } = await mesh.submit(
+    "checkpoint: out\nresumeArgs: last\nonTimeLimit: requeue\ninputsFrom: ['1']\n",
+  );
+  expect(faults?.map(({ path }) => path)).toEqual(paths);
+});
+
+it("takes the submitter's commit and environment where they apply, and refuses no job for them", async () => {
+  const git = { commit: "a".repeat(40), dirty: true };
+  const facts = { git, pythonEnvironment: { kind: "conda", prefix: "/opt/env" } };
+  const [old, mesh] = [await meshOfFormat(2), await meshOfFormat(3)];
+  expect(await old.submit("", facts)).toEqual({ jobId: 1, faults: [] });
+  expect(old.spec(1)).not.toHaveProperty("pythonEnvironment");
+  await mesh.submit("", facts);
+  expect(mesh.spec(1)).toMatchObject(facts);
+  await mesh.submit("setup: make\n", facts);
+  expect(mesh.spec(2)).not.toHaveProperty("pythonEnvironment");
+  const relative = { pythonEnvironment: { kind: "venv", prefix: "env" } };
+  await expect(mesh.submit("", relative)).rejects.toThrow("pythonEnvironment.prefix: give an absolute path");
+});
+
+it("refuses inputs from a job that has no files to give, or that the user may not read", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.submit("workingDirectory: /home/ann\n");
+  await mesh.submit();
+  await mesh.cancel(2);
+  await mesh.remove(2);
+  await mesh.submit("", { array: "0-1000" });
+  const { faults = [] } = await mesh.submit("inputsFrom: ['1', '2', '3']\n");
+  expect(faults.slice(0, 3).map(({ found }) => found)).toEqual([
+    "job 1, which runs in place, so its files are in /home/ann",
+    "job 2, which was removed with its files",
+    "array 3 with 1001 tasks",
+  ]);
+  await mesh.addContributor("bob", "vision");
+  await expect(mesh.submit("inputsFrom: ['1']\n", {}, "bob")).rejects.toThrow(
+    "job 1 belongs to workspace default",
+  );
+});
+
+it("a rerun has the rights of the user who asks for it", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.addContributor("bob", "vision");
+  for (const lines of ["", "workspace: vision\nrunAs: ann\n", "workspace: vision\n"])
+    await mesh.submit(lines);
+  await expect(mesh.rerun(1, 0, "bob")).rejects.toThrow("belongs to workspace default");
+  await expect(mesh.rerun(2, 0, "bob")).rejects.toThrow("runAs ann");
+  await mesh.rerun(3, 0, "bob");
+  expect(mesh.spec(4)?.confined).toBe(true);
+});
+
+it("a rerun waits for its inputs and for no other job", async () => {
+  const mesh = await meshOfFormat(3);
+  for (const lines of ["", "", "after: ['1']\ninputsFrom: ['2']\n"]) await mesh.submit(lines);
+  await mesh.rerun(3);
+  expect(mesh.spec(4)?.after).toEqual([{ rule: "afterok", job: 2 }]);
+});
+
+it("a rerun has the same code and version of its data, until they expire", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.putData("a");
+  await mesh.submit("data: [{name: mnist}]\n", { code: content("c") });
+  await mesh.submit("data: [{name: mnist}]\n");
+  for (const id of [1, 2]) await mesh.cancel(id);
+  expect(await mesh.rerun(2, retentionMs)).toEqual({ jobId: 3, faults: [] });
+  await mesh.putData("b");
+  await mesh.rerun(1, retentionMs - 1);
+  expect(mesh.spec(4)).toEqual(mesh.spec(1));
+  await expect(mesh.rerun(1, retentionMs)).rejects.toThrow("its code expired");
+  await expect(mesh.rerun(2, retentionMs)).rejects.toThrow("its version of data set mnist expired");
+});
+
+it.each([
+  ["upgrade them first", 2, "", ""],
+  ["submitted without --checkpoint", 3, "", ""],
+  ["--resume-args: give", 3, "checkpoint: out\n", "a\0b"],
+])("refuses to resume: %s", async (why, format, lines, resumeArgs) => {
+  const mesh = await meshOfFormat(format);
+  await mesh.submit(lines);
+  await expect(mesh.resume(1, resumeArgs)).rejects.toThrow(why);
+});

@@ -1,0 +1,77 @@
+// Original file: proto/gpumesh/v1/job-details.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+/**
+ * The newest checkpoint of a job.
+ */
+export interface CheckpointStatus {
+  /**
+   * The checkpoint directory as it was submitted; empty if the job has none.
+   */
+  'directory'?: (string);
+  /**
+   * The directory is on a volume or a shared folder, so the mesh does not copy it.
+   */
+  'shared'?: (boolean);
+  /**
+   * When it was saved; 0 if there is none, and then `why_none` says why.
+   */
+  'savedAtMs'?: (number | string | Long);
+  'whyNone'?: (string);
+  'bytes'?: (number | string | Long);
+  /**
+   * The nodes that hold all or a part of it, and those of them that are not in touch with the mesh.
+   */
+  'nodes'?: (string)[];
+  'lostNodes'?: (string)[];
+  /**
+   * Why the newest snapshot was not taken, and the cure.
+   */
+  'problem'?: (string);
+  /**
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet.
+   */
+  'resumableUntilMs'?: (number | string | Long);
+  /**
+   * The job from whose checkpoint this job started.
+   */
+  'resumesJobId'?: (number | string | Long);
+}
+
+/**
+ * The newest checkpoint of a job.
+ */
+export interface CheckpointStatus__Output {
+  /**
+   * The checkpoint directory as it was submitted; empty if the job has none.
+   */
+  'directory': (string);
+  /**
+   * The directory is on a volume or a shared folder, so the mesh does not copy it.
+   */
+  'shared': (boolean);
+  /**
+   * When it was saved; 0 if there is none, and then `why_none` says why.
+   */
+  'savedAtMs': (number);
+  'whyNone': (string);
+  'bytes': (number);
+  /**
+   * The nodes that hold all or a part of it, and those of them that are not in touch with the mesh.
+   */
+  'nodes': (string)[];
+  'lostNodes': (string)[];
+  /**
+   * Why the newest snapshot was not taken, and the cure.
+   */
+  'problem': (string);
+  /**
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet.
+   */
+  'resumableUntilMs': (number);
+  /**
+   * The job from whose checkpoint this job started.
+   */
+  'resumesJobId': (number);
+}

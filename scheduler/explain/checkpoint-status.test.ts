@@ -1,0 +1,48 @@
+import { expect, it } from "vitest";
+import type { JobSpec } from "../model/job/job.ts";
+import { retentionMs } from "../model/job/retention.ts";
+import { runningJob, saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";
+import { checkpointStatus } from "./checkpoint-status.ts";
+
+const automatic = { path: "out", savedBy: "everyNode", automatic: true } as const;
+
+it.each<[string, Partial<JobSpec>]>([
+  ["no finished save in out yet", {}],
+  ["touch $GPUMESH_CHECKPOINT_MARK on its first node", { checkpoint: { path: "out", savedBy: "firstNode" } }],
+  ["so it is not copied", { workingDirectory: "/home/ann" }],
+  ["so it is not copied", { checkpoint: { ...automatic, path: "$GPUMESH_JOB_MOUNT_ROOT/nfs/out" } }],
+  [
+    "no finished save",
+    { workingDirectory: "/home/ann", checkpoint: { ...automatic, path: "$GPUMESH_JOB_TEMP/out" } },
+  ],
+])("says why a job has no checkpoint: %s", (why, spec) => {
+  const { cluster, job } = runningJob(spec);
+  expect(checkpointStatus(cluster.state, cluster.job(job), cluster.now)?.whyNone).toContain(why);
+});
+
+it("gives the size and holders of the newest checkpoint, beside the problem of a later snapshot", () => {
+  const { cluster, job } = runningJob();
+  saveCheckpoint(cluster, job);
+  const savedAtMs = saveCheckpoint(cluster, job);
+  cluster.expire("dev2");
+  const record = { ...cluster.job(job), checkpointProblem: "the disk is full" };
+  expect(checkpointStatus(cluster.state, record, cluster.now)).toMatchObject({
+    savedAtMs,
+    bytes: 1_000,
+    nodes: ["dev1", "dev2"],
+    lostNodes: ["dev2"],
+    problem: "the disk is full",
+    resumableUntilMs: 0,
+  });
+});
+
+it("a job that failed at its time limit can be resumed while its checkpoint is kept", () => {
+  const { cluster, job } = runningJob({ maxRunSeconds: 1 });
+  cluster.must({ kind: "endOverdue", at: cluster.now, job, attempt: 1, withNotice: true });
+  saveCheckpoint(cluster, job);
+  cluster.stop(job);
+  const shownAfter = (ms: number) => checkpointStatus(cluster.state, cluster.job(job), cluster.now + ms);
+  expect(shownAfter(0)?.resumableUntilMs).toBeGreaterThan(cluster.now);
+  expect(shownAfter(retentionMs)?.resumableUntilMs).toBeUndefined();
+  expect(shownAfter(retentionMs)?.whyNone).toContain("expired");
+});

@@ -1,0 +1,63 @@
+import { nodeId } from "../model/ids.ts";
+import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { retainedUntil } from "../model/job/retention.ts";
+import { formatInstant } from "../model/text/instant.ts";
+import { formatOf } from "../state/format.ts";
+import type { StateView } from "../state/state-view.ts";
+
+/** As `job-details.proto` describes it. Either `whyNone` is set, or `savedAtMs` and the fields after it. */
+export interface CheckpointStatus {
+  readonly directory: string;
+  readonly shared: boolean;
+  readonly problem: string;
+  readonly resumesJobId: number;
+  readonly whyNone?: string;
+  readonly savedAtMs?: number;
+  readonly bytes?: number;
+  readonly nodes?: string[];
+  readonly lostNodes?: string[];
+  readonly resumableUntilMs?: number;
+}
+
+/** The job's newest checkpoint at `now` (Unix ms), or why it has none. Null for a removed job. */
+export function checkpointStatus(view: StateView, job: JobRecord, now: number): CheckpointStatus | null {
+  if (job.removed !== undefined) return null;
+  const { spec } = job;
+  const common = {
+    directory: spec.checkpoint?.path ?? "",
+    shared: isShared(spec),
+    problem: job.checkpointProblem ?? "",
+    resumesJobId: spec.resumes?.job ?? 0,
+  };
+  const newest = job.steps?.at(-1);
+  if (newest === undefined) return { ...common, whyNone: whyNone(job) };
+  const until = retainedUntil(job);
+  if (now >= until) return { ...common, whyNone: `it expired at ${formatInstant(until)}` };
+  const nodes = [...new Set(newest.parts.flatMap((part) => part.nodes))].toSorted();
+  const isSingle = spec.member === undefined && spec.trial === undefined;
+  return {
+    ...common,
+    savedAtMs: newest.at,
+    bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
+    nodes,
+    lostNodes: nodes.filter((name) => view.nodes.get(nodeId(name))?.state.kind !== "ready"),
+    resumableUntilMs: isSingle && isTerminal(job.state) && formatOf(view) >= 3 ? until : 0,
+  };
+}
+
+function whyNone({ spec, state, checkpointProblem }: JobRecord): string {
+  if (spec.checkpoint === undefined) return "the job was submitted without --checkpoint";
+  const { path, automatic, savedBy } = spec.checkpoint;
+  if (isShared(spec)) return `${path} is on a volume or a shared folder, so it is not copied`;
+  if (checkpointProblem !== undefined) return `no snapshot of ${path} could be taken`;
+  if (isTerminal(state)) return `the job ended before a save in ${path} was replicated`;
+  if (automatic === true) return `no finished save in ${path} yet`;
+  const savers = savedBy === "firstNode" ? "its first node" : "every node";
+  return `waiting for the job to save in ${path} and touch $GPUMESH_CHECKPOINT_MARK on ${savers}`;
+}
+
+function isShared({ checkpoint, workingDirectory }: JobSpec): boolean {
+  if (checkpoint === undefined) return false;
+  const root = /^[/$]/.test(checkpoint.path) ? checkpoint.path : workingDirectory;
+  return root !== null && /^\/|^\$\{?\w*MOUNT_ROOT\b/.test(root);
+}
