@@ -17,6 +17,8 @@ import { startSweeping } from "./sweeping.ts";
 import { startTelling, type TellingOptions } from "./telling/telling.ts";
 import { startVoters } from "./voters.ts";
 import { startWitnesses } from "./witnesses.ts";
+import type { Peers } from "../mesh/peers.ts";
+import { startResultCopies } from "./result-copies.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -29,6 +31,8 @@ export interface LeaderOptions {
   readonly telling?: Pick<TellingOptions, "events" | "tell">;
   /** Makes machines for pools; absent where nobody does. */
   readonly maker?: MachineMaker;
+  /** Reaches the nodes that copy results; absent where none does. */
+  readonly peers?: Peers;
   readonly now: () => number;
   /** The first commands of a new mesh; null on every daemon except its founder. */
   readonly founding: readonly (InitialiseMesh | AddJoinToken)[] | null;
@@ -85,7 +89,7 @@ export class Leader {
   }
 
   #begin(term: number): void {
-    const { store, directory, inquire, telling, maker, now, founding, log } = this.#options;
+    const { store, directory, inquire, telling, maker, peers, now, founding, log } = this.#options;
     log(`leading in term ${term}`);
     const leases = new Leases({ store, inquire, now, log });
     const sessions = new Sessions({ store, directory, leases, term, now, log });
@@ -103,6 +107,7 @@ export class Leader {
       startEvictions({ store, now, log }),
       ...(telling === undefined ? [] : [startTelling({ store, ...telling, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),
+      ...(peers === undefined ? [] : [startResultCopies({ store, directory, peers, now, log })]),
       startWitnesses({ store, leases, now, log }),
       startFounding({ store, commands: founding ?? [], log }),
     ];

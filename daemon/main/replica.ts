@@ -80,6 +80,7 @@ export class Replica {
       inquire: (witnesses, nodes) => inquire(inquiry, witnesses, nodes),
       telling: { events, tell },
       maker,
+      peers: inquiry.peers,
       now,
       founding,
       log,

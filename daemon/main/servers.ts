@@ -39,6 +39,7 @@ import { serveFolder } from "../storage/serve-folder.ts";
 import type { HttpService } from "./http-service.ts";
 import type { Steps } from "../storage/steps/steps.ts";
 import type { Replica } from "./replica.ts";
+import { holderCalls } from "../storage/results/result-calls.ts";
 
 export interface ServersOptions {
   readonly self: string;
@@ -175,6 +176,7 @@ function peerService(options: ServersOptions): PeerHandlers {
       if (daemonName(call) === null) call.emit("error", onlyDaemons());
       else options.jobFiles.read(call);
     },
+    ...holderCalls(options),
     ClearJobs: (call, callback) => {
       if (daemonName(call) === null) return callback(onlyDaemons());
       return void options.jobRoom.clear(call.request).then(

@@ -2,6 +2,7 @@ import type { JobStorage } from "../agent/part/job-storage.ts";
 import { cleanSetupsUntil } from "../agent/part/code-setup/clean-setups.ts";
 import { bringCode } from "./bring-code.ts";
 import { Contents, type ContentsOptions } from "./contents.ts";
+import { bringInput } from "./results/bring-input.ts";
 import { sendResults } from "./results/send-results.ts";
 import { DataSets } from "./data-sets.ts";
 import { openVolumes } from "./volumes/open-volumes.ts";
@@ -37,6 +38,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     steps,
     storage: {
       bringCode: (wanted, signal) => bringCode(contents, wanted, signal),
+      bringInput: (wanted, signal) => bringInput(options, wanted, signal),
       keepResults: (made) => sendResults(options, made),
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       volumes: openVolumes(folders.path, cgroupBaseName, options.log),

@@ -26,6 +26,7 @@ import type { ConfirmDeadReply as _gpumesh_v1_ConfirmDeadReply, ConfirmDeadReply
 import type { ConfirmDeadRequest as _gpumesh_v1_ConfirmDeadRequest, ConfirmDeadRequest__Output as _gpumesh_v1_ConfirmDeadRequest__Output } from './gpumesh/v1/ConfirmDeadRequest.ts';
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
+import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
 import type { CreateApiTokenReply as _gpumesh_v1_CreateApiTokenReply, CreateApiTokenReply__Output as _gpumesh_v1_CreateApiTokenReply__Output } from './gpumesh/v1/CreateApiTokenReply.ts';
 import type { CreateApiTokenRequest as _gpumesh_v1_CreateApiTokenRequest, CreateApiTokenRequest__Output as _gpumesh_v1_CreateApiTokenRequest__Output } from './gpumesh/v1/CreateApiTokenRequest.ts';
 import type { CreateJoinTokenReply as _gpumesh_v1_CreateJoinTokenReply, CreateJoinTokenReply__Output as _gpumesh_v1_CreateJoinTokenReply__Output } from './gpumesh/v1/CreateJoinTokenReply.ts';
@@ -55,6 +56,7 @@ import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output 
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from './gpumesh/v1/GetUsageRequest.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
+import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_v1_HeldShare__Output } from './gpumesh/v1/HeldShare.ts';
@@ -110,6 +112,8 @@ import type { ListSweepsReply as _gpumesh_v1_ListSweepsReply, ListSweepsReply__O
 import type { ListSweepsRequest as _gpumesh_v1_ListSweepsRequest, ListSweepsRequest__Output as _gpumesh_v1_ListSweepsRequest__Output } from './gpumesh/v1/ListSweepsRequest.ts';
 import type { ListVotersReply as _gpumesh_v1_ListVotersReply, ListVotersReply__Output as _gpumesh_v1_ListVotersReply__Output } from './gpumesh/v1/ListVotersReply.ts';
 import type { ListVotersRequest as _gpumesh_v1_ListVotersRequest, ListVotersRequest__Output as _gpumesh_v1_ListVotersRequest__Output } from './gpumesh/v1/ListVotersRequest.ts';
+import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from './gpumesh/v1/LocateFilesReply.ts';
+import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from './gpumesh/v1/LocateFilesRequest.ts';
 import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from './gpumesh/v1/LogChunk.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
@@ -235,6 +239,7 @@ export interface ProtoGrpcType {
       ConfirmDeadRequest: MessageTypeDefinition<_gpumesh_v1_ConfirmDeadRequest, _gpumesh_v1_ConfirmDeadRequest__Output>
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
+      CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
       CreateApiTokenReply: MessageTypeDefinition<_gpumesh_v1_CreateApiTokenReply, _gpumesh_v1_CreateApiTokenReply__Output>
       CreateApiTokenRequest: MessageTypeDefinition<_gpumesh_v1_CreateApiTokenRequest, _gpumesh_v1_CreateApiTokenRequest__Output>
       CreateJoinTokenReply: MessageTypeDefinition<_gpumesh_v1_CreateJoinTokenReply, _gpumesh_v1_CreateJoinTokenReply__Output>
@@ -264,6 +269,7 @@ export interface ProtoGrpcType {
       GetUsageRequest: MessageTypeDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageRequest__Output>
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
+      HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
       HeldShare: MessageTypeDefinition<_gpumesh_v1_HeldShare, _gpumesh_v1_HeldShare__Output>
@@ -319,6 +325,8 @@ export interface ProtoGrpcType {
       ListSweepsRequest: MessageTypeDefinition<_gpumesh_v1_ListSweepsRequest, _gpumesh_v1_ListSweepsRequest__Output>
       ListVotersReply: MessageTypeDefinition<_gpumesh_v1_ListVotersReply, _gpumesh_v1_ListVotersReply__Output>
       ListVotersRequest: MessageTypeDefinition<_gpumesh_v1_ListVotersRequest, _gpumesh_v1_ListVotersRequest__Output>
+      LocateFilesReply: MessageTypeDefinition<_gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesReply__Output>
+      LocateFilesRequest: MessageTypeDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesRequest__Output>
       LogChunk: MessageTypeDefinition<_gpumesh_v1_LogChunk, _gpumesh_v1_LogChunk__Output>
       LogStream: EnumTypeDefinition
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>

@@ -11,6 +11,7 @@ import type { CommandInput as _gpumesh_v1_CommandInput, CommandInput__Output as 
 import type { CommandStop as _gpumesh_v1_CommandStop, CommandStop__Output as _gpumesh_v1_CommandStop__Output } from './gpumesh/v1/CommandStop.ts';
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
+import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
 import type { Directory as _gpumesh_v1_Directory, Directory__Output as _gpumesh_v1_Directory__Output } from './gpumesh/v1/Directory.ts';
 import type { DirectoryEntry as _gpumesh_v1_DirectoryEntry, DirectoryEntry__Output as _gpumesh_v1_DirectoryEntry__Output } from './gpumesh/v1/DirectoryEntry.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
@@ -22,6 +23,7 @@ import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequ
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from './gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from './gpumesh/v1/FromLeader.ts';
+import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from './gpumesh/v1/HeldLogChunk.ts';
@@ -54,6 +56,8 @@ import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFil
 import type { ListKeptFilesRequest as _gpumesh_v1_ListKeptFilesRequest, ListKeptFilesRequest__Output as _gpumesh_v1_ListKeptFilesRequest__Output } from './gpumesh/v1/ListKeptFilesRequest.ts';
 import type { ListSecretsReply as _gpumesh_v1_ListSecretsReply, ListSecretsReply__Output as _gpumesh_v1_ListSecretsReply__Output } from './gpumesh/v1/ListSecretsReply.ts';
 import type { ListSecretsRequest as _gpumesh_v1_ListSecretsRequest, ListSecretsRequest__Output as _gpumesh_v1_ListSecretsRequest__Output } from './gpumesh/v1/ListSecretsRequest.ts';
+import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from './gpumesh/v1/LocateFilesReply.ts';
+import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from './gpumesh/v1/LocateFilesRequest.ts';
 import type { LogInReply as _gpumesh_v1_LogInReply, LogInReply__Output as _gpumesh_v1_LogInReply__Output } from './gpumesh/v1/LogInReply.ts';
 import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as _gpumesh_v1_LogInRequest__Output } from './gpumesh/v1/LogInRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
@@ -149,6 +153,7 @@ export interface ProtoGrpcType {
       CommandStop: MessageTypeDefinition<_gpumesh_v1_CommandStop, _gpumesh_v1_CommandStop__Output>
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
+      CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
       Directory: MessageTypeDefinition<_gpumesh_v1_Directory, _gpumesh_v1_Directory__Output>
       DirectoryEntry: MessageTypeDefinition<_gpumesh_v1_DirectoryEntry, _gpumesh_v1_DirectoryEntry__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>
@@ -160,6 +165,7 @@ export interface ProtoGrpcType {
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       FromAgent: MessageTypeDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromAgent__Output>
       FromLeader: MessageTypeDefinition<_gpumesh_v1_FromLeader, _gpumesh_v1_FromLeader__Output>
+      HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
       HeldLogChunk: MessageTypeDefinition<_gpumesh_v1_HeldLogChunk, _gpumesh_v1_HeldLogChunk__Output>
@@ -192,6 +198,8 @@ export interface ProtoGrpcType {
       ListKeptFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_ListKeptFilesRequest__Output>
       ListSecretsReply: MessageTypeDefinition<_gpumesh_v1_ListSecretsReply, _gpumesh_v1_ListSecretsReply__Output>
       ListSecretsRequest: MessageTypeDefinition<_gpumesh_v1_ListSecretsRequest, _gpumesh_v1_ListSecretsRequest__Output>
+      LocateFilesReply: MessageTypeDefinition<_gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesReply__Output>
+      LocateFilesRequest: MessageTypeDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesRequest__Output>
       LogInReply: MessageTypeDefinition<_gpumesh_v1_LogInReply, _gpumesh_v1_LogInReply__Output>
       LogInRequest: MessageTypeDefinition<_gpumesh_v1_LogInRequest, _gpumesh_v1_LogInRequest__Output>
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>

@@ -1,6 +1,8 @@
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/cloud/cloud-command.ts";
 import { joinMsMax, type Machine } from "../model/cloud/machine.ts";
 import type { PoolPlan } from "../model/cloud/pool-plan.ts";
+import type { JobId, NodeId } from "../model/ids.ts";
+import { lastHolders } from "../state/files/copies.ts";
 import type { PlanView } from "../state/supposition.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
 
@@ -8,7 +10,8 @@ export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 
 /**
  * Says which machines the pools need and which they do not. A pool gets what its waiting gangs would need to start, each
- * gang whole or not at all, and always its fewest. A machine that no job has needed for the pool's idle time goes.
+ * gang whole or not at all, and always its fewest. A machine that no job has needed for the pool's idle time goes, unless
+ * it has the last copy of a checkpoint or an input.
  *
  * Applied in the order given, every command is accepted. A second call then returns nothing, until something changes or
  * falls due.
@@ -20,6 +23,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   const { plans, machines } = view.cloud;
   if (plans.size === 0) return [];
   const demand = known ?? demandOf(view, now);
+  const holders = lastHolders(view);
   const asks = demand.missing.map(({ pool, spot }): AskMachine => ({
     kind: "askMachine",
     at: now,
@@ -36,7 +40,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
       const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot).length;
       commands.push(
         ...fewest(view, plan, spot, kind.length + coming, now),
-        ...judged(view, plan, kind, demand, now),
+        ...judged(view, plan, kind, { ...demand, holders }, now),
       );
     }
   }
@@ -76,7 +80,7 @@ function judged(
   view: PlanView,
   plan: PoolPlan,
   machines: readonly Machine[],
-  { needed }: Demand,
+  { needed, holders }: Demand & { readonly holders: ReadonlyMap<NodeId, JobId> },
   now: number,
 ): readonly AutoscaleCommand[] {
   const commands: AutoscaleCommand[] = [];
@@ -98,12 +102,13 @@ function judged(
     if (state.kind !== "joined" && (node?.facts ?? null) !== null) note("joined");
     else if (plan.leaving !== undefined && (!isBusy || plan.leaving.atOnce))
       giveUp(machine, "its pool is deleted", { atOnce: true });
-    else if (plan.drained !== undefined && !isBusy) giveUp(machine, "its pool is drained");
+    else if (plan.drained !== undefined && !isBusy && !holders.has(name))
+      giveUp(machine, "its pool is drained");
     else if (state.kind === "joined" && node === undefined) giveUp(machine, "its node has left the mesh");
     else if (state.kind === "made" && now - state.since >= joinMsMax) {
       const message = `machine ${name} was made, and did not join within ${joinMsMax / 60_000} min`;
       giveUp(machine, "it did not join", { problem: { kind: "passing", message } });
-    } else if (isBusy || needed.has(name)) {
+    } else if (isBusy || needed.has(name) || holders.has(name)) {
       if (idleSince !== null) note("needed");
     } else if (left > most) giveUp(machine, "its pool may have fewer");
     else if (idleSince === null) note("idle");

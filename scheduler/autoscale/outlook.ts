@@ -3,6 +3,7 @@ import { unservedMax, type Outlook, type PlannedMachine } from "../model/cloud/o
 import type { PoolPlan } from "../model/cloud/pool-plan.ts";
 import type { JobId, PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import { lastHolders } from "../state/files/copies.ts";
 import { suppose, type PlanView } from "../state/supposition.ts";
 import { autoscale } from "./autoscale.ts";
 import { demandOf, type Demand } from "./demand.ts";
@@ -49,6 +50,7 @@ export function outlookOf(
     own.filter((one) => one.spot === spot && goneFor(one) === undefined).length - rangeOf(plan, spot).least;
   const spares = new Map([false, true].map((spot) => [spot, spare(spot)]));
 
+  const holders = lastHolders(view);
   const others = own.map((machine): PlannedMachine => {
     const { name, spot, state, idleSince } = machine;
     const gone = goneFor(machine);
@@ -56,6 +58,9 @@ export function outlookOf(
     const action = state.kind === "joined" ? "keep" : "wait";
     const job = view.allocationsOf(name)[0]?.job ?? demand.needed.get(name);
     if (job !== undefined) return { name, spot, action, at: null, reason: neededBy(job) };
+    const reader = holders.get(name);
+    if (reader !== undefined)
+      return { name, spot, action, at: null, reason: `it holds the checkpoint or inputs of job ${reader}` };
     if ((view.nodes.get(name)?.vote ?? "barred") !== "barred")
       return { name, spot, action, at: null, reason: "it may vote" };
     const left = spares.get(spot) ?? 0;

@@ -1,8 +1,9 @@
 import { indexesOf } from "../model/index-set.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { whyNotRemovable } from "../state/apply/apply-job-removal.ts";
+import { isTerminal, type JobRecord } from "../model/job/job.ts";
+import { whyNeeded, whyNotRemovable } from "../state/apply/apply-job-removal.ts";
+import { neededInputs } from "../state/files/results.ts";
 import type { StateView } from "../state/state-view.ts";
 
 export interface EndedJobs {
@@ -16,13 +17,15 @@ export interface EndedJobs {
 
 /**
  * What `removeJobs` would still remove of these, with the members of arrays and the trials of sweeps. A whole array or
- * sweep comes after all that belongs to it. Returns a refusal if one that is named has not ended.
+ * sweep comes after all that belongs to it. Returns a refusal if one that is named has not ended, or is still an input.
  */
 export function removableJobs(
   view: StateView,
   { ids, endedBefore, states }: EndedJobs,
 ): { readonly jobs: readonly JobId[] } | NonNullable<ReturnType<typeof whyNotRemovable>> {
-  const fits = ({ state, removed }: JobRecord): boolean =>
+  const needed = neededInputs(view);
+  const fits = ({ id, state, removed }: JobRecord): boolean =>
+    !needed.has(id) &&
     removed === undefined &&
     "endedAt" in state &&
     state.endedAt < endedBefore &&
@@ -33,7 +36,7 @@ export function removableJobs(
   }
   const found = new Set<JobId>();
   for (const id of ids) {
-    const refusal = whyNotRemovable(view, id);
+    const refusal = whyNotRemovable(view, id) ?? whyNeeded(needed, id);
     if (refusal !== null) return refusal;
     for (const job of belongingTo(view, id)) if (fits(job)) found.add(job.id);
   }
@@ -87,4 +90,12 @@ function wholesOf(view: StateView, jobs: ReadonlySet<JobId>): ReadonlySet<JobId>
 export function nodesOf(jobs: readonly JobRecord[]): readonly string[] {
   const nodes = jobs.flatMap(({ history }) => history.flatMap((past) => past.nodes));
   return [...new Set(nodes)].toSorted();
+}
+
+/** Those of the jobs whose files nodes may delete: they have ended, and no job waits for them as its inputs. */
+export function settledAmong(view: StateView, ids: readonly JobId[]): readonly JobRecord[] {
+  const needed = neededInputs(view);
+  return ids
+    .flatMap((id) => view.jobs.get(id) ?? [])
+    .filter(({ id, state }) => isTerminal(state) && !needed.has(id));
 }

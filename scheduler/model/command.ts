@@ -24,6 +24,7 @@ import type { PutOfResource, ResourceCommand } from "./resource.ts";
 import type { NoteTold, SetSubscription } from "./subscription.ts";
 import type { SavedStep } from "./job/saved-step.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./sweep-command.ts";
+import type { NoteResultCopy } from "./job/results.ts";
 
 /**
  * Every change of the replicated state is one of these commands. A command carries the time (`at`, Unix ms), random
@@ -58,6 +59,7 @@ export type Command =
   | CancelLate
   | LeaveSpot
   | RemoveJobs
+  | NoteResultCopy
   | SetQuota
   | ClearNodes
   | SetPool

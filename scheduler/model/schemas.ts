@@ -9,6 +9,7 @@ import type { PartReport } from "./job/part-report.ts";
 import type { GangInterface } from "./node/network-survey.ts";
 import type { PoolSettings } from "./pool.ts";
 import { count, gangNodesMax, listEntriesMax, name, slotCount, text, time } from "./schema-words.ts";
+import { jobResults } from "./job/results.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -193,6 +194,7 @@ const attempt = z.object({
   previous: z.int().min(1).nullable(),
   format: count.exactOptional(),
   from: savedStep.exactOptional(),
+  inputs: z.array(jobResults).exactOptional(),
   survey,
   interfaces: interfaces.exactOptional(),
 });

@@ -25,6 +25,7 @@ import { deleteResource, putResource } from "./apply/apply-resources.ts";
 import { releaseNodes, reserveNodes, turnReservation } from "./apply/apply-reservation.ts";
 import { changeWitnesses, retireWitnesses } from "./apply/apply-witnesses.ts";
 import type { State } from "./state.ts";
+import { noteResultCopy } from "./files/results.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -126,6 +127,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return leaveSpot(state, command);
     case "removeJobs":
       return removeJobs(state, command);
+    case "noteResultCopy":
+      return noteResultCopy(state, command);
     case "placeGang":
       return placeGang(state, command, index);
     case "makeRoom":

@@ -4,6 +4,7 @@ import type { JoinToken } from "../model/join-token.ts";
 import type { JobArray } from "../model/job/job-array.ts";
 import type { DaySums } from "../model/job/day-sums.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import type { JobResults } from "../model/job/results.ts";
 import { quotaKey, type Quota } from "../model/quota.ts";
 import type { Resource } from "../model/resource.ts";
 import type { Sweep } from "../model/sweep.ts";
@@ -27,6 +28,7 @@ export type StateRecord =
   | { readonly kind: "quota"; readonly quota: Quota }
   | { readonly kind: "account"; readonly account: Account }
   | { readonly kind: "day"; readonly sums: DaySums }
+  | { readonly kind: "results"; readonly results: JobResults }
   | { readonly kind: "answer"; readonly answer: Answer };
 
 /** All records of the state, in the same order on every replica: by kind, then by name or number. */
@@ -41,6 +43,7 @@ export function* recordsOf(view: StateView): Generator<StateRecord> {
   for (const [, quota] of sorted(view.quotas)) yield { kind: "quota", quota };
   for (const [, account] of sorted(view.accounts)) yield { kind: "account", account };
   for (const [, sums] of sorted(view.days)) yield { kind: "day", sums };
+  for (const [, results] of sorted(view.files.copied)) yield { kind: "results", results };
   for (const [, answer] of sorted(view.answers)) yield { kind: "answer", answer };
   yield* cloudRecordsOf(view.cloud);
   for (const resource of view.resources.all()) yield { kind: "resource", resource };
@@ -69,6 +72,8 @@ export function recordKey(record: StateRecord): RecordKey {
       return `account/${holderKey(record.account)}`;
     case "day":
       return `day/${record.sums.day}`;
+    case "results":
+      return `results/${record.results.job}`;
     case "answer":
       return `answer/${placeOf(record.answer)}`;
     case "resource":
@@ -125,6 +130,10 @@ export function recordAt(view: StateView, key: RecordKey): StateRecord | null {
       const sums = view.days.get(Number(name));
       return sums === undefined ? null : { kind, sums };
     }
+    case "results": {
+      const results = view.files.copied.get(jobId(Number(name)));
+      return results === undefined ? null : { kind, results };
+    }
     case "answer": {
       const answer = view.answers.get(Number(name));
       return answer === undefined ? null : { kind, answer };
@@ -165,6 +174,8 @@ export function restoreRecord(state: State, record: StateRecord): void {
       return state.putAccount(record.account);
     case "day":
       return state.putDay(record.sums.day, record.sums);
+    case "results":
+      return state.files.put(record.results);
     case "answer":
       return state.putAnswer(record.answer);
     case "resource":

@@ -28,6 +28,7 @@ import type { NodeIndex } from "./indexes/node-index.ts";
 import type { AskedShapes } from "./indexes/shape-index.ts";
 import type { Stake } from "./stake.ts";
 import type { Vacancy } from "./vacancy.ts";
+import type { FileView } from "./files/file-records.ts";
 
 /** The mesh's identity, and the authority that signs its certificates. */
 export interface Mesh {
@@ -132,6 +133,7 @@ export interface StateView {
   readonly cloud: CloudView;
   /** What Batch AI's API knows by name. */
   readonly resources: ResourceView;
+  readonly files: FileView;
   readonly sweeps: ReadonlyMap<JobId, Sweep>;
   /** The newest job of each submitted trial, by the index of the trial. */
   trialsOf(sweep: JobId): ReadonlyMap<number, JobRecord>;
@@ -197,9 +199,9 @@ export interface StateView {
   answerTo(requestId: string): ApplyResult | null;
 }
 
-/** `mesh`, `token/ID`, `admission/NODE`, `node/ID`, `job/NUMBER`, `array/NUMBER`, `sweep/NUMBER`, `quota/KEY`, `account/KEY`, `day/NUMBER` or `answer/PLACE`: see `recordKey`. */
+/** `mesh`, `token/ID`, `admission/NODE`, `node/ID`, `job/NUMBER`, `array/NUMBER`, `sweep/NUMBER`, `quota/KEY`, `account/KEY`, `day/NUMBER`, `results/NUMBER` or `answer/PLACE`: see `recordKey`. */
 export type RecordKey =
   | "mesh"
   | CloudKey
   | ResourceKey
-  | `${"token" | "admission" | "node" | "job" | "array" | "sweep" | "quota" | "account" | "day" | "answer"}/${string}`;
+  | `${"token" | "admission" | "node" | "job" | "array" | "sweep" | "quota" | "account" | "day" | "results" | "answer"}/${string}`;

@@ -31,6 +31,7 @@ import { UsageIndex } from "./indexes/usage-index.ts";
 import { afterGiving, vacancyOf, type Vacancy } from "./vacancy.ts";
 import { answersMax, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
 import type { RecordKey, StateView } from "./state-view.ts";
+import { FileRecords } from "./files/file-records.ts";
 
 /**
  * An empty state, before the first command. `onChange` gets the key of each record that is written or removed, before
@@ -78,12 +79,14 @@ export class State implements StateView {
   #nextAnswer = 0;
   readonly cloud: CloudRecords;
   readonly resources: ResourceRecords;
+  readonly files: FileRecords;
   readonly #onChange: (key: RecordKey) => void;
 
   constructor(onChange: (key: RecordKey) => void) {
     this.#onChange = onChange;
     this.cloud = new CloudRecords(onChange);
     this.resources = new ResourceRecords(onChange);
+    this.files = new FileRecords(onChange);
   }
 
   get version(): number {
@@ -104,7 +107,6 @@ export class State implements StateView {
   get jobs(): ReadonlyMap<JobId, JobRecord> {
     return this.#jobs;
   }
-
   get stakes(): ReadonlyMap<JobId, Stake> {
     return this.#jobIndex.stakes;
   }
@@ -181,7 +183,6 @@ export class State implements StateView {
   yieldingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.yielding();
   }
-
   risingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.rising();
   }
@@ -194,7 +195,6 @@ export class State implements StateView {
   waitingWithDeadline(): Iterable<Submission> {
     return this.#deadlines.all();
   }
-
   drainedNodes(): Iterable<NodeRecord> {
     return this.#drained.values();
   }
@@ -351,6 +351,7 @@ export class State implements StateView {
     this.#usage.move(before, job);
     this.durations.move(before, job);
     this.asked.move(before, job);
+    this.files.index(job);
     if (job.state.kind === "queued") this.#noteDependencies(job.id, job.state.waitsFor);
     const attempt = activeAttempt(job);
     // What an attempt holds never changes while it is active, so only its start and its end change the allocations.

@@ -28,6 +28,8 @@ export interface PlanView extends Pick<
   | "pointsIn"
   | "stakes"
   | "array"
+  | "arrays"
+  | "files"
   | "placesLeft"
   | "quotas"
   | "usageOf"
@@ -90,6 +92,8 @@ function delegate(view: PlanView): PlanView {
     accounts: view.accounts,
     poolSize: (pool) => view.poolSize(pool),
     durations: view.durations,
+    files: view.files,
+    arrays: () => view.arrays(),
     array: (id) => view.array(id),
     placesLeft: (array) => view.placesLeft(array),
   };

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
@@ -7,7 +8,7 @@ import { jobId } from "../../../scheduler/model/ids.ts";
 import type { Agent } from "../agent.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { writeAtPace } from "../remote-shell/run-shell.ts";
-import { listJobFiles, readJobFile, type JobPlaces } from "./job-files.ts";
+import { listJobFiles, readJobFile, writtenFolders, type JobPlaces } from "./job-files.ts";
 
 /** Gives another daemon the files that an attempt has written on this node. */
 export class JobFilesService {
@@ -27,8 +28,15 @@ export class JobFilesService {
     answer(call, this.#read(call.request));
   }
 
+  /** Null if this node no longer has the attempt's folder. */
+  written(job: number, attempt: number): ReturnType<typeof writtenFolders> | null {
+    const part = this.#agent.part(jobId(job), attempt);
+    const written = part && writtenFolders(this.#places, part.entry);
+    return written && existsSync(written.dir) ? written : null;
+  }
+
   async *#list(request: ListJobFilesRequest__Output): AsyncGenerator<JobFiles, void> {
-    for await (const files of listJobFiles(this.#places, this.#entry(request))) yield { files: [...files] };
+    yield* listJobFiles(this.#places, this.#entry(request));
   }
 
   async *#read(request: ReadJobFileRequest__Output): AsyncGenerator<FilePiece, void> {

@@ -3,6 +3,7 @@ import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./steps/step.ts";
 import type { VolumeMounts } from "./steps/volumes.ts";
+import type { JobResults } from "../../../scheduler/model/job/results.ts";
 
 interface Wanted {
   /** The nodes that need it at the same time. */
@@ -18,6 +19,10 @@ export interface WantedCode extends Wanted {
   readonly user: string | undefined;
 }
 
+export interface WantedInput extends Pick<WantedCode, "folder" | "user" | "onBytes"> {
+  readonly input: JobResults;
+}
+
 export interface WantedData extends Wanted {
   readonly name: string;
   readonly content: Code;
@@ -29,6 +34,8 @@ export interface WrittenFolder {
   readonly path: string;
   /** Only what has changed since this file was made is the job's own; absent for all. */
   readonly newerThan?: string;
+  /** Paths below it that are left out. */
+  readonly except?: readonly string[];
 }
 
 /** What one node's part of an attempt has written. */
@@ -38,6 +45,7 @@ export interface MadeResults {
   /** On how many nodes it should be, this one among them. */
   readonly keep: number;
   readonly folders: readonly WrittenFolder[];
+  readonly onRetry: (why: string) => void;
   readonly user: string | undefined;
   readonly onBytes: (bytes: number) => void;
 }
@@ -61,6 +69,8 @@ export interface WantedStep extends Wanted, StepFolder {
 export interface JobStorage {
   /** Puts a copy of the folder that travels with the job on this node. Safe to repeat. */
   readonly bringCode: (wanted: WantedCode, signal: AbortSignal) => Promise<Readiness>;
+  /** Lays the results of another job over that copy. Safe to repeat. */
+  readonly bringInput: (wanted: WantedInput, signal: AbortSignal) => Promise<Readiness>;
   /** Puts a data set on this node, for all jobs that read it. Safe to repeat. */
   readonly bringData: (wanted: WantedData, signal: AbortSignal) => Promise<Readiness>;
   readonly volumes: VolumeMounts;

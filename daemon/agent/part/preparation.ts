@@ -9,6 +9,7 @@ import { checkpointOf } from "./steps/checkpoint.ts";
 import { codeOf } from "./steps/code.ts";
 import { dataOf } from "./steps/data.ts";
 import { filesOf } from "./steps/files.ts";
+import { inputsOf } from "./steps/inputs.ts";
 import { JobCommands } from "./steps/job-commands.ts";
 import { freePorts } from "./steps/ports.ts";
 import { linkFolder, offerFolder } from "./steps/shared-folder.ts";
@@ -49,6 +50,7 @@ export class Preparation {
       [dataOf(context), linkFolder(context, plan)],
       [freeGpus, freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network],
       [codeOf(context, plan), resultsOf(context)],
+      [inputsOf(context, plan)],
       [checkpointOf(context, plan, launch)],
       [commands],
     ];

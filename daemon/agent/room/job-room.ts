@@ -6,20 +6,11 @@ import type { HeldJobsReply } from "../../../proto/gen/gpumesh/v1/HeldJobsReply.
 import type { HeldJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
 import type { Leftovers } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { SettledJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
-import {
-  checkpointMarkName,
-  codeFolderName,
-  logsFolderName,
-  rankMarkName,
-  remoteFolderName,
-  saveBeginName,
-  setupLinkName,
-  stopFileName,
-} from "../../../scheduler/launch/layout.ts";
+import { codeFolderName, logsFolderName, remoteFolderName } from "../../../scheduler/launch/layout.ts";
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import type { Agent } from "../agent.ts";
 import { jobOfKey } from "../ledger.ts";
-import { unpackedMark } from "../output/job-files.ts";
+import { TRACES, unpackedMark } from "../output/job-files.ts";
 import { timesFolder } from "../output/output-times.ts";
 import { diskUseOf, removeEmptyFolders, removeFolders } from "./disk-use.ts";
 import { whatLeaves, type EndedAttempt, type RoomRules } from "./room-rules.ts";
@@ -33,17 +24,6 @@ const ASKED_AT_ONCE = 10_000;
 const NAMES_AT_ONCE = 500;
 /** The folders of an attempt with nothing but output texts. */
 const OUTPUT_FOLDERS = [logsFolderName, remoteFolderName] as const;
-/** What the daemon makes for an attempt, and nobody needs after the job's end. */
-const TRACES = [
-  "hostfile",
-  "hostfile.mpich",
-  "mounts",
-  rankMarkName,
-  checkpointMarkName,
-  saveBeginName,
-  stopFileName,
-  setupLinkName,
-] as const;
 /** Besides its texts, an attempt has its own folder and an entry in the ledger. */
 const ATTEMPT_BYTES = 8_192;
 

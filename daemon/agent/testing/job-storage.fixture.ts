@@ -5,6 +5,7 @@ import { noVolumes } from "./no-volumes.fixture.ts";
 /** Has everything that a job asks for. */
 export const fullStorage: JobStorage = {
   bringCode: async () => ready,
+  bringInput: async () => ready,
   bringData: async () => ready,
   volumes: noVolumes,
   keepResults: async () => null,

@@ -4,9 +4,14 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
+import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { jobId as toJobId, nodeId } from "../../../scheduler/model/ids.ts";
+import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
+import { resultSources } from "../../mesh/preferred.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
-import { refuseRemoved, roomIn } from "./read-log.ts";
-import { keepersOf, relayFirst, type Neighbours } from "./kept-files.ts";
+import { refuseRemoved } from "./read-log.ts";
+import { locateFiles, type Neighbours } from "./locate-files.ts";
+import { relayFirst, sourceAt, type Source } from "./relay-first.ts";
 
 /** Lists the files of an attempt over all its nodes. A node that does not answer is named. */
 export async function listJobFiles(
@@ -16,39 +21,23 @@ export async function listJobFiles(
 ): Promise<void> {
   const { number, nodes } = attemptOf(job, call.request);
   const request = { jobId: call.request.jobId, attempt: number };
-  const copy = async (node: string, held: ClientReadableStream<JobFiles> | undefined): Promise<void> => {
-    if (held === undefined) throw new Error("its address is not known here");
-    const hangUp = (): void => held.cancel();
-    call.once("cancelled", hangUp);
-    let hasFiles = false;
-    for await (const { files } of held as AsyncIterable<JobFiles>) {
-      hasFiles = true;
-      if (!call.write({ node, files: files ?? [] })) await roomIn(call);
-    }
-    if (!hasFiles) call.write({ node, files: [] });
-    call.off("cancelled", hangUp);
-  };
   const list = async (node: string): Promise<void> => {
+    const sources = ownThenCopies<JobFiles>(
+      neighbours,
+      job,
+      { attempt: number, node },
+      {
+        own: (peer) => peer.listHeldFiles(request),
+        copy: (peer) => peer.listKeptFiles({ ...request, node }),
+      },
+    );
     try {
-      await copy(node, neighbours.peers.line(node)?.peer.listHeldFiles(request));
+      if (!(await relayFirst(sources, call, { node }))) call.write({ node, files: [] });
     } catch (error) {
-      for (const { peer } of keepersOf(neighbours, job, number, node)) {
-        const found = await copy(node, peer.listKeptFiles({ ...request, node })).then(
-          () => true,
-          () => false,
-        );
-        if (found) return;
-      }
-      throw error;
+      if (!call.cancelled) call.write({ node, files: [], fault: callErrorOf(error).details });
     }
   };
-  await Promise.all(
-    nodes.map((node) =>
-      list(node).catch((error: unknown) => {
-        if (!call.cancelled) call.write({ node, files: [], fault: callErrorOf(error).details });
-      }),
-    ),
-  );
+  await Promise.all(nodes.map(list));
   call.end();
 }
 
@@ -60,25 +49,36 @@ export async function readJobFile(
 ): Promise<void> {
   const { jobId, node, path, offset } = call.request;
   const { number, nodes } = attemptOf(job, call.request);
-  const line = nodes.includes(node) ? neighbours.peers.line(node) : null;
-  const keepers = nodes.includes(node) ? keepersOf(neighbours, job, number, node) : [];
-  if (line === null && keepers.length === 0) {
+  if (!nodes.includes(node)) {
     const where = `attempt ${number} of job ${jobId} did not run on node ${node}`;
     throw new CallError(status.NOT_FOUND, `${where}: it ran on ${nodes.join(", ")}`);
   }
   const request = { jobId, attempt: number, node, path, offset };
-  const own = line === null ? [] : [() => line.peer.readHeldFile(request)];
-  await relayFirst(
-    [
-      ...own,
-      ...keepers.map(
-        ({ peer }) =>
-          () =>
-            peer.readKeptFile(request),
-      ),
-    ],
-    call,
-  );
+  const sources = ownThenCopies<FilePiece>(neighbours, job, request, {
+    own: (peer) => peer.readHeldFile(request),
+    copy: (peer) => peer.readKeptFile(request),
+  });
+  await relayFirst(sources, call);
+  call.end();
+}
+
+/** The node that wrote the files, and then the nodes that may have copies. These are only looked up if needed. */
+async function* ownThenCopies<Reply>(
+  neighbours: Neighbours,
+  { id, specJson }: Job,
+  { attempt, node }: { readonly attempt: number; readonly node: string },
+  ask: Readonly<Record<"own" | "copy", (peer: PeerClient) => ClientReadableStream<Reply>>>,
+): AsyncGenerator<Source<Reply>, void> {
+  yield sourceAt(neighbours.peers, node, ask.own);
+  const job = toJobId(Number(id));
+  const { parts = [] } = (await locateFiles(neighbours, job))?.copied ?? {};
+  const copied = parts.find((part) => part.node === node && part.attempt === attempt);
+  const spec = parseJobSpec(specJson ?? "");
+  const isKept = spec.kind === "value" && (spec.value.outputs?.keep ?? 1) > 1;
+  if (copied === undefined && !isKept) return;
+  const part = copied ?? { job, attempt, node: nodeId(node), holders: [] };
+  for (const name of resultSources(neighbours.directory, part))
+    if (name !== node) yield sourceAt(neighbours.peers, name, ask.copy);
 }
 
 function attemptOf(

@@ -1,7 +1,6 @@
 import { status } from "@grpc/grpc-js";
-import { nodesOf, removableJobs } from "../../../scheduler/explain/removal.ts";
+import { nodesOf, removableJobs, settledAmong } from "../../../scheduler/explain/removal.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import { removedAtOnceMax } from "../../../scheduler/model/removal-command.ts";
 import type { FindEndedJobsReply } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { FindEndedJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsRequest.ts";
@@ -75,8 +74,7 @@ export async function settledJobs(
   { jobIds }: SettledJobsRequest__Output,
 ): Promise<SettledJobsReply> {
   const store = await freshStore(context);
-  const { jobs } = store.view();
-  const over = jobIds.flatMap((id) => jobs.get(jobId(id)) ?? []).filter(({ state }) => isTerminal(state));
+  const over = settledAmong(store.view(), jobIds.map(jobId));
   const removed = over.flatMap((job) => (job.removed === undefined ? [] : job.id));
   const ended = over.flatMap((job) => (job.removed === undefined ? job.id : []));
   return { removed, ended, term: store.leadership().term };

@@ -1,5 +1,5 @@
-import { constants } from "node:fs";
-import { chown, mkdir, readdir, rename, rm } from "node:fs/promises";
+import { constants, existsSync } from "node:fs";
+import { chown, mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
@@ -8,13 +8,13 @@ import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/Kee
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import { filesBelow } from "../../agent/output/job-files.ts";
 import { openOutput } from "../../agent/output/output-file.ts";
+import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
 import { resultsKey } from "../../mesh/preferred.ts";
-import { untar } from "../untar.ts";
+import { dataIn, unpackFolder } from "./archive.ts";
 
-const UNPACK = "umask 077; tar -x --no-same-owner --no-same-permissions -f -";
 const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
 const NODE_NAME = /^[\w][-.\w]{0,252}$/;
 const PIECE_BYTES = 262_144;
@@ -40,30 +40,35 @@ export class KeptResults {
     const { value: first } = (await input.next()) as IteratorResult<KeepResultsInput__Output, undefined>;
     if (!first?.folder) throw new Error("the first message names no folder");
     const place = this.#placeOf(first.folder);
-    const draft = `${place}.new`;
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const draft = await mkdtemp(join(this.#folder, `${first.folder.jobId}.new-`));
     try {
-      await rm(draft, { recursive: true, force: true });
-      await mkdir(dirname(draft), { recursive: true, mode: 0o700 });
-      await mkdir(draft, { mode: 0o700 });
       const user = keeper();
       if (user !== null) await chown(draft, user.uid, user.gid);
-      await untar(
-        dataIn({ [Symbol.asyncIterator]: () => input }),
-        { script: UNPACK, cwd: draft, user },
-        signal,
-      );
-      await rm(place, { recursive: true, force: true });
-      await rename(draft, place);
-    } catch (error) {
+      await unpackFolder(dataIn({ [Symbol.asyncIterator]: () => input }), draft, user?.name, signal);
+      await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+      // Results never change, and another node may be reading the copy that is here.
+      if (!existsSync(place)) await rename(draft, place);
+    } finally {
       await rm(draft, { recursive: true, force: true });
-      throw error;
     }
+  }
+
+  /** The copied folders of this part, and the user who reads them; null if there are none. */
+  async written(part: PartOfJob): Promise<Pick<MadeResults, "folders" | "user"> | null> {
+    const root = this.#folderOf(part);
+    const outputs = await readdir(join(root, "outputs")).catch(() => []);
+    const names = [...(await readdir(root).catch(() => [])), ...outputs.map((id) => `outputs/${id}`)];
+    const folders = names
+      .filter((name) => FOLDER_NAME.test(name))
+      .map((name) => ({ name, path: join(root, name) }));
+    return folders.length === 0 ? null : { folders, user: keeper()?.name };
   }
 
   /** Null if nothing of this part is kept here. */
   async list(part: PartOfJob): Promise<readonly JobFile[] | null> {
     const folder = this.#folderOf(part);
-    return (await files.look(folder)) === null ? null : filesBelow(folder, undefined, undefined);
+    return (await files.look(folder)) === null ? null : filesBelow({ path: folder }, undefined);
   }
 
   async *read(part: PartOfJob, path: string, start: number): AsyncGenerator<FilePiece, void> {
@@ -110,10 +115,6 @@ export class KeptResults {
       throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(node)} is not the name of a node`);
     return join(this.#folder, resultsKey(jobId, attempt, node));
   }
-}
-
-async function* dataIn(messages: AsyncIterable<KeepResultsInput__Output>): AsyncGenerator<Buffer, void> {
-  for await (const { data } of messages) if (data) yield data;
 }
 
 /** The user who owns the copies: as root, nobody could tell a job's programs and devices from the node's own. */

@@ -1,11 +1,15 @@
-import { status, type ServerWritableStream } from "@grpc/grpc-js";
+import { status, type sendUnaryData, type ServerWritableStream } from "@grpc/grpc-js";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import type { JobFilesService } from "../../agent/output/job-files-service.ts";
+import { inMessages } from "../../agent/output/job-files.ts";
+import type { ApiContext } from "../../api/api-context.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
+import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { roomIn } from "../../api/jobs/read-log.ts";
 import { peerIdentity } from "../../mesh/channels.ts";
-import type { KeptResults } from "./kept-results.ts";
-
-const FILES_A_MESSAGE = 1_000;
+import { packFolder } from "./archive.ts";
+import type { KeptResults, PartOfJob } from "./kept-results.ts";
+import { sendPart } from "./send-results.ts";
 
 export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
 
@@ -15,47 +19,83 @@ export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall
     KeepResults: (call, callback) => {
       const gone = new AbortController();
       call.on("cancelled", () => gone.abort());
-      const work = peerIsDaemon(call)
-        ? results.take(call, gone.signal)
-        : Promise.reject(
-            new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may make this call"),
-          );
-      work.then(
-        () => callback(null, {}),
-        (error: unknown) => callback(failed(error)),
-      );
+      answer(call, callback, () => results.take(call, gone.signal).then(() => ({})));
     },
     ListKeptFiles: (call) =>
-      answer(call, async () => {
+      stream(call, async function* () {
         const files = await results.list(call.request);
-        if (files === null) throw new CallError(status.NOT_FOUND, "this node has no copy");
-        for (let at = 0; at === 0 || at < files.length; at += FILES_A_MESSAGE)
-          if (!call.write({ files: files.slice(at, at + FILES_A_MESSAGE) })) await roomIn(call);
+        if (files === null) throw noCopy();
+        yield* inMessages(files);
       }),
     ReadKeptFile: (call) =>
-      answer(call, async () => {
-        const { path, offset, ...part } = call.request;
-        for await (const piece of results.read(part, path, offset)) {
-          if (!call.write(piece)) await roomIn(call);
-          if (call.cancelled) return;
-        }
-      }),
+      stream(call, () => results.read(call.request, call.request.path, call.request.offset)),
   };
 }
 
-function answer<Request, Reply>(call: ServerWritableStream<Request, Reply>, work: () => Promise<void>): void {
-  const allowed = peerIsDaemon(call);
-  const done = allowed
-    ? work()
-    : Promise.reject(new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may make this call"));
-  done.then(
-    () => call.end(),
-    (error: unknown) => call.emit("error", failed(error)),
+interface HolderOptions {
+  readonly self: string;
+  readonly context: ApiContext;
+  readonly jobFiles: JobFilesService;
+  readonly contents: { readonly results: KeptResults };
+}
+
+/** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
+export function holderCalls({ self, context, jobFiles, contents }: HolderOptions) {
+  const held = async (part: PartOfJob) => {
+    const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
+    const written = own ?? (await contents.results.written(part));
+    if (written === null) throw noCopy();
+    return written;
+  };
+  return {
+    LocateFiles: (call, callback) =>
+      answer(call, callback, () => locateOnLeader(context, call.request.jobId)),
+    ReadResults: (call) =>
+      stream(call, async function* () {
+        const { folders, user } = await held(call.request);
+        const folder = folders.find(({ name }) => name === call.request.name);
+        if (folder === undefined) throw noCopy();
+        for await (const data of packFolder(folder, user)) yield { data };
+      }),
+    CopyResults: (call, callback) =>
+      answer(call, callback, async () => {
+        const { jobId: job, attempt, node, to } = call.request;
+        const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
+        if (to !== self) await sendPart(context.peers.line(to), node, made);
+        return {};
+      }),
+  } satisfies Partial<PeerHandlers>;
+}
+
+type Call = Parameters<typeof peerIdentity>[0];
+
+function answer<Reply>(call: Call, callback: sendUnaryData<Reply>, work: () => Promise<Reply>): void {
+  forDaemons(call, work).then(
+    (reply) => callback(null, reply),
+    (error: unknown) => callback(failed(error)),
   );
 }
 
-function peerIsDaemon(call: Parameters<typeof peerIdentity>[0]): boolean {
-  return peerIdentity(call)?.role === "daemon";
+function stream<Request, Reply>(
+  call: ServerWritableStream<Request, Reply>,
+  replies: () => AsyncIterable<Reply>,
+): void {
+  forDaemons(call, async () => {
+    for await (const reply of replies()) {
+      if (call.cancelled) return;
+      if (!call.write(reply)) await roomIn(call);
+    }
+    call.end();
+  }).catch((error: unknown) => call.emit("error", failed(error)));
+}
+
+async function forDaemons<Result>(call: Call, work: () => Promise<Result>): Promise<Result> {
+  if (peerIdentity(call)?.role === "daemon") return work();
+  throw new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may make this call");
+}
+
+function noCopy(): CallError {
+  return new CallError(status.NOT_FOUND, "this node has no copy");
 }
 
 function failed(error: unknown): CallError {

@@ -32,7 +32,15 @@ function send(names: readonly string[], user?: string): Promise<string | null> {
   const path = mkdtempSync(join(root, "written-"));
   writeFileSync(join(path, "file"), "content");
   const folders = names.map((name) => ({ name, path }));
-  const made = { job: 1, attempt: 1, keep: 2, folders, user, onBytes: () => undefined };
+  const made = {
+    job: 1,
+    attempt: 1,
+    keep: 2,
+    folders,
+    user,
+    onBytes: () => undefined,
+    onRetry: expect.unreachable,
+  };
   return sendResults({ self: "n1", directory: mesh.directory, peers: mesh.peers }, made);
 }
 

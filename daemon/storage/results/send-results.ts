@@ -4,7 +4,6 @@ import { status } from "@grpc/grpc-js";
 import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
-import { files } from "../../files/files.ts";
 import type { Directory } from "../../mesh/directory.ts";
 import type { Peers, PeerLine } from "../../mesh/peers.ts";
 import { preferred, resultsKey } from "../../mesh/preferred.ts";
@@ -17,7 +16,7 @@ const TRY_MS_MAX = 600_000;
 const TRY_EVERY_MS = 5_000;
 const FAULTS_NAMED_MAX = 3;
 
-interface Mesh {
+export interface Mesh {
   readonly self: string;
   readonly directory: Directory;
   readonly peers: Peers;
@@ -54,20 +53,20 @@ export async function sendResults(
     const canPass = holders.size + names.filter(isCandidate).length >= made.keep;
     if (!canPass || performance.now() > until)
       return `its results are on ${holders.size} of ${made.keep} nodes (outputs.keep): ${why}`;
+    made.onRetry(why);
     await sleep(TRY_EVERY_MS, undefined, { ref: false });
   }
 }
 
 /** Copies the folders that a job has written on `node` to one other daemon. */
-async function sendPart(
+export async function sendPart(
   line: PeerLine | null,
   node: string,
-  { job: jobId, attempt, folders, user, onBytes }: MadeResults,
+  { job: jobId, attempt, folders, user, onBytes }: Omit<MadeResults, "keep" | "onRetry">,
 ): Promise<void> {
   if (line === null) throw new Error("its address is not known");
   for (const folder of folders) {
-    const { name, path } = folder;
-    if ((await files.look(path)) === null) continue;
+    const { name } = folder;
     try {
       await sendArchive(line, { jobId, attempt, node, name }, packFolder(folder, user), onBytes);
     } catch (error) {

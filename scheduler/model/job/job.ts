@@ -8,6 +8,7 @@ import type { SavedStep } from "./saved-step.ts";
 import type { JobId, NodeId, Session } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
+import type { JobResults } from "./results.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -178,6 +179,8 @@ export interface Attempt {
   readonly previous: number | null;
   /** The saved step with which it begins; absent for none. */
   readonly from?: SavedStep;
+  /** The results of the jobs in `inputsFrom`; absent for none. */
+  readonly inputs?: readonly JobResults[];
   /** Absent if its nodes have not looked for a network. */
   readonly survey?: NetworkSurvey;
   /** The interfaces that its ranks use, one for each part; absent if they are the parts' own `network`. */

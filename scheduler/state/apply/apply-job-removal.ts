@@ -5,6 +5,7 @@ import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { remainsOf, withoutDetails, type Removal } from "../../model/job/removal.ts";
 import type { RemoveJobs } from "../../model/removal-command.ts";
 import type { Sweep } from "../../model/sweep.ts";
+import { neededInputs } from "../files/results.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
@@ -17,8 +18,9 @@ import type { State } from "../state.ts";
  */
 export function removeJobs(state: State, { requestId, jobs, at, by }: RemoveJobs): ApplyResult {
   return once(state, requestId, () => {
+    const needed = neededInputs(state);
     for (const id of jobs) {
-      const refusal = whyNotRemovable(state, id);
+      const refusal = whyNotRemovable(state, id) ?? whyNeeded(needed, id);
       if (refusal !== null) return refusal;
     }
     for (const id of jobs) remove(state, id, { at, by });
@@ -42,6 +44,13 @@ export function whyNotRemovable(
   return isTerminal(job.state) ? null : stillRuns(`job ${id} is ${job.state.kind}`, `job cancel ${id}`);
 }
 
+/** Null unless the job is among these results of `neededInputs`. */
+export function whyNeeded(needed: ReadonlyMap<JobId, JobId>, id: JobId): ReturnType<typeof whyNotRemovable> {
+  const reader = needed.get(id);
+  if (reader === undefined) return null;
+  return stillRuns(`job ${reader} takes its inputs from job ${id} and has not ended`, `job cancel ${reader}`);
+}
+
 function stillRuns(what: string, cure: string): Extract<ApplyResult, { readonly kind: "refused" }> {
   return refused("impossible", `${what}, so nothing was removed; to end it: gpumesh ${cure}`);
 }
@@ -60,6 +69,7 @@ function remove(state: State, id: JobId, removed: Removal): void {
   const job = state.jobs.get(id);
   if (job === undefined || job.removed !== undefined) return;
   addToDay(state, job);
+  state.files.remove(id);
   state.putJob(withoutDetails(job, removed));
 }
 

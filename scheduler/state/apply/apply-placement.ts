@@ -20,6 +20,7 @@ import { nextStep } from "../saved-steps.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { gpusFor, type Vacancy } from "../vacancy.ts";
+import { locateInputs } from "../files/results.ts";
 
 /**
  * Checks a plan against the present state. Commits the whole plan, or refuses all of it with the first fact that is
@@ -81,6 +82,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         launch: command.launch,
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
         ...(volumes && { volumes }),
+        ...locateInputs(state, job.spec),
         previous: job.history.findLast(hadRanks)?.number ?? null,
         ...(from === undefined ? {} : { from }),
       },

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { codeFolderName } from "../../../../scheduler/launch/layout.ts";
+import { codeFolderName, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
 import { unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
@@ -17,11 +17,9 @@ export function codeOf({ storage }: Pick<PartContext, "storage">, { handle, setu
     begin: async ({ spec, attempt }, signal) => {
       const { code } = spec;
       const folder = join(handle.dir, codeFolderName);
-      if (code === undefined) {
-        const needsFolder = spec.checkpoint?.automatic === true || spec.inputsFrom !== undefined;
-        if (!needsFolder || spec.workingDirectory !== null) return ready;
+      if (!hasCodeFolder(spec)) return ready;
+      if (code === undefined)
         return readyUnless(await runScript(MAKE_EMPTY, [folder, unpackedMark(folder)], setup.user));
-      }
       const gang = attempt.parts.map(({ node }) => node);
       bytes = 0;
       try {

@@ -5,6 +5,7 @@ import { ready, type Step } from "./step.ts";
 /** Copies what the job has written to other nodes, if its file asks for that. */
 export function resultsOf(context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs">): Step {
   let bytes: number | null = null;
+  let problem = "";
   return {
     begin: async () => ready,
     save: async (entry) => {
@@ -15,10 +16,13 @@ export function resultsOf(context: Pick<PartContext, "storage" | "jobsDir" | "pa
       const { folders, user } = writtenFolders(context, entry);
       bytes = 0;
       const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
-      const made = { job, attempt: attempt.number, keep, folders, user, onBytes };
+      const onRetry = (why: string): void => void (problem = `; retrying after ${why}`);
+      const made = { job, attempt: attempt.number, keep, folders, user, onBytes, onRetry };
       return context.storage.keepResults(made).finally(() => (bytes = null));
     },
     activity: () =>
-      bytes === null ? null : `copies its results to other nodes: ${Math.round(bytes / 1e6)} MB so far`,
+      bytes === null
+        ? null
+        : `copies its results to other nodes: ${Math.round(bytes / 1e6)} MB so far${problem}`,
   };
 }

@@ -4,8 +4,8 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface JobFile {
   /**
-   * Begins with `code/` for the job's copy of the submitted folder, `logs/`, `work/` for $AZ_BATCHAI_JOB_TEMP,
-   * `outputs/ID/`, or `usage/` for what its node notes.
+   * Begins with `code/` for the job's own working directory, `logs/`, `work/` for $AZ_BATCHAI_JOB_TEMP,
+   * `outputs/ID/`, or `usage/` for what its node notes. In a checkpoint it is relative to the checkpoint directory.
    */
   'path'?: (string);
   'size'?: (number | string | Long);
@@ -14,12 +14,16 @@ export interface JobFile {
    * Where a symbolic link leads, as the job wrote it; empty for a file.
    */
   'link'?: (string);
+  /**
+   * The permission bits; 0 from daemons before format 3.
+   */
+  'mode'?: (number);
 }
 
 export interface JobFile__Output {
   /**
-   * Begins with `code/` for the job's copy of the submitted folder, `logs/`, `work/` for $AZ_BATCHAI_JOB_TEMP,
-   * `outputs/ID/`, or `usage/` for what its node notes.
+   * Begins with `code/` for the job's own working directory, `logs/`, `work/` for $AZ_BATCHAI_JOB_TEMP,
+   * `outputs/ID/`, or `usage/` for what its node notes. In a checkpoint it is relative to the checkpoint directory.
    */
   'path': (string);
   'size': (number);
@@ -28,4 +32,8 @@ export interface JobFile__Output {
    * Where a symbolic link leads, as the job wrote it; empty for a file.
    */
   'link': (string);
+  /**
+   * The permission bits; 0 from daemons before format 3.
+   */
+  'mode': (number);
 }

@@ -12,6 +12,14 @@ export interface JobFiles {
    * Why this node's files are not all known; empty if they are.
    */
   'fault'?: (string);
+  /**
+   * The working directory of a job that ran in place. Its files are not listed.
+   */
+  'inPlace'?: (string);
+  /**
+   * Identifies the listed checkpoint; empty for other files.
+   */
+  'checkpoint'?: (string);
 }
 
 /**
@@ -24,4 +32,12 @@ export interface JobFiles__Output {
    * Why this node's files are not all known; empty if they are.
    */
   'fault': (string);
+  /**
+   * The working directory of a job that ran in place. Its files are not listed.
+   */
+  'inPlace': (string);
+  /**
+   * Identifies the listed checkpoint; empty for other files.
+   */
+  'checkpoint': (string);
 }

@@ -8,6 +8,10 @@ export interface ListJobFilesRequest {
    * 0 for the newest.
    */
   'attempt'?: (number);
+  /**
+   * List the newest replicated checkpoint instead, as one tree.
+   */
+  'checkpoint'?: (boolean);
 }
 
 export interface ListJobFilesRequest__Output {
@@ -16,4 +20,8 @@ export interface ListJobFilesRequest__Output {
    * 0 for the newest.
    */
   'attempt': (number);
+  /**
+   * List the newest replicated checkpoint instead, as one tree.
+   */
+  'checkpoint': (boolean);
 }

@@ -5,6 +5,7 @@ import type { MethodDefinition } from '@grpc/proto-loader'
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from '../../gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from '../../gpumesh/v1/CertifyPortRequest.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from '../../gpumesh/v1/ContentPiece.ts';
+import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from '../../gpumesh/v1/FilePiece.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from '../../gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from '../../gpumesh/v1/FromAgent.ts';
@@ -29,6 +30,8 @@ import type { ListAuditReply as _gpumesh_v1_ListAuditReply, ListAuditReply__Outp
 import type { ListAuditRequest as _gpumesh_v1_ListAuditRequest, ListAuditRequest__Output as _gpumesh_v1_ListAuditRequest__Output } from '../../gpumesh/v1/ListAuditRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from '../../gpumesh/v1/ListJobFilesRequest.ts';
 import type { ListKeptFilesRequest as _gpumesh_v1_ListKeptFilesRequest, ListKeptFilesRequest__Output as _gpumesh_v1_ListKeptFilesRequest__Output } from '../../gpumesh/v1/ListKeptFilesRequest.ts';
+import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from '../../gpumesh/v1/LocateFilesReply.ts';
+import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from '../../gpumesh/v1/LocateFilesRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from '../../gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from '../../gpumesh/v1/LookForFolderRequest.ts';
 import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpumesh_v1_ProbeReply__Output } from '../../gpumesh/v1/ProbeReply.ts';
@@ -37,6 +40,7 @@ import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentR
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from '../../gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from '../../gpumesh/v1/ReadJobFileRequest.ts';
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from '../../gpumesh/v1/RelayBytes.ts';
+import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from '../../gpumesh/v1/ResultsFolder.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from '../../gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from '../../gpumesh/v1/ShareStepRequest.ts';
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from '../../gpumesh/v1/ShellInput.ts';
@@ -102,6 +106,21 @@ export interface PeerClient extends grpc.Client {
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The leader has such a node send all folders to another one, with KeepResults.
+   */
+  CopyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  CopyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  CopyResults(argument: _gpumesh_v1_CopyResultsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  CopyResults(argument: _gpumesh_v1_CopyResultsRequest, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The leader has such a node send all folders to another one, with KeepResults.
+   */
+  copyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  copyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  copyResults(argument: _gpumesh_v1_CopyResultsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
+  copyResults(argument: _gpumesh_v1_CopyResultsRequest, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
   
   CountLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   CountLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
@@ -179,6 +198,21 @@ export interface PeerClient extends grpc.Client {
   listKeptFiles(argument: _gpumesh_v1_ListKeptFilesRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
   
   /**
+   * Asks the leader which nodes hold a job's checkpoints and the copies of its results.
+   */
+  LocateFiles(argument: _gpumesh_v1_LocateFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  LocateFiles(argument: _gpumesh_v1_LocateFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  LocateFiles(argument: _gpumesh_v1_LocateFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  LocateFiles(argument: _gpumesh_v1_LocateFilesRequest, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Asks the leader which nodes hold a job's checkpoints and the copies of its results.
+   */
+  locateFiles(argument: _gpumesh_v1_LocateFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  locateFiles(argument: _gpumesh_v1_LocateFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  locateFiles(argument: _gpumesh_v1_LocateFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  locateFiles(argument: _gpumesh_v1_LocateFilesRequest, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Whether the user may enter a folder of this node.
    */
   LookForFolder(argument: _gpumesh_v1_LookForFolderRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
@@ -237,6 +271,17 @@ export interface PeerClient extends grpc.Client {
   ReadKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   readKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   readKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  
+  /**
+   * One folder of a job's results as a tar file, from the node that wrote it or from one with a copy.
+   */
+  ReadResults(argument: _gpumesh_v1_ResultsFolder, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  ReadResults(argument: _gpumesh_v1_ResultsFolder, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  /**
+   * One folder of a job's results as a tar file, from the node that wrote it or from one with a copy.
+   */
+  readResults(argument: _gpumesh_v1_ResultsFolder, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  readResults(argument: _gpumesh_v1_ResultsFolder, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   
   /**
    * Carries bytes to and from the port of another member, for a daemon that cannot reach it directly. The bytes are TLS
@@ -342,6 +387,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   ClearJobs: grpc.handleUnaryCall<_gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply>;
   
+  /**
+   * The leader has such a node send all folders to another one, with KeepResults.
+   */
+  CopyResults: grpc.handleUnaryCall<_gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply>;
+  
   CountLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
   /**
@@ -369,6 +419,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ListKeptFiles: grpc.handleServerStreamingCall<_gpumesh_v1_ListKeptFilesRequest__Output, _gpumesh_v1_JobFiles>;
   
   /**
+   * Asks the leader which nodes hold a job's checkpoints and the copies of its results.
+   */
+  LocateFiles: grpc.handleUnaryCall<_gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply>;
+  
+  /**
    * Whether the user may enter a folder of this node.
    */
   LookForFolder: grpc.handleUnaryCall<_gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply>;
@@ -392,6 +447,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ReadHeldLog: grpc.handleServerStreamingCall<_gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk>;
   
   ReadKeptFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
+  
+  /**
+   * One folder of a job's results as a tar file, from the node that wrote it or from one with a copy.
+   */
+  ReadResults: grpc.handleServerStreamingCall<_gpumesh_v1_ResultsFolder__Output, _gpumesh_v1_FilePiece>;
   
   /**
    * Carries bytes to and from the port of another member, for a daemon that cannot reach it directly. The bytes are TLS
@@ -433,6 +493,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   AnswerHttp: MethodDefinition<_gpumesh_v1_HttpRequest, _gpumesh_v1_HttpPiece, _gpumesh_v1_HttpRequest__Output, _gpumesh_v1_HttpPiece__Output>
   CertifyPort: MethodDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortRequest__Output, _gpumesh_v1_CertifyPortReply__Output>
   ClearJobs: MethodDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply__Output>
+  CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   Hold: MethodDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer__Output>
   KeepContent: MethodDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply__Output>
@@ -440,12 +501,14 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ListHeldAudit: MethodDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply__Output>
   ListHeldFiles: MethodDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListKeptFiles: MethodDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListKeptFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
+  LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
   LookForFolder: MethodDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldLog: MethodDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_HeldLogChunk, _gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk__Output>
   ReadKeptFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
+  ReadResults: MethodDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_FilePiece, _gpumesh_v1_ResultsFolder__Output, _gpumesh_v1_FilePiece__Output>
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>
   Session: MethodDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromLeader, _gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader__Output>
   ShareFolder: MethodDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output, _gpumesh_v1_FolderBytes__Output>

@@ -14,6 +14,10 @@ export interface ReadJobFileRequest {
    */
   'path'?: (string);
   'offset'?: (number | string | Long);
+  /**
+   * As listed, for a file of a checkpoint. `attempt` and `node` do not count then.
+   */
+  'checkpoint'?: (string);
 }
 
 export interface ReadJobFileRequest__Output {
@@ -28,4 +32,8 @@ export interface ReadJobFileRequest__Output {
    */
   'path': (string);
   'offset': (number);
+  /**
+   * As listed, for a file of a checkpoint. `attempt` and `node` do not count then.
+   */
+  'checkpoint': (string);
 }

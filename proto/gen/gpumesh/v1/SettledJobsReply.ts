@@ -8,7 +8,7 @@ export interface SettledJobsReply {
    */
   'removed'?: (number | string | Long)[];
   /**
-   * Those that have ended and were not removed.
+   * Those that have ended and were not removed, unless another job still needs them as its inputs.
    */
   'ended'?: (number | string | Long)[];
   /**
@@ -23,7 +23,7 @@ export interface SettledJobsReply__Output {
    */
   'removed': (number)[];
   /**
-   * Those that have ended and were not removed.
+   * Those that have ended and were not removed, unless another job still needs them as its inputs.
    */
   'ended': (number)[];
   /**

@@ -1,0 +1,47 @@
+import { status } from "@grpc/grpc-js";
+import { z } from "zod";
+import type {
+  LocateFilesReply,
+  LocateFilesReply__Output,
+} from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
+import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobResults } from "../../../scheduler/model/job/results.ts";
+import { savedStep } from "../../../scheduler/model/job/saved-step.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
+import { askLeader } from "../ask-leader.ts";
+import { callErrorOf } from "../call-error.ts";
+
+const fileLocations = z.object({
+  /** The newest comes last. */
+  checkpoints: z.array(savedStep).readonly(),
+  copied: jobResults.optional(),
+});
+type FileLocations = z.infer<typeof fileLocations>;
+
+export interface Neighbours extends Pick<ApiContext, "peers" | "directory"> {
+  readonly leaderName: () => string | null;
+}
+
+/** Asks the leader which nodes hold a job's checkpoints and the copies of its results. Null from one before format 3. */
+export async function locateFiles(neighbours: Neighbours, job: number): Promise<FileLocations | null> {
+  try {
+    const reply = await askLeader<LocateFilesReply__Output>(
+      neighbours,
+      neighbours.leaderName(),
+      ({ peer }, options, done) => peer.locateFiles({ jobId: job }, options, done),
+    );
+    return fileLocations.parse(JSON.parse(reply.locationsJson));
+  } catch (error) {
+    if (callErrorOf(error).code === status.UNIMPLEMENTED) return null;
+    throw error;
+  }
+}
+
+export async function locateOnLeader(context: ApiContext, job: number): Promise<LocateFilesReply> {
+  const { jobs, files } = (await freshStore(context)).view();
+  const locations: FileLocations = {
+    checkpoints: jobs.get(jobId(job))?.steps ?? [],
+    copied: files.copied.get(jobId(job)),
+  };
+  return { locationsJson: JSON.stringify(locations) };
+}

@@ -1,0 +1,51 @@
+import { status, type ClientReadableStream, type ServerWritableStream } from "@grpc/grpc-js";
+import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import type { Peers } from "../../mesh/peers.ts";
+import { CallError } from "../call-error.ts";
+import { roomIn } from "./read-log.ts";
+
+/** Begins a call to another daemon; undefined if its address is not known. */
+export type Source<Reply> = () => ClientReadableStream<Reply> | undefined;
+
+export function sourceAt<Reply>(
+  peers: Peers,
+  node: string,
+  ask: (peer: PeerClient) => ClientReadableStream<Reply>,
+): Source<Reply> {
+  return () => {
+    const line = peers.line(node);
+    return line === null ? undefined : ask(line.peer);
+  };
+}
+
+/**
+ * Passes on the messages of the first source that answers, each with the fields of `extra`, and leaves the call open.
+ * Returns whether there were any. If none answers, throws the error of the first.
+ */
+export async function relayFirst<Request, Reply>(
+  sources: Iterable<Source<Reply>> | AsyncIterable<Source<Reply>>,
+  call: ServerWritableStream<Request, Reply>,
+  extra: Partial<Reply> = {},
+): Promise<boolean> {
+  let fault: unknown = null;
+  for await (const open of sources) {
+    let hasBegun = false;
+    const source = open();
+    const hangUp = (): void => source?.cancel();
+    call.once("cancelled", hangUp);
+    try {
+      if (source === undefined) throw new CallError(status.NOT_FOUND, "its node is not in the mesh");
+      for await (const message of source as AsyncIterable<Reply>) {
+        hasBegun = true;
+        if (!call.write({ ...message, ...extra })) await roomIn(call);
+      }
+      return hasBegun;
+    } catch (error) {
+      if (hasBegun || call.cancelled) throw error;
+      fault ??= error;
+    } finally {
+      call.off("cancelled", hangUp);
+    }
+  }
+  throw fault;
+}

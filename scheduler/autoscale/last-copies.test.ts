@@ -1,0 +1,72 @@
+import { beforeEach, expect, it } from "vitest";
+import { nodeId, poolId, type JobId } from "../model/ids.ts";
+import { dueCopies } from "../state/files/copies.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { testPlan } from "../state/testing/machines.fixture.ts";
+import { autoscale } from "./autoscale.ts";
+
+const pool = poolId("gpus");
+let cluster: TestCluster;
+let first: string;
+let second: string;
+beforeEach(() => {
+  cluster = new TestCluster();
+  cluster.register("n1", { format: 3 });
+  cluster.must({ kind: "createPool", at: cluster.now, requestId: "create", plan: testPlan() });
+  [first, second] = [addMachine(), addMachine()];
+});
+
+function addMachine(): string {
+  cluster.must({ kind: "askMachine", at: cluster.now, pool, spot: false });
+  const name = [...cluster.state.cloud.machines.keys()].at(-1) ?? "";
+  cluster.register(name, { format: 3, pool });
+  return name;
+}
+
+/** The machines that are left after several idle times. */
+function survivors(): readonly string[] {
+  for (let round = 0; round < 5; round += 1) {
+    for (const command of autoscale(cluster.state, cluster.now)) cluster.must(command);
+    cluster.skip(testPlan().idleSeconds * 1_000);
+  }
+  return [...cluster.state.cloud.machines.values()].flatMap(({ name, state }) =>
+    state.kind === "unwanted" ? [] : name,
+  );
+}
+
+function checkpointOn(...nodes: readonly string[]): JobId {
+  const job = cluster.submit({ checkpoint: { path: "out", savedBy: "firstNode" } });
+  cluster.run(job, "n1");
+  const step = { name: "1", at: cluster.now, attempt: 1, parts: [{ id: "0".repeat(64), bytes: 1, nodes }] };
+  cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
+  return job;
+}
+
+it("keeps one of two idle machines that hold a checkpoint, until the job has ended", () => {
+  const job = checkpointOn(first, second);
+  expect(survivors()).toEqual([first]);
+  cluster.cancel(job);
+  cluster.stop(job, "n1");
+  expect(survivors()).toEqual([]);
+});
+
+it("does not count the copy on a lost node", () => {
+  cluster.register("n2", { format: 3 });
+  checkpointOn("n2", second);
+  cluster.expire("n2");
+  expect(survivors()).toEqual([second]);
+});
+
+it("keeps the machine with a job's inputs until a node that stays has a copy", () => {
+  const train = cluster.submit({ pool });
+  cluster.run(train, first);
+  cluster.exit(train, first);
+  cluster.stop(train, first);
+  cluster.submit({ inputsFrom: [train] });
+  expect([...dueCopies(cluster.state)]).toMatchObject([{ targets: ["n1", second] }]);
+  expect(survivors()).toEqual([first]);
+
+  const part = { job: train, attempt: 1, node: nodeId(first), holders: [nodeId("n1")] };
+  cluster.must({ kind: "noteResultCopy", at: cluster.now, part });
+  expect(survivors()).toEqual([]);
+});
