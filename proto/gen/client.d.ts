@@ -1331,14 +1331,19 @@ interface EventCalls {
 }
 /** A file that a job has written on one of its nodes. */
 interface JobFile {
+  /** Empty for a file of a checkpoint. */
   readonly node: string;
-  /** Begins with `code/`, `logs/`, `work/` or `outputs/ID/`. */
+  /** Begins with `code/`, `logs/`, `work/` or `outputs/ID/`, except in a checkpoint. */
   readonly path: string;
   readonly size: number;
   /** Unix ms. */
   readonly changedAtMs: number;
   /** Where a symbolic link leads, as the job wrote it; empty for a file. */
   readonly link: string;
+  /** The permission bits; 0 or absent if they are not known. */
+  readonly mode?: number;
+  /** Identifies the checkpoint to which it belongs, so that all files of a list are read from the same one. */
+  readonly checkpoint?: string;
 }
 interface JobFileList {
   readonly files: readonly JobFile[];
@@ -1347,14 +1352,23 @@ interface JobFileList {
     readonly node: string;
     readonly reason: string;
   }[];
+  /** The working directory of a job that ran in place. Its files are not listed. */
+  readonly inPlace?: {
+    readonly path: string;
+    readonly nodes: readonly string[];
+  };
 }
 interface FileCalls {
-  /** What a running or ended job has written into its own folders on its nodes, in the newest attempt by default. */
+  /**
+   * The files that a running or ended job has written into its own folders on its nodes, in the newest attempt by
+   * default. With `checkpoint`, the files of its newest replicated checkpoint.
+   */
   jobFiles(id: number, options?: {
     readonly attempt?: number;
+    readonly checkpoint?: boolean;
   }): Promise<JobFileList>;
   /** The content of one of these files, from `offset` to its present end, however often the connection breaks. */
-  readJobFile(id: number, file: Pick<JobFile, "node" | "path">, options?: {
+  readJobFile(id: number, file: Pick<JobFile, "node" | "path" | "checkpoint">, options?: {
     readonly attempt?: number;
     readonly offset?: number;
   }): AsyncIterable<Uint8Array>;

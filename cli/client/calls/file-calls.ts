@@ -3,32 +3,46 @@ import type { JobFiles__Output } from "../../../proto/gen/gpumesh/v1/JobFiles.ts
 import { BrokenCall } from "../broken-call.ts";
 import type { Connection } from "../connection.ts";
 import { Retrying } from "../retrying.ts";
+import { ApiError } from "../api-error.ts";
 
 /** A file that a job has written on one of its nodes. */
 export interface JobFile {
+  /** Empty for a file of a checkpoint. */
   readonly node: string;
-  /** Begins with `code/`, `logs/`, `work/` or `outputs/ID/`. */
+  /** Begins with `code/`, `logs/`, `work/` or `outputs/ID/`, except in a checkpoint. */
   readonly path: string;
   readonly size: number;
   /** Unix ms. */
   readonly changedAtMs: number;
   /** Where a symbolic link leads, as the job wrote it; empty for a file. */
   readonly link: string;
+  /** The permission bits; 0 or absent if they are not known. */
+  readonly mode?: number;
+  /** Identifies the checkpoint to which it belongs, so that all files of a list are read from the same one. */
+  readonly checkpoint?: string;
 }
 
 export interface JobFileList {
   readonly files: readonly JobFile[];
   /** The nodes whose files are not all known, with the reason. */
   readonly faults: readonly { readonly node: string; readonly reason: string }[];
+  /** The working directory of a job that ran in place. Its files are not listed. */
+  readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
 
 export interface FileCalls {
-  /** What a running or ended job has written into its own folders on its nodes, in the newest attempt by default. */
-  jobFiles(id: number, options?: { readonly attempt?: number }): Promise<JobFileList>;
+  /**
+   * The files that a running or ended job has written into its own folders on its nodes, in the newest attempt by
+   * default. With `checkpoint`, the files of its newest replicated checkpoint.
+   */
+  jobFiles(
+    id: number,
+    options?: { readonly attempt?: number; readonly checkpoint?: boolean },
+  ): Promise<JobFileList>;
   /** The content of one of these files, from `offset` to its present end, however often the connection breaks. */
   readJobFile(
     id: number,
-    file: Pick<JobFile, "node" | "path">,
+    file: Pick<JobFile, "node" | "path" | "checkpoint">,
     options?: { readonly attempt?: number; readonly offset?: number },
   ): AsyncIterable<Uint8Array>;
 }
@@ -53,22 +67,25 @@ export function fileCalls(connection: Connection): FileCalls {
   };
   const signal = connection.signalWith(undefined);
   return {
-    async jobFiles(jobId, { attempt = 0 } = {}) {
+    async jobFiles(jobId, { attempt = 0, checkpoint = false } = {}) {
       let messages: JobFiles__Output[] = [];
       const begun = steadily(() => {
         messages = [];
-        return connection.stream<JobFiles__Output>((api) => api.listJobFiles({ jobId, attempt }), signal);
+        return connection.stream<JobFiles__Output>(
+          (api) => api.listJobFiles({ jobId, attempt, checkpoint }),
+          signal,
+        );
       });
       for await (const message of begun) messages.push(message);
-      return {
-        files: messages.flatMap(({ node, files }) => files.map((file) => ({ node, ...file }))),
-        faults: messages.flatMap(({ node, fault }) => (fault === "" ? [] : [{ node, reason: fault }])),
-      };
+      // A daemon before format 3 ignores the field, and lists the job's other files.
+      if (checkpoint && messages.some((message) => message.checkpoint === ""))
+        throw new ApiError("UNIMPLEMENTED", "this daemon is too old to list checkpoints: upgrade the mesh");
+      return toList(messages);
     },
-    async *readJobFile(jobId, { node, path }, { attempt = 0, offset = 0 } = {}) {
+    async *readJobFile(jobId, { node, path, checkpoint = "" }, { attempt = 0, offset = 0 } = {}) {
       let at = offset;
       const pieces = steadily(() => {
-        const request = { jobId, attempt, node, path, offset: at };
+        const request = { jobId, attempt, node, path, checkpoint, offset: at };
         return connection.stream<FilePiece__Output>((api) => api.readJobFile(request), signal);
       });
       for await (const { data } of pieces) {
@@ -76,5 +93,18 @@ export function fileCalls(connection: Connection): FileCalls {
         yield data;
       }
     },
+  };
+}
+
+function toList(messages: readonly JobFiles__Output[]): JobFileList {
+  const inPlace = messages.filter((message) => message.inPlace !== "");
+  return {
+    files: messages.flatMap(({ node, files, checkpoint }) =>
+      files.map((file) => ({ node, ...file, ...(checkpoint !== "" && { checkpoint }) })),
+    ),
+    faults: messages.flatMap(({ node, fault }) => (fault === "" ? [] : [{ node, reason: fault }])),
+    ...(inPlace[0] && {
+      inPlace: { path: inPlace[0].inPlace, nodes: inPlace.map(({ node }) => node).toSorted() },
+    }),
   };
 }

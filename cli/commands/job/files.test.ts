@@ -13,6 +13,7 @@ interface Held {
   readonly path: string;
   readonly content?: string;
   readonly link?: string;
+  readonly changedAtMs?: number;
 }
 
 /** Serves these files, and notes from where each one is read. */
@@ -23,11 +24,11 @@ async function serve(held: readonly Held[], breaks = new Map<string, number>()):
       for (const node of new Set(held.map((one) => one.node))) {
         const files = held
           .filter((one) => one.node === node)
-          .map(({ path, content = "", link = "" }) => ({
+          .map(({ path, content = "", link = "", changedAtMs = 1_700_000_000_123 }) => ({
             path,
             link,
             size: content.length,
-            changedAtMs: 1_700_000_000_123,
+            changedAtMs,
           }));
         call.write({ node, files });
       }
@@ -119,4 +120,48 @@ it("gpumesh job files tail prints the last lines, also through a link", async ()
     "line 29998\nline 29999\n",
   );
   expect((await bench.run(["job", "files", "tail", "7", "metrics.csv", "-n", "40000"])).stdout).toBe(content);
+});
+
+it("--merge makes one tree, takes the newest version and names each conflict", async () => {
+  await serve([
+    { node: "n1", path: "code/rank0.pt", content: "0" },
+    { node: "n2", path: "code/rank1.pt", content: "1" },
+    { node: "n1", path: "code/restored.pt", content: "same" },
+    { node: "n2", path: "code/restored.pt", content: "same" },
+    { node: "n1", path: "code/last.pt", content: "old", changedAtMs: 1_000 },
+    { node: "n2", path: "code/last.pt", content: "new", changedAtMs: 2_000 },
+    { node: "n1", path: "code/out", link: "rank0.pt" },
+    { node: "n2", path: "code/out/deep/file", content: "deep" },
+    { node: "n1", path: "usage/usage.csv", content: "busy" },
+    { node: "n2", path: "usage/usage.csv", content: "idle" },
+  ]);
+  const { exitCode, stderr } = await get("--merge");
+  expect(exitCode).toBe(0);
+  const paths = ["rank0.pt", "rank1.pt", "restored.pt", "last.pt", "out/deep/file", "usage/n2/usage.csv"];
+  expect(paths.map((path) => text(path))).toEqual(["0", "1", "same", "new", "deep", "idle"]);
+  expect(stderr.match(/conflict: .*/g)).toEqual([
+    "conflict: code/last.pt: took the newest, of n2, not that of n1",
+    "conflict: code/out: took the folder, not the file of n1",
+  ]);
+});
+
+it("--checkpoint reads every file from the checkpoint that was listed, and keeps its paths", async () => {
+  await bench.serve({
+    ListJobFiles: (call) => {
+      if (call.request.checkpoint)
+        call.write({ checkpoint: "1.5", files: [{ path: "code/last.pt", size: 3 }] });
+      call.end();
+    },
+    ReadJobFile: (call) => {
+      call.write({ data: Buffer.from(call.request.checkpoint) });
+      call.end();
+    },
+  });
+  await get("--checkpoint");
+  expect(text("code/last.pt")).toBe("1.5");
+});
+
+it("--checkpoint does not take an older daemon's other files for a checkpoint", async () => {
+  await serve([{ node: "n1", path: "code/half.pt" }]);
+  expect((await get("--checkpoint")).stderr).toContain("too old to list checkpoints");
 });

@@ -8,12 +8,19 @@ import { bytesText } from "../../output/bytes.ts";
 import { table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { saveFiles } from "./save-files.ts";
+import { describe, saveFiles } from "./save-files.ts";
 import { tailFile } from "./tail-file.ts";
 
 interface FilesFlags {
   readonly attempt?: string;
   readonly node?: string;
+  readonly checkpoint?: true;
+}
+
+interface GetFlags extends FilesFlags {
+  readonly to?: string;
+  readonly force?: true;
+  readonly merge?: true;
 }
 
 interface TailFlags extends FilesFlags {
@@ -34,14 +41,14 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       const { id, list } = await listed(cli, mesh, word, options);
       const now = Date.now();
       const rows = list.map(({ node, path, size, changedAtMs, link }) => [
-        node,
+        node || "-",
         bytesText(size),
         `${span(Math.max(0, now - changedAtMs))} ago`,
         link === "" ? path : `${path} -> ${link}`,
       ]);
       await present(cli, options, list, (width) => table(["node", "size", "changed", "file"], rows, width));
       if (list.length > 0 && options.output === "table")
-        note(cli, `To fetch them: gpumesh job files get ${id}`);
+        note(cli, `To fetch them: gpumesh job files get ${id}${options.checkpoint ? " --checkpoint" : ""}`);
       return EXIT.ok;
     }),
   );
@@ -51,22 +58,22 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .description("fetch the files, into a folder for each node if there are several")
     .argument("<id>", "the job's number or name")
     .argument("[path...]", "only these files and folders, such as model.pt; may hold * and ?")
-    .option("--to <folder>", "where they go (default: job-ID)")
+    .option("--to <folder>", "where they go (default: job-ID, or job-ID-checkpoint)")
+    .option("--merge", "put the files of all nodes into one tree, and name conflicts")
     .option("--force", "replace files that are there in another version");
-  bind<FilesFlags & { readonly to?: string; readonly force?: true }>(
-    withChoice(get),
-    async (cli, options, [word, ...paths]) =>
-      withMesh(cli, options, async (mesh) => {
-        const { id, list } = await listed(cli, mesh, word, options);
-        const wanted = chosen(list, paths, id);
-        const saved = await saveFiles(cli, mesh, id, wanted, {
-          to: options.to ?? `job-${word}`,
-          force: options.force === true,
-          attempt: attemptOf(options),
-        });
-        await present(cli, options, saved.paths, () => "");
-        return saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
-      }),
+  bind<GetFlags>(withChoice(get), async (cli, options, [word, ...paths]) =>
+    withMesh(cli, options, async (mesh) => {
+      const { id, list } = await listed(cli, mesh, word, options);
+      const wanted = chosen(list, paths, id);
+      const saved = await saveFiles(cli, mesh, id, wanted, {
+        to: options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`,
+        merge: options.merge === true,
+        force: options.force === true,
+        attempt: attemptOf(options),
+      });
+      await present(cli, options, saved.paths, () => "");
+      return saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
+    }),
   );
 
   const cat = files
@@ -114,7 +121,7 @@ async function oneFile(
   const { id, list } = await listed(cli, mesh, word, options);
   const [file, other] = chosen(list, [path], id);
   if (file === undefined || other !== undefined) {
-    const places = `${file?.path} on ${file?.node} and ${other?.path} on ${other?.node}`;
+    const places = [file, other].flatMap((one) => (one ? describe(one) : [])).join(" and ");
     throw new CliError(
       `${path} means several files, such as ${places}: add --node or more of the path`,
       EXIT.usage,
@@ -131,7 +138,8 @@ async function oneFile(
 function withChoice(command: Command): Command {
   return command
     .option("--attempt <number>", "of this attempt (default: the newest)")
-    .option("--node <name>", "only of this node");
+    .option("--node <name>", "only of this node")
+    .option("--checkpoint", "of the newest replicated checkpoint, also while the job runs");
 }
 
 function attemptOf({ attempt }: FilesFlags): number {
@@ -146,10 +154,20 @@ async function listed(
   word: string | undefined,
   options: FilesFlags,
 ): Promise<{ readonly id: number; readonly list: readonly JobFile[] }> {
+  const { node, checkpoint = false } = options;
+  if (checkpoint && (node ?? options.attempt) !== undefined)
+    throw new CliError(
+      "--checkpoint is the newest one, of all nodes: leave out --attempt and --node",
+      EXIT.usage,
+    );
   const id = await jobNamed(mesh, word);
-  const { files, faults } = await mesh.jobFiles(id, { attempt: attemptOf(options) });
-  for (const { node, reason } of faults) note(cli, `the files on ${node} are not listed: ${reason}`);
-  const { node } = options;
+  const { files, faults, inPlace } = await mesh.jobFiles(id, { attempt: attemptOf(options), checkpoint });
+  for (const fault of faults) note(cli, `the files on ${fault.node} are not listed: ${fault.reason}`);
+  if (inPlace !== undefined)
+    note(
+      cli,
+      `job ${word} ran in place: the files of its working directory are in ${inPlace.path} on ${inPlace.nodes.join(", ")}`,
+    );
   const list = files
     .filter((file) => node === undefined || file.node === node)
     .toSorted((a, b) => (`${a.node}/${a.path}` < `${b.node}/${b.path}` ? -1 : 1));

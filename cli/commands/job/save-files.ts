@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { createWriteStream } from "node:fs";
-import { lstat, mkdir, readlink, rename, rm, statfs, symlink, utimes } from "node:fs/promises";
+import { chmod, lstat, mkdir, readlink, rename, rm, statfs, symlink, utimes } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -9,7 +9,7 @@ import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { bytesText } from "../../output/bytes.ts";
 import { Progress } from "../../output/progress.ts";
-import { placeFiles, type PlacedFile } from "./place-files.ts";
+import { placeFiles, resolveConflicts, type PlacedFile } from "./place-files.ts";
 
 const AT_ONCE = 6;
 const NAMED_MAX = 5;
@@ -18,6 +18,8 @@ export interface SaveOptions {
   readonly to: string;
   /** Replace files that are there in another version. */
   readonly force: boolean;
+  /** Put all nodes' files into one tree. */
+  readonly merge: boolean;
   readonly attempt: number;
 }
 
@@ -37,13 +39,13 @@ export async function saveFiles(
   mesh: Mesh,
   id: number,
   files: readonly JobFile[],
-  { to, force, attempt }: SaveOptions,
+  { to, force, merge, attempt }: SaveOptions,
 ): Promise<Saved> {
   const named = files.filter(({ path }) => !path.includes("\uFFFD"));
   const missed = files
     .filter((file) => !named.includes(file))
-    .map(({ node, path }) => `${path} on ${node}: its name is not valid UTF-8`);
-  const placed = placeFiles(named, to);
+    .map((file) => `${describe(file)}: its name is not valid UTF-8`);
+  const { placed, conflicts } = resolveConflicts(placeFiles(named, to, merge));
   const states = await Promise.all(placed.map((one) => stateOf(one)));
   const different = placed.filter((_, nth) => states[nth] === "different");
   if (different.length > 0 && !force)
@@ -65,14 +67,14 @@ export async function saveFiles(
     const work = async (): Promise<void> => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
         const fault = await fetchFile(fetching, next);
-        if (fault !== null) missed.push(`${next.file.path} on ${next.file.node}: ${fault}`);
+        if (fault !== null) missed.push(`${describe(next.file)}: ${fault}`);
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
     // After the files, so that no file goes through a link.
     for (const one of wanted.filter(({ file }) => file.link !== "")) {
       const fault = await makeLink(one, resolve(to));
-      if (fault !== null) missed.push(`${one.file.path} on ${one.file.node}: ${fault}`);
+      if (fault !== null) missed.push(`${describe(one.file)}: ${fault}`);
     }
   } catch (error) {
     throw isFull(error) ? full(to) : error;
@@ -85,8 +87,14 @@ export async function saveFiles(
   const rest = present === 0 ? "" : `; ${present} were there already`;
   const count = wanted.length + files.length - named.length - missed.length;
   note(cli, `${count} files (${bytesText(bytes)}) are now in ${to}${rest}`);
+  for (const conflict of conflicts) note(cli, `conflict: ${conflict}`);
+  if (conflicts.length > 0) note(cli, "To fetch every version, leave out --merge");
   if (missed.length > 0) note(cli, listed(`${missed.length} files were not fetched:`, missed));
   return { paths: placed.map(({ path }) => path), missed };
+}
+
+export function describe({ node, path }: JobFile): string {
+  return node === "" ? path : `${path} on ${node}`;
 }
 
 function listed(title: string, lines: readonly string[], end?: string): string {
@@ -150,6 +158,7 @@ async function fetchFile(
   }
   const changedAt = new Date(file.changedAtMs);
   await utimes(draft, changedAt, changedAt);
+  if (file.mode) await chmod(draft, file.mode & 0o777);
   await rename(draft, path);
   return null;
 }
