@@ -29,6 +29,12 @@ export function expandShorthands(document: unknown): LongForm {
   return file;
 }
 
+/** Whether the job or one of its alternatives has one. */
+export function hasShorthands(job: Entries): boolean {
+  const names = [job, job["alternatives"]].flat().filter(isObject).flatMap(Object.keys);
+  return names.some((name) => Object.hasOwn(shorthandShape, name));
+}
+
 class Expansion implements LongForm {
   document: Entries;
   readonly faults: Fault[] = [];

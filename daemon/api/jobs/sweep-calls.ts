@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { wallClockSecondsMax } from "../../../scheduler/jobfile/limits.ts";
 import {
   faultsOfTrial,
   fileToKeep,
@@ -20,7 +21,7 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
+import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { seenBy, workspaceOfJob } from "../people/reach.ts";
 import { checkRights, judge } from "./submit-calls.ts";
@@ -67,6 +68,9 @@ async function faultsOfJobs(
     const trial = sweep.trial(index);
     if (trial.kind === "faults") return trial.faults;
     const { spec, parameters } = trial;
+// Each later leader reads the sweep's file again.
+if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
+if ((spec.maxRunSeconds ?? 0) > wallClockSecondsMax) needFormat(context, "give trials more than 7 days", 3);
     checkRights(context, spec, submittedBy);
     const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], submittedBy);
     if (judged?.kind === "faults") return faultsOfTrial(parameters, judged.faults);

@@ -22,6 +22,7 @@ import {
   type SweepParameter,
   type SweepSpace,
 } from "./sweep-space.ts";
+import { hasShorthands } from "../shorthands.ts";
 import { toJobSpec } from "../to-job-spec.ts";
 
 /** The most trials of one sweep, unless the file says `allowManyTrials: true`. */
@@ -75,6 +76,8 @@ export interface ParsedSweep {
   readonly name: string;
   readonly trials: number;
   readonly atOnce: number;
+  /** Its job has a property that daemons before format 3 cannot read. */
+  readonly hasShorthands: boolean;
   /** A selection of the trials. It contains each value of each parameter at least once, up to a limit. */
   trialsToCheck(): Iterable<number>;
   /** The trial as the job that it becomes, or its faults. */
@@ -165,6 +168,7 @@ export function parseSweepFile(file: string): ParsedSweep | Faults {
     name: found.name,
     trials,
     atOnce: found.atOnce ?? atOnceDefault,
+    hasShorthands: hasShorthands(found.job),
     trialsToCheck: () =>
       trialsToCheck(
         trials,
