@@ -1,7 +1,16 @@
+import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 
 /** The words of a command as one shell command line. A single word is already such a line. */
 export function commandLineOf(words: readonly string[]): string {
   const [first = "", ...rest] = words;
   return rest.length === 0 ? first : words.map(shellWord).join(" ");
+}
+
+/** Whether only the first of several nodes runs the command, which does not seem to start processes on the others. */
+export function leavesNodesIdle({
+  nodeCount = 1,
+  customToolkitSettings: block,
+}: Partial<NormalisedJob>): boolean {
+  return nodeCount > 1 && block !== undefined && !/\b(?:mpirun|mpiexec|ray)\b/.test(block.commandLine);
 }

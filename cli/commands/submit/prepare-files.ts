@@ -3,14 +3,14 @@ import { resolve } from "node:path";
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import type { Mesh, SubmitOptions } from "../../client/client.ts";
-import type { Cli } from "../../cli.ts";
+import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import type { JobNodes } from "./code/node-folders.ts";
 import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./code/python-environment.ts";
 import { notePlace, startingPlace, type PlaceRequest } from "./code/starting-place.ts";
-import { commandLineOf } from "./command-line.ts";
+import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { filePath } from "./file-path.ts";
 import { folderOfFiles } from "./folder-of-files.ts";
 import { withPlace } from "./over-file.ts";
@@ -52,6 +52,11 @@ export function filePreparer(
     const needsParser =
       /\b(?:command|checkpoint|inputsFrom|workingDirectory)\b/.test(text) || activeEnvironment(cli) !== null;
     const file = needsParser ? await parseNative(numbered) : null;
+    if (file !== null && "command" in file.written && leavesNodesIdle(file.job))
+      note(
+        cli,
+        "its command runs only on the first node; to run it on each, write launch: {everyNode: {commandLine: ...}}",
+      );
     const request = placeRequest(file, flags);
     const place = await placeFor(request);
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);

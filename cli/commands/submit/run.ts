@@ -12,7 +12,7 @@ import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { attendState } from "../job/attend-state.ts";
-import { commandLineOf } from "./command-line.ts";
+import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { addResumeOptions, withCallerValues, type ResumeFlags } from "./common-options.ts";
 import { copyLogs } from "../job/copy-logs.ts";
 import { describeEnd } from "../job/describe-job.ts";
@@ -95,7 +95,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         note(cli, `it runs in place, in ${process.cwd()} where a node has that folder, else in an empty one`);
       notePlace(cli, place);
       await noteEnvironment(cli, mesh, submitted.jobId, environment.pythonEnvironment);
-      if (Number(document["nodeCount"] ?? 1) > 1 && runsOnce(document))
+      if (leavesNodesIdle(document))
         note(cli, "it runs only on the first of its nodes; to run it on each node, add --every-node");
       return options.detach === true
         ? leaveRunning(cli, options, mesh, submitted.jobId)
@@ -168,14 +168,6 @@ function nodeCounts(text: string | undefined): Readonly<Record<string, number>> 
   if (fewest > most)
     throw new CliError(`--nodes ${text}: give the fewest first, ${most}:${fewest}`, EXIT.usage);
   return range;
-}
-
-/**
- * Whether only the first node runs the command, and the command does not seem to start processes on other nodes itself.
- */
-function runsOnce(document: Readonly<Record<string, unknown>>): boolean {
-  const block = document["customToolkitSettings"] as { readonly commandLine: string } | undefined;
-  return block !== undefined && !/\b(?:mpirun|mpiexec|ray)\b/.test(block.commandLine);
 }
 
 /**

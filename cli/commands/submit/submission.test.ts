@@ -162,3 +162,8 @@ it("turns the options of run into properties", async () => {
   });
   expect((await bench.run(["run", "--env", "UNSET", "ls"])).stderr).toContain("no such variable");
 });
+
+it("says that the command of a job file leaves nodes idle", async () => {
+  const { stderr } = await bench.run(["job", "submit", "-"], "{command: ls, nodes: 2}");
+  expect(stderr).toContain("runs only on the first node");
+});

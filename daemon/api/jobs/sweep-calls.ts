@@ -68,9 +68,10 @@ async function faultsOfJobs(
     const trial = sweep.trial(index);
     if (trial.kind === "faults") return trial.faults;
     const { spec, parameters } = trial;
-// Each later leader reads the sweep's file again.
-if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
-if ((spec.maxRunSeconds ?? 0) > wallClockSecondsMax) needFormat(context, "give trials more than 7 days", 3);
+    // Each later leader reads the sweep's file again.
+    if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
+    if ((spec.maxRunSeconds ?? 0) > wallClockSecondsMax)
+      needFormat(context, "give trials more than 7 days", 3);
     checkRights(context, spec, submittedBy);
     const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], submittedBy);
     if (judged?.kind === "faults") return faultsOfTrial(parameters, judged.faults);

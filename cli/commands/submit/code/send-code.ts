@@ -42,7 +42,7 @@ export async function sendCode(
   if (checkpoint !== undefined && files.some(({ path }) => path.startsWith(join(checkpoint, "/"))))
     note(
       cli,
-      `the copy includes the files that are already in ${checkpoint}, so the job may resume from them; to start afresh, add ${checkpoint} to .gpumeshignore`,
+      `the copy includes the files that are already in ${checkpoint}, so the job may resume from them; to start afresh, add ${join("/", checkpoint)} to .gpumeshignore`,
     );
   return stored;
 }

@@ -109,7 +109,6 @@ export function notePlace(cli: Cli, place: StartingPlace): void {
   if (place.kind === "there") note(cli, `it runs in place, in ${shownPath(place.workdir)} on its nodes`);
   const { sharedCheckpoint: path } = place;
   if (path === undefined) return;
-  const otherwise =
-    locatePath(path) === "workingDirectory" ? "; with --upload it runs on a copy, and they are" : "";
+  const otherwise = locatePath(path) === "workingDirectory" ? "; to replicate them, add --upload" : "";
   note(cli, `its nodes share ${path}, so its checkpoints are not replicated${otherwise}`);
 }
