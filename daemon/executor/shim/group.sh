@@ -91,6 +91,9 @@ ask_group() {
     ask "$spared"
     spared=
   elif ! are_left "$asked"; then
+    # A launcher that has outlived its ranks is asked like any program: it may wait for other nodes, or start new ranks.
+    rank_launchers=
+    [ -n "$asked" ] || find_rank_launchers
     sort_group
     ask "$savers $shells"
     [ -n "$savers" ] || ask "$spared"
@@ -117,8 +120,22 @@ ask() {
   done
 }
 
-# Sorts the members into savers, shells that are asked with them, and spared ones. Launchers of an MPI job are none of
-# these: at TERM they would kill their ranks at once, even with work to save. They end when the ranks have ended.
+# Sets rank_launchers to the members that have started ranks: torchrun, also inside accelerate, and DeepSpeed. Their names
+# are Python's, so they are known by a variable that they give to their children and lack themselves
+# (torch/distributed/elastic/agent/server/local_elastic_agent.py; deepspeed/launcher/launch.py).
+find_rank_launchers() {
+  environments=
+  for pid in $members; do environments="$environments /proc/$pid/environ"; done
+  ranks=$(grep -lszE '^(TORCHELASTIC_RUN_ID|CROSS_RANK)=' /dev/null $environments)
+  for rank in $ranks; do
+    rank=${rank#/proc/}
+    read_stat "${rank%/*}" || continue
+    case $ranks in *"/$stat_parent/"*) ;; *) rank_launchers="$rank_launchers $stat_parent " ;; esac
+  done
+}
+
+# Sorts the members into savers, shells that are asked with them, and spared ones. Launchers are none of these: at TERM
+# they would kill their ranks, or send them a second TERM in the middle of a save. They end when the ranks have ended.
 sort_group() {
   savers=
   shells=
@@ -167,6 +184,7 @@ read_status() {
       esac
     done <"/proc/$1/status"
   } 2>/dev/null
+  case $rank_launchers in *" $1 "*) kind=launcher ;; esac
   [ "$kind" != helper ] || catches=
 }
 
@@ -177,6 +195,8 @@ read_kind() {
     # PyTorch's DataLoader makes the program that saves fail if a signal ends one of these
     # (torch/utils/data/_utils/worker.py, _worker_loop; signal_handling.py).
     pt_data_worker) kind=helper ;;
+    # These catch TERM only to pass it on to their command (uv, crates/uv/src/child.rs; timeout(1); sudo(8)).
+    uv | timeout | sudo | micromamba | mamba) kind=helper ;;
   esac
 }
 

@@ -21,6 +21,19 @@ print("ready", flush=True)
 while True: time.sleep(0.1)
 `;
 
+/** Like torchrun, it passes TERM on to its rank, and then waits for the other nodes. */
+const LAUNCHER = `
+import os, signal, subprocess, sys, time
+rank = subprocess.Popen(sys.argv[1:], env={**os.environ, "TORCHELASTIC_RUN_ID": "none"})
+def stop(*_):
+    if rank.returncode is not None: sys.exit(1)
+    print("passed on", flush=True)
+    rank.terminate()
+signal.signal(signal.SIGTERM, stop)
+rank.wait()
+time.sleep(1000)
+`;
+
 /** Registers the tests for commands that have work to save when they are told to stop. */
 export function testStopping(open: () => ProcessHarness): void {
   describe("a command that is told to stop", () => {
@@ -61,6 +74,15 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(saves(command)).toBe(1);
       expect(harness.output(command)).not.toContain("went on");
       expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code, endedBy: "stopped" });
+    });
+
+    it("gets one TERM under a launcher that would pass on its own, and the launcher ends after it", async () => {
+      writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
+      const command = await start(`exec python3 launch.py ${save}`);
+      await harness.executor.endPart(part, 20_000);
+      expect(saves(command)).toBe(1);
+      expect(harness.output(command)).not.toContain("passed on");
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 1 });
     });
 
     it("ends at once if no process has work to save, whichever waits for another", async () => {
