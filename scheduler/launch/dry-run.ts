@@ -1,3 +1,4 @@
+import { FORMAT } from "../model/format.ts";
 import { jobId, nodeId, session } from "../model/ids.ts";
 import type { Attempt, JobSpec } from "../model/job/job.ts";
 import { ranksOfPart } from "../model/job/ranks.ts";
@@ -63,6 +64,7 @@ function attemptOn(nodes: readonly DryNode[], { shape }: JobSpec): Attempt {
     number: 1,
     fence: { epoch: 0, index: 1 },
     placedAt: 0,
+    format: FORMAT,
     parts: nodes.map(({ host, gpus }) => ({
       node: nodeId(host),
       session: session(1),

@@ -12,10 +12,11 @@ import { codeFolderName, dataFolderOf, hasCodeFolder, layoutOf } from "./layout.
 import type { Layout } from "./layout.ts";
 import { mpiEnvironment } from "./mpi.ts";
 import { ncclEnvironment } from "./nccl.ts";
+import { pythonPath, pythonSettings } from "./python.ts";
 import { withSetup } from "./setup.ts";
 import { sharedFolder } from "./shared-folder.ts";
 import { tensorFlowEnvironment } from "./tensorflow.ts";
-import { batchAiTorchEnvironment, rendezvousEnvironment } from "./torch.ts";
+import { batchAiTorchEnvironment, nodeRank, rendezvousEnvironment } from "./torch.ts";
 
 /** Every process of the attempt carries the attempt's token in this variable. */
 const ATTEMPT_TOKEN_VARIABLE = "GPUMESH_ATTEMPT_TOKEN";
@@ -58,6 +59,8 @@ function sourcesOf(input: LaunchInput): Sources {
     ...mpiEnvironment(input),
     ...rendezvousEnvironment(input),
     ...sharingSettings(input.spec.shape),
+    ...pythonSettings(input),
+    ...nodeRank(input),
   };
   const facts: Record<string, string> = {
     ...gangFacts(input, layout),
@@ -136,6 +139,7 @@ function assemble(
   const environment = {
     ...settings,
     ...user,
+    ...pythonPath(input, user),
     ...facts,
     ...(Object.fromEntries(both) as Record<string, string>),
     GPUMESH_WORKING_DIRECTORY: workingDirectory.text,
@@ -169,6 +173,7 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
     GPUMESH_JOB_ID: String(input.job),
     GPUMESH_JOB_NAME: spec.name,
     ...arrayFacts(spec),
+    ...(spec.git && { GPUMESH_GIT_COMMIT: `${spec.git.commit}${spec.git.dirty ? "-dirty" : ""}` }),
     ...dataFacts(input),
     GPUMESH_WORKSPACE: spec.workspace,
     GPUMESH_EXPERIMENT: spec.experiment,

@@ -31,6 +31,8 @@ export interface NodePaths {
   /** The PATH of commands. Commands in a container use the image's PATH and HOME instead. */
   readonly path: string;
   readonly home: string;
+  /** The folder with gpumesh.py. */
+  readonly pythonModules?: string;
   /** The folder with the data sets of the node, for all jobs. */
   readonly dataSets?: string;
   /** A file that tells NCCL how GPUs and network adapters are linked; undefined if the node has none. */
@@ -52,7 +54,7 @@ export interface PartLaunch {
    */
   readonly programs: readonly string[];
   /**
-   * A shell line that each node runs after its preparation. If it ends with a code other than 0, the job cannot run,
+   * A shell line that each node runs after its preparation. If it calls `exit` with a code other than 0, the job cannot run,
    * and the line's output says why. Null for none.
    */
   readonly check: string | null;
@@ -60,6 +62,8 @@ export interface PartLaunch {
   readonly ports: readonly number[];
   /** The node's environment. Commands that start here through the remote shell have exactly this one. */
   readonly environment: Readonly<Record<string, string>>;
+  /** Words in front of every command, which activate the job's Python environment; empty if variables suffice. */
+  readonly activation: readonly string[];
   /** Folders to create before the start, with their parents, in this order. */
   readonly directories: readonly string[];
   readonly files: readonly LaunchFile[];

@@ -12,6 +12,7 @@ export interface Scenario {
   readonly spec?: Partial<JobSpec>;
   readonly parts?: readonly Partial<Part>[];
   readonly previous?: number;
+  readonly attempt?: Partial<Attempt>;
 }
 
 export function launchInput(scenario: Scenario, partIndex = 0): LaunchInput {
@@ -46,6 +47,7 @@ export function launchInput(scenario: Scenario, partIndex = 0): LaunchInput {
     launch: { rendezvousPort: 29_500, token: "attempt-token" },
     onNodeLost: "restart",
     previous: scenario.previous ?? null,
+    ...scenario.attempt,
   };
   return { job: jobId(7), spec, attempt, partIndex, paths: pathsOf(partIndex) };
 }

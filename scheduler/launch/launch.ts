@@ -7,6 +7,8 @@ import { onItsNetwork, partAt } from "./gang.ts";
 import { hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
 import { launcherTask } from "./node-launchers.ts";
 import { programLine } from "./program-line.ts";
+import { activationWords, environmentCheck } from "./python.ts";
+import { planResumption } from "./resume.ts";
 import { setupTask } from "./setup.ts";
 import { quoteWord, userLine } from "./shell.ts";
 import { excessOfWorkers, tensorFlowPorts, tensorFlowTasks } from "./tensorflow.ts";
@@ -22,9 +24,11 @@ export type LaunchResult = PartLaunch | LaunchRefused;
  * gives a refusal with its reason.
  */
 export function launchPart(given: LaunchInput): LaunchResult {
-  const input = { ...given, attempt: onItsNetwork(given.attempt) };
-  const node = nodeEnvironment(input);
+  const placed = { ...given, attempt: onItsNetwork(given.attempt) };
+  const node = nodeEnvironment(placed);
   if (node.kind === "refused") return node;
+  const { toolkit, prelude, check } = planResumption(placed, node.checkpoint);
+  const input = { ...placed, spec: { ...placed.spec, toolkit } };
   const line = programLine(input, node.expander);
   if (line.kind === "refused") return line;
   const excess = excessOfWorkers(input);
@@ -34,15 +38,18 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const own = [layout.jobTemp, layout.tmp, layout.mounts, layout.remote];
   const shared = node.shared === null ? [] : [node.shared];
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];
+  const checks = [environmentCheck(input.spec), line.check, check].flatMap((text) => text ?? []);
   return {
     kind: "launch",
-    tasks: tasksOfPart(input.spec, input.partIndex).length > 0 ? tasksOf(input, node, line.text) : [],
+    tasks:
+      tasksOfPart(input.spec, input.partIndex).length > 0 ? tasksOf(input, node, prelude + line.text) : [],
     setup: setupTask(input, node.environment),
     preparation: preparationOf(input, node),
     programs: [...(isUnderMpirun(input.spec) ? ["mpirun"] : []), ...line.programs],
-    check: line.check ?? null,
+    check: checks.length === 0 ? null : checks.join("\n"),
     ports: portsOf(input),
     environment: node.environment,
+    activation: activationWords(input.spec),
     directories: [...own, ...shared, node.logDirectory, ...node.outputs, ...checkpoints],
     files: [
       ...hostFiles(input),

@@ -226,7 +226,7 @@ exec mpirun "$@"`;
  * Hydra continues when a rank ends with a code other than 0, although the others may wait for that rank for ever.
  * Only a rank that dies of a signal ends the job. PMI_RANK is set by Hydra. Hydra also gives the head's HYDRA_IFACE
  * to all ranks, as the interface for MPICH's device ch3 (src/pm/hydra, where MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE is
- * set).
+ * set). Its ranks write to pipes, where Python would hold its output back.
  */
 const rankScript = `echo begun >>"$GPUMESH_ATTEMPT_DIR/${rankMarkName}" || exit
 [ "$HWLOC_PLUGINS_PATH" != ${noPlugins} ] || unset HWLOC_PLUGINS_PATH
@@ -234,6 +234,7 @@ const rankScript = `echo begun >>"$GPUMESH_ATTEMPT_DIR/${rankMarkName}" || exit
 cd "$GPUMESH_WORKING_DIRECTORY" || exit
 [ -z "$${ownInterface}" ] || export OMPI_MCA_btl_tcp_if_include="$${ownInterface}"
 [ -z "$PMI_RANK" ] || [ -z "$HYDRA_IFACE" ] || export MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE="$HYDRA_IFACE"
+[ -z "$PMI_RANK" ] || export PYTHONUNBUFFERED="\${PYTHONUNBUFFERED-1}"
 trap : TERM
 /bin/sh -c "$1"
 code=$?

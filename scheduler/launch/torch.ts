@@ -15,6 +15,13 @@ export function rendezvousEnvironment({ attempt }: LaunchInput): Readonly<Record
   };
 }
 
+/** For programs that start their node's ranks themselves (Lightning's `LightningEnvironment.node_rank`). */
+export function nodeRank({ spec, attempt, partIndex }: LaunchInput): Readonly<Record<string, string>> {
+  return attempt.format !== undefined && spec.toolkit.kind === "everyNode"
+    ? { NODE_RANK: String(partIndex) }
+    : {};
+}
+
 /** The rendezvous of a PyTorch job under Batch AI's names; empty for other jobs. */
 export function batchAiTorchEnvironment(input: LaunchInput): Readonly<Record<string, string>> {
   const { toolkit } = input.spec;
