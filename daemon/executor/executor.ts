@@ -1,4 +1,5 @@
 import type { FolderMount } from "./containers/folder-mount.ts";
+import type { JobView } from "./job-view.ts";
 
 /**
  * The port behind which a node runs the commands of a job attempt.
@@ -95,6 +96,8 @@ export interface PartSetup {
   readonly limits?: PartLimits | undefined;
   /** Folders that commands find at a path of their own, and can only read. Where this daemon cannot mount, it leaves them out. */
   readonly readable?: readonly FolderMount[] | undefined;
+  /** Only for a daemon that can mount, or with a container. The working directory of a command may be in it. */
+  readonly view?: JobView | undefined;
   /** Commands find the files of an image in place of the node's own; their rights and limits are the same. */
   readonly container?: ContainerSetup | undefined;
 }
@@ -117,6 +120,7 @@ export interface ContainerSetup {
   readonly files?: readonly string[];
   /** As in PartSetup. */
   readonly readable?: readonly FolderMount[];
+  readonly view?: JobView;
   /** UUIDs of the GPUs that the container has. */
   readonly gpus: readonly string[];
 }

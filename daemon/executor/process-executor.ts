@@ -32,6 +32,7 @@ import {
   type StartedCommand,
 } from "./executor.ts";
 import { untilFolderShows } from "./folder-watch.ts";
+import { linkView, unlinkView } from "./job-view.ts";
 import { findLaunchTools, renderLaunch, type LaunchTools } from "./shim/launch-file.ts";
 import { defaultPidsMax, LimitGroups } from "./processes/limit-groups.ts";
 import { withNameless } from "./shim/nameless-file.ts";
@@ -126,6 +127,7 @@ export class ProcessExecutor implements Executor {
     const { id, dir, token } = part;
     const deadlineFile = folder.record()?.deadlineFile ?? join(this.#deadlineFolder, id);
     folder.create({ id, dir, token, deadlineFile, setup });
+    if (setup.view !== undefined && setup.container === undefined) await linkView(setup.view);
     const cgroup = this.#partCgroup(part);
     if (cgroup !== null) await mkdir(cgroup, { recursive: true });
   }
@@ -230,6 +232,7 @@ export class ProcessExecutor implements Executor {
         `part ${part.id} is not proven gone: end it before it is forgotten`,
       );
     }
+    if (record?.setup.view !== undefined) await unlinkView(record.setup.view);
     await folder.remove();
     if (record?.setup.container !== undefined) this.#containers.clear();
   }
@@ -288,6 +291,7 @@ export class ProcessExecutor implements Executor {
         userPidsMax: this.#limits.controllers.includes("pids") ? null : defaultPidsMax(),
         inside,
         readable: record.setup.readable ?? [],
+        view: record.setup.view,
       };
       const { settings, script } = renderLaunch(part, command, places, this.#tools);
       folder.create(settings);

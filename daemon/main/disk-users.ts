@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import type { PartRunner } from "../agent/part/part-runner.ts";
 import type { PartContext } from "../agent/part/part-context.ts";
 import { planPart } from "../agent/part/part-plan.ts";
+import { pathOnNode, type JobView } from "../executor/job-view.ts";
 import type { BlamingExecutor } from "../executor/blaming-executor.ts";
 import { PartFolder, type PartRecord } from "../executor/part-folder.ts";
 import { files } from "../files/files.ts";
@@ -28,6 +29,8 @@ export interface DiskUser {
   readonly name: string;
   /** The folders that only this job writes to. The folder of its attempt comes first. */
   readonly folders: readonly string[];
+  /** Its open files have the paths of this view. */
+  readonly view?: JobView | undefined;
   /** The free space of the disk when the job came to this node; undefined if it was not recorded. */
   readonly freeBefore: PartRecord["freeBefore"];
   readonly processes: () => Promise<readonly number[]>;
@@ -56,10 +59,11 @@ export function diskUsers(
   return parts
     .filter(({ entry, isEnding }) => entry.kind === "started" && !isEnding)
     .map(({ name, entry }) => {
-      const { handle, launch } = planPart(jobs, entry);
+      const { handle, launch, setup } = planPart(jobs, entry);
       return {
         name: `job ${entry.job}`,
         folders: [handle.dir, ...(launch.kind === "launch" ? launch.directories : [])],
+        view: setup.view,
         freeBefore: new PartFolder(folder.executor, name).record()?.freeBefore,
         processes: () => executor.processesOf(handle),
         end: (reason, whileHeld) => executor.blame(name, reason, GRACE_MS, whileHeld),
@@ -79,6 +83,7 @@ export async function writtenTo(disk: string, user: DiskUser): Promise<Written> 
   const isCounted = ({ path }: OpenFile): boolean => folders.some((folder) => path.startsWith(`${folder}/`));
   const others = held
     .flatMap(({ openFiles }) => openFiles)
+    .map((file) => ({ ...file, path: pathOnNode(file.path, user.view) }))
     .filter((file) => file.isDeleted || (file.bornAt > 0 && file.bornAt >= cameAt && !isCounted(file)));
   // Several processes may have the same file open.
   const open = [...new Map(others.map((file) => [file.inode, file])).values()];

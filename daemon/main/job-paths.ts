@@ -1,3 +1,4 @@
+import { accessSync, chmodSync, constants, copyFileSync, mkdirSync, renameSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { PartContext } from "../agent/part/part-context.ts";
@@ -8,14 +9,18 @@ import type { DataFolder } from "../setup/data-folder.ts";
 /** Daemons of a development mesh whose containers can run MPI jobs together. */
 const DAEMONS_OF_MACHINE_MAX = 8;
 
-/** The paths that jobs of this node use, and the folders that their containers need for these. */
+const PYTHON_CLIENT = new URL("../http/gpumesh.py", import.meta.url);
+
+/** Makes the paths that jobs of this node use, and names the folders that their containers need for these. */
 export function jobPaths(
   folder: DataFolder,
   meshId: string,
   topologyFile: string | undefined,
 ): { readonly paths: PartContext["paths"]; readonly containerFolders: readonly string[] } {
+  installPythonClient(programsIn(folder.bin).pythonModules);
+  const name = `gm-${meshId.slice(1, 5)}`;
   // Ray makes all nodes use the head's TMPDIR (_init_temp in its node.py), so this path starts the same on each node.
-  const place = [findTmpfs() ?? tmpdir(), `gm-${meshId.slice(1, 5)}`] as const;
+  const place = [findTmpfs() ?? tmpdir(), name] as const;
   const short = shortPathTo(folder.path, ...place);
   const shortBin = join(short, basename(folder.bin));
   // Open MPI tells all nodes the head's path of the remote shell, which may be that of another daemon on this machine.
@@ -23,6 +28,8 @@ export function jobPaths(
   const paths = {
     ...programsIn(shortBin),
     short: { jobsDir: join(short, "jobs"), instead: programsIn(folder.bin) },
+    // The short path may be in /run too, so the names differ.
+    ...(isWritable("/run") && { viewRoot: join("/run", `${name}-jobs`) }),
     home: homedir(),
     dataSets: folder.dataSets,
     topologyFile,
@@ -31,7 +38,27 @@ export function jobPaths(
 }
 
 /** The paths through which jobs find the programs that the daemon provides. */
-function programsIn(bin: string): { readonly rshProgram: string; readonly path: string } {
+function programsIn(bin: string): Readonly<Record<"rshProgram" | "path" | "pythonModules", string>> {
   const path = `${bin}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
-  return { rshProgram: join(bin, "gpumesh-rsh"), path };
+  return { rshProgram: join(bin, "gpumesh-rsh"), path, pythonModules: join(bin, "modules") };
+}
+
+/** Replaces the file in one step, because a running job may import it now. */
+function installPythonClient(modules: string): void {
+  const next = join(modules, "gpumesh.py.next");
+  mkdirSync(modules, { recursive: true });
+  // Python lists the folder.
+  chmodSync(modules, 0o755);
+  copyFileSync(PYTHON_CLIENT, next);
+  chmodSync(next, 0o644);
+  renameSync(next, join(modules, "gpumesh.py"));
+}
+
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -22,9 +22,11 @@ const OPEN_MPI = /^-{74}\n+(\S[^]*?)\n-{74}$/gm;
 /** Open MPI prints this for every job with a failed rank. It says neither which rank failed nor why. */
 const NO_CAUSE = /^-{74}\n(?:Primary job|An internal error)[^]*?\n-{74}$/gm;
 
+const OWN_WARNING = /^gpumesh: warning: .*/gm;
+
 /** Why a command has failed, in one line, by its standard error and the signal; null if they do not say. */
 export function causeIn(text: string, signal: NodeJS.Signals | null = null): string | null {
-  const stderr = text.replaceAll(NO_CAUSE, "");
+  const stderr = text.replaceAll(NO_CAUSE, "").replaceAll(OWN_WARNING, "");
   const lines = stderr.split(/[\r\n]+/).map((line) => line.trim());
   const exceptions = lines.filter((line) => EXCEPTION.test(line) && !CONSEQUENCE.test(line));
   const first = inTurn(stderr, FIRST_RANK);

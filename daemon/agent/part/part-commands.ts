@@ -4,11 +4,11 @@ import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
 import { reportedExit } from "./command-exit.ts";
+import { toCommandSpec } from "./command-spec.ts";
 import type { PartContext } from "./part-context.ts";
 import { PartExits } from "./part-exits.ts";
 import { isUserCommand, outputFilesOf, type OutputFiles, type PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
-import { withoutAbsentOutputs } from "./previous-outputs.ts";
 
 const WATCH_RETRY_MS = 1_000;
 
@@ -25,7 +25,7 @@ export class PartCommands {
   readonly exits: PartExits;
   readonly #context: PartCommandsOptions["context"];
   readonly #handle: PartHandle;
-  readonly #owner: number | null;
+  readonly #plan: PartPlan;
   readonly #secrets: PartSecrets;
   readonly #onExit: PartCommandsOptions["onExit"];
   #launch: LaunchResult;
@@ -36,13 +36,14 @@ export class PartCommands {
   constructor({ context, plan, entry, secrets, onExit }: PartCommandsOptions) {
     this.#context = context;
     this.#handle = plan.handle;
-    this.#owner = plan.owner;
-    this.#launch = plan.launch;
+    this.#plan = plan;
+    this.#launch = plan.jobLaunch;
     this.#secrets = secrets;
     this.#onExit = onExit;
     this.exits = new PartExits(entry, this.#tasks);
   }
 
+  /** With the paths that the job sees. */
   get launch(): LaunchResult {
     return this.#launch;
   }
@@ -71,8 +72,7 @@ export class PartCommands {
     environment: Readonly<Record<string, string>>,
     launch: PartLaunch,
   ): Promise<void> {
-    const variables = { env: await withoutAbsentOutputs(environment), secrets: this.#secrets.values };
-    const command = { name, argv, ...variables, cwd: launch.workingDirectory, ...this.#outputFiles(name) };
+    const command = await toCommandSpec({ name, argv, environment }, launch, this.#plan, this.#secrets);
     await this.#context.executor.start(this.#handle, command);
     this.watch(name);
   }
@@ -120,7 +120,7 @@ export class PartCommands {
     const isSetup = this.#launch.kind === "launch" && this.#launch.setup?.name === command;
     if (this.task(command) === undefined && !this.#started.has(command) && !hasEnded && !isSetup) return null;
     const name = `${this.#handle.id}/${command}`;
-    return { ...this.#outputFiles(command), name, owner: this.#owner, ended: hasEnded || isOver };
+    return { ...this.#outputFiles(command), name, owner: this.#plan.owner, ended: hasEnded || isOver };
   }
 
   /** The names of all commands whose output people may read: the tasks, and what users have run here. */
@@ -138,11 +138,11 @@ export class PartCommands {
   }
 
   #reported(name: string, exit: CommandExit): Promise<ReportedExit> {
-    const log = { ...this.#outputFiles(name), owner: this.#owner };
+    const log = { ...this.#outputFiles(name), owner: this.#plan.owner };
     return reportedExit(name, exit, log, this.task(name) !== undefined);
   }
 
   #outputFiles(name: string): OutputFiles {
-    return outputFilesOf(this.#launch, this.#handle.dir, name);
+    return outputFilesOf(this.#plan.launch, this.#handle.dir, name);
   }
 }

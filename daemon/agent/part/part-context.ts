@@ -20,8 +20,10 @@ export interface PartContext {
     readonly short?: {
       readonly jobsDir: string;
       /** Replaces the other paths in a container that cannot have the short path. */
-      readonly instead: Pick<NodePaths, "rshProgram" | "path">;
+      readonly instead: Pick<NodePaths, "rshProgram" | "path" | "pythonModules">;
     };
+    /** The root of each `JobView`, the same on all nodes; absent if jobs get none. */
+    readonly viewRoot?: string;
   };
   /** The user for jobs that name none; undefined for the daemon's own. */
   readonly runAs: string | undefined;

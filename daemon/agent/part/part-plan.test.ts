@@ -1,6 +1,8 @@
 import { chmodSync, chownSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
+import { jobId } from "../../../scheduler/model/ids.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { assignedEntry, cleanUp, jobSpec, temporaryFolder } from "../testing/agent.fixture.ts";
 import { planPart } from "./part-plan.ts";
 
@@ -24,4 +26,25 @@ it.skipIf(process.getuid?.() !== 0).each([
   expect(launch).toMatchObject({
     environment: { TMPDIR: join(folder, tmp), OMPI_MCA_plm_rsh_agent: join(folder, program) },
   });
+});
+
+const withInputs = { inputsFrom: [jobId(1)] };
+
+it.each<readonly [string, Partial<JobSpec>, { readonly format?: number }, string]>([
+  ["a job with files", withInputs, { format: 3 }, "/run/gm/7/code"],
+  [
+    "a resumed job",
+    { ...withInputs, resumes: { job: jobId(5), first: jobId(2) } },
+    { format: 3 },
+    "/run/gm/2/code",
+  ],
+  ["an empty job", {}, { format: 3 }, "/data/jobs/7.1"],
+  ["an attempt of an older format", withInputs, {}, "/data/jobs/7.1/code"],
+])("gives %s its working directory", async (_, more, format, workingDirectory) => {
+  const paths = { rshProgram: "/rsh", path: "/bin", home: "/root", viewRoot: "/run/gm" };
+  const entry = await assignedEntry({ spec: { ...jobSpec(1), container: { image: "small" }, ...more } });
+  const attempt = { ...entry.attempt, ...format };
+  const plan = planPart({ jobsDir: "/data/jobs", paths, runAs: undefined }, { ...entry, attempt });
+  expect(plan.jobLaunch).toMatchObject({ workingDirectory });
+  expect(plan.launch).toMatchObject({ logDirectory: "/data/jobs/7.1/logs" });
 });

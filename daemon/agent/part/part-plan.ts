@@ -13,15 +13,14 @@ import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
 import type { PartContext } from "./part-context.ts";
+import { planStablePaths, type StablePaths } from "./stable-paths.ts";
 
 /** What a part is on this node, and what it starts. */
-export interface PartPlan {
+export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly handle: PartHandle;
   readonly setup: PartSetup;
   /** With the daemon's own paths. */
   readonly launch: LaunchResult;
-  /** The same with the paths that the job's processes see. Commands start from this one. */
-  readonly jobLaunch: LaunchResult;
   /** The checkpoint directory by the daemon's own path; null if none is replicated. */
   readonly checkpointDir: string | null;
   /** The uid of its user; null for the daemon's own. */
@@ -53,7 +52,7 @@ export function planPart(
   const previousDir = previous === null ? null : join(context.jobsDir, attemptKey(job, previous));
   const volumes = volumesOf(entry);
   const mountRoot = join(dirname(context.jobsDir), "volumes", entryKey(entry));
-  const { short, ...common } = context.paths;
+  const { short, viewRoot, ...common } = context.paths;
   // The job's user could move the target of the short path, so the container engine must not follow that path.
   const isCut =
     spec.container !== undefined && owner !== null && short && !mountFor(short.jobsDir, found ?? null);
@@ -70,10 +69,10 @@ export function planPart(
   };
   const setups = join(dirname(dirname(shortAttemptDir)), setupsFolder(owner));
   const forbidden = whyForbidden(spec, context.runAs, user);
+  const input = { job, spec, attempt, partIndex, paths };
   const launch: LaunchResult =
-    forbidden === null
-      ? launchPart({ job, spec, attempt, partIndex, paths })
-      : { kind: "refused", reason: forbidden };
+    forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
+  const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot);
   const topologyFile = launch.kind === "launch" ? launch.environment["NCCL_TOPO_FILE"] : undefined;
   const readable = (spec.data ?? []).map((one) => placeOfData(one, dataFolderOf(paths)));
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
@@ -81,7 +80,9 @@ export function planPart(
     user,
     limits: { memoryMiB, cpus, pids: processes },
     readable,
+    view,
     container: spec.container && {
+      ...(view && { view }),
       readable,
       ...spec.container,
       folders: [
@@ -102,7 +103,7 @@ export function planPart(
     handle,
     setup,
     launch,
-    jobLaunch: launch,
+    ...stable,
     checkpointDir,
     owner,
     setups,

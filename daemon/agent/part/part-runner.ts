@@ -137,7 +137,7 @@ export class PartRunner implements GpuHolder {
     return this.#next(async () => {
       if (this.#entry.kind !== "assigned") return;
       this.#entry = { ...this.#entry, attempt: { ...this.#entry.attempt, interfaces } };
-      this.#commands.launch = planPart(this.#context, this.#entry).launch;
+      this.#commands.launch = planPart(this.#context, this.#entry).jobLaunch;
     });
   }
 
@@ -158,7 +158,7 @@ export class PartRunner implements GpuHolder {
       this.#hangs.begin(watching, started, (name) => this.log(name));
       this.#checkpoints.begin(watching);
       this.#usage.begin(watching);
-      const steps = stepFolderOf(this.#entry, this.#plan, launch);
+      const steps = stepFolderOf(this.#entry, this.#plan);
       if (steps !== null) this.#context.storage.copySteps(steps);
       const deadlineMs = this.isNeverFenced ? NEVER_MS : this.#context.deadlineMs();
       await this.#context.executor.setDeadline(this.#handle, deadlineMs);

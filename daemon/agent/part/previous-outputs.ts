@@ -1,3 +1,4 @@
+import { pathOnNode, type JobView } from "../../executor/job-view.ts";
 import { files } from "../../files/files.ts";
 
 const PREVIOUS_OUTPUT = /^(?:GPUMESH|AZ_BATCHAI)_PREV_OUTPUT_/;
@@ -8,13 +9,14 @@ const PREVIOUS_OUTPUT = /^(?:GPUMESH|AZ_BATCHAI)_PREV_OUTPUT_/;
  */
 export async function withoutAbsentOutputs(
   environment: Readonly<Record<string, string>>,
+  view?: JobView,
 ): Promise<Readonly<Record<string, string>>> {
   const named = Object.entries(environment).filter(
     ([name, path]) => path !== "" && PREVIOUS_OUTPUT.test(name),
   );
   const absent = await Promise.all(
     named.map(([name, path]) =>
-      files.look(path).then(
+      files.look(pathOnNode(path, view)).then(
         (found) => (found === null ? [[name, ""] as const] : []),
         () => [[name, ""] as const],
       ),

@@ -147,8 +147,11 @@ export function environmentInside(
       /\$(?:\{(\w+)\}|(\w+))/g,
       (whole, braced?: string, plain?: string) => environment[braced ?? plain ?? ""] ?? whole,
     );
+  // In `PYTHONPATH=$PYTHONPATH:/more`, an image without that variable contributes no entry.
+  const trim = (name: string, text: string): string =>
+    text.startsWith(`$${name}:`) ? text.slice(`$${name}:`.length) : text;
   return {
     ...environment,
-    ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name, fill(value)])),
+    ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name, trim(name, fill(value))])),
   };
 }

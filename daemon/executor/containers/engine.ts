@@ -140,6 +140,9 @@ export function containerOptions(
     ...there(folders),
     ...asked.map((mount) => ({ ...mount, ReadOnly: true })),
     ...volumes,
+    ...(setup.view?.mounts ?? []).map((mount) =>
+      mount.source === mountRoot ? { ...mount, ...changing } : mount,
+    ),
   ];
   const device = { PathOnHost: infiniband, PathInContainer: infiniband, CgroupPermissions: "rwm" };
   return {

@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import { mountOf, readMounts } from "../../files/place.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
+import type { JobView } from "../job-view.ts";
 import { needProgram, systemPath } from "./system-programs.ts";
-
-/** Later mounts of the node reach the command, and its own reach nobody else. */
-const inOwnNamespace = ["--mount", "--propagation", "slave", "--"] as const;
 
 let known: boolean | undefined;
 
@@ -15,7 +15,7 @@ export function canMount(): boolean {
 }
 
 function mountsWork(): boolean {
-  const words = [...inOwnNamespace, "mount", "--bind", "/", "/"];
+  const words = ["--mount", "--propagation", "slave", "--", "mount", "--bind", "/", "/"];
   return spawnSync(needProgram("unshare", "util-linux"), words, { env: { PATH: systemPath } }).status === 0;
 }
 
@@ -36,9 +36,41 @@ export function withFolders(
     `${mount} --bind ${quote(source)} ${quote(target)}`,
     `${mount} -o remount,bind,ro ${quote(target)}`,
   ]);
-  const script = `${[...steps, `cd -- ${quote(cwd)}`].join(" && ")} || exit 126; exec "$@"`;
-  const words = [needProgram("unshare", "util-linux"), ...inOwnNamespace, "/bin/sh", "-c", script, "sh"];
+  // Later mounts of the node reach the command, and its own reach nobody else.
+  const words = inOwnNamespace("slave", steps, cwd);
   const isMoved = folders.some(({ source, target }) => source !== target);
   const keep = isOther && isMoved ? [needProgram("setpriv", "util-linux"), "--no-new-privs", "--"] : [];
   return [...words, ...keep].map(quote);
+}
+
+/**
+ * The words, quoted for a shell, that run a command in a view. Only the file system around the view's root stops
+ * passing mounts on to the node. The targets hide no settings, so programs such as sudo may still raise their rights.
+ */
+export function withView(view: JobView | undefined, cwd: string): readonly string[] {
+  if (view === undefined) return [];
+  const mount = `${needProgram("mount", "mount")} --no-mtab`;
+  const steps = [
+    `${mount} --make-slave ${quote(mountOf(view.root, readMounts()))}`,
+    `${mount} -t tmpfs -o mode=755,size=64k gpumesh ${quote(view.root)}`,
+    `mkdir ${view.mounts.map(({ target }) => quote(target)).join(" ")}`,
+    ...view.mounts.map(({ source, target }) => `${mount} --rbind ${quote(source)} ${quote(target)}`),
+  ];
+  return inOwnNamespace("unchanged", steps, cwd).map(quote);
+}
+
+/** Whether a mount that a command makes in a view reaches the node and the other commands, as under systemd. */
+export function mountsPropagate(): boolean {
+  const isRootShared = /^(?:\S+ ){4}\/ \S+ shared:/m.test(readFileSync("/proc/self/mountinfo", "utf8"));
+  return isRootShared && readMounts().has("/run");
+}
+
+function inOwnNamespace(
+  propagation: "slave" | "unchanged",
+  steps: readonly string[],
+  cwd: string,
+): readonly string[] {
+  const script = `${[...steps, `cd -- ${quote(cwd)}`].join(" && ")} || exit 126; exec "$@"`;
+  const unshare = [needProgram("unshare", "util-linux"), "--mount", "--propagation", propagation, "--"];
+  return [...unshare, "/bin/sh", "-c", script, "sh"];
 }

@@ -2,8 +2,9 @@ import { spawnSync } from "node:child_process";
 import { entrance, environmentInside, type Inside } from "../containers/containers.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import { termGraceMsDefault, type CommandSpec, type PartHandle } from "../executor.ts";
+import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
-import { withFolders } from "../processes/own-mounts.ts";
+import { withFolders, withView } from "../processes/own-mounts.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { asUser, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
@@ -33,6 +34,7 @@ export interface LaunchPlaces {
   readonly inside: Inside | null;
   /** As in PartSetup. A container has them already. */
   readonly readable?: readonly FolderMount[];
+  readonly view?: JobView | undefined;
 }
 
 export interface Launch {
@@ -56,12 +58,12 @@ export function renderLaunch(
   places: LaunchPlaces,
   tools: LaunchTools,
 ): Launch {
-  const { user, limits, inside, readable = [] } = places;
+  const { user, limits, inside, readable = [], view } = places;
   const asOwner = user === null ? [] : asUser(user, []).map(quote);
   const shell =
     inside !== null
       ? [...guarded(tools), ...entrance(inside, user)]
-      : [...withFolders(readable, command.cwd, user !== null), ...asOwner];
+      : [...withView(view, command.cwd), ...withFolders(readable, command.cwd, user !== null), ...asOwner];
   const read = shell.length === 0 ? ". /proc/self/fd/3" : `exec ${shell.join(" ")} /bin/sh <&3 3<&-`;
   const become =
     inside === null ? becomeHere(part, command, tools, user) : becomeInside(part, command, inside);
@@ -73,7 +75,7 @@ export function renderLaunch(
     `shims_cgroup=${quote(places.shimsCgroup ?? "")}`,
     `outside_service=${quote(places.outsideService ?? "")}`,
     `term_grace=${Math.ceil(graceMs / 10)}`,
-    `work_dir=${quote(inside === null ? command.cwd : part.dir)}`,
+    `work_dir=${quote(inside === null ? pathOnNode(command.cwd, view) : part.dir)}`,
     `out_file=${quote(command.stdoutPath)}`,
     `err_file=${quote(command.stderrPath)}`,
     `owner=${user?.uid ?? ""}`,

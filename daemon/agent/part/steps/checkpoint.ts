@@ -10,11 +10,9 @@ import { ready, type Step } from "./step.ts";
 /** Where the attempt saves the steps of its work on this node; null for a job whose steps are not copied. */
 export function stepFolderOf(
   entry: AssignedEntry,
-  { handle, setup }: Pick<PartPlan, "handle" | "setup">,
-  { environment }: Pick<PartLaunch, "environment">,
+  { handle, setup, checkpointDir: folder }: Pick<PartPlan, "handle" | "setup" | "checkpointDir">,
 ): StepFolder | null {
-  const folder = environment["GPUMESH_CHECKPOINT_DIR"];
-  if (entry.spec.checkpoint === undefined || folder === undefined) return null;
+  if (folder === null) return null;
   const held = join(handle.dir, tmpFolderName, ".steps");
   return { entry, folder, held, mark: join(handle.dir, checkpointMarkName), user: setup.user };
 }
@@ -23,13 +21,13 @@ export function stepFolderOf(
 export function checkpointOf(
   { storage }: Pick<PartContext, "storage">,
   plan: PartPlan,
-  launch: PartLaunch,
+  _launch: PartLaunch,
 ): Step {
   let activity: string | null = null;
   return {
     begin: async (entry, signal) => {
       const { from: step, parts } = entry.attempt;
-      const place = stepFolderOf(entry, plan, launch);
+      const place = stepFolderOf(entry, plan);
       if (step === undefined || place === null) return ready;
       const all = Math.round(step.parts.reduce((sum, part) => sum + part.bytes, 0) / 1e6);
       let bytes = 0;

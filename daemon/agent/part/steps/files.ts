@@ -10,6 +10,7 @@ import type { RegistryLogin } from "../../../executor/executor.ts";
 import { asUser, runAs, type User } from "../../../executor/run-as.ts";
 import { FileSystemHangs } from "../../../files/file-child.ts";
 import { files } from "../../../files/files.ts";
+import { moveFromJobFolder, moveToJobFolder } from "../job-folder.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
@@ -19,14 +20,18 @@ import { ready, type Step } from "./step.ts";
 /** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
 export function filesOf(
   { executor, log }: Pick<PartContext, "executor" | "log">,
-  { handle, setup, owner }: PartPlan,
+  { handle, setup, owner, jobFolder }: PartPlan,
   launch: PartLaunch,
   login: () => RegistryLogin | undefined,
 ): Step {
+  const moveBack = (): void => {
+    if (jobFolder !== undefined) moveFromJobFolder(handle.dir, jobFolder);
+  };
   return {
     begin: async (_, signal) => {
       try {
         await executor.openPart(handle, setup);
+        if (jobFolder !== undefined) moveToJobFolder(handle.dir, jobFolder);
         if (launch.setup !== null) await makeSetupsFolder(dirname(dirname(handle.dir)), owner);
         const as = runAs(setup.user);
         const home = as.kind === "user" ? [as.user.home] : [];
@@ -43,7 +48,13 @@ export function filesOf(
       }
     },
     activity: () => executor.pullOf(handle),
+    // The next attempt may need the name as soon as this one has reported its end.
+    save: async () => {
+      moveBack();
+      return null;
+    },
     end: async () => {
+      moveBack();
       // While it is there, its target counts as in use.
       await rm(join(handle.dir, setupLinkName), { force: true });
       await cleanUp(handle.dir, setup.user, log);

@@ -1,17 +1,15 @@
 import type { Session } from "../../../../scheduler/model/ids.ts";
 import type { ReportedExit } from "../../../../scheduler/model/job/job.ts";
 import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
-import type { PartLaunch, TaskLaunch } from "../../../../scheduler/launch/launch.ts";
+import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
 import { ExecutorError } from "../../../executor/executor.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { reportedExit } from "../command-exit.ts";
 import type { PartContext } from "../part-context.ts";
 import { outputFilesOf, type PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
-import { withoutAbsentOutputs } from "../previous-outputs.ts";
+import { toCommandSpec, type Command } from "../command-spec.ts";
 import { readyUnless, type Readiness, type Step } from "./step.ts";
-
-type Command = Pick<TaskLaunch, "name" | "argv" | "environment">;
 
 /** The command that checks whether the programs of a job exist. */
 export const programCheck = "programs";
@@ -41,7 +39,7 @@ export class JobCommands implements Step {
   ) {
     this.#context = context;
     this.#plan = plan;
-    this.#launch = launch;
+    this.#launch = plan.jobLaunch.kind === "launch" ? plan.jobLaunch : launch;
     this.#secrets = secrets;
   }
 
@@ -103,27 +101,25 @@ export class JobCommands implements Step {
       const failure = `the job's preparation ended with exit code ${code}`;
       if (code !== 0) return reason === null ? failure : `${failure}: ${reason}`;
     }
-    if (programs.length === 0) return null;
-    const argv = ["/bin/sh", "-c", CHECK_SCRIPT + (question ?? ""), "sh", ...programs];
+    if (programs.length === 0 && question === null) return null;
+    const argv = ["/bin/sh", "-c", `${question ?? ""}\n${CHECK_SCRIPT}`, "sh", ...programs];
     const { code, reason } = await this.#endOf({ name: programCheck, argv, environment }, session, signal);
     if (code === 0) return null;
-    return reason ?? `the check for ${programs.join(", ")} ended with exit code ${code}`;
+    return (
+      reason ?? `the check for ${programs.join(", ") || "the job's environment"} ended with exit code ${code}`
+    );
   }
 
-  async #endOf(
-    { name, argv, environment }: Command,
-    session: Session | undefined,
-    signal: AbortSignal,
-  ): Promise<ReportedExit> {
+  async #endOf(command: Command, session: Session | undefined, signal: AbortSignal): Promise<ReportedExit> {
     const { handle, owner } = this.#plan;
     const { executor, deadlineMs } = this.#context;
-    const output = outputFilesOf(this.#launch, handle.dir, name);
+    const { name } = command;
+    const output = outputFilesOf(this.#plan.launch, handle.dir, name);
     const untilMs = deadlineMs(session);
     // Without a lease the command does not start, so the next lease finds nothing here that it would have to end.
     this.#isRunning = untilMs > 0 || this.#wereBegun;
     await executor.setDeadline(handle, untilMs);
-    const variables = { env: await withoutAbsentOutputs(environment), secrets: this.#secrets.values };
-    await executor.start(handle, { name, argv, ...variables, cwd: this.#launch.workingDirectory, ...output });
+    await executor.start(handle, await toCommandSpec(command, this.#launch, this.#plan, this.#secrets));
     const exit = await executor.wait(handle, name, signal);
     if (exit.endedBy === "deadline")
       throw new Error("this node lost touch with the mesh while it prepared the job, and its lease ran out");

@@ -1,0 +1,80 @@
+import { dirname, join } from "node:path";
+import type { LaunchInput, LaunchResult, PartLaunch } from "../../../scheduler/launch/launch.ts";
+import { launchPart } from "../../../scheduler/launch/launch.ts";
+import { hasCodeFolder, isWithin } from "../../../scheduler/launch/layout.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { poolFolder } from "../../../scheduler/model/job/volume.ts";
+import type { JobView } from "../../executor/job-view.ts";
+import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
+
+/**
+ * How a part gets the resolved paths that all attempts of its job have. Frameworks store them in checkpoints: after a
+ * change, Lightning forgets its best and last files (`ModelCheckpoint.load_state_dict`).
+ */
+export interface StablePaths {
+  /** The launch with the paths that the job's processes see. Commands start from this one. */
+  readonly jobLaunch: LaunchResult;
+  readonly view?: JobView;
+  /** Where the attempt's folder is while it runs, on a node that cannot mount it. */
+  readonly jobFolder?: string;
+}
+
+/**
+ * @param launch the result of `input`, with the daemon's own paths
+ * @param root for the mounts; undefined if the part cannot have any
+ */
+export function planStablePaths(
+  input: LaunchInput,
+  launch: LaunchResult,
+  root: string | undefined,
+): StablePaths {
+  const { spec, attempt, paths } = input;
+  if (attempt.format === undefined || launch.kind === "refused") return { jobLaunch: launch };
+  const { attemptDir, mountRoot, poolMountRoot } = paths;
+  const volumes = mountRoot ?? (poolMountRoot && dirname(poolMountRoot));
+  const movesFolder =
+    hasCodeFolder(spec) ||
+    launch.checkpoint?.kind === "replicated" ||
+    (volumes !== undefined && isWithin(launch.workingDirectory, attemptDir));
+  if (!movesFolder && volumes === undefined) return { jobLaunch: launch };
+
+  const name = String(spec.resumes?.first ?? input.job);
+  if (root === undefined || !canHaveView(spec)) {
+    if (spec.checkpoint === undefined) return { jobLaunch: launch };
+    const jobFolder = join(dirname(dirname(attemptDir)), "running", name);
+    return { jobLaunch: withWarning(launch), ...(spec.container === undefined && { jobFolder }) };
+  }
+  // The whole folder is one mount, because rename(2) from TMPDIR into the checkpoint directory cannot cross mounts.
+  const folder = join(root, name);
+  const mounted = join(root, `${name}-volumes`);
+  const seen = {
+    ...paths,
+    ...(movesFolder && { attemptDir: folder, shortAttemptDir: folder }),
+    ...(movesFolder && paths.home === attemptDir && { home: folder }),
+    ...(mountRoot !== undefined && { mountRoot: mounted }),
+    ...(poolMountRoot !== undefined && { poolMountRoot: join(mounted, poolFolder) }),
+  };
+  const mounts = [
+    ...(movesFolder ? [{ source: attemptDir, target: folder }] : []),
+    ...(volumes === undefined ? [] : [{ source: volumes, target: mounted }]),
+  ];
+  return { jobLaunch: launchPart({ ...input, paths: seen }), view: { root, mounts } };
+}
+
+/** A preparation may mount something for the tasks. Where a view would hide that, only a checkpoint is worth it. */
+function canHaveView({ container, preparation, checkpoint }: JobSpec): boolean {
+  if (container !== undefined) return true;
+  return canMount() && (preparation === undefined || checkpoint !== undefined || mountsPropagate());
+}
+
+const PATHS_WARNING =
+  "gpumesh: warning: this node cannot mount the job's folders, so their absolute paths may change when the job restarts, " +
+  "and a framework may lose track of its checkpoints. Run the daemon as root, with a data folder that only root can move.";
+
+/** The node's first task begins its stderr with the warning. */
+function withWarning(launch: PartLaunch): PartLaunch {
+  const warn = ["/bin/sh", "-c", 'echo "$0" >&2; exec "$@"', PATHS_WARNING];
+  const [first, ...others] = launch.tasks;
+  if (first === undefined) return launch;
+  return { ...launch, tasks: [{ ...first, argv: [...warn, ...first.argv] }, ...others] };
+}

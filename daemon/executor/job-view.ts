@@ -1,0 +1,36 @@
+import { mkdir, readlink, rm, symlink } from "node:fs/promises";
+import type { FolderMount } from "./containers/folder-mount.ts";
+import { hasCode } from "./processes/processes.ts";
+
+/** Folders of a part that its commands find at other paths, as mounts that no other part has. */
+export interface JobView {
+  /** A folder directly in /run. It holds the targets, and commands find nothing else in it. */
+  readonly root: string;
+  readonly mounts: readonly FolderMount[];
+}
+
+/** The daemon's own path for one that the commands see. */
+export function pathOnNode(path: string, view: JobView | undefined): string {
+  const mount = view?.mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`));
+  return mount === undefined ? path : mount.source + path.slice(mount.target.length);
+}
+
+/**
+ * Makes the root, and links in it for programs outside the job to which the job tells its paths, as in
+ * `docker run -v $PWD:/code`. If parts on one machine have the same paths, the links lead to the newest.
+ */
+export async function linkView({ root, mounts }: JobView): Promise<void> {
+  await mkdir(root, { recursive: true, mode: 0o755 });
+  for (const { source, target } of mounts) {
+    await rm(target, { force: true });
+    await symlink(source, target).catch((error: unknown) => {
+      if (!hasCode(error, "EEXIST")) throw error;
+    });
+  }
+}
+
+/** The root stays: removing it would detach the mounts of all other parts (mount_namespaces(7)). */
+export async function unlinkView({ mounts }: JobView): Promise<void> {
+  for (const { source, target } of mounts)
+    if ((await readlink(target).catch(() => null)) === source) await rm(target, { force: true });
+}
