@@ -8,6 +8,7 @@ import { A_SHELL, attendCommand } from "./attend-command.ts";
 import { attendState } from "./attend-state.ts";
 import { describeEnd } from "./describe-job.ts";
 import { printFaults } from "../submit/job-file.ts";
+import { withCallerValues } from "../submit/common-options.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "../submit/job-options.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import { spanOf } from "../time-flags.ts";
@@ -38,7 +39,7 @@ export function addShellCommand(program: Command, bind: Bind): void {
       name: "shell",
       onNodeLost: "fail",
       hangAfter: "never",
-      ...jobProperties(options),
+      ...jobProperties(withCallerValues(cli, options)),
       customToolkitSettings,
     });
     return withMesh(cli, options, async (mesh) => {
