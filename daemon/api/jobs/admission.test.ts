@@ -18,8 +18,8 @@ async function meshOfFormat(format: number) {
       submitJob(contextOf(store), { ...jobRequest(next().requestId, JOB_FILE + lines), ...fields }, user),
     rerun: (id: number, afterMs = 0, user = "ann") =>
       resubmitJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id }, user),
-    resume: (id: number, resumeArgs = "") =>
-      resumeJob(contextOf(store), { ...next(), jobId: id, resumeArgs }, "ann"),
+    resume: (id: number, resumeArgs = "", afterMs = 0) =>
+      resumeJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id, resumeArgs }, "ann"),
     cancel: (id: number) => propose(store, { kind: "cancelJob", ...next(), job: jobId(id) }),
     remove: (id: number) => propose(store, { kind: "removeJobs", ...next(), jobs: [jobId(id)] }),
     putData: (digit: string) =>
@@ -126,4 +126,12 @@ it.each([
   const mesh = await meshOfFormat(format);
   await mesh.submit(lines);
   await expect(mesh.resume(1, resumeArgs)).rejects.toThrow(why);
+});
+
+it("a deadline binds a resumed job only until it has passed", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.submit(`checkpoint: out\ntime: 1m\ndeadline: ${new Date(NOW + 90_000).toISOString()}\n`);
+  await mesh.cancel(1);
+  expect(await mesh.resume(1, "", 60_000)).toMatchObject({ faults: [{ path: "deadline" }] });
+  await expect(mesh.resume(1, "", 90_000)).rejects.toThrow("ended with no checkpoint");
 });

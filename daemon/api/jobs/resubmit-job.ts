@@ -21,7 +21,7 @@ export function resubmitJob(
   request: ResubmitJobRequest__Output,
   user: string,
 ): Promise<SubmitJobReply> {
-  return rerun(context, request, user, () => ({}));
+  return rerun(context, request, user, (same) => same);
 }
 
 /** Queues a new job like an earlier one, which starts from that job's checkpoint. `apply` checks that it has one. */
@@ -30,7 +30,7 @@ export function resumeJob(
   request: ResumeJobRequest__Output,
   user: string,
 ): Promise<SubmitJobReply> {
-  return rerun(context, request, user, ({ id, spec }) => {
+  return rerun(context, request, user, ({ deadline, ...same }, { id, spec }) => {
     needFormat(context, "resume a job", 3);
     if (spec.checkpoint === undefined) {
       const why = `job ${id} has no checkpoint: it was submitted without --checkpoint`;
@@ -39,7 +39,9 @@ export function resumeJob(
         `${why}; to start from scratch: gpumesh job rerun ${id}`,
       );
     }
-    return { resumes: { job: id, first: spec.resumes?.first ?? id }, ...parseResumeArgs(request) };
+    // A job that its deadline ended could otherwise never continue.
+    const due = deadline !== undefined && deadline > context.now() && { deadline };
+    return { ...same, ...due, resumes: { job: id, first: spec.resumes?.first ?? id }, ...parseResumeArgs(request) };
   });
 }
 
@@ -55,7 +57,7 @@ async function rerun(
   context: ApiContext,
   { requestId, jobId }: ResubmitJobRequest__Output,
   user: string,
-  changes: (earlier: JobRecord) => Partial<JobSpec>,
+  adapt: (same: JobSpec, earlier: JobRecord) => JobSpec,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
@@ -69,7 +71,7 @@ async function rerun(
   if (found.submittedBy !== user && secretsIn(earlier.spec).some((secret) => !("kept" in secret)))
     throw refusal(jobId, `has secrets of ${found.submittedBy}`, status.PERMISSION_DENIED);
   checkRetention(store, earlier, context.now());
-  const spec = { ...standalone(reseal(store, earlier, requestId)), ...changes(earlier) };
+  const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
   const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], user);
   if (judged?.kind !== "job") return { jobId: 0, faults: [...(judged?.faults ?? [])] };
   return { jobId: await queue(context, judged, user), faults: [] };
