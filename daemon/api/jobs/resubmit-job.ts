@@ -41,7 +41,12 @@ export function resumeJob(
     }
     // A job that its deadline ended could otherwise never continue.
     const due = deadline !== undefined && deadline > context.now() && { deadline };
-    return { ...same, ...due, resumes: { job: id, first: spec.resumes?.first ?? id }, ...parseResumeArgs(request) };
+    return {
+      ...same,
+      ...due,
+      resumes: { job: id, first: spec.resumes?.first ?? id },
+      ...parseResumeArgs(request),
+    };
   });
 }
 
