@@ -83,8 +83,17 @@ async function pagesOfMachine(data: string | undefined): Promise<readonly Page[]
 }
 
 /** Nothing that people have written into the job file, except names. */
-function outlineOf({ specJson: _spec, trial: _trial, secrets: _secrets, ...job }: Job): object {
-  return job;
+function outlineOf(job: Job): object {
+  const {
+    specJson: _spec,
+    trial: _trial,
+    secrets: _secrets,
+    invocation: _invocation,
+    checkpoint,
+    ...outline
+  } = job;
+  const { savedAtMs, bytes, nodes } = checkpoint ?? {};
+  return { ...outline, checkpoint: { savedAtMs, bytes, nodes } };
 }
 
 function page(name: string, about: string, value: unknown): Page {
