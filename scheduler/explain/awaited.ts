@@ -4,6 +4,6 @@ import type { Outage } from "../model/job/job.ts";
 export const awaited: Readonly<Record<Outage, string>> = {
   engine: "a container engine",
   registry: "the registry of its image",
-  code: "its code",
+  code: "its code, inputs or checkpoint",
   storage: "the server of a volume",
 };
