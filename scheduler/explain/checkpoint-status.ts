@@ -1,5 +1,6 @@
 import { nodeId } from "../model/ids.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { locatePath } from "../model/job/locate-path.ts";
 import { retainedUntil } from "../model/job/retention.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { formatOf } from "../state/format.ts";
@@ -56,8 +57,12 @@ function whyNone({ spec, state, checkpointProblem }: JobRecord): string {
   return `waiting for the job to save in ${path} and touch $GPUMESH_CHECKPOINT_MARK on ${savers}`;
 }
 
+/** Nodes go by the same rule with the expanded path, see `checkpointFolder`. */
 function isShared({ checkpoint, workingDirectory }: JobSpec): boolean {
   if (checkpoint === undefined) return false;
-  const root = /^[/$]/.test(checkpoint.path) ? checkpoint.path : workingDirectory;
-  return root !== null && /^\/|^\$\{?\w*MOUNT_ROOT\b/.test(root);
+  const isRelative = locatePath(checkpoint.path) === "workingDirectory";
+  const root = isRelative ? workingDirectory : checkpoint.path;
+  if (root === null) return false;
+  const place = locatePath(root);
+  return place === "volume" || (place === "elsewhere" && checkpoint.automatic === true);
 }

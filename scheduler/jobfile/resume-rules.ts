@@ -1,3 +1,4 @@
+import { locatePath } from "../model/job/locate-path.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import type { DocumentView, Report } from "./text/document-view.ts";
 import { shownText } from "./text/odd-character.ts";
@@ -9,17 +10,6 @@ export function resumeRules(job: DocumentView, report: Report): void {
   const resumeArgs = job.text("resumeArgs");
   if (resumeArgs !== undefined) report("resumeArgs", shownText(resumeArgs), allowed);
   if (job.text("onTimeLimit") === "requeue") report("onTimeLimit", '"requeue"', allowed);
-}
-
-const ON_VOLUME = /^\$\{?(?:GPUMESH|AZ_BATCHAI)_(?:JOB_)?MOUNT_ROOT\}?\/./;
-const IN_OWN_FOLDER = /^\$\{?(?:GPUMESH_JOB_TEMP|AZ_BATCHAI_JOB_TEMP(?:_DIR)?)\}?(?:\/|$)/;
-
-/** Where a path of a job file leads, as far as its text tells. */
-export function locatePath(path: string): "workingDirectory" | "ownFolder" | "volume" | "elsewhere" {
-  if (path.split("/").includes("..")) return "elsewhere";
-  if (ON_VOLUME.test(path)) return "volume";
-  if (IN_OWN_FOLDER.test(path)) return "ownFolder";
-  return /^[/$~]/.test(path) ? "elsewhere" : "workingDirectory";
 }
 
 /**

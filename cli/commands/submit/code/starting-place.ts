@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { dependencyOf, jobPattern, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
-import { locatePath } from "../../../../scheduler/jobfile/resume-rules.ts";
+import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
