@@ -1,0 +1,165 @@
+import { hash } from "node:crypto";
+import * as fs from "node:fs";
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import { hasCode } from "../../executor/processes/processes.ts";
+import { BLOCK_BYTES, decodeManifest, encodeManifest, type Entry } from "./manifest.ts";
+import { withDaemonRights } from "./rights.ts";
+
+/** The store leaves this much of its disk, or a twentieth of a small one, to jobs and the daemon. */
+const FREE_BYTES_MIN = 1024 ** 3;
+const SYNCS_AT_ONCE = 8;
+const ROOT_FILE = "root";
+
+export class DamagedBlock extends Error {
+  override readonly name = "DamagedBlock";
+}
+
+export function digestBlock(data: Uint8Array): string {
+  return hash("sha256", data);
+}
+
+/**
+ * One tree's blocks on this node's disk: `trees/NAME/DIGEST`, each a hard link to `blocks/DIGEST`. So trees share equal
+ * blocks, the file system counts the references, and several processes use the store without a lock. A damaged block is cut
+ * to no bytes, which all of its trees read as absent.
+ *
+ * The calls block their thread, so only worker processes make them.
+ */
+export class StoredTree {
+  readonly #pool: string;
+  readonly #folder: string;
+
+  constructor(store: string, name: string) {
+    if (!/^\w[\w.]*$/.test(name)) throw new Error(`${JSON.stringify(name)} is not the name of a tree`);
+    this.#pool = join(store, "blocks");
+    this.#folder = join(store, "trees", name);
+  }
+
+  /** Keeps the blocks that an interrupted call has left. */
+  create(): this {
+    withDaemonRights(() => {
+      for (const folder of [this.#pool, this.#folder]) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+      fs.utimesSync(this.#folder, new Date(), new Date());
+    });
+    return this;
+  }
+
+  /** The digest of the root block; null before the manifest is written. */
+  get id(): string | null {
+    const path = join(this.#folder, ROOT_FILE);
+    return withDaemonRights(() => (fs.existsSync(path) ? fs.readFileSync(path, "latin1") || null : null));
+  }
+
+  /** Adds a block that this node already has. False if it has none with this digest. */
+  adopt(digest: string): boolean {
+    const own = this.#path(digest);
+    const pooled = join(this.#pool, digest);
+    return withDaemonRights(() => {
+      if (hasBytes(own)) return true;
+      if (!hasBytes(pooled)) return false;
+      fs.rmSync(own, { force: true });
+      return tryLink(pooled, own);
+    });
+  }
+
+  /** Adds a block, and returns its digest. */
+  write(data: Uint8Array, digest = digestBlock(data)): string {
+    withDaemonRights(() => {
+      if (this.adopt(digest)) return;
+      const { bavail, blocks, bsize } = fs.statfsSync(this.#folder);
+      if (bavail * bsize - data.length < Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20))
+        throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
+      const draft = join(this.#folder, `draft.${process.pid}`);
+      fs.writeFileSync(draft, data, { mode: 0o600 });
+      fs.renameSync(draft, this.#path(digest));
+      fs.rmSync(join(this.#pool, digest), { force: true });
+      tryLink(this.#path(digest), join(this.#pool, digest));
+    });
+    return digest;
+  }
+
+  /** A block as the disk has it, in the buffer; no bytes if it is absent. */
+  readUnchecked(digest: string, buffer: Buffer): Buffer {
+    return withDaemonRights(() => {
+      if (!hasBytes(this.#path(digest))) return buffer.subarray(0, 0);
+      const file = fs.openSync(this.#path(digest), "r");
+      try {
+        return buffer.subarray(0, fs.readSync(file, buffer));
+      } finally {
+        fs.closeSync(file);
+      }
+    });
+  }
+
+  /** @throws DamagedBlock if it is absent or has another digest; it is absent afterwards */
+  read(digest: string, buffer: Buffer = Buffer.allocUnsafe(BLOCK_BYTES)): Buffer {
+    const data = this.readUnchecked(digest, buffer);
+    if (digestBlock(data) === digest) return data;
+    if (data.length > 0) withDaemonRights(() => fs.truncateSync(this.#path(digest)));
+    throw new DamagedBlock(`block ${digest.slice(0, 12)} is damaged or missing`);
+  }
+
+  /** Stores the manifest, and returns the tree's id. */
+  writeManifest(entries: Iterable<{ readonly path: string }>): string {
+    const manifest = Array.from(encodeManifest(entries), (block) => this.write(block));
+    const id = this.write(Buffer.from(JSON.stringify({ manifest })));
+    withDaemonRights(() => fs.writeFileSync(join(this.#folder, ROOT_FILE), id));
+    return id;
+  }
+
+  manifestBlocks(id: string): readonly string[] {
+    return (JSON.parse(this.read(id).toString()) as { readonly manifest: readonly string[] }).manifest;
+  }
+
+  entries<E extends { readonly path: string } = Entry>(id: string): Generator<E, void> {
+    const digests = this.manifestBlocks(id).values();
+    return decodeManifest(digests.map((digest) => this.read(digest)));
+  }
+
+  /** Resolves once the tree would outlast a power failure. */
+  async sync(): Promise<void> {
+    const names = [".", "..", ...fs.readdirSync(this.#folder)].values();
+    const syncNext = async (): Promise<void> => {
+      for (const name of names) {
+        await using file = await open(join(this.#folder, name), "r");
+        await file.sync();
+      }
+    };
+    await Promise.all(Array.from({ length: SYNCS_AT_ONCE }, syncNext));
+  }
+
+  /** Deletes the tree, and those of its blocks that no other tree has. */
+  remove(): void {
+    withDaemonRights(() => {
+      if (!fs.existsSync(this.#folder)) return;
+      fs.rmSync(join(this.#folder, ROOT_FILE), { force: true });
+      for (const name of fs.readdirSync(this.#folder)) {
+        fs.rmSync(join(this.#folder, name), { force: true });
+        const pooled = join(this.#pool, name);
+        if (fs.statSync(pooled, { throwIfNoEntry: false })?.nlink === 1) fs.rmSync(pooled, { force: true });
+      }
+      fs.rmSync(this.#folder, { recursive: true, force: true });
+    });
+  }
+
+  #path(digest: string): string {
+    if (!/^[0-9a-f]{64}$/.test(digest)) throw new Error(`${JSON.stringify(digest)} is not a digest`);
+    return `${this.#folder}/${digest}`;
+  }
+}
+
+function hasBytes(path: string): boolean {
+  return (fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
+}
+
+/** False if another process has come first, or the file has as many links as it may have. */
+function tryLink(from: string, to: string): boolean {
+  try {
+    fs.linkSync(from, to);
+    return true;
+  } catch (error) {
+    if (hasCode(error, "ENOENT", "EEXIST", "EMLINK")) return false;
+    throw error;
+  }
+}

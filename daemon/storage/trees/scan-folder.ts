@@ -1,0 +1,67 @@
+import { lstatSync, readdirSync, readlinkSync } from "node:fs";
+import { hasCode } from "../../executor/processes/processes.ts";
+import { pathOnDisk, TREE_FILES_MAX, type Entry } from "./manifest.ts";
+
+/** An entry of a folder, as lstat(2) gives it. */
+export interface Scanned {
+  /** As in a manifest. */
+  readonly path: string;
+  readonly kind: Entry["kind"];
+  /** Without the setuid, setgid and sticky bits. */
+  readonly mode: number;
+  readonly size: number;
+  readonly ino: number;
+  readonly mtimeMs: number;
+  readonly ctimeMs: number;
+  /** 0 on a file system that does not record it. */
+  readonly birthtimeMs: number;
+  /** Of a link; else empty. */
+  readonly target: string;
+}
+
+/** By path; parents come before their children. */
+export type Listing = ReadonlyMap<string, Scanned>;
+
+/**
+ * Lists all that is below a folder, which may change meanwhile. Follows no link, enters no other file system, and leaves out
+ * devices, pipes and sockets.
+ */
+export function scanFolder(folder: string): Listing {
+  const listing = new Map<string, Scanned>();
+  const top = lstatSync(folder, { throwIfNoEntry: false });
+  const waiting = top?.isDirectory() === true ? [""] : [];
+  let files = 0;
+  for (const parent of waiting)
+    for (const name of unlessGone(() => readdirSync(pathOnDisk(folder, parent), "latin1")) ?? []) {
+      const path = parent + name;
+      const onDisk = pathOnDisk(folder, path);
+      const found = unlessGone(() => lstatSync(onDisk));
+      if (found === null) continue;
+      const target = found.isSymbolicLink() ? unlessGone(() => readlinkSync(onDisk, "latin1")) : "";
+      const kind = found.isFile() ? "file" : found.isDirectory() ? "folder" : target ? "link" : null;
+      if (kind === null || target === null || (kind === "folder" && found.dev !== top?.dev)) continue;
+      if (kind === "folder") waiting.push(`${path}/`);
+      else files += 1;
+      if (Math.max(files, waiting.length) > TREE_FILES_MAX)
+        throw new Error(`it has more than ${TREE_FILES_MAX} files: keep fewer there`);
+      const { ino, mtimeMs, ctimeMs, birthtimeMs } = found;
+      const [mode, size] = [found.mode & 0o777, kind === "file" ? found.size : 0];
+      listing.set(path, { path, kind, mode, size, ino, mtimeMs, ctimeMs, birthtimeMs, target });
+    }
+  return listing;
+}
+
+/** Differs whenever the entry itself has changed. A folder does not change with its children. */
+export function signature({ kind, mode, size, ino, ctimeMs }: Scanned): string {
+  return kind === "folder" ? `${ino} ${mode}` : `${ino} ${size} ${ctimeMs}`;
+}
+
+/** Null if the entry has been deleted, or replaced by one of another kind. */
+export function unlessGone<T>(look: () => T): T | null {
+  try {
+    return look();
+  } catch (error) {
+    if (hasCode(error, "ENOENT", "ENOTDIR", "EINVAL", "ELOOP")) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,94 @@
+import * as fs from "node:fs";
+import { BLOCK_BYTES, parentPath, pathOnDisk, shownPath, type Entry, type FileEntry } from "./manifest.ts";
+import { scanFolder, type Scanned } from "./scan-folder.ts";
+
+export interface WriteOptions<E> {
+  /** A checked block, which may be in the buffer. */
+  readonly read: (digest: string, buffer: Buffer) => Buffer;
+  /** Whether the file or link that the folder has at this entry's path is already the right one. */
+  readonly isThere: (entry: E, found: Scanned) => boolean;
+  readonly onBytes: (bytes: number) => void;
+}
+
+/**
+ * Makes the folder hold exactly these entries, and deletes all else in it. Safe to repeat after an interruption.
+ *
+ * @param entries parents before their children
+ */
+export function writeTree<E extends Entry>(
+  folder: string,
+  entries: readonly E[],
+  options: WriteOptions<E>,
+): void {
+  const kept = deleteOthers(folder, entries, options);
+  const folders = new Set([""]);
+  const files: FileEntry[] = [];
+  for (const entry of entries as readonly Entry[]) {
+    // So no link of the tree is ever followed.
+    if (!folders.has(parentPath(entry.path)))
+      throw new Error(`the manifest names ${shownPath(entry.path)}, whose parent is not a folder`);
+    if (entry.kind === "folder") folders.add(entry.path);
+    if (kept.delete(entry.path)) continue;
+    const path = pathOnDisk(folder, entry.path);
+    if (entry.kind === "folder") fs.mkdirSync(path, { mode: 0o700 });
+    else if (entry.kind === "link") fs.symlinkSync(Buffer.from(entry.target, "latin1"), path);
+    else files.push(entry);
+  }
+  writeFiles(folder, files, options);
+  for (const entry of entries.toReversed()) {
+    if (entry.kind !== "folder") continue;
+    // Hugging Face's Trainer finds its oldest checkpoint by the times of the folders (transformers/trainer_utils.py).
+    fs.utimesSync(pathOnDisk(folder, entry.path), entry.mtimeMs / 1_000, entry.mtimeMs / 1_000);
+    fs.chmodSync(pathOnDisk(folder, entry.path), entry.mode & 0o777);
+  }
+}
+
+/** Returns the paths that stay. */
+function deleteOthers<E extends Entry>(
+  folder: string,
+  entries: readonly E[],
+  { isThere }: WriteOptions<E>,
+): Set<string> {
+  const wanted = new Map(entries.map((entry) => [entry.path, entry]));
+  const present = [...scanFolder(folder).values()];
+  for (const { kind, path, mode } of present)
+    if (kind === "folder") fs.chmodSync(pathOnDisk(folder, path), mode | 0o700);
+  const kept = new Set<string>();
+  for (const found of present.toReversed()) {
+    const entry = wanted.get(found.path);
+    if (entry?.kind === found.kind && (found.kind === "folder" || isThere(entry, found)))
+      kept.add(found.path);
+    else if (found.kind === "folder") fs.rmdirSync(pathOnDisk(folder, found.path));
+    else fs.unlinkSync(pathOnDisk(folder, found.path));
+  }
+  return kept;
+}
+
+/** Files that share a block are written together, so that it is read once. */
+function writeFiles(
+  folder: string,
+  files: readonly FileEntry[],
+  { read, onBytes }: Pick<WriteOptions<Entry>, "read" | "onBytes">,
+): void {
+  const buffer = Buffer.allocUnsafe(BLOCK_BYTES);
+  let last: { readonly digest: string; readonly data: Buffer } | null = null;
+  const inOrder = [...Map.groupBy(files, ({ blocks }) => blocks[0]).values()].flat();
+  for (const { path, mode, mtimeMs, size, blocks, offset = 0 } of inOrder) {
+    const file = fs.openSync(pathOnDisk(folder, path), "wx", 0o600);
+    try {
+      let written = 0;
+      for (const digest of blocks) {
+        if (last === null || last.digest !== digest) last = { digest, data: read(digest, buffer) };
+        const data = last.data.subarray(offset, offset + size - written);
+        fs.writeFileSync(file, data);
+        written += data.length;
+        onBytes(data.length);
+      }
+      if (written !== size) throw new Error(`the manifest lacks blocks of ${shownPath(path)}`);
+      fs.fchmodSync(file, mode & 0o777);
+      fs.futimesSync(file, mtimeMs / 1_000, mtimeMs / 1_000);
+    } finally {
+      fs.closeSync(file);
+    }
+  }
+}
