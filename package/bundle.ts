@@ -9,6 +9,7 @@ const ENTRIES = {
   "cli/client/main": "cli/client/client.ts",
   "daemon/main": "daemon/main.js",
   "daemon/files/main": "daemon/files/main.js",
+  "daemon/storage/worker-main": "daemon/storage/worker-main.js",
 };
 
 /** Files that the code reads from its own folder, and the client's types. */

@@ -8,5 +8,5 @@ export async function usedContents(
   { ids, keeper }: UsedContentsRequest__Output,
 ): Promise<UsedContentsReply> {
   const view = (await freshStore(context)).view();
-  return { ids: [...contentsInUse(view, new Set(ids), keeper)] };
+  return { ids: [...contentsInUse(view, new Set(ids), keeper, context.now())] };
 }

@@ -19,6 +19,7 @@ import { startVoters } from "./voters.ts";
 import { startWitnesses } from "./witnesses.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { startResultCopies } from "./result-copies.ts";
+import { startCheckpointRepair } from "./checkpoint-repair.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -108,6 +109,7 @@ export class Leader {
       ...(telling === undefined ? [] : [startTelling({ store, ...telling, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),
       ...(peers === undefined ? [] : [startResultCopies({ store, directory, peers, now, log })]),
+      ...(peers === undefined ? [] : [startCheckpointRepair({ store, peers, now, log })]),
       startWitnesses({ store, leases, now, log }),
       startFounding({ store, commands: founding ?? [], log }),
     ];

@@ -198,8 +198,9 @@ export class Daemon {
     const executor = new BlamingExecutor({ ...processes, containerFolders });
     const { name: self, runAs } = this.#config;
     const asking = { peers: this.#peers, leaderName: (): string | null => this.#leaderName(), log };
-    const { contents, steps, storage } = openStorage({
+    const { storage, ...stores } = openStorage({
       self,
+      credentials: () => this.#certificate.credentials,
       folders: folder,
       cgroupBaseName: processes.cgroupBaseName,
       directory: this.#directory,
@@ -256,8 +257,7 @@ export class Daemon {
       http,
       agent,
       commands: new AttendedCommands(agent, nodeCommands),
-      contents,
-      steps,
+      ...stores,
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
       jobsDir: jobs.jobsDir,
@@ -276,6 +276,7 @@ export class Daemon {
       identity: this.#certificate.credentials,
       mutual,
       joining,
+      onTransfer: (socket) => stores.transfers.accept(socket),
       onEndedByPeer: connectionEnded,
       onRefused: (refusal, from) => this.#trail.noteConnection(refusal, from),
       whyBarred: (identity) => whyBarred(this.#directory, identity),

@@ -40,6 +40,9 @@ import type { HttpService } from "./http-service.ts";
 import type { Steps } from "../storage/steps/steps.ts";
 import type { Replica } from "./replica.ts";
 import { holderCalls } from "../storage/results/result-calls.ts";
+import { checkpointPeerCalls } from "../storage/checkpoints/checkpoint-calls.ts";
+import type { Checkpoints } from "../storage/checkpoints/checkpoints.ts";
+import type { Transfers } from "../storage/transfer/transfers.ts";
 
 export interface ServersOptions {
   readonly self: string;
@@ -49,6 +52,8 @@ export interface ServersOptions {
   readonly commands: AttendedCommands;
   readonly contents: Contents;
   readonly steps: Steps;
+  readonly transfers: Transfers;
+  readonly checkpoints: Checkpoints;
   readonly jobFiles: JobFilesService;
   readonly jobRoom: JobRoom;
   readonly trail: AuditTrail;
@@ -168,6 +173,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ...heldAuditCalls(options, isDaemon),
     ShareFolder: (call) => serveFolder(call, options.jobsDir, options.runAs),
     ...contentPeerCalls(options.contents, options.steps, options.runAs),
+    ...checkpointPeerCalls(options),
     ListHeldFiles: (call) => {
       if (daemonName(call) === null) call.emit("error", onlyDaemons());
       else options.jobFiles.list(call);

@@ -17,6 +17,8 @@ export { watchConnecting } from "./channels-watch.ts";
 
 /** The server name (SNI) that selects the joining door. No certificate contains it. */
 export const joinServerName = "join.gpumesh";
+/** The server name that selects the transfer process. */
+export const transferServerName = "transfer.gpumesh";
 
 /** The size limit of a message, in both directions. Larger data travels in chunks. */
 export const messageBytesMax = 4 * 1024 * 1024;

@@ -9,7 +9,7 @@ import {
 import * as grpc from "@grpc/grpc-js";
 import { identityOf, type Identity } from "../security/ca.ts";
 import type { Credentials } from "../security/credentials-store.ts";
-import { joinServerName } from "./channels.ts";
+import { joinServerName, transferServerName } from "./channels.ts";
 import { peekHello } from "./listener-hello.ts";
 import { defaultListenerLimits, type ListenerLimits } from "./listener-limits.ts";
 import { endedInHandshake, notHttp2, refusalOfHandshake, refusalOfMember } from "./listener-refusals.ts";
@@ -27,6 +27,8 @@ export type ListenerOptions = {
   readonly mutual: grpc.Server;
   /** Serves callers without a valid certificate. It must offer only calls that prove themselves. */
   readonly joining: grpc.Server;
+  /** Takes over a paused connection that asks for `transfer.gpumesh`, before its handshake, and must close it. */
+  readonly onTransfer?: (socket: Socket) => void;
   readonly limits?: Partial<ListenerLimits>;
   /** Called for each refused connection, with the reason and its `address:port`. */
   readonly onRefused: (reason: string, remoteAddress: string) => void;
@@ -221,6 +223,8 @@ class TwoDoorListener implements Listener {
         case "refused":
           return this.#refuse(connection, hello.reason);
         case "hello":
+          if (hello.serverName === transferServerName && this.#options.onTransfer)
+            return this.#options.onTransfer(socket);
           connection.stage = "handshake";
           this.#doors[hello.serverName === joinServerName ? "joining" : "mutual"].tls.emit(
             "connection",
@@ -323,7 +327,7 @@ function meshIdOf(identity: Credentials): string {
  * The chain includes the authority, so that a joining machine can compare it with its token. There are no session
  * tickets: with a resumed session, a certificate that has expired since would not be checked.
  */
-function secureContextOptions(identity: Credentials): SecureContextOptions {
+export function secureContextOptions(identity: Credentials): SecureContextOptions {
   return {
     ca: identity.authorityPem,
     cert: `${identity.certificatePem}\n${identity.authorityPem}`,

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import type { JobStorage } from "../agent/part/job-storage.ts";
 import { cleanSetupsUntil } from "../agent/part/code-setup/clean-setups.ts";
 import { bringCode } from "./bring-code.ts";
@@ -7,8 +8,10 @@ import { sendResults } from "./results/send-results.ts";
 import { DataSets } from "./data-sets.ts";
 import { openVolumes } from "./volumes/open-volumes.ts";
 import { Steps } from "./steps/steps.ts";
+import { Checkpoints } from "./checkpoints/checkpoints.ts";
+import { Transfers, type TransfersOptions } from "./transfer/transfers.ts";
 
-interface StorageOptions extends Omit<ContentsOptions, "folder"> {
+interface StorageOptions extends Omit<ContentsOptions, "folder">, Pick<TransfersOptions, "credentials"> {
   readonly folders: {
     /** The whole data folder. */
     readonly path: string;
@@ -25,6 +28,8 @@ interface StorageOptions extends Omit<ContentsOptions, "folder"> {
 export function openStorage({ folders, cgroupBaseName, ending, ...options }: StorageOptions): {
   readonly contents: Contents;
   readonly steps: Steps;
+  readonly transfers: Transfers;
+  readonly checkpoints: Checkpoints;
   readonly storage: JobStorage;
 } {
   const contents = new Contents({ ...options, folder: folders.contents });
@@ -33,18 +38,21 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   dataSets.cleanUntil(ending, options.log);
   cleanSetupsUntil(ending, folders.path, options.log);
   const steps = new Steps({ contents, ...options });
+  const transfers = new Transfers({ ...options, store: join(folders.path, "block-store") });
+  ending.addEventListener("abort", () => transfers.stop());
+  const checkpoints = new Checkpoints({ ...options, transfers, steps, ending });
   return {
     contents,
     steps,
+    transfers,
+    checkpoints,
     storage: {
       bringCode: (wanted, signal) => bringCode(contents, wanted, signal),
       bringInput: (wanted, signal) => bringInput(options, wanted, signal),
       keepResults: (made) => sendResults(options, made),
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       volumes: openVolumes(folders.path, cgroupBaseName, options.log),
-      bringStep: (wanted, signal) => steps.bring(wanted, signal),
-      copySteps: (folder) => steps.copy(folder),
-      finishSteps: (entry, isDone) => steps.finish(entry, isDone),
+      checkpoints,
     },
   };
 }

@@ -3,6 +3,7 @@ import type { JobId } from "../model/ids.ts";
 import { isTerminal, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/apply-data-set.ts";
 import type { StateView } from "../state/state-view.ts";
+import { retainedUntil } from "../model/job/retention.ts";
 
 /** A fault for each data set of the job that the mesh does not have. */
 export function missingDataSets({ mesh }: Pick<StateView, "mesh">, { data = [] }: JobSpec): readonly Fault[] {
@@ -25,12 +26,13 @@ export function readersOfData(view: StateView): ReadonlyMap<string, readonly Job
 /**
  * Which of these contents some job still needs that has not ended.
  *
- * @param keeper the data sets that this node keeps count too; empty for none
+ * @param keeper the data sets that this node keeps count too, and what it retains of ended jobs; empty for none
  */
 export function contentsInUse(
   view: StateView,
   ids: ReadonlySet<string>,
   keeper: string,
+  now: number,
 ): ReadonlySet<string> {
   const used = new Set<string>();
   const note = (id: string | undefined): void => void (id !== undefined && ids.has(id) && used.add(id));
@@ -38,8 +40,18 @@ export function contentsInUse(
     note(code?.id);
     for (const { content } of data) note(content?.id);
   }
-  for (const { state, steps = [] } of view.jobs.values())
-    if (!isTerminal(state)) for (const { parts } of steps) for (const { id } of parts) note(id);
+  for (const job of view.jobs.values()) {
+    if (retainedUntil(job) <= now) continue;
+    const { spec, steps = [] } = job;
+    const held = [
+      spec.code,
+      ...(spec.data ?? []).map(({ content }) => content),
+      ...steps.flatMap(({ parts }) => parts),
+    ];
+    for (const content of held) if (content?.nodes.includes(keeper) === true) note(content.id);
+    // Nodes that have restored a checkpoint need not read its files again for the next one.
+    if (!isTerminal(job.state)) for (const { parts } of steps) for (const { id } of parts) note(id);
+  }
   for (const { id, nodes } of view.mesh?.dataSets ?? []) if (nodes.includes(keeper)) note(id);
   return used;
 }

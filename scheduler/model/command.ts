@@ -22,7 +22,7 @@ import type { PersonCommand } from "./person-command.ts";
 import type { Quota } from "./quota.ts";
 import type { PutOfResource, ResourceCommand } from "./resource.ts";
 import type { NoteTold, SetSubscription } from "./subscription.ts";
-import type { SavedStep } from "./job/saved-step.ts";
+import type { CheckpointChange, SavedStep } from "./job/saved-step.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
 
@@ -361,6 +361,8 @@ export interface NoteCheckpoint {
   readonly at: number;
   readonly job: JobId;
   readonly step?: SavedStep;
+  /** Instead of a save. */
+  readonly change?: CheckpointChange;
 }
 
 export interface ReportPart {

@@ -13,7 +13,8 @@ import type {
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { formatOf } from "./format.ts";
 import { endOfRest, outageOf } from "./interruption.ts";
-import { stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
+import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
+import { afterFailedResume } from "./saved-steps.ts";
 import type { State } from "./state.ts";
 import { learnFrom } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
@@ -56,7 +57,10 @@ export function settle(state: State, job: JobRecord, next: ActiveState, at: numb
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
-  const outcome = afterLaunch ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
+  const hasFailed = afterLaunch === null && partToBlame(job, next.attempt, next.outcome) !== undefined;
+  const ranMs = at - (next.startedAt ?? at);
+  const fallback = hasFailed ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
+  const outcome = afterLaunch ?? fallback?.outcome ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   const { format, from } = next.attempt;
   const past: PastAttempt = {
@@ -75,6 +79,7 @@ export function settle(state: State, job: JobRecord, next: ActiveState, at: numb
   moveJob(state, {
     ...job,
     ...tally(job, outcome),
+    ...(fallback && { steps: fallback.steps }),
     ...(formatOf(state) >= 2 ? spentBy(job, usedAfter(job, past), outcome) : {}),
     spec: outcome.kind === "retry" ? specBy(job.spec) : job.spec,
     state: afterwards(outcome, at),

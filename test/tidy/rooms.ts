@@ -72,6 +72,7 @@ const daemonRooms: readonly Room[] = [
     "daemon/api",
     "daemon/agent",
     "daemon/mesh",
+    "daemon/security",
     "daemon/executor",
     "daemon/files",
     "proto",

@@ -76,10 +76,30 @@ export interface JobStorage {
   readonly volumes: VolumeMounts;
   /** Copies results to other nodes. Safe to repeat. Returns why that cannot be done, or null. */
   readonly keepResults: (made: MadeResults) => Promise<string | null>;
-  /** Puts all parts of a saved step into the attempt's folder. Safe to repeat. */
-  readonly bringStep: (wanted: WantedStep, signal: AbortSignal) => Promise<Readiness>;
-  /** Copies the steps that the attempt saves, until `finishSteps`. Safe to repeat. */
-  readonly copySteps: (folder: StepFolder) => void;
-  /** Nothing of the attempt runs any more. Unless its work is done, the newest step that all nodes have is copied first. */
-  readonly finishSteps: (entry: AssignedEntry, isDone: boolean) => Promise<void>;
+  readonly checkpoints: JobCheckpoints;
+}
+
+/** An attempt's checkpoint directory, by the daemon's paths. */
+export interface CheckpointPlace extends StepFolder {
+  readonly attemptDir: string;
+  /** It is on a volume or a shared file system, and is not copied. */
+  readonly isShared: boolean;
+}
+
+export interface RestoreProgress {
+  readonly signal: AbortSignal;
+  readonly onFetched: (bytes: number) => void;
+  readonly onWritten: (bytes: number) => void;
+}
+
+/** Each call is safe to repeat, also by the next daemon. */
+export interface JobCheckpoints {
+  /** Creates the directory, with the checkpoint from which the attempt resumes. */
+  restore(place: CheckpointPlace, progress: RestoreProgress): Promise<Readiness>;
+  /** Replicates what the attempt saves, until `finish`. */
+  watch(place: CheckpointPlace): void;
+  /** To be awaited before the ranks get SIGTERM. */
+  stopping(entry: AssignedEntry): Promise<void>;
+  /** Nothing of the attempt runs here any more. Resolves once its last save is replicated, or cannot be. */
+  finish(place: CheckpointPlace): Promise<void>;
 }

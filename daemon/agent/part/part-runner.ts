@@ -27,7 +27,7 @@ import { stoppedReport } from "./part-status.ts";
 import { Preparation } from "./preparation.ts";
 import { hasNoRankBegun } from "./rank-mark.ts";
 import { tellInstant } from "./told-file.ts";
-import { stepFolderOf } from "./steps/checkpoint.ts";
+import { checkpointPlace } from "./steps/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
@@ -158,8 +158,8 @@ export class PartRunner implements GpuHolder {
       this.#hangs.begin(watching, started, (name) => this.log(name));
       this.#checkpoints.begin(watching);
       this.#usage.begin(watching);
-      const steps = stepFolderOf(this.#entry, this.#plan);
-      if (steps !== null) this.#context.storage.copySteps(steps);
+      const place = checkpointPlace(this.#entry, this.#plan);
+      if (place !== null) this.#context.storage.checkpoints.watch(place);
       const deadlineMs = this.isNeverFenced ? NEVER_MS : this.#context.deadlineMs();
       await this.#context.executor.setDeadline(this.#handle, deadlineMs);
       if (!this.secrets.areKnown) return;
@@ -225,6 +225,7 @@ export class PartRunner implements GpuHolder {
   stop(graceMs: number, haveRanksEnded = false): Promise<void> {
     const { executor, gpus, log } = this.#context;
     const told = Promise.all([
+      this.#context.storage.checkpoints.stopping(this.#entry),
       this.#hangs.tellRanks(haveRanksEnded ? "over" : "told", this.#commands.watching, this.owner),
       tellInstant(join(this.#handle.dir, stopFileName), this.owner, Date.now() + graceMs),
     ]);

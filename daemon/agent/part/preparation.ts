@@ -51,7 +51,7 @@ export class Preparation {
       [freeGpus, freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network],
       [codeOf(context, plan), resultsOf(context)],
       [inputsOf(context, plan)],
-      [checkpointOf(context, plan, launch)],
+      [checkpointOf(context, plan)],
       [commands],
     ];
   }

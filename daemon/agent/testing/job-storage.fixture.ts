@@ -9,7 +9,10 @@ export const fullStorage: JobStorage = {
   bringData: async () => ready,
   volumes: noVolumes,
   keepResults: async () => null,
-  bringStep: async () => ready,
-  copySteps: () => undefined,
-  finishSteps: async () => undefined,
+  checkpoints: {
+    restore: async () => ready,
+    watch: () => undefined,
+    stopping: async () => undefined,
+    finish: async () => undefined,
+  },
 };

@@ -56,5 +56,8 @@ export function inShort(job: JobRecord): JobRecord {
   // And how much of their time limits jobs use.
   const { maxRunSeconds } = job.spec;
   const limit = maxRunSeconds === undefined ? {} : { maxRunSeconds };
-  return { ...job, spec: { ...remainsOf(job.spec), ...gpu, ...limit }, history, isShort: true };
+  // Nodes ask which code and data they must still keep.
+  const { code, data } = job.spec;
+  const stored = { ...(code && { code }), ...(data && { data }) };
+  return { ...job, spec: { ...remainsOf(job.spec), ...gpu, ...limit, ...stored }, history, isShort: true };
 }

@@ -12,23 +12,40 @@ export interface Checkpoint {
   readonly savedBy: (typeof STEP_SAVERS)[number];
 }
 
-/** A step of a job's work that is complete, and that other nodes keep too. */
+/** `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. */
+const SNAPSHOT_KINDS = ["quiet", "marked", "minor"] as const;
+
+/** A checkpoint that is complete and replicated. */
 export interface SavedStep {
-  /** The name of its entry, the same on all nodes that save. */
+  /** Unique within the job. */
   readonly name: string;
-  /** When the first node had saved it (Unix ms). */
+  /** When it was taken (Unix ms). */
   readonly at: number;
-  /** The attempt that has saved it. */
+  /** The attempt that has saved it; 0 for one of the job that this one resumes. */
   readonly attempt: number;
-  /** What each node of that gang had saved of it, in the order of the gang; only the first for `firstNode`. */
+  /**
+   * With `snapshot`: one tree of the whole directory. Before format 3: a tar file for each node that saves, in the order of
+   * the gang. Empty for a shared directory, which is not copied.
+   */
   readonly parts: readonly Code[];
+  readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
+  /**
+   * `resumed`: an attempt has gone on from it. `skipped`: one has failed on it, so the job uses an older one. `cleared`: it has
+   * failed on that too.
+   */
+  readonly verdict?: "resumed" | "skipped" | "cleared";
 }
+
+/** Format 3. With `damaged`, no holder has all of the checkpoint from which the attempt should resume. */
+export type CheckpointChange =
+  | { readonly kind: "problem" | "damaged"; readonly attempt: number; readonly problem: string }
+  | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] };
 
 /** As a daemon reports it, and as an attempt's order has it. */
 export const savedStep: z.ZodType<SavedStep> = z.object({
   name,
   at: time,
-  attempt: z.int().min(1),
+  attempt: count,
   parts: z
     .array(
       z.object({
@@ -37,8 +54,8 @@ export const savedStep: z.ZodType<SavedStep> = z.object({
         nodes: z.array(name).min(1).max(16),
       }),
     )
-    .min(1)
     .max(gangNodesMax),
+  snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
 });
 
 /** How many nodes of the gang save a part of each step. */

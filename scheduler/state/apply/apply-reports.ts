@@ -10,7 +10,7 @@ import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
 import { judgeExits, ownFailure, partToBlame, refusedPreparation } from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
-import { withStep } from "../saved-steps.ts";
+import { isProgress, withChange, withStep } from "../saved-steps.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 
@@ -72,9 +72,15 @@ function takePrepared(
 }
 
 /** A person or a program says that the job has saved its work. */
-export function noteCheckpoint(state: State, { job: id, at, step }: NoteCheckpoint): ApplyResult {
+export function noteCheckpoint(state: State, { job: id, at, step, change }: NoteCheckpoint): ApplyResult {
   const job = state.job(id);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
+  if (change !== undefined) {
+    const changed = withChange(job, change);
+    if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
+    moveJob(state, changed);
+    return APPLIED;
+  }
   if (step !== undefined && formatOf(state) >= 2) return takeStep(state, job, step, at);
   if (job.state.kind !== "running")
     return refused("impossible", `job ${id} is ${job.state.kind}: only one that runs has work to save`);
@@ -87,9 +93,12 @@ function takeStep(state: State, job: JobRecord, step: SavedStep, at: number): Ap
   const { state: current } = job;
   if (!("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
-  const next = { ...job, steps: withStep(job, step) };
+  const { checkpointProblem: _, ...next } = { ...job, steps: withStep(job, step) };
   const savedAt = Math.min(step.at, at);
-  moveJob(state, current.kind === "running" ? saved(state, next, current, savedAt) : next);
+  moveJob(
+    state,
+    current.kind === "running" && isProgress(step) ? saved(state, next, current, savedAt) : next,
+  );
   return APPLIED;
 }
 

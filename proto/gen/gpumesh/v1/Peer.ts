@@ -2,14 +2,20 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from '../../gpumesh/v1/CaptureDirectoryReply.ts';
+import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from '../../gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from '../../gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from '../../gpumesh/v1/CertifyPortRequest.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from '../../gpumesh/v1/ContentPiece.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
+import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
+import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from '../../gpumesh/v1/FilePiece.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from '../../gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from '../../gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from '../../gpumesh/v1/FromLeader.ts';
+import type { GrantTransferReply as _gpumesh_v1_GrantTransferReply, GrantTransferReply__Output as _gpumesh_v1_GrantTransferReply__Output } from '../../gpumesh/v1/GrantTransferReply.ts';
+import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from '../../gpumesh/v1/GrantTransferRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from '../../gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from '../../gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from '../../gpumesh/v1/HeldLogChunk.ts';
@@ -40,13 +46,18 @@ import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentR
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from '../../gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from '../../gpumesh/v1/ReadJobFileRequest.ts';
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from '../../gpumesh/v1/RelayBytes.ts';
+import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from '../../gpumesh/v1/ReportCheckpointReply.ts';
+import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from '../../gpumesh/v1/ReportCheckpointRequest.ts';
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from '../../gpumesh/v1/ResultsFolder.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from '../../gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from '../../gpumesh/v1/ShareStepRequest.ts';
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from '../../gpumesh/v1/ShellInput.ts';
 import type { ShellOutput as _gpumesh_v1_ShellOutput, ShellOutput__Output as _gpumesh_v1_ShellOutput__Output } from '../../gpumesh/v1/ShellOutput.ts';
+import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from '../../gpumesh/v1/SnapshotStatus.ts';
 import type { TestifyRequest as _gpumesh_v1_TestifyRequest, TestifyRequest__Output as _gpumesh_v1_TestifyRequest__Output } from '../../gpumesh/v1/TestifyRequest.ts';
 import type { Testimony as _gpumesh_v1_Testimony, Testimony__Output as _gpumesh_v1_Testimony__Output } from '../../gpumesh/v1/Testimony.ts';
+import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from '../../gpumesh/v1/TreeReply.ts';
+import type { TreeRequest as _gpumesh_v1_TreeRequest, TreeRequest__Output as _gpumesh_v1_TreeRequest__Output } from '../../gpumesh/v1/TreeRequest.ts';
 import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gpumesh_v1_TunnelInput__Output } from '../../gpumesh/v1/TunnelInput.ts';
 import type { TunnelOutput as _gpumesh_v1_TunnelOutput, TunnelOutput__Output as _gpumesh_v1_TunnelOutput__Output } from '../../gpumesh/v1/TunnelOutput.ts';
 
@@ -76,6 +87,15 @@ export interface PeerClient extends grpc.Client {
    */
   answerHttp(argument: _gpumesh_v1_HttpRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HttpPiece__Output>;
   answerHttp(argument: _gpumesh_v1_HttpRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HttpPiece__Output>;
+  
+  CaptureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  CaptureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  CaptureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  CaptureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  captureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  captureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  captureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
+  captureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Signs the certificate of the caller's HTTPS port.
@@ -132,6 +152,30 @@ export interface PeerClient extends grpc.Client {
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   
   /**
+   * A node whose ranks have ended asks the first one.
+   */
+  GetSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  GetSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  GetSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  GetSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  /**
+   * A node whose ranks have ended asks the first one.
+   */
+  getSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  getSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  getSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  getSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
+  
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
    */
   Hold(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer__Output>;
@@ -159,6 +203,21 @@ export interface PeerClient extends grpc.Client {
   keepResults(metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   keepResults(options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   keepResults(callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
+  
+  /**
+   * Answers once the called node has the whole tree on its disk.
+   */
+  KeepTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  KeepTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  KeepTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  KeepTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Answers once the called node has the whole tree on its disk.
+   */
+  keepTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  keepTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  keepTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  keepTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * As in Api, of the called daemon alone.
@@ -228,6 +287,21 @@ export interface PeerClient extends grpc.Client {
   lookForFolder(argument: _gpumesh_v1_LookForFolderRequest, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The first node of a gang makes these two calls to the others.
+   */
+  ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  /**
+   * The first node of a gang makes these two calls to the others.
+   */
+  observeDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  observeDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  observeDirectory(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  observeDirectory(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
    * the addresses in the requests.
    */
@@ -295,6 +369,36 @@ export interface PeerClient extends grpc.Client {
    */
   relay(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output>;
   relay(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output>;
+  
+  /**
+   * The called node deletes the tree, unless the leader says that it is needed there.
+   */
+  ReleaseTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  ReleaseTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  ReleaseTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  ReleaseTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The called node deletes the tree, unless the leader says that it is needed there.
+   */
+  releaseTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  releaseTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  releaseTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  releaseTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * To the leader.
+   */
+  ReportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  ReportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  ReportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  ReportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * To the leader.
+   */
+  reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * A daemon's permanent stream to the leader. It registers, renews its lease, gets orders and sends reports.
@@ -377,6 +481,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   AnswerHttp: grpc.handleServerStreamingCall<_gpumesh_v1_HttpRequest__Output, _gpumesh_v1_HttpPiece>;
   
+  CaptureDirectory: grpc.handleUnaryCall<_gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_CaptureDirectoryReply>;
+  
   /**
    * Signs the certificate of the caller's HTTPS port.
    */
@@ -395,6 +501,13 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   CountLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
   /**
+   * A node whose ranks have ended asks the first one.
+   */
+  GetSnapshotStatus: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus>;
+  
+  GrantTransfer: grpc.handleUnaryCall<_gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_GrantTransferReply>;
+  
+  /**
    * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
    */
   Hold: grpc.handleBidiStreamingCall<_gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer>;
@@ -402,6 +515,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   KeepContent: grpc.handleUnaryCall<_gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply>;
   
   KeepResults: grpc.handleClientStreamingCall<_gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply>;
+  
+  /**
+   * Answers once the called node has the whole tree on its disk.
+   */
+  KeepTree: grpc.handleUnaryCall<_gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply>;
   
   /**
    * As in Api, of the called daemon alone.
@@ -427,6 +545,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    * Whether the user may enter a folder of this node.
    */
   LookForFolder: grpc.handleUnaryCall<_gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply>;
+  
+  /**
+   * The first node of a gang makes these two calls to the others.
+   */
+  ObserveDirectory: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation>;
   
   /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
@@ -460,6 +583,16 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   Relay: grpc.handleBidiStreamingCall<_gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes>;
   
   /**
+   * The called node deletes the tree, unless the leader says that it is needed there.
+   */
+  ReleaseTree: grpc.handleUnaryCall<_gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply>;
+  
+  /**
+   * To the leader.
+   */
+  ReportCheckpoint: grpc.handleUnaryCall<_gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply>;
+  
+  /**
    * A daemon's permanent stream to the leader. It registers, renews its lease, gets orders and sends reports.
    */
   Session: grpc.handleBidiStreamingCall<_gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader>;
@@ -491,18 +624,23 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
 export interface PeerDefinition extends grpc.ServiceDefinition {
   Admit: MethodDefinition<_gpumesh_v1_JoinRequest, _gpumesh_v1_JoinReply, _gpumesh_v1_JoinRequest__Output, _gpumesh_v1_JoinReply__Output>
   AnswerHttp: MethodDefinition<_gpumesh_v1_HttpRequest, _gpumesh_v1_HttpPiece, _gpumesh_v1_HttpRequest__Output, _gpumesh_v1_HttpPiece__Output>
+  CaptureDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_CaptureDirectoryReply__Output>
   CertifyPort: MethodDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortRequest__Output, _gpumesh_v1_CertifyPortReply__Output>
   ClearJobs: MethodDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
+  GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>
+  GrantTransfer: MethodDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferReply, _gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_GrantTransferReply__Output>
   Hold: MethodDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer__Output>
   KeepContent: MethodDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply__Output>
   KeepResults: MethodDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply__Output>
+  KeepTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ListHeldAudit: MethodDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply__Output>
   ListHeldFiles: MethodDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListKeptFiles: MethodDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListKeptFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
   LookForFolder: MethodDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply__Output>
+  ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
@@ -510,6 +648,8 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ReadKeptFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadResults: MethodDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_FilePiece, _gpumesh_v1_ResultsFolder__Output, _gpumesh_v1_FilePiece__Output>
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>
+  ReleaseTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
+  ReportCheckpoint: MethodDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply__Output>
   Session: MethodDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromLeader, _gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader__Output>
   ShareFolder: MethodDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output, _gpumesh_v1_FolderBytes__Output>
   ShareStep: MethodDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepRequest__Output, _gpumesh_v1_ShareStepReply__Output>

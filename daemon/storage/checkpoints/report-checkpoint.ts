@@ -1,0 +1,35 @@
+import type { ReportCheckpointReply__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
+import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import type { AssignedEntry } from "../../agent/ledger.ts";
+import { callPeer } from "../../mesh/call-peer.ts";
+import type { Peers } from "../../mesh/peers.ts";
+
+const CALL_MS_MAX = 10_000;
+
+export interface MeshAccess {
+  readonly self: string;
+  readonly peers: Pick<Peers, "line">;
+  /** Null while this daemon knows none. */
+  readonly leaderName: () => string | null;
+}
+
+/** Tells the leader one of these things, or none. Returns the job's checkpoints, and the best nodes for a second copy. */
+export async function reportCheckpoint(
+  { peers, leaderName }: MeshAccess,
+  { job, attempt }: AssignedEntry,
+  { step, ...rest }: { readonly step?: SavedStep; readonly problem?: string; readonly isDamaged?: boolean },
+): Promise<{ readonly steps: readonly SavedStep[]; readonly candidates: readonly string[] }> {
+  const request = {
+    jobId: job,
+    attempt: attempt.number,
+    stepJson: step ? JSON.stringify(step) : "",
+    ...rest,
+  };
+  const { stepsJson, candidates } = await callPeer<ReportCheckpointReply__Output>(
+    peers,
+    leaderName(),
+    AbortSignal.timeout(CALL_MS_MAX),
+    ({ peer }, done) => peer.reportCheckpoint(request, done),
+  );
+  return { steps: JSON.parse(stepsJson) as SavedStep[], candidates };
+}

@@ -1,0 +1,54 @@
+import { expect, it } from "vitest";
+import {
+  decideSnapshot,
+  haveRanksExited,
+  type NodeObservation,
+  type PolicyInput,
+} from "./snapshot-policy.ts";
+
+const quiet = { version: 1, quietMs: 5_000, busyPath: "db", savedBytes: 1, markedAt: 0, cutOffMs: 0 };
+
+function decide(nodes: Partial<NodeObservation>[], more: Partial<PolicyInput> = {}) {
+  const all = nodes.map((node) => ({ ...quiet, ranks: "running" as const, ...node }));
+  return decideSnapshot({ automatic: true, nodes: all, taken: [], pendingMs: 5_000, ...more });
+}
+
+it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
+  ["all nodes are quiet", "snapshot", [{}, {}]],
+  ["one node still saves", "wait", [{}, { quietMs: 1_500 }]],
+  ["saves follow each other closely", "snapshot", [{ quietMs: 1_500 }], { pendingMs: 11_000 }],
+  ["a large save pauses", "wait", [{ savedBytes: 9e9 }], { pendingMs: 30_000 }],
+  ["all ranks have exited", "snapshot", [{ quietMs: 0, ranks: "exited" }]],
+  [
+    "a rank died while another saved",
+    "wait",
+    [{ ranks: "exited" }, { quietMs: 9e9, ranks: "killed", cutOffMs: 4_000 }],
+  ],
+  ["a rank died between saves", "snapshot", [{ ranks: "killed", cutOffMs: 1_000 }]],
+  ["only rank 0 marks", "snapshot", [{ markedAt: 1, quietMs: 0 }, {}]],
+  ["each node should mark, and one has not", "wait", [{ markedAt: 1 }, {}], { automatic: false }],
+  ["a job that goes by marks exits without one", "idle", [{ ranks: "exited" }], { automatic: false }],
+])("%s: %s", (_, kind, nodes, more) => expect(decide(nodes, more).kind).toBe(kind));
+
+it("names the file that keeps a directory busy, and the cure", () => {
+  expect(decide([{ busyPath: "other" }, { quietMs: 0 }], { pendingMs: 61_000 })).toEqual({
+    kind: "wait",
+    problem: expect.stringMatching(/last change: db.*GPUMESH_CHECKPOINT_MARK/),
+  });
+});
+
+it.each([
+  [0, "itself", false, false, true],
+  [1, "itself", true, true, false],
+  [143, "stopped", true, false, true],
+  [143, "stopped", false, false, false],
+  [1, "stopped", true, true, true],
+  [1, "stopped", true, false, false],
+  [137, "stopped", true, true, false],
+] as const)(
+  "exit %i, by %s, quiet before: %s, launcher: %s",
+  (code, endedBy, wasQuietAtStop, hasLauncher, has) => {
+    const exits = [{ command: "task-0", code, endedBy, reason: null }];
+    expect(haveRanksExited(exits, { wasQuietAtStop, hasLauncher })).toBe(has);
+  },
+);

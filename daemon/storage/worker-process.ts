@@ -1,0 +1,94 @@
+import { fork, type ChildProcess } from "node:child_process";
+import { getCompileCacheDir } from "node:module";
+import { fileURLToPath } from "node:url";
+import type { CallContext, WorkerCalls, WorkerReply, WorkerRequest } from "./worker-calls.ts";
+
+const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
+const IDLE_MS_MAX = 30_000;
+
+interface Waiting extends PromiseWithResolvers<unknown> {
+  readonly onBytes: CallContext["onBytes"] | undefined;
+}
+
+/**
+ * A child process that scans, hashes and moves files, so that the daemon's event loop stays free for its lease. It starts with
+ * the first call, and ends when it is idle. If it dies, its calls fail, and the next call starts another.
+ */
+export class WorkerProcess<Calls extends WorkerCalls> {
+  readonly #kind: "transfer" | "checkpoint";
+  readonly #waiting = new Map<number, Waiting>();
+  #child: { readonly process: ChildProcess; readonly ready: Promise<void> } | null = null;
+  #lastId = 0;
+  #idle: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(kind: "transfer" | "checkpoint") {
+    this.#kind = kind;
+  }
+
+  /** An error keeps its name and message. The worker gets a duplicate of the socket. */
+  async call<Method extends keyof Calls & string>(
+    method: Method,
+    input: Parameters<Calls[Method]>[0],
+    { signal, onBytes, socket }: Partial<CallContext> = {},
+  ): Promise<Awaited<ReturnType<Calls[Method]>>> {
+    signal?.throwIfAborted();
+    if (this.#isStopped) throw new Error(`the ${this.#kind} process was stopped`);
+    clearTimeout(this.#idle);
+    const { process: child, ready } = (this.#child ??= this.#start());
+    const id = ++this.#lastId;
+    const waiting = { ...Promise.withResolvers(), onBytes };
+    this.#waiting.set(id, waiting);
+    // A message that cannot be sent means that the process has ended. Its `exit` event reports that.
+    const send = (request: WorkerRequest, handle?: typeof socket): void =>
+      void ready.then(() => child.send(request, handle, { keepOpen: true }, () => undefined));
+    const abort = (): void => {
+      send({ id, abort: true });
+      waiting.reject(signal?.reason);
+    };
+    signal?.addEventListener("abort", abort);
+    send({ id, method, input }, socket);
+    try {
+      return (await waiting.promise) as Awaited<ReturnType<Calls[Method]>>;
+    } finally {
+      signal?.removeEventListener("abort", abort);
+      this.#waiting.delete(id);
+      // A checkpoint worker remembers its scans, and ends with its attempt.
+      if (this.#waiting.size === 0 && this.#kind === "transfer")
+        this.#idle = setTimeout(() => this.#end("was idle"), IDLE_MS_MAX).unref();
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#end("was stopped");
+  }
+
+  #end(why: string): void {
+    this.#child?.process.kill("SIGKILL");
+    this.#child = null;
+    for (const { reject } of this.#waiting.values()) reject(new Error(`the ${this.#kind} process ${why}`));
+  }
+
+  #start(): { readonly process: ChildProcess; readonly ready: Promise<void> } {
+    const child = fork(PROGRAM, [this.#kind], {
+      cwd: "/",
+      env: { ...process.env, NODE_COMPILE_CACHE: getCompileCacheDir() },
+      execArgv: [],
+      serialization: "advanced",
+      stdio: ["ignore", "ignore", "inherit", "ipc"],
+    });
+    const ready = Promise.withResolvers<void>();
+    child.on("message", (reply: WorkerReply) => {
+      ready.resolve();
+      const waiting = this.#waiting.get(reply.id);
+      if ("bytes" in reply) waiting?.onBytes?.(reply.bytes);
+      else if ("error" in reply) waiting?.reject(Object.assign(new Error(), reply.error));
+      else waiting?.resolve(reply.value);
+    });
+    const ended = (why: string): void => void (this.#child?.process === child && this.#end(why));
+    child.on("error", (error) => ended(`failed: ${error.message}`));
+    child.on("exit", (code, signal) => ended(`ended with ${signal ?? `code ${code}`}`));
+    return { process: child, ready: ready.promise };
+  }
+}

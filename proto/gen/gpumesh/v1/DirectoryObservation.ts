@@ -1,0 +1,66 @@
+// Original file: proto/gpumesh/v1/checkpoints.proto
+
+
+/**
+ * One node's copy of a checkpoint directory.
+ */
+export interface DirectoryObservation {
+  /**
+   * Changes with each scan that finds a save in progress.
+   */
+  'version'?: (number | string);
+  'quietMs'?: (number | string);
+  /**
+   * The entry that a save has changed last.
+   */
+  'busyPath'?: (string);
+  'savedBytes'?: (number | string);
+  /**
+   * The time of the job's mark, by the node's clock; 0 for none.
+   */
+  'markedAt'?: (number | string);
+  /**
+   * running, exited or killed.
+   */
+  'ranks'?: (string);
+  /**
+   * How long ago a save may have been cut off; 0 if none was.
+   */
+  'cutOffMs'?: (number | string);
+  /**
+   * Instead of all else: why the directory cannot be scanned.
+   */
+  'fault'?: (string);
+}
+
+/**
+ * One node's copy of a checkpoint directory.
+ */
+export interface DirectoryObservation__Output {
+  /**
+   * Changes with each scan that finds a save in progress.
+   */
+  'version': (number);
+  'quietMs': (number);
+  /**
+   * The entry that a save has changed last.
+   */
+  'busyPath': (string);
+  'savedBytes': (number);
+  /**
+   * The time of the job's mark, by the node's clock; 0 for none.
+   */
+  'markedAt': (number);
+  /**
+   * running, exited or killed.
+   */
+  'ranks': (string);
+  /**
+   * How long ago a save may have been cut off; 0 if none was.
+   */
+  'cutOffMs': (number);
+  /**
+   * Instead of all else: why the directory cannot be scanned.
+   */
+  'fault': (string);
+}

@@ -1,0 +1,24 @@
+// Original file: proto/gpumesh/v1/checkpoints.proto
+
+
+export interface ReportCheckpointReply {
+  /**
+   * The job's checkpoints, the newest last.
+   */
+  'stepsJson'?: (string);
+  /**
+   * The nodes that could hold the second copy of the next one, the best first.
+   */
+  'candidates'?: (string)[];
+}
+
+export interface ReportCheckpointReply__Output {
+  /**
+   * The job's checkpoints, the newest last.
+   */
+  'stepsJson': (string);
+  /**
+   * The nodes that could hold the second copy of the next one, the best first.
+   */
+  'candidates': (string)[];
+}

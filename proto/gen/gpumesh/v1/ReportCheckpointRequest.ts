@@ -1,0 +1,37 @@
+// Original file: proto/gpumesh/v1/checkpoints.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface ReportCheckpointRequest {
+  'jobId'?: (number | string | Long);
+  'attempt'?: (number);
+  /**
+   * A checkpoint that is replicated, as a JSON document of the domain model; empty for none.
+   */
+  'stepJson'?: (string);
+  /**
+   * Why there is no new one; empty if nothing is wrong.
+   */
+  'problem'?: (string);
+  /**
+   * The problem is that no holder has all of the checkpoint with which the attempt should begin.
+   */
+  'isDamaged'?: (boolean);
+}
+
+export interface ReportCheckpointRequest__Output {
+  'jobId': (number);
+  'attempt': (number);
+  /**
+   * A checkpoint that is replicated, as a JSON document of the domain model; empty for none.
+   */
+  'stepJson': (string);
+  /**
+   * Why there is no new one; empty if nothing is wrong.
+   */
+  'problem': (string);
+  /**
+   * The problem is that no holder has all of the checkpoint with which the attempt should begin.
+   */
+  'isDamaged': (boolean);
+}
