@@ -3,13 +3,7 @@ import { lchown, mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bootClockMs, readBootId } from "./boot-clock.ts";
-import {
-  makeGroupOutsideService,
-  openCgroups,
-  removeCgroup,
-  shimsCgroup,
-  type CgroupSupport,
-} from "./processes/cgroup.ts";
+import { makeGroupOutsideService, openCgroups, removeCgroup, shimsCgroup } from "./processes/cgroup.ts";
 import { commandGroup, type CommandGroup } from "./processes/command-group.ts";
 import { commandState, guardOf, requestStop } from "./command-state.ts";
 import { Containers } from "./containers/containers.ts";
@@ -31,6 +25,7 @@ import {
   type RegistryLogin,
   type StartedCommand,
 } from "./executor.ts";
+import type { ExecutorCapabilities } from "./executor-capabilities.ts";
 import { untilFolderShows } from "./folder-watch.ts";
 import { linkView, unlinkView } from "./job-view.ts";
 import { findLaunchTools, renderLaunch, type LaunchTools } from "./shim/launch-file.ts";
@@ -57,17 +52,6 @@ export interface ProcessExecutorOptions {
   readonly cgroups?: "auto" | "version1" | "off";
   /** Folders of this node that every container has, besides those of its part. */
   readonly containerFolders?: readonly string[];
-}
-
-/** How well this machine can end and fence what it runs. */
-export interface ExecutorCapabilities {
-  /** Without cgroups a process that leaves its session is found by its token only. */
-  readonly cgroup: CgroupSupport;
-  /** The kernel kills a command whose shim dies; otherwise its guard or the watcher does, up to a second later. */
-  readonly parentDeathSignal: boolean;
-  readonly deadlineOnTmpfs: boolean;
-  /** What can be limited for a part. Without `pids` there is one limit for all processes of a user who is not root. */
-  readonly limits: readonly string[];
 }
 
 /** Interval for changes that no watch reported, and for shims that died. */
