@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { globSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { promisify } from "node:util";
@@ -74,6 +74,56 @@ it("a job whose inputs are gone fails with cause and cure", async () => {
   rmSync(join((await firstNode(train)).folder, "jobs", `${train}.1`), { recursive: true });
   const { reason } = await mesh.inState(await submit("true", { inputsFrom: [train] }), "failed");
   expect(reason).toMatch(/inputs from job \d+ are gone.*gpumesh job rerun/);
+});
+
+it("a download keeps to one checkpoint while the job replaces it", async () => {
+  const next = join(mesh.dir, "next");
+  const save = `cat ${next} >out/tmp; rm ${next}; mv out/tmp out/model.pt; ln -sf model.pt out/last; touch $GPUMESH_CHECKPOINT_MARK`;
+  const id = await submit(`while sleep 0.1; do if [ -s ${next} ]; then ${save}; fi; done`, {
+    checkpoint: "out",
+  });
+  const list = async () => (await mesh.client.jobFiles(id, { checkpoint: true })).files;
+  await expect(list()).rejects.toThrow("has no replicated checkpoint");
+  const saved = async (content: string) => {
+    writeFileSync(next, content);
+    const isListed = async () =>
+      (await list().catch(() => [])).some(({ path, size }) => path === "model.pt" && size === content.length);
+    await mesh.until(isListed, `checkpoint ${content} is replicated`);
+    return { node: "", path: "model.pt", checkpoint: (await list())[0]?.checkpoint ?? "" };
+  };
+  const first = await saved("1");
+  for (const content of ["22", "333", "4444"]) await saved(content);
+  expect(String(await buffer(mesh.client.readJobFile(id, first)))).toBe("1");
+  await expect(buffer(mesh.client.readJobFile(await submit("true"), first))).rejects.toThrow(
+    "has replaced this checkpoint",
+  );
+
+  await gpumesh("job", "files", "get", id, "--checkpoint");
+  expect(readFileSync(join(project, `job-${id}-checkpoint/last`), "utf8")).toBe("4444");
+  await gpumesh("job", "cancel", id);
+});
+
+it("restored checkpoint files win over inputs, and are passed on", async () => {
+  const base = await submit("mkdir out; echo input >out/model.pt");
+  const fail = join(mesh.dir, "fail");
+  const first = `echo tuned >out/model.pt; touch $GPUMESH_CHECKPOINT_MARK; until [ -e ${fail} ]; do sleep 0.1; done; exit 1`;
+  const tune = await submit(`[ -e ${fail} ] || { ${first}; }`, {
+    inputsFrom: [base],
+    checkpoint: "out",
+    maxRetries: 1,
+  });
+  await mesh.until(
+    () =>
+      mesh.client.jobFiles(tune, { checkpoint: true }).then(
+        () => true,
+        () => false,
+      ),
+    "it has a checkpoint",
+  );
+  writeFileSync(fail, "");
+  const evaluate = await submit("cat out/model.pt", { inputsFrom: [tune] });
+  await mesh.succeeded(evaluate);
+  expect(await mesh.log(evaluate)).toBe("tuned\n");
 });
 
 it("inputs outlive their machine and job remove", async () => {

@@ -39,6 +39,7 @@ export const TRACES = [
   "hostfile",
   "hostfile.mpich",
   "mounts",
+  "resumed",
   rankMarkName,
   checkpointMarkName,
   saveBeginName,

@@ -10,6 +10,7 @@ import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
 import { resultSources } from "../../mesh/preferred.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
 import { refuseRemoved } from "./read-log.ts";
+import { listCheckpoint, readCheckpointFile } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
 import { relayFirst, sourceAt, type Source } from "./relay-first.ts";
 
@@ -19,6 +20,8 @@ export async function listJobFiles(
   job: Job,
   call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>,
 ): Promise<void> {
+  refuseRemoved(job);
+  if (call.request.checkpoint && !job.array) return listCheckpoint(neighbours, call);
   const { number, nodes } = attemptOf(job, call.request);
   const request = { jobId: call.request.jobId, attempt: number };
   const list = async (node: string): Promise<void> => {
@@ -47,6 +50,8 @@ export async function readJobFile(
   job: Job,
   call: ServerWritableStream<ReadJobFileRequest__Output, FilePiece>,
 ): Promise<void> {
+  refuseRemoved(job);
+  if (call.request.checkpoint !== "") return readCheckpointFile(neighbours, call);
   const { jobId, node, path, offset } = call.request;
   const { number, nodes } = attemptOf(job, call.request);
   if (!nodes.includes(node)) {
@@ -85,7 +90,6 @@ function attemptOf(
   job: Job,
   { jobId, attempt: wanted }: { readonly jobId: number; readonly attempt: number },
 ): { readonly number: number; readonly nodes: readonly string[] } {
-  refuseRemoved(job);
   const attempts = job.attempts ?? [];
   const found = wanted === 0 ? attempts.at(-1) : attempts.find(({ number }) => number === wanted);
   if (job.array) {

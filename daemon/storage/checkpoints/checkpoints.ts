@@ -8,6 +8,7 @@ import type { CheckpointPlace, JobCheckpoints, RestoreProgress } from "../../age
 import { ready, type Readiness } from "../../agent/part/steps/step.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";
+import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
 import type { Steps } from "../steps/steps.ts";
 import { isDamage, type Transfers } from "../transfer/transfers.ts";
 import { GangSnapshots } from "./gang-snapshots.ts";
@@ -41,6 +42,7 @@ interface Watch {
 
 /** The checkpoint directories of this node's attempts, and the checkpoints that it holds. */
 export class Checkpoints implements JobCheckpoints {
+  readonly downloads = new CheckpointDownloads();
   readonly #options: CheckpointsOptions;
   /** By attempt, such as `12.1`. */
   readonly #watches = new Map<string, Watch>();
@@ -198,6 +200,7 @@ export class Checkpoints implements JobCheckpoints {
   async release(trees: readonly string[]): Promise<void> {
     const { peers, leaderName, self: keeper, transfers } = this.#options;
     const isFree = (tree: string): boolean =>
+      !this.downloads.needs(tree) &&
       [...this.#watches].every(
         ([attempt, { gang }]) => !tree.startsWith(`${attempt}.`) && !gang?.snapshots.needs(tree),
       );

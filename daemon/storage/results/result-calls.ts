@@ -1,5 +1,7 @@
 import { status, type sendUnaryData, type ServerWritableStream } from "@grpc/grpc-js";
+import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { savedStep, type SavedStep } from "../../../scheduler/model/job/saved-step.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import { inMessages } from "../../agent/output/job-files.ts";
 import type { ApiContext } from "../../api/api-context.ts";
@@ -7,6 +9,7 @@ import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { roomIn } from "../../api/jobs/read-log.ts";
 import { peerIdentity } from "../../mesh/channels.ts";
+import type { Checkpoints } from "../checkpoints/checkpoints.ts";
 import { packFolder } from "./archive.ts";
 import type { KeptResults, PartOfJob } from "./kept-results.ts";
 import { sendPart } from "./send-results.ts";
@@ -35,19 +38,41 @@ export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall
 interface HolderOptions {
   readonly self: string;
   readonly context: ApiContext;
+  readonly checkpoints: Checkpoints;
   readonly jobFiles: JobFilesService;
   readonly contents: { readonly results: KeptResults };
 }
 
 /** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
-export function holderCalls({ self, context, jobFiles, contents }: HolderOptions) {
+export function holderCalls({ self, context, jobFiles, contents, checkpoints }: HolderOptions) {
   const held = async (part: PartOfJob) => {
     const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
     const written = own ?? (await contents.results.written(part));
     if (written === null) throw noCopy();
     return written;
   };
+  const pin = ({ jobId, tree, checkpointJson }: HeldCheckpointRequest__Output): SavedStep => {
+    const step =
+      checkpoints.downloads.pinned(jobId, tree) ??
+      (checkpointJson && savedStep.parse(JSON.parse(checkpointJson)));
+    if (step === "")
+      throw new Error("the job has replaced this checkpoint: fetch the new one into another folder");
+    checkpoints.downloads.pin(jobId, tree, step);
+    return step;
+  };
   return {
+    ListHeldCheckpoint: (call) =>
+      stream(call, async function* () {
+        yield* inMessages(await checkpoints.list(pin(call.request)));
+      }),
+    ReadHeldCheckpoint: (call) =>
+      stream(call, async function* () {
+        const { request } = call;
+        for await (const piece of checkpoints.read(pin(request), request.path, request.offset)) {
+          pin(request);
+          yield piece;
+        }
+      }),
     LocateFiles: (call, callback) =>
       answer(call, callback, () => locateOnLeader(context, call.request.jobId)),
     ReadResults: (call) =>

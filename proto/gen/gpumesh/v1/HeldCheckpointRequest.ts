@@ -3,8 +3,13 @@
 import type { Long } from '@grpc/proto-loader';
 
 export interface HeldCheckpointRequest {
+  'jobId'?: (number | string | Long);
   /**
-   * A `SavedStep`.
+   * The root hash of the checkpoint.
+   */
+  'tree'?: (string);
+  /**
+   * A `SavedStep`. Empty once newer ones have replaced it: then only a download that has begun may go on.
    */
   'checkpointJson'?: (string);
   /**
@@ -15,8 +20,13 @@ export interface HeldCheckpointRequest {
 }
 
 export interface HeldCheckpointRequest__Output {
+  'jobId': (number);
   /**
-   * A `SavedStep`.
+   * The root hash of the checkpoint.
+   */
+  'tree': (string);
+  /**
+   * A `SavedStep`. Empty once newer ones have replaced it: then only a download that has begun may go on.
    */
   'checkpointJson': (string);
   /**

@@ -16,6 +16,7 @@ import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from '../../gpumesh/v1/FromLeader.ts';
 import type { GrantTransferReply as _gpumesh_v1_GrantTransferReply, GrantTransferReply__Output as _gpumesh_v1_GrantTransferReply__Output } from '../../gpumesh/v1/GrantTransferReply.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from '../../gpumesh/v1/GrantTransferRequest.ts';
+import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from '../../gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from '../../gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from '../../gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from '../../gpumesh/v1/HeldLogChunk.ts';
@@ -235,6 +236,17 @@ export interface PeerClient extends grpc.Client {
   listHeldAudit(argument: _gpumesh_v1_ListAuditRequest, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The files of a checkpoint that this node holds. It keeps the checkpoint while these calls go on.
+   */
+  ListHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
+  ListHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
+  /**
+   * The files of a checkpoint that this node holds. It keeps the checkpoint while these calls go on.
+   */
+  listHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
+  listHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
+  
+  /**
    * As in Api, but to the node that has the files, and with the attempt set.
    */
   ListHeldFiles(argument: _gpumesh_v1_ListJobFilesRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
@@ -324,6 +336,11 @@ export interface PeerClient extends grpc.Client {
    */
   readContent(argument: _gpumesh_v1_ReadContentRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ContentPiece__Output>;
   readContent(argument: _gpumesh_v1_ReadContentRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ContentPiece__Output>;
+  
+  ReadHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  ReadHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  readHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  readHeldCheckpoint(argument: _gpumesh_v1_HeldCheckpointRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   
   ReadHeldFile(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   ReadHeldFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
@@ -527,6 +544,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ListHeldAudit: grpc.handleUnaryCall<_gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply>;
   
   /**
+   * The files of a checkpoint that this node holds. It keeps the checkpoint while these calls go on.
+   */
+  ListHeldCheckpoint: grpc.handleServerStreamingCall<_gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_JobFiles>;
+  
+  /**
    * As in Api, but to the node that has the files, and with the attempt set.
    */
   ListHeldFiles: grpc.handleServerStreamingCall<_gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles>;
@@ -561,6 +583,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    * The chunks of a folder that travels with jobs.
    */
   ReadContent: grpc.handleServerStreamingCall<_gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece>;
+  
+  ReadHeldCheckpoint: grpc.handleServerStreamingCall<_gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece>;
   
   ReadHeldFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
   
@@ -636,6 +660,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   KeepResults: MethodDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply__Output>
   KeepTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ListHeldAudit: MethodDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply__Output>
+  ListHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListHeldFiles: MethodDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListKeptFiles: MethodDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListKeptFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
@@ -643,6 +668,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
+  ReadHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldLog: MethodDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_HeldLogChunk, _gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk__Output>
   ReadKeptFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>

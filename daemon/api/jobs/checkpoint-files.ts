@@ -1,0 +1,71 @@
+import { status, type ServerWritableStream } from "@grpc/grpc-js";
+import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
+import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
+import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
+import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
+import { CallError, callErrorOf } from "../call-error.ts";
+import { locateFiles, type Neighbours } from "./locate-files.ts";
+import { relayFirst, sourceAt } from "./relay-first.ts";
+
+/** As many as a checkpoint may have. */
+const HOLDERS_MAX = 16;
+
+/**
+ * Lists the newest checkpoint of a job. The reply identifies it by its root hash and its holders, so that its files can
+ * still be read when the job's record has only newer ones.
+ */
+export async function listCheckpoint(
+  neighbours: Neighbours,
+  call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>,
+): Promise<void> {
+  const { jobId } = call.request;
+  const located = await locateFiles(neighbours, jobId);
+  if (located === null) throw refusal("the leader is too old to list checkpoints: upgrade the mesh");
+  const newest = located.checkpoints.at(-1);
+  const [part] = newest?.parts ?? [];
+  if (part === undefined)
+    throw refusal(`job ${jobId} has no replicated checkpoint; to see why: gpumesh job show ${jobId}`);
+
+  const request = { jobId, tree: part.id, checkpointJson: JSON.stringify(newest) };
+  const sources = part.nodes.map((node) =>
+    sourceAt<JobFiles>(neighbours.peers, node, (peer) => peer.listHeldCheckpoint(request)),
+  );
+  await relayFirst(sources, call, { checkpoint: [part.id, ...part.nodes].join(" ") }).catch(
+    (error: unknown) => {
+      throw refusal(
+        `the checkpoint of job ${jobId} cannot be read on ${part.nodes.join(" or ")}: ${callErrorOf(error).details}`,
+      );
+    },
+  );
+  call.end();
+}
+
+/** Streams one file of a checkpoint that `listCheckpoint` has listed. */
+export async function readCheckpointFile(
+  neighbours: Neighbours,
+  call: ServerWritableStream<ReadJobFileRequest__Output, FilePiece>,
+): Promise<void> {
+  const { jobId, checkpoint, path, offset } = call.request;
+  const [tree = "", ...listedHolders] = checkpoint.split(" ", 1 + HOLDERS_MAX);
+  const step = (await locateFiles(neighbours, jobId))?.checkpoints.findLast(
+    ({ parts }) => parts[0]?.id === tree,
+  );
+  const holders = step?.parts[0]?.nodes ?? listedHolders;
+  if (holders.length === 0) throw new CallError(status.NOT_FOUND, `job ${jobId} has no such checkpoint`);
+  const request = {
+    jobId,
+    tree,
+    checkpointJson: step === undefined ? "" : JSON.stringify(step),
+    path,
+    offset,
+  };
+  const sources = holders.map((node) =>
+    sourceAt<FilePiece>(neighbours.peers, node, (peer) => peer.readHeldCheckpoint(request)),
+  );
+  await relayFirst(sources, call);
+  call.end();
+}
+
+function refusal(reason: string): CallError {
+  return new CallError(status.FAILED_PRECONDITION, reason);
+}
