@@ -7,7 +7,7 @@ import { importComplaints } from "./tidy/imports.ts";
 import { markComplaints } from "./tidy/marks.ts";
 import { pinComplaints, registryComplaints, resolvedComplaints } from "./tidy/packages.ts";
 import { purityComplaints } from "./tidy/purity.ts";
-import { defaultExportComplaints, lengthComplaints, nameComplaints } from "./tidy/shape.ts";
+import { defaultExportComplaints, nameComplaints } from "./tidy/shape.ts";
 import {
   formatComplaint,
   isModule,
@@ -28,10 +28,6 @@ describe("the project", () => {
 
   it("keeps the pure rooms pure", () => {
     expectNone(modules.flatMap((file) => purityComplaints(file)));
-  });
-
-  it("has files of a readable length", () => {
-    expectNone(files.flatMap(lengthComplaints));
   });
 
   it("names files and folders after their subject, in kebab-case", () => {

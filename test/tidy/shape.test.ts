@@ -1,18 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { defaultExportComplaints, lengthComplaints, nameComplaints } from "./shape.ts";
-
-describe("lengthComplaints", () => {
-  it("allows 400 lines and no more", () => {
-    expect(lengthComplaints({ path: "daemon/x.ts", text: "x\n".repeat(400) })).toEqual([]);
-    const [complaint] = lengthComplaints({ path: "daemon/x.ts", text: "x\n".repeat(401) });
-    expect(complaint?.what).toBe("has 401 lines, more than 400");
-    expect(complaint?.remedy).toContain("Split it");
-  });
-
-  it.each(["proto/gen/api.ts", "package-lock.json", "docs/fencing.md"])("does not measure %s", (path) => {
-    expect(lengthComplaints({ path, text: "x\n".repeat(900) })).toEqual([]);
-  });
-});
+import { defaultExportComplaints, nameComplaints } from "./shape.ts";
 
 describe("nameComplaints", () => {
   it.each([

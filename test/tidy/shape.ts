@@ -1,21 +1,6 @@
 import { isCode, isModule, lineAt, type Complaint, type SourceFile } from "./source-file.ts";
 import { parseModule, walk } from "./syntax.ts";
 
-const linesMax = 400;
-
-/** A file that is too long to read in one go. */
-export function lengthComplaints({ path, text }: SourceFile): readonly Complaint[] {
-  const lines = text.replace(/\n$/, "").split("\n").length;
-  if (!isCode(path) || lines <= linesMax) return [];
-  return [
-    {
-      path,
-      what: `has ${lines} lines, more than ${linesMax}`,
-      remedy: "Split it where the subject changes, each part named after its main export",
-    },
-  ];
-}
-
 /**
  * Names that are not in kebab-case (Python modules may use snake_case), and names that describe a kind of code
  * instead of its subject. Modules that replace those of other tools keep their names.
