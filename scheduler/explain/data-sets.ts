@@ -1,6 +1,6 @@
 import type { Fault } from "../model/fault.ts";
 import type { JobId } from "../model/ids.ts";
-import { isTerminal, type JobSpec } from "../model/job/job.ts";
+import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/apply-data-set.ts";
 import type { StateView } from "../state/state-view.ts";
 import { retainedUntil } from "../model/job/retention.ts";
@@ -50,7 +50,8 @@ export function contentsInUse(
     ];
     for (const content of held) if (content?.nodes.includes(keeper) === true) note(content.id);
     // Nodes that have restored a checkpoint need not read its files again for the next one.
-    if (!isTerminal(job.state)) for (const { parts } of steps) for (const { id } of parts) note(id);
+    const from = activeAttempt(job)?.from?.name;
+    for (const { id } of steps.find(({ name }) => name === from)?.parts ?? []) note(id);
   }
   for (const { id, nodes } of view.mesh?.dataSets ?? []) if (nodes.includes(keeper)) note(id);
   return used;

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, rmSync, statfsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import type { Job } from "../../cli/client/client.ts";
@@ -135,4 +135,29 @@ it("a daemon starts on a disk that others have filled completely, and ends no jo
   await daemon.kill();
   await daemon.start();
   expect(await until(innocent, "running")).toMatchObject({ attempts: [{ number: 1 }] });
+});
+
+it("a checkpoint that does not fit on the disk is reported, and the previous one stays", async () => {
+  const next = join(mesh.dir, "next-save");
+  const command = `echo 1 >out/small; until [ -e ${next} ]; do sleep 0.1; done
+    for n in $(seq 80); do echo $n >out/$n; truncate -s 4M out/$n; done; sleep 3600`;
+  const id = await mesh.submit({ pool: "small", slotsPerNode: 1, checkpoint: "out", command });
+  submitted.push(id);
+  const checkpoint = async () => (await mesh.client.job(id)).checkpoint;
+  await mesh.until(async () => (await checkpoint())?.bytes === 2, "the first checkpoint");
+  writeFileSync(next, "");
+  await mesh.until(async () => (await checkpoint())?.problem !== "", "the problem");
+  expect(await mesh.client.job(id)).toMatchObject({
+    state: "running",
+    checkpoint: { bytes: 2, problem: expect.stringContaining("node n3: the disk is full") },
+  });
+});
+
+it("a checkpoint goes to another node if the disk of the best one is full", async () => {
+  const command = `[ $GPUMESH_NODE_INDEX = 1 ] || for n in $(seq 80); do echo $n >out/$n; truncate -s 4M out/$n; done`;
+  const id = await mesh.submit({ nodes: 2, slotsPerNode: 1, checkpoint: "out", command });
+  expect((await mesh.succeeded(id)).checkpoint?.nodes.toSorted()).toEqual(["n1", "n2"]);
+  await expect
+    .poll(() => readdirSync(join(mesh.daemon("n3").folder, "block-store/blocks")).length)
+    .toBeLessThan(9);
 });

@@ -5,7 +5,7 @@ import { CallError } from "../../api/call-error.ts";
 import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
 import { peerIdentity } from "../../mesh/channels.ts";
 import { messageOf } from "../bring-code.ts";
-import type { Transfers } from "../transfer/transfers.ts";
+import { isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import type { CaptureRequest } from "./checkpoint-directory.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 
@@ -33,9 +33,14 @@ export function checkpointPeerCalls({
       const publicKey = call.getAuthContext().sslPeerCertificate?.pubkey ?? Buffer.alloc(0);
       return { grant: await transfers.grant(call.request.tree, publicKey) };
     }),
-    KeepTree: forDaemons(({ request: { id, from } }, signal) =>
-      transfers.fetch({ id, from }, { signal }).then(() => ({})),
-    ),
+    KeepTree: forDaemons(async ({ request: { id, from } }, signal) => {
+      await transfers.fetch({ id, from }, { signal }).catch(async (error: unknown) => {
+        // After any other failure the blocks stay for the next try.
+        if (isDiskFull(error)) await checkpoints.release([id]).catch(() => undefined);
+        throw error;
+      });
+      return {};
+    }),
     ReleaseTree: forDaemons(({ request }) => checkpoints.release([request.id]).then(() => ({}))),
     ObserveDirectory: forDaemons(({ request }) =>
       checkpoints

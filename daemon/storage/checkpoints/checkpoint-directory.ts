@@ -122,6 +122,16 @@ export class CheckpointDirectory {
    * @throws FileChanged
    */
   capture(request: CaptureRequest, onBytes: (bytes: number) => void): Capture | null {
+    try {
+      return this.#capture(request, onBytes);
+    } catch (error) {
+      // The job may need the space for its next save.
+      this.#tree(request.generation).remove();
+      throw error;
+    }
+  }
+
+  #capture(request: CaptureRequest, onBytes: (bytes: number) => void): Capture | null {
     const { generation } = request;
     const previous = this.#entries(generation - 1);
     const chosen = this.#choose(request, previous);

@@ -10,7 +10,7 @@ import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";
 import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
 import type { Steps } from "../steps/steps.ts";
-import { isDamage, type Transfers } from "../transfer/transfers.ts";
+import { isDamage, isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import { GangSnapshots } from "./gang-snapshots.ts";
 import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
 import { SharedDirectories } from "./shared-directory.ts";
@@ -109,7 +109,7 @@ export class Checkpoints implements JobCheckpoints {
   /** The job waits for holders that are away. After damage it goes back to an older checkpoint, if it has one. */
   async #refuseRestore(entry: AssignedEntry, error: unknown): Promise<Readiness> {
     const reason = `the checkpoint cannot be restored: ${messageOf(error)}`;
-    if (error instanceof Error && error.name === "DiskFull") return { kind: "refused", reason };
+    if (isDiskFull(error)) return { kind: "refused", reason };
     if (!isDamage(error)) return { kind: "refused", reason, outage: "code" };
     const { steps } = await reportCheckpoint(this.#options, entry, { problem: reason, isDamaged: true });
     return steps.some(({ name }) => name === entry.attempt.from?.name)

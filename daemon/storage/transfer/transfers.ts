@@ -143,3 +143,7 @@ export class Transfers {
 export function isDamage(error: unknown): boolean {
   return error instanceof Error && error.name === "DamagedBlock";
 }
+
+export function isDiskFull(error: unknown): boolean {
+  return error instanceof Error && error.name === "DiskFull";
+}
