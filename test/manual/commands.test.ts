@@ -48,6 +48,7 @@ const names: readonly (readonly [RegExp, (page: string) => string | Promise<stri
   [/(?<!--name )\b(?:gpu-12|gpu-1|gpu-7|n4)\b/, () => "dev3"],
   [/\b(?:gpu-13|gpu-2)\b/, () => "dev2"],
   [/gpu-3/, () => "dev1"],
+  [/python(?= eval)/, () => "python3"],
   [/torchrun/, () => join(dir, "bin/torchrun")],
   [/(?<=tar c )(?:results|\/var\/log)/, () => `-C ${env.HOME} mnist`],
   [/10\.0\.7\.4 .*/, () => addresses().join(" ")],
