@@ -54,6 +54,30 @@ describe("the GPUs of an attempt", () => {
     expect(changes).toEqual([]);
   });
 
+  it("are free while an earlier holder only copies its results or its last checkpoint", async () => {
+    const { machine, watch, changes } = node();
+    machine.holders = [first, second];
+    await watch.release(first);
+    expect(await watch.refusal(second, hurried)).toBeNull();
+    expect(changes).toEqual([]);
+  });
+
+  it.each([
+    ["releases them", null],
+    ["does not die", "attempt 1.1 has not ended here"],
+  ])("are awaited through the grace period of an earlier holder that then %s", async (_, expected) => {
+    vi.useFakeTimers();
+    const { machine, watch, changes } = node();
+    const ending = { ...first, isEnding: true };
+    machine.holders = [ending, second];
+    const refusal = watch.refusal(second, wanted);
+    await vi.advanceTimersByTimeAsync(30_000);
+    expect(changes).toEqual([]);
+    if (expected === null) await watch.release(ending);
+    await vi.advanceTimersByTimeAsync(91_000);
+    expect(await refusal).toBe(expected);
+  });
+
   it("are refused, and not offered, while others use one", async () => {
     const { watch, changes } = node(bob);
     expect(await watch.refusal(first, wanted)).toBe("GPU 0: used by python (pid 7, user bob)");

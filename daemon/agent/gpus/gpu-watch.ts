@@ -8,6 +8,8 @@ const CLEAR_MS_MAX = 5_000;
 const CLEAR_LOOK_MS = 250;
 /** Within this time an earlier attempt on the same GPU ends, by its own order or at its deadline. */
 const EARLIER_HOLDER_MS_MAX = 10_000;
+/** An attempt that is being stopped is only late, which is no reason to refuse the next. After this time it is stuck. */
+const ENDING_HOLDER_MS_MAX = 120_000;
 const EARLIER_HOLDER_LOOK_MS = 20;
 /** Interval at which the samples are checked for use of a GPU by others. */
 const IDLE_LOOK_MS = 15_000;
@@ -24,6 +26,8 @@ export interface GpuHolder {
   readonly gpus: readonly string[];
   /** The share that it has of its one GPU; null if it has all of each GPU. */
   readonly gpuPart: GpuPart | null;
+  /** It is being stopped, which ends in the release or the quarantine of its GPUs. */
+  readonly isEnding?: boolean;
 }
 
 /** What a GPU says of itself; null for what it does not know. */
@@ -61,6 +65,8 @@ export class GpuWatch {
   readonly #withheld = new Map<string, Withheld>();
   /** Holders that have ended, so that none of their processes should be left. */
   readonly #gone = new WeakSet<GpuHolder>();
+  /** Attempts that hold no GPU any more, though they may copy their results or last checkpoint for long. */
+  readonly #released = new WeakSet<GpuHolder>();
   #reading: Promise<GpuUsers> = Promise.resolve({ kind: "known", users: [] });
   /** A reading that has not begun yet. */
   #next: Promise<GpuUsers> | null = null;
@@ -109,15 +115,16 @@ export class GpuWatch {
 
   /**
    * Whether the holder may begin to use its GPUs: null, or one line that says who uses them. An earlier holder must
-   * have ended on this node, whatever the leader knows of it. Nobody needs the answer once `signal` is aborted.
+   * have released them, whatever the leader knows of it. Nobody needs the answer once `signal` is aborted.
    */
   async refusal(holder: GpuHolder, signal: AbortSignal): Promise<string | null> {
-    const giveUpMs = performance.now() + EARLIER_HOLDER_MS_MAX;
+    const beganMs = performance.now();
     for (;;) {
       const earlier = this.#earlierHolder(holder);
       if (earlier === undefined) break;
       if (signal.aborted) return "it was told to stop";
-      if (performance.now() >= giveUpMs) {
+      const waitMs = earlier.isEnding === true ? ENDING_HOLDER_MS_MAX : EARLIER_HOLDER_MS_MAX;
+      if (performance.now() - beganMs >= waitMs) {
         const reason = `attempt ${earlier.name} has not ended here`;
         this.quarantine(holder, reason);
         return reason;
@@ -138,6 +145,7 @@ export class GpuWatch {
     if (hasFailed && holder.gpus.length > 0) await this.#options.refresh();
     this.#gone.add(holder);
     await this.#prove(holder);
+    this.#released.add(holder);
   }
 
   /** Withholds the holder's GPUs: they cannot be free, for a reason that a look at them does not show. */
@@ -237,13 +245,17 @@ export class GpuWatch {
     return this.#options.facts().inventory.gpus;
   }
 
+  #holders(): readonly GpuHolder[] {
+    return this.#options.holders().filter((holder) => !this.#released.has(holder));
+  }
+
   #held(): ReadonlySet<string> {
-    return new Set(this.#options.holders().flatMap((holder) => this.#gpusOf(holder)));
+    return new Set(this.#holders().flatMap((holder) => this.#gpusOf(holder)));
   }
 
   /** The attempts that have a part of the GPU, so that their processes may be there; null if one attempt has it whole. */
   #sharers(gpu: string): ReadonlySet<string> | null {
-    const holders = this.#options.holders().filter((holder) => this.#gpusOf(holder).includes(gpu));
+    const holders = this.#holders().filter((holder) => this.#gpusOf(holder).includes(gpu));
     if (holders.some(({ gpuPart }) => gpuPart === null)) return null;
     return new Set(holders.filter((holder) => !this.#gone.has(holder)).map(({ name }) => name));
   }
@@ -255,7 +267,7 @@ export class GpuWatch {
 
   /** The first of the earlier holders, if they leave too little of a GPU for this one. */
   #earlierHolder(holder: GpuHolder): GpuHolder | undefined {
-    const holders = this.#options.holders();
+    const holders = this.#holders();
     const own = holders.findIndex(({ name }) => name === holder.name);
     const earlier = holders
       .slice(0, own)
