@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -55,6 +55,13 @@ describe("the stacks of a job that hangs", () => {
     const reason = async (): Promise<string> => (await mesh.client.job(Number(id))).reason;
     await mesh.until(async () => (await reason()) !== "", "the job to hang");
     expect(await reason()).toContain(`; see gpumesh job stacks ${id}`);
+  });
+
+  it("are given up when a debugger keeps the process paused, which then goes on", async () => {
+    writeFileSync(join(mesh.dir, "bin/py-spy"), `#!/bin/sh\ntrap '' TERM; kill -STOP $3; sleep 600\n`);
+    const { stdout } = await gpumesh("job", "stacks", id, "--rank", "1");
+    expect(stdout).toMatch(/py-spy cannot look: it was ended after [1-4] s[^]*in the kernel: /);
+    expect(readFileSync(`/proc/${/pid (\d+)/.exec(stdout)?.[1]}/status`, "utf8")).toMatch(/State:\t[RS]/);
   });
 
   it("are refused for a rank that does not exist", async () => {

@@ -1,6 +1,9 @@
 # Prints what each process of the job does on this node: its rank, state, CPU time and stack, and the use of the job's
 # GPUs. A shell in the job runs this script, possibly busybox. $1: the rank whose processes to print; empty for all.
 
+# All debuggers together get less than this for one process, which they pause.
+PAUSE_SECONDS_MAX=5
+
 main() {
   [ -n "$1" ] || print_gpus
   read_stat self
@@ -84,10 +87,12 @@ print_stack() {
   PATH=$PATH:$(variable PATH)
   # A debugger would hang too if the kernel does not release the process.
   if [ "$state" != D ]; then
+    deadline=$(($(now) + PAUSE_SECONDS_MAX * 100 - 1))
     case $program in
       python*) debug py-spy dump --pid "$pid" && return ;;
     esac
-    debug gdb -batch -nx -ex 'thread apply all bt' -p "$pid" && return
+    # gdb loads debug information while the process is paused, and a stack needs only the names of functions.
+    debug gdb -batch -nx -readnever -iex 'set auto-load off' -ex 'thread apply all bt' -p "$pid" && return
   fi
   echo "in the kernel: $(cat "/proc/$pid/wchan" 2>/dev/null), system call $(cut -d ' ' -f 1 "/proc/$pid/syscall" 2>/dev/null)"
   # Only root can read this.
@@ -100,10 +105,24 @@ debug() {
     echo "to see more, install $1 on this node, or in the job's image"
     return 1
   fi
-  said=$(timeout 30 "$@" 2>&1)
+  seconds=$(((deadline - $(now)) / 100))
+  [ "$seconds" -gt 0 ] || return
+  # gdb puts off SIGTERM while it reads symbols.
+  if { said=$(DEBUGINFOD_URLS='' timeout -s KILL "$seconds" "$@" 2>&1); [ $? = 137 ]; } 2>/dev/null; then
+    said="$said
+it was ended after $seconds s, so that the process can go on"
+    # A debugger that dies while it attaches leaves its SIGSTOP behind (ptrace(2), "Attaching and detaching").
+    if [ "$state" != T ] && (read_stat "$pid" && [ "$state" = T ]); then kill -CONT "$pid"; fi
+  fi
   threads=$(echo "$said" | sed -n '/^Thread /,$ { /^\[/!p; }')
   echo "${threads:-$1 cannot look: $(echo "$said" | tail -n 1)}"
   [ -n "$threads" ]
+}
+
+# Hundredths of a second since boot.
+now() {
+  read -r uptime _ </proc/uptime
+  echo "${uptime%.*}${uptime#*.}"
 }
 
 main "$1" </dev/null

@@ -16,6 +16,10 @@ export function addStacksCommand(group: Command, bind: Bind): void {
   const command = group
     .command("stacks")
     .description("what each process of a running job does now: its state, CPU time and stack")
+    .addHelpText(
+      "after",
+      "\nReading a stack pauses the process, for at most 5 s each. Other ranks may wait for it meanwhile.",
+    )
     .argument("<id>", "the job's number or name")
     .option("--rank <number>", "only the processes of this rank, as MPI or torchrun count them");
   bind<{ readonly rank?: string }>(command, async (cli, options, [word]) => {
