@@ -5,6 +5,7 @@ import { Command } from "commander";
 import { Lease } from "../agent/link/lease.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError } from "../mesh/channels.ts";
+import { setExitDeadline } from "./exit-deadline.ts";
 import { holdOn } from "./hold-on.ts";
 import { loadLateModules } from "./late-modules.ts";
 import { configOf, defaultDataDir, nodeCommand, wholeNumber, type NodeOptions } from "./node-options.ts";
@@ -34,6 +35,8 @@ const NAME = /^gpumesh( mesh)?$/.test(process.argv0) ? process.argv0 : "gpumeshd
 const PROGRAM = fileURLToPath(new URL("../main.js", import.meta.url));
 /** The exit code after a storage error or a broken invariant. The supervisor then starts the daemon again. */
 const EXIT_FATAL = 70;
+/** A daemon is killed this long after it began to stop. Its data survives that like any crash. */
+const EXIT_SECONDS_MAX = 10;
 
 function log(line: string): void {
   process.stdout.write(`${new Date().toISOString()} ${line}\n`);
@@ -94,6 +97,7 @@ async function run(options: { readonly data: string }): Promise<void> {
     log(`fatal: ${error.message}`);
     process.exit(isRefusal(error) ? EXIT_REFUSED : EXIT_FATAL);
   };
+  process.once("exit", () => setExitDeadline(EXIT_SECONDS_MAX));
   // The log may be on a full disk. Then lines are lost, but the daemon goes on.
   process.stdout.on("error", () => undefined);
   const folder = new DataFolder(options.data);
@@ -107,6 +111,7 @@ async function run(options: { readonly data: string }): Promise<void> {
   // Node writes this cache when a process ends by itself, but a daemon is mostly ended by a signal.
   flushCompileCache();
   const stop = (): void => {
+    setExitDeadline(EXIT_SECONDS_MAX);
     log("stopping");
     daemon.stop().then(() => process.exit(0), onFatal);
   };

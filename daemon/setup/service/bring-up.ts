@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DataFolder } from "../data-folder.ts";
 import { SetupError } from "../data-folder.ts";
 import { daemonOf } from "../lock.ts";
+import { stopDaemon } from "../stop-daemon.ts";
 import type { Installation } from "./installation.ts";
 import type { Service } from "./service.ts";
 
@@ -55,23 +56,12 @@ async function switchTo(version: string, options: BringUpOptions): Promise<void>
   const { installation, service, folder } = options;
   await service.install();
   const state = await service.state();
-  if (state.kind !== "running") await stopDaemon(folder);
+  if (state.kind !== "running") await stopDaemon(folder, STOP_MS_MAX);
   installation.use(version);
   rmSync(folder.readyFile, { force: true });
   // One step, so that a caller who disappears meanwhile leaves no machine without a daemon.
   await service.restart();
   await untilServing(options);
-}
-
-/** Stops a daemon that no service of this machine has started. */
-async function stopDaemon(folder: DataFolder): Promise<void> {
-  const pid = daemonOf(folder);
-  if (pid === null) return;
-  process.kill(pid, "SIGTERM");
-  for (let waited = 0; daemonOf(folder) !== null; waited += LOOK_INTERVAL_MS) {
-    if (waited >= STOP_MS_MAX) throw new SetupError(`the daemon with pid ${pid} does not stop`);
-    await sleep(LOOK_INTERVAL_MS);
-  }
 }
 
 async function untilServing({ service, folder }: BringUpOptions): Promise<void> {
