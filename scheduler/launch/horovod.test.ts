@@ -21,3 +21,8 @@ it.each([
 ])("checks whether the ranks would form a group, for a Horovod %s", (_, environment, said) => {
   expect(saidByLine(line, environment)).toEqual(said);
 });
+
+it("is not misled by a module in the working directory", () => {
+  const project = `cd "$(mktemp -d)" || exit; trap 'rm horovod.py; rmdir "$PWD"' EXIT; : >horovod.py`;
+  expect(saidByLine(`${project}\n${line}`, { HOROVOD_HAS_MPI: "no" })).toContain("built without MPI");
+});

@@ -7,7 +7,9 @@
  * @param interpreter as a shell word
  */
 export function horovodCheck(interpreter: string): string {
+  // The working directory must not shadow Python's modules. -I would also hide a Horovod in PYTHONPATH or the user's site.
   const question =
+    "import sys; sys.path[:] = filter(None, sys.path); " +
     "from horovod.common.util import mpi_built; raise SystemExit(3 if mpi_built() is False else 0)";
   return `[ -n "$HOROVOD_GLOO_RENDEZVOUS_ADDR" ] || {
   ${interpreter} -c '${question}' >/dev/null 2>&1
