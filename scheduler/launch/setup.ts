@@ -1,5 +1,6 @@
 import type { JobSpec } from "../model/job/job.ts";
 import { setupCommand } from "../model/job/setup-command.ts";
+import { failFast } from "./fail-fast.ts";
 import { partAt } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
 import type { Layout } from "./layout.ts";
@@ -15,7 +16,7 @@ export function setupTask(
     name: setupCommand(partIndex),
     index: partIndex,
     label: "set-up",
-    argv: ["/bin/sh", "-c", userLine(spec.setup)],
+    argv: ["/bin/sh", "-c", userLine(failFast(spec.setup))],
     environment,
     stdoutName: `stdout-setup${suffix}.txt`,
     stderrName: `stderr-setup${suffix}.txt`,

@@ -12,17 +12,21 @@ const CLEAN_MS_MAX = 600_000;
 const UNUSED_DAYS_MAX = 14;
 
 /**
- * Removes results that no job has used for days, and what was broken off. The other words are the links of attempts that are
- * not over: they use theirs now.
+ * Removes results that no job has used for days, and environments that were replaced or never finished. The other words
+ * are the links of attempts that are not over: they use theirs now.
  */
 const SCRIPT = `cd "$1" || exit
 shift
-for link; do touch -c "$link/../done"; done
+for link; do touch -c "$link/" "$link/../done" "$link/../lock"; done
 for lock in */lock; do
   folder=\${lock%/lock}
   newest=$folder/done
   [ -e "$newest" ] || newest=$lock
   [ -z "$(find "$newest" -mtime +${UNUSED_DAYS_MAX - 1})" ] || flock -n "$lock" rm -rf "$folder"
+  for env in "$folder"/env.*; do
+    [ -d "$env" ] && [ ! "$env" -ef "$folder/current" ] || continue
+    [ -z "$(find "$env" -prune -mmin +60)" ] || flock -n "$lock" rm -rf "$env"
+  done
 done
 :`;
 

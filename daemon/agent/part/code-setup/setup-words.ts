@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { JobId } from "../../../../scheduler/model/ids.ts";
 import type { JobSpec, ReportedExit } from "../../../../scheduler/model/job/job.ts";
+import { findOpaquePiece } from "./opaque-piece.ts";
 
 const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
 
@@ -10,11 +11,13 @@ const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
  * @param results the folder where the job's user has all results
  */
 export function setupWords(
-  { container }: Pick<JobSpec, "container">,
+  { container, setup = "", environment }: Pick<JobSpec, "container" | "setup" | "environment">,
   results: string,
   own: readonly string[],
 ): readonly string[] {
-  return ["/bin/sh", "-c", SCRIPT, "setup", results, container?.image ?? "", ...own];
+  const variables = environment.map(({ name }) => name).join(" ");
+  const inputs = [container?.image ?? "", setup, findOpaquePiece(setup) ?? "", variables];
+  return ["/bin/sh", "-c", SCRIPT, "setup", results, ...inputs, ...own];
 }
 
 export function setupFailure(job: JobId, { command, code, reason }: ReportedExit): string {

@@ -1,135 +1,302 @@
-# Sets up what a job's code needs, unless this node has done the same before for this user.
+# Runs a job's setup, or takes its result from the user's cache on this node. See docs/setup.md.
 #
-#     setup.sh RESULTS IMAGE COMMAND...
+#     setup.sh RESULTS IMAGE TEXT OPAQUE VARIABLES COMMAND...
 #
-# RESULTS is the user's folder for all results, and IMAGE the container's image, or empty. The last word of COMMAND is its
-# text.
+# RESULTS is the cache, IMAGE the container's image or empty, and TEXT the setup as the user wrote it. OPAQUE is the piece
+# of TEXT whose inputs cannot be known, or empty. VARIABLES are the names of the job's own variables.
 #
-# The result is for all jobs with the same command, Python and contents of the files that are read. Its path is always the
-# same, because the programs in it name it. What was broken off has no file `done`, and is made anew.
+# Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
+# on top of that folder's result. The folder holds:
+#
+#     env.*       environments; they never move, because their programs name their path, and jobs may still use older ones
+#     current     a link to the newest of them
+#     built.tar   the files that COMMAND added to the job's code, and their names in `built`
+#     stamp       absent if the result cannot stand in for a run
+#     done        the job that made the result; absent after a run that failed or was interrupted
 set -u
-results=$1 image=$2
-shift 2
-for line; do :; done
-known=$(mktemp) && read=$(mktemp) || exit
-trap 'rm -f "$known" "$read"' EXIT
+results=$1 image=$2 text=$3 opaque=$4 variables=$5
+shift 5
+work=$(mktemp -d) || exit
+trap 'rm -rf "$work"' EXIT
+for list in key stamp files covered; do : >"$work/$list"; done
 
-# Notes the content of the files that the words on stdin name, and of those that these name in turn.
+NEWLINE='
+'
+BUILD_VARIABLES='(PIP|UV|POETRY|CONDA|MAMBA|CMAKE|HOROVOD|DS_BUILD)_.*|CC|CXX|(C|CXX|CPP|LD)FLAGS|CUDA_HOME|FORCE_CUDA|TORCH_CUDA_ARCH_LIST'
+
+resolve() (cd -- "$1" 2>/dev/null && pwd -P)
+sorted() { LC_ALL=C sort -u "$@"; }
+# Prints the lines of sorted stdin that sorted file $1 lacks.
+except() { LC_ALL=C comm -23 - "$1"; }
+digest() { sha256sum | cut -c 1-32; }
+
+link=$GPUMESH_SETUP_DIR
+attempt=$(resolve "$GPUMESH_ATTEMPT_DIR")
+here=$(pwd -P)
+# The job's own copy of its code; empty for a job that runs in place.
+case $here/ in "$attempt"/code/*) copy=$attempt/code ;; *) copy= ;; esac
+checkpoint=$(resolve "${GPUMESH_CHECKPOINT_DIR:-/dev/null}")
+[ "$checkpoint" != "$here" ] || checkpoint=
+
+# Adds the files and variables that the words on stdin name to the inputs, and those that these files name in turn.
+# Comments and the targets of redirections are no inputs.
 # $1: the folder of relative paths; $2: "folders" if the words may name folders too
-note() {
-  before=
-  tr -s ' \t\r\n"=,;:()<>|&'"'][" '\n' | while IFS= read -r word; do
-    last=$before before=$word word=${word#-[rc]}
-    case $word in
-      '$'*/*)
-        name=${word%%/*} name=${name#'$'} name=${name#'{'} name=${name%'}'}
-        case $name in '' | [0-9]* | *[!A-Za-z0-9_]*) continue ;; esac
-        eval "word=\${$name-}/\${word#*/}"
+note() (
+  word= base=$1 IFS=
+  { sed '/^ *#/d; s/ [12]*>>* *[^ ;&$]*/ /g' && echo; } | tr -s ' \t\r\n"=,;:()<>|&'"'][" '\n' | while last=$word && IFS= read -r word; do
+    case $word in -[rce]?*) last=${word%"${word#??}"} word=${word#??} ;; '~/'*) word=${HOME-}/${word#??} ;; esac
+    case $word in *'$'*) word=$(expand "$word") ;; esac
+    case $word in '' | -* | "$link" | "$link"/*) continue ;; /*) at= ;; *) at=$base/ ;; esac
+    if [ "$last" = cd ]; then
+      [ ! -d "$at$word" ] || base=$at$word
+    else
+      for path in "$at"$word; do note_path "$path" "$2"; done
+    fi
+  done
+)
+
+# Adds path $1, which `note` made of $word after the word $last.
+note_path() {
+  if [ -f "$1" ]; then
+    file=$(resolve "${1%/*}/")/${1##*/}
+    ! grep -qxF -- "$file" "$work/files" || return
+    printf '%s\n' "$file" >>"$work/files"
+    case $file in *.md | *.rst | "${checkpoint:-//}"/*) kind=stamp ;; *) kind=key ;; esac
+    sha256sum <"$1" | cover $kind "${file#"$here"/}"
+    case $last:$1 in
+      *.txt | *.in | -[rc]:* | --requirement:*)
+        # pip finds nested lists beside the file, and packages in the working directory.
+        note "${1%/*}" folders <"$1"
+        [ "${1%/*}" = . ] || note . folders <"$1"
         ;;
-      '' | -* | *.md | *.rst) continue ;;
+      *.yml | *.yaml | *.toml) note "${1%/*}" "" <"$1" ;;
+      *.sh) note "$base" "" <"$1"; note "${1%/*}" "" <"$1" ;;
     esac
-    case $word in /*) at= ;; *) at=$1/ ;; esac
-    for path in "$at"$word; do
-      if [ -f "$path" ] && ! grep -qxF -- "$path" "$known"; then
-        printf '%s\n' "$path" >>"$known"
-        sha256sum <"$path" >>"$read"
-        case $path in
-          *.txt | *.in) note "${path%/*}" folders <"$path" ;;
-          *.yml | *.yaml | *.toml | *.sh) note "${path%/*}" "" <"$path" ;;
-        esac
-      elif [ "$2" = folders ] && [ -d "$path" ]; then
-        # An editable package is read when the job runs, and a word without a slash is the name of a package.
-        case $last in -e | --editable) continue ;; esac
-        case $word in . | .. | */*) contents "$path" >>"$read" ;; esac
-      fi
-    done
+  elif [ -d "$1" ]; then
+    case $last:$2:$word in
+      -e:* | --editable:*) note_folder stamp "$1" ;;
+      *:folders:. | *:folders:.. | *:folders:*[!/]*/* | *:folders:/?*) note_folder key "$1" ;;
+      # A word without a slash is more likely the name of a package.
+      *:folders:[!/]*) note_folder stamp "$1" ;;
+    esac
+  fi
+}
+
+# Only the job's own copy is small enough to read it.
+note_folder() (
+  cd -P -- "$2" && [ "$PWD" != "$checkpoint" ] || exit
+  unset IFS
+  case $PWD/ in "$attempt"/*) look=sha256sum output=.git ;; *) look='ls -ln --full-time' output=build ;; esac
+  find . \( -name .git -o -name __pycache__ -o -name $output -o -name '*.egg-info' -o -path ".${checkpoint#"$PWD"}" ! -name . \) \
+    -prune -o -type f -exec $look {} + -o -type l -exec readlink {} \; | sorted | cover "$1" "${2#./}/"
+)
+
+# Prints word $1 with the values of its variables, and adds these to the key.
+expand() {
+  rest=$1
+  while printf %s "${rest%%\$*}" && [ "$rest" != "${rest#*\$}" ]; do
+    rest=${rest#*\$} && rest=${rest#'{'}
+    name=${rest%%[!A-Za-z0-9_]*}
+    rest=${rest#"$name"} && rest=${rest#'}'}
+    note_variable key "$name"
+    printf %s "$(printenv "$name" || echo "\$$name")"
   done
 }
 
-# What the files of a folder contain. Only the job's own copy is small enough to read it.
-contents() (
-  cd -- "$1" || exit
-  case $(pwd -P)/ in "$(cd -- "$GPUMESH_ATTEMPT_DIR" && pwd -P)"/*) look=sha256sum ;; *) look='ls -ln --full-time' ;; esac
-  find . \( -name .git -o -name __pycache__ -o -name build -o -name '*.egg-info' \) -prune \
-    -o -type f -exec $look {} + | sort
-)
+# The job's number and paths differ for each job, and say nothing about the result.
+note_variable() {
+  case $2 in GPUMESH_JOB_ID | SETUP_REFRESH) return ;; esac
+  value=$(printenv "$2") && [ "$value" != "$link" ] || return
+  for own in "${link%/*}" "$GPUMESH_ATTEMPT_DIR" "$attempt"; do
+    while [ "$value" != "${value#*"$own"}" ]; do value=${value%%"$own"*}@${value#*"$own"}; done
+  done
+  printf %s "$value" | cover "$1" "\$$2"
+}
 
-printf '%s\n' "$line" | note . folders
-echo pyproject.toml setup.py setup.cfg uv.lock poetry.lock pdm.lock Pipfile Pipfile.lock environment.yml | note . ""
-python=$(python3 -c 'import sys; print(sys.version, sys.prefix)' 2>/dev/null)
-key=$({ printf '%s\n' "$results" "$image" "$line" "$python" && cat "$read"; } | sha256sum | cut -c 1-32)
+# Adds stdin to the inputs of kind $1, under the name $2.
+cover() {
+  printf '%s %s\n' "$2" "$(digest)" >>"$work/$1"
+  printf '%s\n' "$2" >>"$work/covered"
+}
 
-folder=$results/$key
-mkdir -p "$folder" || exit
-exec 9>"$folder/lock"
-flock -n 9 || { echo "waits for another job that sets up the same on this node" >&2 && flock 9; } || exit
-ln -sfn "$folder/env" "$GPUMESH_ATTEMPT_DIR/setup" || exit
-if [ -e "$folder/done" ]; then
-  echo "job $(cat "$folder/done") has set up the same on this node"
-  touch "$folder/done"
-  exit 0
-fi
-rm -rf "$folder/env"
+note_inputs() {
+  printf '%s\n' "$text" | note . folders
+  echo pyproject.toml setup.py setup.cfg uv.lock poetry.lock pdm.lock Pipfile Pipfile.lock environment.yml | note . ""
+  # These install the project itself as an editable package.
+  case $text in *'uv sync'* | *'poetry install'*) note_folder stamp . ;; esac
+  for name in $(printf '%s\n' $variables | grep -xE "$BUILD_VARIABLES"); do note_variable key "$name"; done
+  for name in $variables; do note_variable stamp "$name"; done
+}
 
-own=$GPUMESH_SETUP_DIR
-export GPUMESH_SETUP_DIR="$folder/env" PATH="$folder/env/bin:$PATH"
-if [ "${CONDA_PREFIX-}" = "$own" ]; then
-  export CONDA_PREFIX="$GPUMESH_SETUP_DIR"
-else
-  # The environment contains all packages that Python finds without it.
-  env -u PYTHONUSERBASE python3 - "$GPUMESH_SETUP_DIR" <<'PYTHON' || [ -z "$python" ] || exit
+# Makes a venv with all packages that Python finds without it. Here and below, -I keeps the project's files from
+# shadowing Python's modules.
+make_venv() {
+  env -u PYTHONUSERBASE python3 -I - "$env" <<'PYTHON' || return
 import os, site, sys, sysconfig, venv
 folder = sys.argv[1]
 venv.EnvBuilder(system_site_packages=True, symlinks=True).create(folder)
-others = [site.getusersitepackages()] if site.ENABLE_USER_SITE else []
+has_user_site = sys.base_prefix in site.PREFIXES and not os.environ.get("PYTHONNOUSERSITE")
+others = [site.getusersitepackages()] if has_user_site else []
 if sys.prefix != sys.base_prefix:
     others = [sysconfig.get_path("purelib"), sysconfig.get_path("platlib"), *others]
 packages = os.path.join(folder, "lib", "python%d.%d" % sys.version_info[:2], "site-packages")
 with open(os.path.join(packages, "node.pth"), "w") as file:
     file.writelines(path + "\n" for path in others if os.path.isdir(path))
 PYTHON
-  export VIRTUAL_ENV="$GPUMESH_SETUP_DIR" PYTHONUSERBASE="$GPUMESH_SETUP_DIR"
-  export UV_PROJECT_ENVIRONMENT="$GPUMESH_SETUP_DIR"
   # ensurepip takes seconds, and Debian has it in a package of its own.
-  if [ -n "$python" ] && python3 -c 'import pip' 2>/dev/null; then
+  if "$env/bin/python3" -I -c 'import pip' 2>/dev/null; then
     for name in pip pip3; do
-      printf '#!/bin/sh\nexec "%s/bin/python3" -m pip "$@"\n' "$GPUMESH_SETUP_DIR" >"$GPUMESH_SETUP_DIR/bin/$name"
-      chmod +x "$GPUMESH_SETUP_DIR/bin/$name"
+      printf '#!/bin/sh\nexec "%s/bin/python3" -I -m pip "$@"\n' "$env" >"$env/bin/$name"
+      chmod +x "$env/bin/$name"
     done
-  elif [ -n "$python" ]; then
-    python3 -m ensurepip --default-pip >/dev/null 2>&1
+  else
+    "$env/bin/python3" -I -m ensurepip --default-pip >/dev/null 2>&1 || :
   fi
-fi
+}
 
-PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_INPUT=1 "$@" 9>&-
-code=$?
-if [ "$code" != 0 ]; then
-  rm -rf "$folder/env"
-  exit "$code"
-fi
-mkdir -p "$folder/env" || exit
+# Runs the command in the environment $env, which may not exist yet.
+run() (
+  ln -sfn "$env" "$GPUMESH_ATTEMPT_DIR/setup" || exit
+  if [ "${CONDA_PREFIX-}" = "$link" ]; then
+    export CONDA_PREFIX="$env"
+  else
+    [ -d "$env" ] || if [ -n "$python" ]; then make_venv; else mkdir "$env"; fi || exit
+    export VIRTUAL_ENV="$env" PYTHONUSERBASE="$env" UV_PROJECT_ENVIRONMENT="$env"
+  fi
+  GPUMESH_SETUP_DIR=$env PATH=$env/bin:$PATH PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_INPUT=1 "$@" 9>&-
+  code=$?
+  mkdir -p "$env" && relocate_editables && exit "$code"
+)
 
-# An editable package is in this attempt's folder. Each later job has it in its own.
-find "$folder/env" \( -name '*.pth' -o -name '__editable__*.py' \) -type f | while IFS= read -r file; do
-  grep -qF -- "$GPUMESH_ATTEMPT_DIR/" "$file" || continue
-  python3 - "$file" "$GPUMESH_ATTEMPT_DIR" <<'PYTHON' || exit
+# An editable package is in this attempt's folder. Each other job has it in its own.
+relocate_editables() {
+  find "$env" \( -name '*.pth' -o -name '__editable__*.py' \) -type f | while IFS= read -r file; do
+    for own in "$attempt" "$GPUMESH_ATTEMPT_DIR"; do
+      grep -qF -- "$own/" "$file" || continue
+      python3 -I -S - "$file" "$own" <<'PYTHON' || exit
 import sys
 path, attempt = sys.argv[1:]
 with open(path) as file:
     lines = file.read().splitlines()
 place = "__import__('os').environ['GPUMESH_ATTEMPT_DIR']"
 if path.endswith(".pth"):
-    lines = [
+    lines = dict.fromkeys(
         "import sys; sys.path.append(%s + %r)" % (place, line[len(attempt):]) if line.startswith(attempt + "/") else line
         for line in lines
-    ]
+    )
 else:
     lines = [line.replace("'" + attempt + "/", place + " + '/") for line in lines]
 with open(path, "w") as file:
     file.write("\n".join(lines) + "\n")
 PYTHON
-done || exit
+    done
+  done
+}
+
+list_copy() { [ -z "$copy" ] || (cd "$copy" && find . "$@" | sorted); }
+
+# Prints lines that change when the command writes to the job's files. A folder that is no copy may be huge.
+list_versions() {
+  if [ -n "$copy" ]; then list_copy ! -type d -exec stat -c '%y %s %a %n' {} +
+  elif [ "$here" = "$attempt" ]; then ls -A | grep -vx setup
+  else find . -maxdepth 2 -exec stat -c '%y %n' {} + 2>/dev/null | sorted
+  fi
+}
+
+# Prints the cached files in whose place the job has its own.
+list_conflicts() { list_copy ! -type d | LC_ALL=C comm -12 - "$folder/built"; }
+
+# Adds the cached files that the job's copy lacks.
+restore_built() {
+  [ -s "$folder/built" ] || return 0
+  list_conflicts | sed 's/[][*?\\]/\\&/g' >"$work/conflicts"
+  tar -xf "$folder/built.tar" -C "$copy" -X "$work/conflicts"
+}
+
+# Caches the files that the command added. Fails if they cannot give another job all that a run would.
+save_built() {
+  list_versions >"$work/versions.now"
+  : >"$folder/built"
+  rm -f "$folder/built.tar"
+  [ -n "$copy" ] || { [ "$(digest <"$work/versions")" = "$(digest <"$work/versions.now")" ]; return; }
+  list_copy | except "$work/names" >"$work/built"
+  # Beside a restored checkpoint, the command may have written files that belong to this job alone.
+  [ -z "$restored" ] || { outside_checkpoint <"$work/built" >"$work/own"; mv "$work/own" "$work/built"; }
+  if [ -s "$work/built" ]; then
+    tar -cf "$folder/built.tar" -C "$copy" --no-recursion -T "$work/built" && cp "$work/built" "$folder/built" || return
+  fi
+  [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
+}
+
+outside_checkpoint() {
+  while IFS= read -r name; do
+    case $copy${name#.} in "${checkpoint:-//}"/*) ;; *) printf '%s\n' "$name" ;; esac
+  done
+}
+
+# Prints why the cached result cannot stand in for a run; nothing if it can.
+explain_rerun() {
+  if [ -n "$opaque" ]; then printf 'the inputs of `%s` cannot be known\n' "$opaque"
+  elif [ ! -e "$folder/stamp" ]; then echo "its changes to the working directory could not be cached"
+  elif [ "$(cat "$folder/stamp")" != "$stamp" ]; then echo "a file or variable has changed"
+  else list_conflicts | outside_checkpoint | sed 's/^\.\//the job has its own /; q'
+  fi
+}
+
+# Fails for a command that cannot run twice, such as a `git clone` into the environment.
+run_on_top() {
+  # `conda create --yes` would first delete the environment, under the jobs that use it.
+  [ ! -d "$env/conda-meta" ] || return
+  run "$@" && restore_built && return
+  echo "gpumesh: the setup failed on top of the last result, and runs from scratch" >&2
+  list_copy ! -path "*$NEWLINE*" | except "$work/names" | while IFS= read -r name; do rm -rf "${copy:?}/$name"; done
+  return 1
+}
+
+run_from_scratch() {
+  env=$(mktemp -u "$folder/env.XXXXXX") || return
+  run "$@" && return
+  code=$?
+  rm -rf "$env"
+  return "$code"
+}
+
+note_inputs
+python=$(python3 -I -c 'import sys; print(sys.version, sys.prefix)' 2>/dev/null)
+key=$({ printf '%s\n' "$results" "$image" "$text" "$python" "${here#"$attempt"}" && sorted "$work/key"; } | digest)
+stamp=$(sorted "$work/stamp" | digest)
+printf '%s\n' "gpumesh: the setup's cache key covers: the command${image:+, the image}, Python$(sorted "$work/covered" | sed 's/^/, /' | tr -d '\n')"
+
+folder=$results/$key
+mkdir -p "$folder" || exit
+exec 9>"$folder/lock"
+flock -n 9 || { echo "waits for another job that sets up the same on this node" >&2 && flock 9; } || exit
+
+# The tasks of an array and the attempts of a job have the same value, and refresh once.
+refreshed=$folder/refreshed.$(printf %s "${SETUP_REFRESH-}" | digest)
+if [ -n "${SETUP_REFRESH-}" ] && [ ! -e "$refreshed" ]; then rm -f "$folder/done" && : >"$refreshed"; fi
+
+env=
+if [ -e "$folder/done" ]; then
+  env=$(readlink "$folder/current")
+  reason=$(explain_rerun)
+  if [ -z "$reason" ]; then
+    echo "job $(cat "$folder/done") has set up the same on this node"
+    touch "$folder/done" "$env"
+    ln -sfn "$env" "$GPUMESH_ATTEMPT_DIR/setup" && restore_built
+    exit
+  fi
+  printf '%s\n' "gpumesh: the setup runs again: $reason"
+fi
+
+rm -f "$folder/done" "$folder/stamp"
+restored=$(ls -A "$checkpoint" 2>/dev/null)
+list_copy >"$work/names"
+list_versions >"$work/versions"
+{ [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
+! save_built || echo "$stamp" >"$folder/stamp"
+touch "$env" && ln -sfn "$env" "$folder/current" || exit
 
 # After a crash of the machine, `done` must not be there without the files.
-sync -f "$folder/env" 2>/dev/null || sync
+sync -f "$env" 2>/dev/null || sync
 echo "$GPUMESH_JOB_ID" >"$folder/done"

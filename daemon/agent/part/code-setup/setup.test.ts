@@ -10,13 +10,16 @@ import {
   writeFileSync,
 } from "node:fs";
 import { once } from "node:events";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { failFast } from "../../../../scheduler/launch/fail-fast.ts";
 import { jobId } from "../../../../scheduler/model/ids.ts";
 import { cleanUp, temporaryFolder } from "../../testing/agent.fixture.ts";
 import { setupsFolder } from "../part-plan.ts";
 import { cleanSetups } from "./clean-setups.ts";
 import { setupFailure, setupWords } from "./setup-words.ts";
+
+type Texts = Readonly<Record<string, string>>;
 
 let home: string;
 let project: string;
@@ -34,13 +37,18 @@ afterEach(cleanUp);
 const results = (): string => join(home, setupsFolder(null));
 
 /** The words and options of a set-up for this attempt. It begins as job `job`. */
-function call(line: string, job = 1) {
+function call(line: string, job = 1, variables: Texts = {}) {
+  const environment = Object.entries(variables).map(([name, value]) => ({ name, value }));
   const attempt = join(home, "jobs", `${job}.1`);
   mkdirSync(attempt, { recursive: true });
   const link = join(attempt, "setup");
-  const [program = "", ...words] = setupWords({}, results(), ["/bin/sh", "-c", line]);
+  const [program = "", ...words] = setupWords({ setup: line, environment }, results(), [
+    "/bin/sh",
+    "-c",
+    failFast(line),
+  ]);
   const own = { GPUMESH_ATTEMPT_DIR: attempt, GPUMESH_SETUP_DIR: link, GPUMESH_JOB_ID: String(job) };
-  const env = { ...own, CONDA_PREFIX: link, PATH: `${link}/bin:/usr/bin:/bin` };
+  const env = { ...own, CONDA_PREFIX: link, PATH: `${link}/bin:/usr/bin:/bin`, ...variables };
   return { program, words, link, options: { cwd: project, env, encoding: "utf8" as const } };
 }
 
@@ -52,14 +60,14 @@ function setUp(line: string, job = 1) {
 const INSTALL = 'cat needs.txt; mkdir -p "$GPUMESH_SETUP_DIR/bin"; echo made >"$GPUMESH_SETUP_DIR/made"';
 
 it("runs again only after a change of its command or of a file that it reads", () => {
-  expect(setUp(INSTALL, 1).stdout).toBe("-r more.txt\n");
+  expect(setUp(INSTALL, 1).stdout).toContain("-r more.txt\n");
   writeFileSync(join(project, "train.py"), "print('changed')");
   const second = setUp(INSTALL, 2);
-  expect(second.stdout).toBe("job 1 has set up the same on this node\n");
+  expect(second.stdout).toContain("job 1 has set up the same on this node\n");
   expect(readFileSync(join(second.link, "made"), "utf8")).toBe("made\n");
   writeFileSync(join(project, "more.txt"), "numbers==2\n");
-  expect(setUp(INSTALL, 3).stdout).toBe("-r more.txt\n");
-  expect(setUp(`${INSTALL}; :`, 4).stdout).toBe("-r more.txt\n");
+  expect(setUp(INSTALL, 3).stdout).toContain("-r more.txt\n");
+  expect(setUp(`${INSTALL}; :`, 4).stdout).toContain("-r more.txt\n");
 });
 
 it("runs again after a change in a folder that it installs", () => {
@@ -67,7 +75,7 @@ it("runs again after a change in a folder that it installs", () => {
   setUp(line, 1);
   expect(setUp(line, 2).stdout).toContain("job 1");
   writeFileSync(join(project, "package/module.py"), "");
-  expect(setUp(line, 3).stdout).toBe("-r more.txt\n");
+  expect(setUp(line, 3).stdout).toContain("-r more.txt\n");
 });
 
 it("leaves nothing that another job would use when it fails or is broken off", async () => {
@@ -113,4 +121,96 @@ it("says what a failed one has said last, and where the rest is", () => {
   expect(setupFailure(jobId(7), exit)).toBe(
     "the set-up of the job's code ended with exit code 1: ERROR: no x==9; all of its output: gpumesh job logs 7 --command setup-1",
   );
+});
+
+/** Sets up a job that has its own copy of these files. */
+function upload(line: string, job: number, files: Texts = {}, variables: Texts = {}) {
+  const { program, words, options, link } = call(line, job, variables);
+  const cwd = join(dirname(link), "code");
+  mkdirSync(join(cwd, "out"), { recursive: true });
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), text);
+  }
+  const env = { ...options.env, GPUMESH_CHECKPOINT_DIR: join(cwd, "out") };
+  const ran = spawnSync(program, words, { ...options, cwd, env });
+  const read = (name: string): string => readFileSync(join(cwd, name), "utf8");
+  return { ...ran, link, read };
+}
+
+it("caches the files that it builds from an editable package, until a source changes", () => {
+  const line = ": -e .; mkdir lib; echo $GPUMESH_JOB_ID >lib/ext.so";
+  const built = ["a", "a", "b", "b"].map((text, job) =>
+    upload(line, job, { "ext.c": text }).read("lib/ext.so"),
+  );
+  expect(built).toEqual(["0\n", "0\n", "2\n", "2\n"]);
+});
+
+it("never lays cached files over a job's own or its restored checkpoint", () => {
+  const line = ": -e .; echo new >out/last; echo more >>notes";
+  upload(line, 1);
+  const resumed = upload(line, 2, { "out/last": "epoch 7" });
+  expect([resumed.read("out/last"), resumed.read("notes")]).toEqual(["epoch 7", "more\n"]);
+  for (const job of [3, 4]) expect(upload(line, job, { notes: "own " }).read("notes")).toBe("own more\n");
+});
+
+it.each([
+  "sh tools/install",
+  "cd conf && cp version ../got",
+  "cp conf/$NAME got",
+  "cp conf/$(echo version) got",
+  "cp -r conf new; cp new/version got",
+  'cp "my version" got',
+])("gives no stale result for: %s", (line) => {
+  for (const job of [1, 2]) {
+    const files = { "tools/install": "cp conf/v* got", "conf/version": `${job}`, "my version": `${job}` };
+    expect(upload(line, job, files, { NAME: "version" }).read("got")).toBe(`${job}`);
+  }
+});
+
+const RECORD = 'mkdir -p "$GPUMESH_SETUP_DIR"; echo $GPUMESH_JOB_ID >>"$GPUMESH_SETUP_DIR/runs"';
+
+it("begins anew for a variable of the build, runs on top for any other, and names them", () => {
+  const jobs = [{}, { LR: "1" }, { LR: "1" }, { CFLAGS: "-O3" }].map((variables, job) =>
+    upload(`cat a.txt; ${RECORD}`, job, { "a.txt": "" }, variables),
+  );
+  expect(jobs.slice(2).map(({ read }) => read("../setup/runs"))).toEqual(["0\n1\n", "3\n"]);
+  expect(jobs[3]?.stdout).toBe(
+    "gpumesh: the setup's cache key covers: the command, Python, $CFLAGS, a.txt\n",
+  );
+});
+
+it("runs from scratch if it cannot run on top of its own result", () => {
+  const files = { install: 'mkdir build && mkdir "$GPUMESH_SETUP_DIR"' };
+  const first = upload("sh install", 1, files);
+  const second = upload("sh install", 2, files);
+  expect(second.stdout).toContain("the inputs of `sh install` cannot be known");
+  expect([second.status, existsSync(first.link)]).toEqual([0, true]);
+});
+
+it("refreshes once for all later jobs, and keeps the old result while a job uses it", async () => {
+  const jobs = [{}, { SETUP_REFRESH: "a" }, { SETUP_REFRESH: "a" }, {}].map((variables, job) =>
+    upload(RECORD, job, {}, variables),
+  );
+  expect(jobs.map(({ read }) => read("../setup/runs"))).toEqual(["0\n", "1\n", "1\n", "1\n"]);
+  const link = join(home, "jobs/0.1/setup");
+  const old = realpathSync(link);
+  for (const isUsed of [true, false]) {
+    if (!isUsed) rmSync(link);
+    utimesSync(old, 0, 0);
+    await cleanSetups(home);
+    expect(existsSync(old)).toBe(isUsed);
+  }
+});
+
+it.each(["cat absent\necho done", "cat absent && true\necho done"])("fails at any line of %j", (line) => {
+  expect([1, 2].map((job) => upload(line, job).status)).toEqual([1, 1]);
+});
+
+it("makes its venv in a project whose files have the names of Python's modules", () => {
+  const files = Object.fromEntries(
+    ["venv", "logging", "pip"].map((name) => [`${name}.py`, "raise SystemExit(9)"]),
+  );
+  const ran = upload("true", 1, files, { CONDA_PREFIX: "", PYTHONPATH: "." });
+  expect(ran.read("../setup/pyvenv.cfg")).toContain("include-system-site-packages = true");
 });
