@@ -11,10 +11,11 @@ import { CallError } from "./call-error.ts";
 
 /** Voters of an older format do not know the command, and nodes would start jobs without their data. */
 const DATA_FORMAT = 2;
+const FILE_BYTES_FORMAT = 3;
 
 export async function setDataSet(
   context: ApiContext,
-  { requestId, name, content: asked, files }: SetDataSetRequest__Output,
+  { requestId, name, content: asked, files, fileBytes }: SetDataSetRequest__Output,
   by: string,
 ): Promise<SetDataSetReply> {
   checkRequestId(requestId);
@@ -26,7 +27,8 @@ export async function setDataSet(
       "the content of the data set is not what PutContent returned",
     );
   const view = (await freshStore(context)).view();
-  if ((view.mesh?.format ?? 0) < DATA_FORMAT)
+  const format = view.mesh?.format ?? 0;
+  if (format < DATA_FORMAT)
     throw new CallError(
       status.FAILED_PRECONDITION,
       "some nodes run an older gpumesh, which has no data sets: upgrade them first",
@@ -34,7 +36,8 @@ export async function setDataSet(
   const known = view.mesh?.dataSets?.map((one) => one.name) ?? [];
   if (code === undefined && !known.includes(name) && view.answerTo(requestId) === null)
     throw new CallError(status.NOT_FOUND, unknownName("data set", name, known));
-  const content = code === undefined ? null : { ...code, files };
+  const size = fileBytes !== undefined && format >= FILE_BYTES_FORMAT && { fileBytes };
+  const content = code === undefined ? null : { ...code, files, ...size };
   const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by } as const;
   await resultOf(storeOf(context).propose(command));
   return {};
@@ -48,8 +51,8 @@ export async function listDataSets(
   const readers = readersOfData(view);
   const dataSets = view.mesh?.dataSets ?? [];
   return {
-    dataSets: dataSets.map(({ name, files, bytes, putBy, putAt, nodes }) => {
-      const facts = { name, files, bytes, putBy, putAtMs: putAt };
+    dataSets: dataSets.map(({ name, files, bytes, fileBytes, putBy, putAt, nodes }) => {
+      const facts = { name, files, bytes: fileBytes ?? bytes, putBy, putAtMs: putAt };
       return { ...facts, nodes: [...nodes], jobs: [...(readers.get(name) ?? [])] };
     }),
   };

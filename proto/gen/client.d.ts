@@ -1036,6 +1036,9 @@ interface ListAuditReply__Output {
 interface DataSet__Output {
   'name': (string);
   'files': (number);
+  /**
+   * The size of its files; that of their tar file if it was put without `file_bytes`.
+   */
   'bytes': (number);
   'putBy': (string);
   'putAtMs': (number);
@@ -1626,9 +1629,11 @@ interface DataCalls {
    *
    * @param content the folder as a tar file, from `putContent`; null removes the data set
    * @param options.files how many files it has, for people
+   * @param options.fileBytes the size of those files together
    */
   setDataSet(name: string, content: Content__Output | null, options?: {
     readonly files?: number;
+    readonly fileBytes?: number;
     readonly requestId?: string;
   }): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;

@@ -4,6 +4,8 @@ import type { Code, JobData } from "./job/job.ts";
 export interface DataSet extends Code {
   readonly name: string;
   readonly files: number;
+  /** The size of the files, whereas `bytes` is that of their tar file. Only from format 3 on. */
+  readonly fileBytes?: number;
   readonly putBy: string;
   /** Unix ms. */
   readonly putAt: number;
@@ -16,7 +18,7 @@ export interface SetDataSet {
   readonly requestId: string;
   readonly name: string;
   /** Null removes the data set. */
-  readonly content: (Code & Pick<DataSet, "files">) | null;
+  readonly content: (Code & Pick<DataSet, "files" | "fileBytes">) | null;
   readonly by: string;
 }
 

@@ -11,19 +11,26 @@ export interface DataCalls {
    *
    * @param content the folder as a tar file, from `putContent`; null removes the data set
    * @param options.files how many files it has, for people
+   * @param options.fileBytes the size of those files together
    */
   setDataSet(
     name: string,
     content: Content__Output | null,
-    options?: { readonly files?: number; readonly requestId?: string },
+    options?: { readonly files?: number; readonly fileBytes?: number; readonly requestId?: string },
   ): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;
 }
 
 export function dataCalls(connection: Connection): DataCalls {
   return {
-    async setDataSet(name, content, { files = 0, requestId = randomUUID() } = {}) {
-      const request = { requestId, name, files, ...(content && { content }) };
+    async setDataSet(name, content, { files = 0, fileBytes, requestId = randomUUID() } = {}) {
+      const request = {
+        requestId,
+        name,
+        files,
+        ...(fileBytes !== undefined && { fileBytes }),
+        ...(content && { content }),
+      };
       await connection.unary((api, call, done) => api.setDataSet(request, call, done));
     },
     async dataSets() {

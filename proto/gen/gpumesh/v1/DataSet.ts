@@ -5,6 +5,9 @@ import type { Long } from '@grpc/proto-loader';
 export interface DataSet {
   'name'?: (string);
   'files'?: (number | string | Long);
+  /**
+   * The size of its files; that of their tar file if it was put without `file_bytes`.
+   */
   'bytes'?: (number | string | Long);
   'putBy'?: (string);
   'putAtMs'?: (number | string | Long);
@@ -21,6 +24,9 @@ export interface DataSet {
 export interface DataSet__Output {
   'name': (string);
   'files': (number);
+  /**
+   * The size of its files; that of their tar file if it was put without `file_bytes`.
+   */
   'bytes': (number);
   'putBy': (string);
   'putAtMs': (number);

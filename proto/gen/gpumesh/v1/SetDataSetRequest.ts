@@ -20,6 +20,11 @@ export interface SetDataSetRequest {
    * How many files it has, for people.
    */
   'files'?: (number | string | Long);
+  /**
+   * The size of those files together.
+   */
+  'fileBytes'?: (number | string | Long);
+  '_fileBytes'?: "fileBytes";
 }
 
 export interface SetDataSetRequest__Output {
@@ -39,4 +44,9 @@ export interface SetDataSetRequest__Output {
    * How many files it has, for people.
    */
   'files': (number);
+  /**
+   * The size of those files together.
+   */
+  'fileBytes'?: (number);
+  '_fileBytes'?: "fileBytes";
 }
