@@ -4,10 +4,10 @@ import type { Command } from "commander";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { bytesText } from "../output/bytes.ts";
-import { Progress } from "../output/progress.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
 import { namePattern, nameAllowed } from "../../scheduler/model/text/resource-name.ts";
+import { FOLLOW_LINKS_HELP } from "./submit/common-options.ts";
 
 const JOBS_SHOWN = 4;
 
@@ -21,35 +21,25 @@ export function addDataCommands(program: Command, bind: Bind): void {
     .command("put")
     .description("store a folder, or a new version of it; only what has changed is sent")
     .argument("<name>", "the name by which job files refer to it")
-    .argument("<folder>", "a folder of this machine; .gpumeshignore says what to leave out");
-  bind(put, async (cli, options, [name = "", given = ""]) => {
+    .argument("<folder>", "a folder of this machine; .gpumeshignore says what to leave out")
+    .option("--follow-links", FOLLOW_LINKS_HELP);
+  bind<{ readonly followLinks?: true }>(put, async (cli, options, [name = "", given = ""]) => {
     if (!namePattern.test(name))
       throw new CliError(`${JSON.stringify(name)} cannot be the name: give ${nameAllowed}`, EXIT.usage);
     const folder = resolve(given);
     if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw new CliError(`${folder} is not a folder of this machine`, EXIT.usage);
     return withMesh(cli, options, async (mesh) => {
-      const { allFilesOf } = await import("./submit/code/files-of-folder.ts");
-      const { packFolder } = await import("./submit/code/pack-folder.ts");
-      const files = await allFilesOf(folder);
-      if (files.length === 0) throw new CliError(`${folder} has no files; nothing was changed`, EXIT.failed);
-      const bytes = files.reduce((sum, { size }) => sum + size, 0);
-      const progress = new Progress(cli, `storing ${name}`, bytes);
-      const before = { bytes: 0, sentBytes: 0 };
-      const content = await mesh
-        .putContent(
-          () => packFolder(folder, files, { readableByAll: true }),
-          (now) => {
-            const sent = now.sentBytes - before.sentBytes;
-            progress.skip(now.bytes - before.bytes - sent);
-            progress.add(sent);
-            Object.assign(before, now);
-          },
-        )
-        .finally(() => progress.end());
-      await mesh.setDataSet(name, content, { files: files.length });
-      const sent = before.sentBytes === 0 ? "nothing had changed" : `sent ${bytesText(before.sentBytes)}`;
-      note(cli, `${name} has ${files.length} files, ${bytesText(bytes)}: ${sent}`);
+      const { filesOfFolder } = await import("./submit/code/files-of-folder.ts");
+      const { storeFolder } = await import("./submit/code/store-folder.ts");
+      const listing = filesOfFolder(folder, { isDataSet: true, followLinks: options.followLinks === true });
+      if (listing.files.every(({ type }) => type === "directory"))
+        throw new CliError(`${folder} has no files; nothing was changed`, EXIT.failed);
+      const { content, fileCount, amount, sent } = await storeFolder(cli, mesh, folder, listing, {
+        readableByAll: true,
+      });
+      await mesh.setDataSet(name, content, { files: fileCount, fileBytes: listing.bytes });
+      note(cli, `${name} has ${amount}: ${sent ?? "nothing had changed"}`);
       note(cli, `To read it, a job file has: data: [{ name: ${name}, path: /data }]`);
       await present(cli, options, { name, ...content }, () => "");
       return EXIT.ok;

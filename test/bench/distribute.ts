@@ -83,7 +83,7 @@ async function put(
   mesh: TestMesh,
   folder: string,
 ): Promise<{ readonly stored: StoredContent; readonly sentBytes: number }> {
-  const listed = await filesOfFolder(folder);
+  const listed = filesOfFolder(folder).files;
   let sentBytes = 0;
   const stored = await mesh.client.putContent(
     () => packFolder(folder, listed),

@@ -25,7 +25,8 @@ const gpumesh = (...words: readonly string[]) =>
 
 it("a data set that was put once is on every node of each job that names it, and cannot be changed", async () => {
   const { stderr } = await gpumesh("data", "put", "digits", folder);
-  expect(stderr).toContain("digits has 1 files, 2 bytes: sent");
+  expect(stderr).toContain("digits has 1 file, 2 bytes: sent");
+  expect(await mesh.client.dataSets()).toMatchObject([{ files: 1, bytes: 2 }]);
   const commandLine = "cat $GPUMESH_DATA_digits/train/one; touch $GPUMESH_DATA_digits/new || echo read-only";
   const job = {
     ...oneSlot,

@@ -10,6 +10,8 @@ import { describeEnd } from "./describe-job.ts";
 import { printFaults } from "../submit/job-file.ts";
 import { withCallerValues } from "../submit/common-options.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "../submit/job-options.ts";
+import { notePlace, requestFromOptions, startingPlace } from "../submit/code/starting-place.ts";
+import { withPlace } from "../submit/over-file.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import { spanOf } from "../time-flags.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
@@ -35,17 +37,24 @@ export function addShellCommand(program: Command, bind: Bind): void {
     if (idleMs === 0 || idleMs > idleMsMax)
       throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
     const customToolkitSettings = { commandLine: KEEP_PLACE };
-    const jobFile = JSON.stringify({
+    const { workdir: _, ...others } = withCallerValues(cli, options);
+    const document = {
       name: "shell",
       onNodeLost: "fail",
       hangAfter: "never",
-      ...jobProperties(withCallerValues(cli, options)),
+      ...jobProperties(others),
       customToolkitSettings,
-    });
+    };
     return withMesh(cli, options, async (mesh) => {
-      const submitted = await mesh.submit(jobFile, { secrets: await ownSecrets(cli, jobFile) });
+      const place = await startingPlace(cli, mesh, requestFromOptions(options, ""));
+      const jobFile = JSON.stringify(withPlace(document, place));
+      const submitted = await mesh.submit(jobFile, {
+        secrets: await ownSecrets(cli, jobFile),
+        ...(place.kind === "copy" && { code: place.code }),
+      });
       if (submitted.kind === "faults")
         return printFaults(cli, { output: "table" }, { faults: faultsOfOptions(submitted.faults, options) });
+      notePlace(cli, place);
       return (await begun(cli, mesh, submitted.jobId))
         ? use(cli, mesh, submitted.jobId, idleMs)
         : EXIT.interrupted;

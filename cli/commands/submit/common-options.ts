@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { Option, type Command } from "commander";
 import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
 import { PRIORITIES, type NamedValue, type Priority } from "../../../scheduler/model/job/job.ts";
@@ -10,6 +11,7 @@ export interface CommonFlags {
   readonly workspace?: string;
   readonly priority?: Priority;
   readonly env?: readonly string[];
+  readonly setupRefresh?: true;
   readonly after?: readonly string[];
 }
 
@@ -20,6 +22,8 @@ export interface ResumeFlags {
   readonly onTimeLimit?: "fail" | "requeue";
   readonly inputsFrom?: readonly string[];
 }
+
+export const FOLLOW_LINKS_HELP = "upload the targets of links that lead out of the folder";
 
 export function addResumeOptions(command: Command): Command {
   return command
@@ -56,6 +60,7 @@ export function addCommonOptions(command: Command): Command {
       "an environment variable for the command, or NAME alone for your value; may be repeated",
       another,
     )
+    .option("--setup-refresh", "run the setup from scratch, even on nodes that have cached its result")
     .option(
       "--after <job>",
       "begin once this job has succeeded, or with after:12 has ended; may be repeated",
@@ -97,8 +102,11 @@ export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli
   return env === undefined ? flags : { ...flags, env };
 }
 
-export function variablesOfOptions({ env = [] }: CommonFlags): readonly NamedValue[] {
-  return env.map((pair) => {
+/** A node runs a setup again once for each value, so all jobs of one call have the same. */
+const SETUP_REFRESH = `SETUP_REFRESH=${randomUUID()}`;
+
+export function variablesOfOptions({ env = [], setupRefresh }: CommonFlags): readonly NamedValue[] {
+  return (setupRefresh === true ? [...env, SETUP_REFRESH] : env).map((pair) => {
     const at = pair.indexOf("=");
     if (at < 1) throw new CliError(`--env ${JSON.stringify(pair)}: give NAME=VALUE`, EXIT.usage);
     return { name: pair.slice(0, at), value: pair.slice(at + 1) };

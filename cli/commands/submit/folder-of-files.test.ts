@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { folderOfFiles, textStartingIn } from "./folder-of-files.ts";
+import { commandLineOf } from "./command-line.ts";
+import { namedPaths, textStartingIn } from "./folder-of-files.ts";
 
 let folder: string;
 beforeAll(() => {
@@ -22,6 +23,8 @@ it.each([
   [`python3 "t me.py"`, true],
   [String.raw`python3 t\ me.py`, true],
   [String.raw`cat 'it'\''s'`, true],
+  ["bash -lc 'python3 train.py'", true],
+  ["python3 -um train", true],
   ["hostname", false],
   ["A=1 hostname", false],
   ["python3 other.py", false],
@@ -30,14 +33,14 @@ it.each([
   [`echo ${"x".repeat(5_000)}`, false],
   ["", false],
 ])("knows whether a command must start in the folder of its files: %s", (line, isNeeded) => {
-  const found = isNeeded ? folder : undefined;
-  expect(folderOfFiles([line], folder)).toBe(found);
+  expect(namedPaths(line, folder)).toHaveLength(isNeeded ? 1 : 0);
 });
 
 it("takes several words as they are", () => {
-  expect(folderOfFiles(["python3", "t me.py"], folder)).toBe(folder);
-  expect(folderOfFiles(["cat", "it's"], folder)).toBe(folder);
-  expect(folderOfFiles(["python3", "-m", "mod"], folder)).toBeUndefined();
+  expect(namedPaths(commandLineOf(["python3", "t me.py", "it's", "-m", "mod"]), folder)).toEqual([
+    "t me.py",
+    "it's",
+  ]);
 });
 
 it.each([

@@ -1,26 +1,32 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { quoteWord } from "../../../scheduler/launch/shell.ts";
-import { commandLineOf } from "./command-line.ts";
 
 /**
- * Returns the folder if the command names files in it by relative paths, as `python3 train.py` does. A node without
- * that folder cannot run such a command.
+ * The existing paths that a command line names: relative to the folder, as in `python3 train.py`, or absolute and in it.
  */
-export function folderOfFiles(words: readonly string[], folder: string): string | undefined {
-  const [program = "", ...others] = wordsOf(commandLineOf(words));
+export function namedPaths(line: string, folder: string): readonly string[] {
+  const [program = "", ...others] = wordsOf(line);
+  const valuesAfter = (option: RegExp): readonly string[] =>
+    others.filter((_, nth) => option.test(others[nth - 1] ?? ""));
   // A program without a slash is looked up in PATH. A path may follow an option's name, as in --config=a.yaml.
   const paths = [...(program.includes("/") ? [program] : []), ...others].flatMap((word) => [
     word,
     word.slice(word.indexOf("=") + 1),
   ]);
-  const isHere = (path: string): boolean =>
-    path !== "" && !path.startsWith("/") && existsSync(join(folder, path));
   // Python looks for the module of `-m` in the working directory first.
-  const modules = others
-    .filter((_, nth) => others[nth - 1] === "-m")
-    .map((name) => name.replaceAll(".", "/"));
-  return [...paths, ...modules.flatMap((path) => [path, `${path}.py`])].some(isHere) ? folder : undefined;
+  const modules = valuesAfter(/^-[a-zA-Z]?m$/)
+    .map((name) => name.replaceAll(".", "/"))
+    .flatMap((path) => [path, `${path}.py`]);
+  const inScripts = program.endsWith("sh")
+    ? valuesAfter(/^-[a-z]*c$/).flatMap((script) => namedPaths(script, folder))
+    : [];
+  return [...new Set([...paths, ...modules, ...inScripts])].filter(
+    (path) =>
+      path !== "" &&
+      (!path.startsWith("/") || path.startsWith(`${folder}/`)) &&
+      existsSync(resolve(folder, path)),
+  );
 }
 
 /** The first word of each command in a shell command line. */

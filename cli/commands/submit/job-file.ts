@@ -10,6 +10,7 @@ import { noteEnvironment } from "./code/python-environment.ts";
 import {
   addCommonOptions,
   addResumeOptions,
+  FOLLOW_LINKS_HELP,
   withCallerValues,
   type CommonFlags,
   type ResumeFlags,
@@ -52,8 +53,9 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     .option("--upload", "the same for the working directory")
     .option(
       "--no-upload",
-      "never upload (default: as run does, if the file has command, checkpoint or inputsFrom)",
-    );
+      "never upload (default: as run does, if the file has command, setup, checkpoint or inputsFrom)",
+    )
+    .option("--follow-links", FOLLOW_LINKS_HELP);
   bind<FileOption & SubmitFlags>(addResumeOptions(addCommonOptions(submit)), async (cli, options, words) => {
     const paths = options.file === undefined ? words : [options.file, ...words];
     const [only, ...others] = paths;

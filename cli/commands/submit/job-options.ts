@@ -5,6 +5,7 @@ import {
   addCommonOptions,
   another,
   commonProperties,
+  FOLLOW_LINKS_HELP,
   variablesOfOptions,
   type CommonFlags,
 } from "./common-options.ts";
@@ -21,6 +22,8 @@ export interface JobFlags extends CommonFlags {
   readonly image?: string;
   /** A path from `filePath`. */
   readonly workdir?: string;
+  readonly upload?: boolean;
+  readonly followLinks?: true;
   readonly setup?: string;
   readonly time?: string;
   readonly secret?: readonly string[];
@@ -43,6 +46,9 @@ export function addJobOptions(command: Command): Command {
     .option("--pool <name>", "run on nodes of this pool")
     .option("--image <name>", "run in a container of this image")
     .option("--workdir <folder>", "start in this folder", (path) => filePath(path))
+    .option("--upload", "give its nodes a copy of the folder, in which the command starts")
+    .option("--no-upload", "never do that (default: when the job needs a folder that a node may lack)")
+    .option("--follow-links", FOLLOW_LINKS_HELP)
     .option("--setup <command>", "first install what the code needs: 'pip install -r requirements.txt'")
     .option("--time <span>", "end the job after this time, e.g. 2h; a job with a limit often starts sooner")
     .option(

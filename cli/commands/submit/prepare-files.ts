@@ -6,19 +6,20 @@ import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { withJobNumbers } from "./after-names.ts";
+import { findFolderNeed } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import type { JobNodes } from "./code/node-folders.ts";
 import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./code/python-environment.ts";
 import { notePlace, startingPlace, type PlaceRequest } from "./code/starting-place.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { filePath } from "./file-path.ts";
-import { folderOfFiles } from "./folder-of-files.ts";
 import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
 
 export interface UploadFlags {
   readonly workdir?: string;
   readonly upload?: boolean;
+  readonly followLinks?: true;
 }
 
 export type Submission = SubmitOptions & { readonly jobFile: string };
@@ -50,7 +51,9 @@ export function filePreparer(
     const numbered = await withJobNumbers(mesh, text, others);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
-      /\b(?:command|checkpoint|inputsFrom|workingDirectory)\b/.test(text) || activeEnvironment(cli) !== null;
+      /\b(?:command|setup|checkpoint|inputsFrom|workingDirectory)\b/.test(text) ||
+      (flags.upload ?? flags.workdir !== undefined) ||
+      activeEnvironment(cli) !== null;
     const file = needsParser ? await parseNative(numbered) : null;
     if (file !== null && "command" in file.written && leavesNodesIdle(file.job))
       note(
@@ -83,7 +86,7 @@ async function parseNative(text: string): Promise<NativeFile | null> {
   return parsed.kind === "job" ? { written: read.value, job: parsed.job } : null;
 }
 
-/** A job file needs the caller's folder only for files that `command` names, a checkpoint directory or inputs. */
+/** A job file needs the caller's folder only for `command`, files that `setup` names, a checkpoint directory or inputs. */
 function placeRequest(file: NativeFile | null, flags: UploadFlags): PlaceRequest {
   const job: Partial<NormalisedJob> = file?.job ?? {};
   const {
@@ -98,24 +101,27 @@ function placeRequest(file: NativeFile | null, flags: UploadFlags): PlaceRequest
     pool,
     ...alternatives.map((patch) => patch["pool"]).filter((name) => typeof name === "string"),
   ];
-  const named =
-    file !== null && "command" in file.written
-      ? folderOfFiles([commandLineIn(file)], process.cwd())
-      : undefined;
-  const folder = flags.workdir ?? named;
   const upload = flags.upload ?? (flags.workdir === undefined ? undefined : true);
+  const need = findFolderNeed({
+    command:
+      file !== null && ("command" in file.written || upload === true) ? commandLineIn(file) : undefined,
+    setup: job.setup,
+    workdir: flags.workdir && filePath(flags.workdir),
+  });
   const request = {
     nodes: { pools, runAs },
-    workdir: folder && filePath(folder),
+    ...need,
+    followLinks: flags.followLinks === true,
     upload,
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom,
     inContainer: job.containerSettings !== undefined,
   };
   if (workingDirectory !== undefined && upload !== true)
-    return { ...request, workdir: workingDirectory, upload: false };
+    return { ...request, workdir: workingDirectory, isGuess: false, upload: false };
   // Such a job starts in an empty folder of its own, into which everything can be restored.
-  if (upload === false && folder === undefined) return { ...request, checkpoint: undefined, inputsFrom: [] };
+  if (upload === false && (need.workdir === undefined || need.isGuess))
+    return { ...request, checkpoint: undefined, inputsFrom: [] };
   return request;
 }
 

@@ -19,9 +19,9 @@ import { describeEnd } from "../job/describe-job.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import { chooseEnvironment, noteEnvironment, usesEnvironment } from "./code/python-environment.ts";
-import { notePlace, startingPlace, type PlaceRequest } from "./code/starting-place.ts";
-import { filePath, shownPath } from "./file-path.ts";
-import { folderOfFiles, textStartingIn } from "./folder-of-files.ts";
+import { notePlace, requestFromOptions, startingPlace } from "./code/starting-place.ts";
+import { shownPath } from "./file-path.ts";
+import { textStartingIn } from "./folder-of-files.ts";
 import { ARRAY_HELP, printFaults } from "./job-file.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
 import { leaveRunning } from "./leave-running.ts";
@@ -37,7 +37,6 @@ export interface RunFlags extends JobFlags, ResumeFlags {
   readonly everyNode?: true;
   readonly retries?: string;
   readonly array?: string;
-  readonly upload?: boolean;
   readonly detach?: true;
 }
 
@@ -60,26 +59,21 @@ export function addRunCommand(program: Command, bind: Bind): void {
       "how often to try again after a failure; a lost node does not count (default: 0)",
     )
     .option("--array <indexes>", ARRAY_HELP)
-    .option("-d, --detach", "print the job's number, and leave it running")
-    .option("--upload", "give its nodes a copy of the folder, in which the command starts")
-    .option(
-      "--no-upload",
-      "never do that (default: when the job needs a folder that its nodes do not share)",
-    );
+    .option("-d, --detach", "print the job's number, and leave it running");
   bind<RunFlags>(addResumeOptions(addJobOptions(command)), async (cli, options, words) => {
     const { workdir: _, ...others } = withCallerValues(cli, options);
     const document = jobDocument(others, words);
     return withMesh(cli, options, async (mesh) => {
-      const request = placeRequest(options, words);
-      const place = await startingPlace(cli, mesh, request);
+      const request = requestFromOptions(options, commandLineOf(words));
+      const isPlain = !request.inContainer && options.setup === undefined;
+      const place = await startingPlace(cli, mesh, { ...request, triesFolder: isPlain });
       const placed = withPlace(document, place);
       const ownFile =
         place.kind === "anywhere" ? textStartingIn(process.cwd(), placed) : JSON.stringify(placed);
       const jobFile = await withJobNumbers(mesh, ownFile);
-      const environment =
-        request.inContainer || options.setup !== undefined
-          ? {}
-          : await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)));
+      const environment = isPlain
+        ? await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)))
+        : {};
       const submitted = await mesh.submit(jobFile, {
         secrets: await ownSecrets(cli, jobFile),
         ...(place.kind === "copy" && { code: place.code }),
@@ -102,20 +96,6 @@ export function addRunCommand(program: Command, bind: Bind): void {
         : attend(cli, mesh, submitted.jobId, options.array);
     });
   });
-}
-
-function placeRequest(flags: RunFlags, words: readonly string[]): PlaceRequest {
-  const { pool = "default", upload, checkpoint, inputsFrom = [], image } = flags;
-  const here = process.cwd();
-  const workdir = flags.workdir ?? (folderOfFiles(words, here) && filePath(here));
-  return {
-    nodes: { pools: [pool], runAs: "" },
-    workdir,
-    upload,
-    checkpoint,
-    inputsFrom,
-    inContainer: image !== undefined,
-  };
 }
 
 /** The native job file for a command line. Throws a usage error for options that cannot be written there. */

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { TestBench } from "../../cli.fixture.ts";
@@ -30,6 +30,10 @@ beforeEach(async () => {
       }),
     FindFolder: ({ request: { path, nodes } }, reply) =>
       reply(null, { lacking: nodes.filter((node) => !mesh.sees(path, node)) }),
+    PutContent: (call) =>
+      void call.on("data", ({ complete }: { complete?: boolean }) =>
+        call.write(complete === true ? { stored: { id: "copy" } } : { wanted: false }),
+      ),
     GetJob: (_, reply) => reply(null, job({ specJson: JSON.stringify(mesh.spec) })),
     SubmitJob: ({ request }, reply) => {
       sent = request;
@@ -166,4 +170,86 @@ it("turns the options of run into properties", async () => {
 it("says that the command of a job file leaves nodes idle", async () => {
   const { stderr } = await bench.run(["job", "submit", "-"], "{command: ls, nodes: 2}");
   expect(stderr).toContain("runs only on the first node");
+});
+
+it("asks for a fresh setup, for a job file too", async () => {
+  await run("--setup make --setup-refresh ls");
+  expect(sent.jobFile).toContain("SETUP_REFRESH");
+  await bench.run(["job", "submit", "--setup-refresh", "-"], "{command: pwd, setup: make}");
+  expect(sentFile()).toMatchObject({
+    command: "pwd",
+    environmentVariables: [{ name: "SETUP_REFRESH" }],
+  });
+});
+
+describe("the working directory", () => {
+  const touch = (path: string): void => writeFileSync(join(project, path), "");
+  const submit = async (words: string, stdin = ""): Promise<string> => {
+    const { exitCode, stderr } = await bench.run(words.split(" "), stdin);
+    expect(exitCode, stderr).toBe(0);
+    return stderr;
+  };
+  beforeEach(() => {
+    vi.spyOn(process, "cwd").mockReturnValue(project);
+    mesh.sees = () => false;
+    touch("t.py");
+  });
+  afterEach(() => {
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+  });
+
+  it.each<[string, string, Partial<typeof mesh>]>([
+    ["has no node", "empty", {}],
+    ["makes machines", "default", { pool: { name: "default", plan: { provider: "azure" } } }],
+    ["has lost nodes", "default", { state: "lost" }],
+    ["has one node among many without it", "default", { sees: (_, node) => node !== "n1" }],
+  ])("is uploaded if the pool %s", async (_, pool, change) => {
+    Object.assign(mesh, { sees: existsSync }, change);
+    await submit(`run -d --pool ${pool} python3 t.py`);
+    expect(sent.code?.id).toBe("copy");
+  });
+
+  it.each([
+    ["run -d make", "Makefile", ""],
+    ["run -d train", "../pyproject.toml", ""],
+    ["run -d python3 -m unittest", "t.py", ""],
+    ["run -d --setup install train", "t.py", ""],
+    ["job submit -", "Makefile", "command: make"],
+    ["job submit -", "r.txt", "{setup: pip install -r r.txt, customToolkitSettings: {commandLine: train}}"],
+  ])("is uploaded for %s beside %s", async (words, file, stdin) => {
+    touch(file);
+    await submit(words, stdin);
+    expect(sent.code?.id).toBe("copy");
+  });
+
+  it("is uploaded for a shell in a project", async () => {
+    touch("Makefile");
+    const shell = bench.start(["shell"]);
+    await expect.poll(shell.stderr, { timeout: 20_000 }).toContain("is submitted");
+    shell.interrupt();
+    await shell.exitCode;
+    expect(sent).toMatchObject({ code: { id: "copy" }, jobFile: expect.stringContaining("shell") as string });
+  });
+
+  it("stays here if it is no project, or the home folder", async () => {
+    expect(await submit("run -d hostname")).toContain("it runs in place");
+    touch("Makefile");
+    vi.stubEnv("HOME", project);
+    expect(await submit("run -d hostname")).toContain("it runs in place");
+  });
+
+  it("stops only a job that names its files if it is too large", async () => {
+    touch("Makefile");
+    truncateSync(join(project, "t.py"), 2 ** 31);
+    expect(await submit("run -d make")).toMatch(/warning: the job gets no copy.*t\.py.*it runs in place/s);
+    expect(await bench.run(["run", "-d", "python3", "t.py"])).toMatchObject({ exitCode: 1 });
+  });
+
+  it("does not hold a script above it, which is named", async () => {
+    touch("../up.py");
+    expect(await submit("run -d python3 ../up.py")).toContain(
+      `names ../up.py, which is outside the copy; to include it, submit from ${bench.folder} and write up.py`,
+    );
+  });
 });

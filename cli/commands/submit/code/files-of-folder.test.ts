@@ -1,25 +1,31 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { filesOfFolder } from "./files-of-folder.ts";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { filesOfFolder, type ListOptions } from "./files-of-folder.ts";
 import { packFolder } from "./pack-folder.ts";
 
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "gpumesh-code-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
+});
 
-function put(path: string, content = path): void {
+function put(path: string, content: string | Buffer = path): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   writeFileSync(join(folder, path), content);
 }
 
-const names = async (): Promise<readonly string[]> => (await filesOfFolder(folder)).map(({ path }) => path);
+const names = (below = "", options: ListOptions = {}): readonly string[] =>
+  filesOfFolder(join(folder, below), options).files.map(({ path }) => path);
+const warnings = (...named: readonly string[]): string =>
+  [...filesOfFolder(folder, { named }).warnings].join("\n");
 
 function git(...words: readonly string[]): void {
   execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@localhost", ...words], {
@@ -29,14 +35,14 @@ function git(...words: readonly string[]): void {
 }
 
 describe("the files of a folder that travel with a job", () => {
-  it("are all files outside a git checkout, except those in .gpumeshignore", async () => {
+  it("are all files outside a git checkout, except those in .gpumeshignore", () => {
     for (const path of ["train.py", "data/big.bin", "data/small.csv", "runs/1/log"]) put(path);
     put(".gpumeshignore", "runs/\n*.bin\n");
     symlinkSync("data/small.csv", join(folder, "link"));
-    expect(await names()).toEqual([".gpumeshignore", "data/small.csv", "link", "train.py"]);
+    expect(names()).toEqual([".gpumeshignore", "data/small.csv", "link", "train.py"]);
   });
 
-  it("are in a git checkout the tracked files and the new ones that git does not ignore", async () => {
+  it("are in a git checkout the tracked files and the new ones that git does not ignore", () => {
     git("init", "-q");
     for (const path of ["train.py", "gone.py", "ignored/x", "new file.py"]) put(path);
     put(".gitignore", "ignored/\n");
@@ -46,30 +52,30 @@ describe("the files of a folder that travel with a job", () => {
     mkdirSync(join(folder, "inner"));
     execFileSync("git", ["init", "-q", "inner"], { cwd: folder });
     put("inner/module.py");
-    expect(await names()).toEqual([".gitignore", "inner/module.py", "new file.py", "train.py"]);
+    expect(names()).toEqual([".gitignore", "inner/module.py", "new file.py", "train.py"]);
   });
 
   it.each([
     ["/etc", "link cannot travel with the job: it leads to /etc, outside the folder"],
     ["../x", "link cannot travel with the job: it leads to ../x, outside the folder"],
-  ])("cannot hold a link to %s", async (target, message) => {
+  ])("cannot hold a link to %s", (target, message) => {
     symlinkSync(target, join(folder, "link"));
-    await expect(filesOfFolder(folder)).rejects.toThrow(message);
+    expect(names).toThrow(message);
   });
 
   it("cannot hold a socket", async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(join(folder, "ipc"), resolve));
     try {
-      await expect(filesOfFolder(folder)).rejects.toThrow(/^ipc cannot travel with the job: it is neither/);
+      expect(names).toThrow(/^ipc cannot travel with the job: it is neither/);
     } finally {
       server.close();
     }
   });
 
-  it("cannot have a name that is not UTF-8", async () => {
+  it("cannot have a name that is not UTF-8", () => {
     writeFileSync(Buffer.concat([Buffer.from(`${folder}/caf`), Buffer.from([0xe9])]), "");
-    await expect(filesOfFolder(folder)).rejects.toThrow("is not valid UTF-8: rename the file");
+    expect(names).toThrow("is not valid UTF-8: rename the file");
   });
 
   it("become a tar file that tar reads, the same each time", async () => {
@@ -77,7 +83,8 @@ describe("the files of a folder that travel with a job", () => {
     put(long, "print(1)");
     put("empty", "");
     symlinkSync("empty", join(folder, "link"));
-    const files = await filesOfFolder(folder);
+    mkdirSync(join(folder, "logs"));
+    const { files } = filesOfFolder(folder);
     const archive = async (): Promise<Buffer> =>
       Buffer.concat(await Readable.from(packFolder(folder, files)).toArray());
     const packed = await archive();
@@ -85,7 +92,119 @@ describe("the files of a folder that travel with a job", () => {
     const copy = join(folder, "copy");
     mkdirSync(copy);
     execFileSync("tar", ["-x", "-C", copy], { input: packed });
+    expect(readdirSync(join(copy, "logs"))).toEqual([]);
     expect(execFileSync("cat", [join(copy, long)]).toString()).toBe("print(1)");
     expect(execFileSync("readlink", [join(copy, "link")]).toString()).toBe("empty\n");
+  });
+});
+
+describe("a checkout", () => {
+  beforeEach(() => git("init", "-q"));
+
+  it("may have a submodule that was never fetched", () => {
+    git("update-index", "--add", "--cacheinfo", `160000,${"1".repeat(40)},lib`);
+    mkdirSync(join(folder, "lib"));
+    expect(names()).toEqual(["lib"]);
+    expect(warnings()).toContain("the submodule lib is empty");
+  });
+
+  it("is taken as it is on the disk", () => {
+    for (const path of ["file/x", "link/x", "folder"]) put(path);
+    git("add", ".");
+    for (const path of ["file", "link", "folder"]) rmSync(join(folder, path), { recursive: true });
+    for (const path of ["file", "folder/x", "logs/old.log"]) put(path);
+    symlinkSync("folder", join(folder, "link"));
+    put(".git/info/exclude", "*.log");
+    expect(names()).toEqual(["file", "folder/x", "link", "logs"]);
+  });
+
+  it("names the rule that excludes a file of the command, and a line that brings it back", () => {
+    for (const path of ["data/a/small[1]", "data/a/big", "data/b/big"]) put(path);
+    put(".gitignore", ".g*\ndata/\n");
+    const warning = warnings("data/a/small[1]");
+    expect(warning).toContain(`"data/" (${folder}/.gitignore:2)`);
+    put(".gpumeshignore", /add the line (\S+)/.exec(warning)?.[1]);
+    expect([names(), warnings("data/a/small[1]")]).toEqual([["data/a/small[1]"], ""]);
+  });
+
+  it("has no say in a data set", () => {
+    for (const path of ["data/x.bin", "data/sub/y"]) put(path);
+    for (const path of [".gitignore", ".gpumeshignore", "data/sub/.gpumeshignore"]) put(path, "*");
+    expect(names("data", { isDataSet: true })).toEqual(["sub", "x.bin"]);
+  });
+
+  it("of another user is refused with git's advice", () => {
+    vi.stubEnv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1");
+    vi.stubEnv("GIT_CONFIG_GLOBAL", "/dev/null");
+    vi.stubEnv("GIT_CONFIG_NOSYSTEM", "1");
+    expect(names).toThrow(`safe.directory ${folder}`);
+  });
+
+  describe.each([".gitignore", ".gpumeshignore"])("obeys %s", (file) => {
+    it.each([
+      ["a byte order mark and CRLF", "\uFEFFkey\r\n.g*\r\n"],
+      ["CR", "key\r.g*\r"],
+      ["UTF-16", Buffer.from("\uFEFFkey\r\n.g*", "utf16le")],
+      ["a comment in Latin-1", Buffer.from("# clé\nkey\n.g*", "latin1")],
+    ])("with %s", (_, content) => {
+      for (const path of ["key", "t.py"]) put(path);
+      put(file, content);
+      expect(names()).toEqual(["t.py"]);
+    });
+
+    it("or names the line that it cannot read", () => {
+      put(file, Buffer.from("a\nclé\n", "latin1"));
+      expect(names).toThrow(`${file} is not UTF-8 in line 2`);
+    });
+  });
+});
+
+it("warns of white space that keeps a pattern from matching", () => {
+  put(".gpumeshignore", "a \nkey\t\n");
+  expect(warnings()).toMatch(/^"key\\t" .*:2\) has white space/);
+});
+
+describe("a link", () => {
+  beforeEach(() => ["p/..x", "blobs/1"].forEach((path) => put(path)));
+
+  it.each(["..x", "../p/..x", "TOP/p/..x", "TOP/alias/..x"])("to %s stays inside the copy", (text) => {
+    symlinkSync("p", join(folder, "alias"));
+    symlinkSync(text.replace("TOP", folder), join(folder, "p/link"));
+    expect(filesOfFolder(join(folder, "alias")).files[1]).toMatchObject({ path: "link", target: "..x" });
+  });
+
+  it("leads outside by way of another link", () => {
+    symlinkSync(".", join(folder, "p/here"));
+    symlinkSync("here/../blobs", join(folder, "p/link"));
+    expect(() => names("p")).toThrow(/outside the folder; give --follow-links/);
+  });
+
+  it("is followed on request, but not in a circle", () => {
+    symlinkSync("../blobs", join(folder, "p/all"));
+    symlinkSync("../blobs/1", join(folder, "p/model"));
+    expect(filesOfFolder(join(folder, "p"), { followLinks: true }).files.slice(1)).toMatchObject([
+      { type: "file", path: "all/1", size: 7 },
+      { type: "file", path: "model", size: 7 },
+    ]);
+    symlinkSync(".", join(folder, "blobs/again"));
+    expect(() => names("p", { followLinks: true })).toThrow("contains the link itself");
+  });
+});
+
+describe("a file that changes", () => {
+  it.each(["short", "longer than before"])("before it is read is sent whole: %s", async (text) => {
+    put("config.yaml");
+    const { files } = filesOfFolder(folder);
+    put("config.yaml", text);
+    const input = Buffer.concat(await Readable.from(packFolder(folder, files)).toArray());
+    expect(execFileSync("tar", ["-xO"], { input }).toString()).toBe(text);
+  });
+
+  it("while it is read is named", async () => {
+    put("model.pt", Buffer.alloc(8_000_000));
+    const pieces = Readable.from(packFolder(folder, filesOfFolder(folder).files));
+    await expect(pieces.forEach(() => put("model.pt", ""))).rejects.toThrow(
+      "model.pt cannot be read: it changed during the upload",
+    );
   });
 });

@@ -1,147 +1,229 @@
-import { execFile } from "node:child_process";
-import { lstat, readdir, readFile, readlink } from "node:fs/promises";
-import { join, posix, relative, resolve } from "node:path";
-import { promisify } from "node:util";
-import ignore, { type Ignore } from "ignore";
+import { isUtf8 } from "node:buffer";
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+  type Dirent,
+  type Stats,
+} from "node:fs";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { CliError, EXIT } from "../../../exit-code.ts";
+import {
+  enter,
+  findExclusion,
+  IGNORE_FILE,
+  mustSearch,
+  rulesForCode,
+  rulesForData,
+  type Rules,
+} from "./ignore-rules.ts";
 
-/** A file or link in a folder that travels with a job. */
+/** A file, a link or an empty folder of an upload. */
 export interface FolderFile {
+  readonly type: "file" | "symlink" | "directory";
   /** Relative to the folder. */
   readonly path: string;
   readonly size: number;
   readonly mode: number;
-  readonly changedAt: Date;
-  /** Where a symbolic link leads; absent for a file. */
+  /** Where a link leads, relative to its own folder. */
   readonly target?: string;
 }
 
-const IGNORE_FILE = ".gpumeshignore";
-const LIST_BYTES_MAX = 256 * 1024 * 1024;
+export interface ListOptions {
+  readonly isDataSet?: boolean;
+  /** Replaces a link whose target is not in the upload with that target. */
+  readonly followLinks?: boolean;
+  /** Existing paths that the command names. Each one that the copy will lack gets a warning. */
+  readonly named?: readonly string[];
+  /** The listing stops once it has more than this. */
+  readonly bytesMax?: number;
+}
+
+export interface Listing {
+  /** Always in the same order. */
+  readonly files: readonly FolderFile[];
+  readonly bytes: number;
+  readonly warnings: ReadonlySet<string>;
+}
 
 /**
- * The files of a folder that a job needs, sorted. In a git checkout these are the tracked files and the new ones that git
- * does not ignore, elsewhere all. `.gpumeshignore` leaves out more.
+ * Lists everything on the disk below the folder that the ignore rules leave in.
  *
- * @throws CliError for what cannot travel
+ * @throws CliError for an entry that cannot be uploaded
  */
-export async function filesOfFolder(folder: string): Promise<readonly FolderFile[]> {
-  return described(folder, await ignoreRules(folder), await namesFromGit(folder), ofJob);
-}
-
-/** All files of a folder, sorted, except what `.gpumeshignore` leaves out. Git has no say: it often ignores data. */
-export async function allFilesOf(folder: string): Promise<readonly FolderFile[]> {
-  return described(folder, await ignoreRules(folder), null, ofDataSet);
-}
-
-/** What to say about a file that cannot come along. */
-interface Advice {
-  readonly cannot: string;
-  readonly way?: string;
-}
-const ofDataSet: Advice = { cannot: "cannot be in a data set" };
-const ofJob: Advice = {
-  cannot: "cannot travel with the job",
-  way: ", or give --no-upload if the nodes have the folder",
-};
-
-/** @param known null for all files of the folder */
-async function described(
-  folder: string,
-  ignored: Ignore,
-  known: readonly string[] | null,
-  advice: Advice,
-): Promise<readonly FolderFile[]> {
-  const names = known ?? (await namesBelow(folder, "", ignored));
-  const files: FolderFile[] = [];
-  for (const path of [...new Set(names)].toSorted()) {
-    if (ignored.ignores(path)) continue;
-    const file = await describe(folder, path, advice);
-    if (file !== null) files.push(file);
-  }
-  return files;
-}
-
-async function ignoreRules(folder: string): Promise<Ignore> {
-  const text = await readFile(join(folder, IGNORE_FILE), "utf8").catch(() => "");
-  return ignore().add(text);
-}
-
-/** Null outside a git checkout. */
-async function namesFromGit(folder: string): Promise<readonly string[] | null> {
-  const words = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-  const options = {
-    cwd: folder,
-    env: { ...process.env, LC_ALL: "C" },
-    encoding: "buffer",
-    maxBuffer: LIST_BYTES_MAX,
-  } as const;
-  const listed = await promisify(execFile)("git", words, options).catch((error: unknown) => {
-    if (isAbsent(error)) return null;
-    const said = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : String(error);
-    if (said.includes("not a git repository")) return null;
-    throw new CliError(`git cannot list the files of ${folder}: ${said.split("\n", 1)[0]}`, EXIT.failed);
-  });
-  if (listed === null) return null;
-  const names = pathsIn(listed.stdout);
-  const all: string[] = [];
-  for (const name of names) {
-    // A submodule, or another checkout inside this one.
-    const isFolder = (await lstat(join(folder, name)).catch(() => null))?.isDirectory() === true;
-    const inner = isFolder ? ((await namesFromGit(join(folder, name))) ?? []) : [];
-    all.push(...(isFolder ? inner.map((path) => posix.join(name, path)) : [name]));
-  }
-  return all;
-}
-
-function pathsIn(list: Buffer): readonly string[] {
-  const decoder = new TextDecoder("utf-8", { fatal: true });
+export function filesOfFolder(folder: string, options: ListOptions = {}): Listing {
   try {
-    return decoder.decode(list).split("\0").filter(Boolean);
-  } catch {
-    const bad =
-      list
-        .toString("utf8")
-        .split("\0")
-        .find((path) => path.includes("\uFFFD")) ?? "";
-    throw new CliError(`the name of ${bad} is not valid UTF-8: rename the file`, EXIT.failed);
+    return new FolderWalk(join(realpathSync.native(folder), "/"), options).list();
+  } catch (error) {
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+    throw new CliError(`the files of ${folder} cannot be listed: ${error.message}`, EXIT.failed);
   }
 }
 
-async function namesBelow(folder: string, below: string, ignored: Ignore): Promise<readonly string[]> {
-  const entries = await readdir(join(folder, below), { withFileTypes: true, encoding: "buffer" });
-  const names: string[] = [];
-  for (const entry of entries) {
-    const [name = ""] = pathsIn(entry.name);
-    const path = posix.join(below, name);
-    if (!entry.isDirectory()) names.push(path);
-    else if (name !== ".git" && !ignored.ignores(`${path}/`))
-      names.push(...(await namesBelow(folder, path, ignored)));
+/** Paths are absolute, and those of folders end with a slash. */
+class FolderWalk {
+  readonly #root: string;
+  readonly #options: ListOptions;
+  readonly #rules = new Map<string, Rules>();
+  readonly #files: FolderFile[] = [];
+  readonly #warnings = new Set<string>();
+  #bytes = 0;
+
+  constructor(root: string, options: ListOptions) {
+    this.#root = root;
+    this.#options = options;
+    this.#rules.set(root, options.isDataSet === true ? rulesForData(root) : rulesForCode(root));
   }
-  return names;
+
+  list(): Listing {
+    this.#visitFolder(this.#root);
+    const { inherited } = this.#rulesIn(this.#root);
+    if (inherited !== null && this.#files.length === 0)
+      this.#warnings.add(`the copy is empty: the rule ${inherited.rule} excludes the whole folder`);
+    for (const file of new Set([...this.#rules.values()].flatMap(({ ownFiles }) => ownFiles)))
+      for (const warning of file.warnings()) this.#warnings.add(warning);
+    for (const word of this.#options.named ?? []) {
+      const why = this.#whyUnreachable(word);
+      if (why !== null) this.#warnings.add(`the command names ${word}, which ${why}`);
+    }
+    return { files: this.#files, bytes: this.#bytes, warnings: this.#warnings };
+  }
+
+  #visitFolder(folder: string): void {
+    const rules = this.#rulesIn(folder);
+    const before = this.#files.length;
+    const entries = this.#readFolder(folder);
+    if (entries.length === 0 && rules.checkout?.submodules.has(folder) === true)
+      this.#warnings.add(
+        `the submodule ${this.#shown(folder)} is empty; to fetch it: git submodule update --init --recursive`,
+      );
+    for (const entry of entries) {
+      if (this.#bytes > (this.#options.bytesMax ?? Infinity)) return;
+      const path = folder + entry.name.toString();
+      if (path.endsWith("/.git")) continue;
+      if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
+        continue;
+      if (!isUtf8(entry.name))
+        throw new CliError(
+          `the name of ${this.#shown(path)} is not valid UTF-8: rename the file`,
+          EXIT.failed,
+        );
+      const found = lstatSync(path, { throwIfNoEntry: false });
+      if (found !== undefined) this.#visit(path, found, rules);
+    }
+    if (this.#files.length === before && folder !== this.#root && rules.inherited === null)
+      this.#files.push({ type: "directory", path: this.#shown(folder), size: 0, mode: 0o755 });
+  }
+
+  #readFolder(folder: string): readonly Dirent<Buffer>[] {
+    try {
+      const entries = readdirSync(folder, { withFileTypes: true, encoding: "buffer" });
+      return entries.toSorted((one, other) => one.name.compare(other.name));
+    } catch (error) {
+      const why = `cannot be read (${(error as Error).message})`;
+      if (this.#rulesIn(folder).checkout === null) throw this.#refusal(folder, why);
+      // Git too only warns.
+      this.#warnings.add(`${this.#shown(folder)} ${why}, so it is empty in the copy`);
+      return [];
+    }
+  }
+
+  #visit(path: string, found: Stats, rules: Rules): void {
+    if (found.isDirectory()) this.#visitFolder(`${path}/`);
+    else if (found.isSymbolicLink()) this.#visitLink(path, rules);
+    else if (found.isFile()) {
+      this.#files.push({ type: "file", path: this.#shown(path), size: found.size, mode: found.mode });
+      this.#bytes += found.size;
+    }
+    // Git passes over sockets and pipes.
+    else if (rules.checkout === null) throw this.#refusal(path, "is neither a file nor a folder");
+  }
+
+  #visitLink(path: string, rules: Rules): void {
+    const text = readlinkSync(path);
+    const real = resolveLinks(isAbsolute(text) ? text : `${dirname(path)}/${text}`);
+    const exists = existsSync(path);
+    const follows = exists && this.#options.followLinks === true;
+    if (contains(this.#root, real)) {
+      const why = exists ? this.#whyExcluded(real) : null;
+      if (why === null || !follows) {
+        if (why !== null) this.#warnings.add(`${this.#shown(path)} leads to ${text}, which ${why}`);
+        const target = relative(dirname(path), real) || ".";
+        this.#files.push({ type: "symlink", path: this.#shown(path), size: 0, mode: 0o777, target });
+        return;
+      }
+    }
+    if (!exists) throw this.#refusal(path, `leads to ${text}, outside the folder, where there is nothing`);
+    if (!follows)
+      throw this.#refusal(
+        path,
+        `leads to ${text}, outside the folder`,
+        "give --follow-links to copy its target, or ",
+      );
+    const found = statSync(path);
+    if (found.isDirectory()) {
+      if (!mustSearch(rules, `${path}/`)) return;
+      for (let above = dirname(path); above !== "/"; above = dirname(above))
+        if (contains(real, resolveLinks(above)))
+          throw this.#refusal(path, `leads to ${text}, which contains the link itself`);
+    }
+    this.#visit(path, found, rules);
+  }
+
+  #whyUnreachable(word: string): string | null {
+    if (isAbsolute(word))
+      return `is a path of this machine; in the copy it is ${this.#shown(resolveLinks(word))}`;
+    const path = resolve(this.#root, word);
+    if (contains(this.#root, path)) return this.#whyExcluded(path);
+    let common = this.#root;
+    while (!contains(common, path)) common = dirname(common);
+    return `is outside the copy; to include it, submit from ${common} and write ${relative(common, path) || "."}`;
+  }
+
+  #whyExcluded(path: string): string | null {
+    if (contains(path, this.#root)) return null;
+    const rules = this.#rulesIn(join(dirname(path), "/"));
+    const isFolder = lstatSync(path).isDirectory();
+    if (isFolder && mustSearch(rules, `${path}/`)) return null;
+    const exclusion = findExclusion(rules, isFolder ? `${path}/` : path);
+    if (exclusion === null) return null;
+    const pattern = `!/${this.#shown(path).replaceAll(/[\\*?[]| $/g, String.raw`\$&`)}`;
+    const cure = exclusion.byGit
+      ? `add the line ${pattern} to ${this.#root}${IGNORE_FILE}`
+      : "change that rule";
+    return `is excluded by the rule ${exclusion.rule}; to include it, ${cure}`;
+  }
+
+  #rulesIn(folder: string): Rules {
+    const rules = this.#rules.get(folder) ?? enter(this.#rulesIn(join(dirname(folder), "/")), folder);
+    this.#rules.set(folder, rules);
+    return rules;
+  }
+
+  #shown(path: string): string {
+    return relative(this.#root, path) || ".";
+  }
+
+  #refusal(path: string, why: string, cure = ""): CliError {
+    const [cannot, otherwise] =
+      this.#options.isDataSet === true
+        ? ["cannot be in a data set", ""]
+        : ["cannot travel with the job", ", or give --no-upload if the nodes have the folder"];
+    return new CliError(
+      `${this.#shown(path)} ${cannot}: it ${why}; ${cure}put its name into ${IGNORE_FILE}${otherwise}`,
+      EXIT.failed,
+    );
+  }
 }
 
-/** Null for a file that is gone, such as one that git still tracks. */
-async function describe(folder: string, path: string, advice: Advice): Promise<FolderFile | null> {
-  const found = await lstat(join(folder, path)).catch((error: unknown) => {
-    if (isAbsent(error)) return null;
-    throw error;
-  });
-  if (found === null) return null;
-  const { mode, mtime: changedAt } = found;
-  if (found.isFile()) return { path, size: found.size, mode, changedAt };
-  if (!found.isSymbolicLink()) throw refused(path, "is neither a file nor a folder", advice);
-  const target = await readlink(join(folder, path));
-  const leadsTo = relative(folder, resolve(join(folder, path), "..", target));
-  if (target.startsWith("/") || leadsTo.startsWith(".."))
-    throw refused(path, `leads to ${target}, outside the folder`, advice);
-  return { path, size: 0, mode, changedAt, target };
+/** Resolves as much of the path as exists. Only the native call takes `link/..` as the kernel does. */
+function resolveLinks(path: string): string {
+  return existsSync(path) ? realpathSync.native(path) : join(resolveLinks(dirname(path)), basename(path));
 }
 
-function refused(path: string, why: string, { cannot, way = "" }: Advice): CliError {
-  return new CliError(`${path} ${cannot}: it ${why}; put its name into ${IGNORE_FILE}${way}`, EXIT.failed);
-}
-
-function isAbsent(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "ENOENT";
+function contains(folder: string, path: string): boolean {
+  return `${path}/`.startsWith(join(folder, "/"));
 }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod, mkdtemp, rmdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { ApiError } from "../../../client/api-error.ts";
 import type { Mesh } from "../../../client/client.ts";
 
 /** The limit of one FindFolder call. */
@@ -13,32 +14,57 @@ export interface JobNodes {
   readonly runAs: string;
 }
 
-/** Says which of the job's nodes lack the folder; null if none does. In a large pool it asks an even sample. */
+/** The nodes on which a job may run. */
+interface Candidates {
+  /** Those that can be asked. */
+  readonly names: readonly string[];
+  /** Describes others, which cannot be asked; null if there are none. */
+  readonly unknown: string | null;
+}
+
+export async function findCandidates(mesh: Mesh, { pools }: JobNodes): Promise<Candidates> {
+  const lists = await Promise.all([mesh.pools(), mesh.nodes()]).catch((error: unknown) => {
+    // A daemon that is too old for these calls takes no upload either.
+    if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return null;
+    throw error;
+  });
+  if (lists === null) return { names: [], unknown: null };
+  const [allPools, allNodes] = lists;
+  const nodes = allNodes.filter(({ pool }) => pools.includes(pool));
+  const [unknown = null] = [
+    ...allPools
+      .filter(({ name, plan }) => pools.includes(name) && plan !== null)
+      .map(({ name }) => `new machines of pool ${name}`),
+    ...pools
+      .filter((name) => !nodes.some(({ pool }) => pool === name))
+      .map((name) => `future nodes of pool ${name}`),
+    ...nodes.filter(({ state }) => state === "lost").map(({ name }) => `the lost node ${name}`),
+  ];
+  return { names: nodes.filter(({ state }) => state !== "lost").map(({ name }) => name), unknown };
+}
+
+/** Names some of these nodes that lack the folder; null if none does. */
 export async function whyMissing(
   mesh: Mesh,
-  { pools, runAs }: JobNodes,
+  names: readonly string[],
+  runAs: string,
   folder: string,
 ): Promise<string | null> {
-  const nodes = await mesh.nodes();
-  const names = nodes
-    .filter(({ state, pool }) => state !== "lost" && pools.includes(pool))
-    .map(({ name }) => name);
-  const step = Math.max(1, names.length / NODES_ASKED_MAX);
-  const asked = names.filter((_, nth) => Math.floor(nth / step) !== Math.floor((nth - 1) / step));
-  const lacking = await mesh.nodesWithout(folder, asked.slice(0, NODES_ASKED_MAX), { runAs });
-  if (lacking.length === 0) return null;
-  return `${lacking.slice(0, NODES_NAMED_MAX).join(", ")} ${lacking.length === 1 ? "does" : "do"} not have ${folder}`;
+  for (let first = 0; first < names.length; first += NODES_ASKED_MAX) {
+    const lacking = await mesh.nodesWithout(folder, names.slice(first, first + NODES_ASKED_MAX), { runAs });
+    if (lacking.length > 0)
+      return `${lacking.slice(0, NODES_NAMED_MAX).join(", ")} ${lacking.length === 1 ? "does" : "do"} not have ${folder}`;
+  }
+  return null;
 }
 
 /**
  * Whether every node of the job sees this machine's `path`, and lets the job write there. A folder of the same name
  * proves nothing, so the nodes must find a new one with a random name. Lost nodes and future machines cannot be asked.
  */
-export async function isShared(mesh: Mesh, { pools, runAs }: JobNodes, path: string): Promise<boolean> {
-  const [allPools, allNodes] = await Promise.all([mesh.pools(), mesh.nodes()]);
-  const nodes = allNodes.filter(({ pool }) => pools.includes(pool));
-  const makesMachines = allPools.some(({ name, plan }) => pools.includes(name) && plan !== null);
-  if (makesMachines || nodes.length === 0 || nodes.some(({ state }) => state === "lost")) return false;
+export async function isShared(mesh: Mesh, nodes: JobNodes, path: string): Promise<boolean> {
+  const { names, unknown } = await findCandidates(mesh, nodes);
+  if (unknown !== null || names.length === 0) return false;
   let parent = path;
   while (!existsSync(parent)) parent = dirname(parent);
   const probe = await mkdtemp(join(parent, ".gpumesh-probe-")).catch(() => null);
@@ -48,11 +74,7 @@ export async function isShared(mesh: Mesh, { pools, runAs }: JobNodes, path: str
     const { mode } = await stat(parent);
     // Some file systems have no modes.
     await chmod(probe, 0o700 | ((mode & 0o022) >> 1)).catch(() => undefined);
-    for (let first = 0; first < nodes.length; first += NODES_ASKED_MAX) {
-      const names = nodes.slice(first, first + NODES_ASKED_MAX).map(({ name }) => name);
-      if ((await mesh.nodesWithout(probe, names, { runAs })).length > 0) return false;
-    }
-    return true;
+    return (await whyMissing(mesh, names, nodes.runAs, probe)) === null;
   } finally {
     await rmdir(probe);
   }

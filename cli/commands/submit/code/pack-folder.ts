@@ -1,9 +1,14 @@
-import { createReadStream } from "node:fs";
+import { open, type FileHandle } from "node:fs/promises";
+import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { pack, type Pack } from "tar-stream";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import type { FolderFile } from "./files-of-folder.ts";
+
+const BLOCK_BYTES = 512;
+/** For links and folders. The real time of a folder changes with each ignored file in it. */
+const FIXED_TIME = new Date("2000-01-01T00:00:00Z");
 
 export interface PackOptions {
   /** Every user may read the files, whatever they may do here. */
@@ -31,26 +36,60 @@ async function fill(
   files: readonly FolderFile[],
   modeOf: (mode: number) => number,
 ): Promise<void> {
-  for (const { path, size, mode, changedAt, target } of files) {
-    const header = {
-      name: path,
-      mode: modeOf(mode),
-      mtime: changedAt,
-      size,
-      ...(target === undefined ? { type: "file" as const } : { type: "symlink" as const, linkname: target }),
-    };
-    if (size === 0) {
+  for (const { type, path, mode, target = "" } of files) {
+    const header = { type, name: path, mode: modeOf(mode) };
+    if (type !== "file") {
       await new Promise<void>((resolve, reject) => {
-        archive.entry(header, "", (error) => (error ? reject(error) : resolve()));
+        archive.entry({ ...header, mtime: FIXED_TIME, linkname: target }, "", (error) =>
+          error ? reject(error) : resolve(),
+        );
       });
       continue;
     }
-    // A log that somebody writes to travels as long as it was when it was listed.
-    const content = createReadStream(join(folder, path), { end: size - 1 });
-    await pipeline(content, archive.entry(header)).catch((error: unknown) => {
-      const why = error instanceof Error ? error.message : String(error);
-      throw new CliError(`${path} cannot be read: ${why}`, EXIT.failed);
+    const file = await open(join(folder, path)).catch((error: unknown) => {
+      throw unreadable(path, error);
     });
+    try {
+      // The file may have been saved again since it was listed.
+      const found = await file.stat();
+      await pipeline(
+        readContent(file, path, found),
+        archive.entry({ ...header, size: found.size, mtime: found.mtime }),
+      );
+    } finally {
+      await file.close();
+    }
   }
   archive.finalize();
+}
+
+/** A file that grows, as a log does, is read as far as it went when it was opened. Any other change is an error. */
+async function* readContent(
+  file: FileHandle,
+  path: string,
+  { size, mtimeMs }: Stats,
+): AsyncGenerator<Buffer> {
+  if (size === 0) return;
+  const content = file.createReadStream({ end: size - 1, autoClose: false });
+  try {
+    yield* content.iterator({ destroyOnReturn: false });
+    const now = await file.stat();
+    if (content.bytesRead < size || (now.size <= size && now.mtimeMs !== mtimeMs))
+      throw new Error("it changed during the upload");
+  } catch (error) {
+    throw unreadable(path, error);
+  }
+}
+
+function unreadable(path: string, error: unknown): CliError {
+  const why = error instanceof Error ? error.message : String(error);
+  return new CliError(
+    `${path} cannot be read: ${why}; try again, or put its name into .gpumeshignore`,
+    EXIT.failed,
+  );
+}
+
+/** The size of the tar file, without the further headers that long names need. */
+export function estimatePackedBytes(files: readonly FolderFile[]): number {
+  return BLOCK_BYTES * files.reduce((blocks, { size }) => blocks + 1 + Math.ceil(size / BLOCK_BYTES), 2);
 }

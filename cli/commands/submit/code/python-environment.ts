@@ -4,7 +4,7 @@ import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { programsIn } from "../folder-of-files.ts";
-import { whyMissing, type JobNodes } from "./node-folders.ts";
+import { findCandidates, whyMissing, type JobNodes } from "./node-folders.ts";
 
 type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
 
@@ -38,7 +38,10 @@ export async function chooseEnvironment(
 ): Promise<Pick<JobSpec, "pythonEnvironment">> {
   const active = activeEnvironment(cli);
   if (active === null) return {};
-  const why = (await whyUnknown(mesh, nodes)) ?? (await whyMissing(mesh, nodes, join(active.prefix, "bin")));
+  const { names } = await findCandidates(mesh, nodes);
+  const why =
+    (await whyUnknown(mesh, nodes)) ??
+    (await whyMissing(mesh, names, nodes.runAs, join(active.prefix, "bin")));
   if (why === null) return { pythonEnvironment: active };
   if (isUsed) warn(cli, active, why);
   return {};

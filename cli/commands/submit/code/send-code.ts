@@ -3,57 +3,55 @@ import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { bytesText } from "../../../output/bytes.ts";
-import { Progress } from "../../../output/progress.ts";
 import type { FolderFile } from "./files-of-folder.ts";
 
-const BYTES_MAX = 1024 ** 3;
+const GIB_MAX = 1;
+const BYTES_MAX = GIB_MAX * 1024 ** 3;
 const LARGEST_NAMED = 5;
 
-/**
- * Stores the files of the folder in the mesh, for one job, and says what it does.
- *
- * @param checkpoint the job's checkpoint directory
- */
+export interface CodeRequest {
+  /** The directory of an automatic checkpoint. */
+  readonly checkpoint: string | undefined;
+  readonly followLinks: boolean;
+  /** The paths that the job's commands name. */
+  readonly named: readonly string[];
+}
+
+/** Stores the files of the folder in the mesh, for one job, and says what it does. */
 export async function sendCode(
   cli: Cli,
   mesh: Mesh,
   folder: string,
-  checkpoint?: string,
+  { checkpoint, followLinks, named }: CodeRequest,
 ): Promise<StoredContent> {
   const { filesOfFolder } = await import("./files-of-folder.ts");
-  const { packFolder } = await import("./pack-folder.ts");
-  const files = await filesOfFolder(folder);
-  const bytes = files.reduce((sum, { size }) => sum + size, 0);
-  if (bytes > BYTES_MAX) throw tooLarge(folder, files, bytes);
-  const what = `${folder} (${files.length} ${files.length === 1 ? "file" : "files"}, ${bytesText(bytes)})`;
-  const progress = new Progress(cli, `uploading ${folder}`, bytes);
-  let [done, sent] = [0, 0];
-  const stored = await mesh
-    .putContent(
-      () => packFolder(folder, files),
-      (now) => {
-        progress.add(now.bytes - done);
-        [done, sent] = [now.bytes, now.sentBytes];
-      },
-    )
-    .finally(() => progress.end());
-  const news = sent === 0 ? "nothing has changed since it was last sent" : `sent ${bytesText(sent)}`;
-  note(cli, `it runs on a copy of ${what}: ${news}`);
-  if (checkpoint !== undefined && files.some(({ path }) => path.startsWith(join(checkpoint, "/"))))
+  const { storeFolder } = await import("./store-folder.ts");
+  const listing = filesOfFolder(folder, { followLinks, named, bytesMax: BYTES_MAX });
+  const { files, bytes } = listing;
+  if (bytes > BYTES_MAX) throw tooLarge(folder, files);
+  const { content, amount, sent } = await storeFolder(cli, mesh, folder, listing);
+  note(
+    cli,
+    `it runs on a copy of ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,
+  );
+  if (
+    checkpoint !== undefined &&
+    files.some(({ type, path }) => type !== "directory" && path.startsWith(join(checkpoint, "/")))
+  )
     note(
       cli,
       `the copy includes the files that are already in ${checkpoint}, so the job may resume from them; to start afresh, add ${join("/", checkpoint)} to .gpumeshignore`,
     );
-  return stored;
+  return content;
 }
 
-function tooLarge(folder: string, files: readonly FolderFile[], bytes: number): CliError {
+function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
   const largest = files
     .toSorted((one, other) => other.size - one.size)
     .slice(0, LARGEST_NAMED)
     .map(({ path, size }) => `  ${bytesText(size)}  ${path}`);
   const lines = [
-    `${folder} has ${bytesText(bytes)} of files; at most ${bytesText(BYTES_MAX)} travel with a job. The largest are`,
+    `${folder} has more than ${GIB_MAX} GiB of files, the limit of an upload. The largest so far are`,
     ...largest,
     "Leave them out with .gitignore or .gpumeshignore, or give --no-upload if the nodes have the folder.",
   ];

@@ -7,22 +7,46 @@ import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { newestNamed } from "../../job/choice/job-words.ts";
+import type { ResumeFlags } from "../common-options.ts";
+import type { JobFlags } from "../job-options.ts";
 import { filePath, shownPath } from "../file-path.ts";
 import { startsIn } from "../folder-of-files.ts";
-import { isShared, whyMissing, type JobNodes } from "./node-folders.ts";
-import { sendCode } from "./send-code.ts";
+import { findFolderNeed, type FolderNeed } from "./folder-need.ts";
+import { findCandidates, isShared, whyMissing, type JobNodes } from "./node-folders.ts";
+import { sendCode, type CodeRequest } from "./send-code.ts";
 
 /** Everything about a job that decides where it starts. */
-export interface PlaceRequest {
+export interface PlaceRequest extends FolderNeed, CodeRequest {
   readonly nodes: JobNodes;
-  /** The folder whose files the job needs, as from `filePath`; undefined if it names none. */
-  readonly workdir: string | undefined;
   /** Undefined if the user left it to the mesh. */
   readonly upload: boolean | undefined;
-  /** The directory of an automatic checkpoint. */
-  readonly checkpoint: string | undefined;
   readonly inputsFrom: readonly string[];
   readonly inContainer: boolean;
+  /** The job enters the folder by itself on a node that has it, so a guess need not tie it to the folder. */
+  readonly triesFolder?: boolean;
+}
+
+/** The request of a job without a job file. */
+export function requestFromOptions(flags: JobFlags & ResumeFlags, command: string): PlaceRequest {
+  const {
+    pool = "default",
+    upload,
+    followLinks = false,
+    checkpoint,
+    inputsFrom = [],
+    image,
+    setup,
+    workdir,
+  } = flags;
+  return {
+    ...findFolderNeed({ command, setup, workdir }),
+    nodes: { pools: [pool], runAs: "" },
+    upload,
+    followLinks,
+    checkpoint,
+    inputsFrom,
+    inContainer: image !== undefined,
+  };
 }
 
 /** Where the command of a job starts. */
@@ -40,7 +64,7 @@ export type StartingPlace = Start & {
 };
 
 /**
- * Sends the folder to the mesh if the user says so, if the job needs it and not all nodes have it, or if a checkpoint or
+ * Sends the folder to the mesh if the user says so, if the job needs it and a node may lack it, or if a checkpoint or
  * inputs would have to be restored into it.
  */
 export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<StartingPlace> {
@@ -55,18 +79,22 @@ export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest)
   const shared = canProbe && (await isShared(mesh, nodes, resolve(shownPath(workdir), checkpoint)));
   const upload = request.upload ?? (isInside && !shared && isFolder(workdir) ? true : undefined);
   const needsFolder = isInside || (shared && !isAbsolute);
-  const start = await chooseStart(cli, mesh, { ...request, upload, ...(needsFolder && { workdir }) });
+  const start = await chooseStart(cli, mesh, {
+    ...request,
+    upload,
+    ...(needsFolder && { workdir, isGuess: false }),
+  });
   return shared && (isAbsolute || start.kind === "there")
     ? { ...start, sharedCheckpoint: checkpoint }
     : start;
 }
 
 async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<Start> {
-  const { nodes, upload, checkpoint, inputsFrom, workdir = filePath(process.cwd()) } = request;
+  const { nodes, upload, isGuess, inputsFrom, workdir = filePath(process.cwd()) } = request;
   const folder = shownPath(workdir);
   const copy = async (): Promise<Start> => ({
     kind: "copy",
-    code: await sendCode(cli, mesh, folder, checkpoint),
+    code: await sendCode(cli, mesh, folder, request),
   });
   if (upload === true) {
     if (isFolder(workdir)) return copy();
@@ -81,10 +109,23 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
     return mayCopy && !hasInputs ? copy() : { kind: "there", workdir, hasInputs };
   }
   if (request.workdir === undefined) return { kind: "anywhere" };
-  const missing = mayCopy ? await whyMissing(mesh, nodes, folder) : null;
-  if (missing === null) return { kind: "there", workdir, hasInputs: false };
-  note(cli, missing);
-  return copy();
+  const inPlace: Start = { kind: "there", workdir, hasInputs: false };
+  const withoutCopy: Start = isGuess ? { kind: "anywhere" } : inPlace;
+  if (!mayCopy) return withoutCopy;
+  const { names, unknown } = await findCandidates(mesh, nodes);
+  const missing = await whyMissing(mesh, names, nodes.runAs, folder);
+  const isOnKnownNodes = missing === null && names.length > 0;
+  if (missing === null && unknown === null)
+    return isOnKnownNodes && request.triesFolder !== true ? inPlace : withoutCopy;
+  note(cli, missing ?? `${unknown} may not have ${folder}`);
+  try {
+    return await copy();
+  } catch (error) {
+    // A copy that is only a precaution must not keep the job from running.
+    if (!(error instanceof CliError && (isGuess || isOnKnownNodes))) throw error;
+    note(cli, `warning: the job gets no copy: ${error.message}`);
+    return withoutCopy;
+  }
 }
 
 function isFolder(workdir: string): boolean {

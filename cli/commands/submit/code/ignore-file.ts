@@ -1,0 +1,82 @@
+import { readFileSync, statSync } from "node:fs";
+import ignore, { type Ignore } from "ignore";
+import { textOfBytes } from "../../../../scheduler/jobfile/text/text-of-bytes.ts";
+import { CliError, EXIT } from "../../../exit-code.ts";
+
+/** The patterns of one file in the form of gitignore(5). Paths are absolute, and those of folders end with a slash. */
+export class IgnoreFile {
+  readonly #path: string;
+  readonly #base: string;
+  readonly #ignoreCase: boolean;
+  readonly #lines: readonly string[];
+  readonly #byDepth: Ignore[] = [];
+
+  /** @param base the folder to which the patterns are relative */
+  constructor(path: string, base: string, ignoreCase = false) {
+    this.#path = path;
+    this.#base = base;
+    this.#ignoreCase = ignoreCase;
+    this.#lines = statSync(path).isFile() ? readLines(path) : [];
+  }
+
+  /** Names the rule that excludes the path itself. Null if a `!pattern` includes it, undefined if no pattern matches. */
+  match(path: string): string | null | undefined {
+    const below = path.slice(this.#base.length);
+    const { rule, unignored } = this.#matcher(segments(below).length).test(bytewise(below));
+    if (rule !== undefined) return this.#describe(Number(rule.mark));
+    return unignored ? null : undefined;
+  }
+
+  /** Whether a `!pattern` spells out a path through the folder, as `!data/small.csv` does for `data/`. */
+  reachesInto(folder: string): boolean {
+    const below = folder.slice(this.#base.length);
+    const depth = segments(below).length;
+    const prefixes = this.#lines
+      .filter((line) => line.startsWith("!"))
+      .map((line) => segments(line.slice(1)))
+      .filter((names) => names[0] !== "**" && (names.length > depth || names.includes("**")))
+      .map((names) => bytewise(`/${names.slice(0, Math.min(depth, names.length - 1)).join("/")}/`));
+    return ignore({ ignoreCase: false }).add(prefixes).ignores(bytewise(below));
+  }
+
+  /** Git takes these characters as part of a name, which their author seldom means. */
+  warnings(): readonly string[] {
+    return this.#lines.flatMap((line, index) =>
+      /^\s*(?:#|$)/.test(line) || !/^\s|\t *$|[\u00A0\u200B\u202F\u3000]/.test(line)
+        ? []
+        : [`${this.#describe(index)} has white space that counts as part of the name: remove it`],
+    );
+  }
+
+  #describe(index: number): string {
+    return `${JSON.stringify(this.#lines[index])} (${this.#path}:${index + 1})`;
+  }
+
+  /** The library also tests a path's parents, which another file may have included again. So all parents are included. */
+  #matcher(depth: number): Ignore {
+    return (this.#byDepth[depth] ??= ignore({ ignoreCase: this.#ignoreCase })
+      .add(this.#lines.map((line, index) => ({ pattern: bytewise(line), mark: String(index) })))
+      .add(Array.from({ length: depth - 1 }, (_, nth) => `!/${"*/".repeat(nth + 1)}`)));
+  }
+}
+
+function readLines(path: string): readonly string[] {
+  const bytes = readFileSync(path);
+  // Comments may be in any code page. Only UTF-16 has NUL bytes.
+  const read = textOfBytes(
+    bytes.includes(0) ? bytes : Buffer.from(bytes.toString("latin1").replaceAll(/^#.*/gm, "#"), "latin1"),
+  );
+  if (read.kind === "unreadable") throw new CliError(`${path} ${read.reason}`, EXIT.failed);
+  const text = read.text.replaceAll("\uFEFF", "");
+  // Between line feeds, a carriage return can be part of a name: macOS has "Icon\r".
+  return text.split(text.trimEnd().includes("\n") ? /\r?\n/ : /[\r\n]/);
+}
+
+function segments(path: string): readonly string[] {
+  return path.split("/").filter(Boolean);
+}
+
+/** Git matches bytes: `?` does not match `é`. */
+function bytewise(text: string): string {
+  return Buffer.from(text).toString("latin1");
+}
