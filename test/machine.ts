@@ -11,6 +11,9 @@ export const sharedData = join(repositoryRoot, "../shared/data");
 /** Where test/set-up.sh puts the servers that come from npm. */
 const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules");
 
+/** The conda environment that test/set-up.sh makes from test/journeys/environment.yml. */
+export const frameworksPrefix = "/var/cache/gpumesh-tests/frameworks";
+
 /** The commit of each released version. Programs written against it, and data stored with it, have to go on working. */
 export const releasedCommits = {
   "0.1.0": "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e",
@@ -44,6 +47,16 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     works(systemPython, ["-c", "import torch"])
       ? undefined
       : `${systemPython} lacks torch (install python3-torch)`,
+  frameworks: () => {
+    if (!works("micromamba", ["--version"]))
+      return "no micromamba to install the training frameworks with (install micromamba)";
+    const files = [join(repositoryRoot, "test/journeys"), frameworksPrefix].map((folder) =>
+      join(folder, "environment.yml"),
+    );
+    return works("cmp", files)
+      ? undefined
+      : "the training frameworks are missing or outdated (test/set-up.sh all installs them)";
+  },
   strace: () => (works("strace", ["-V"]) ? undefined : "no strace command (install strace)"),
   prometheus: () =>
     works("prometheus", ["--version"]) && works("promtool", ["--version"])

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
-# Docker, tools for networks and processes. Safe to run again; does nothing when all is there.
+# Docker, tools for networks and processes, and with micromamba the frameworks of test/journeys.
+# Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
 set -eu
@@ -84,6 +85,15 @@ if [ "${1:-}" = all ] && ! [ -e "$servers/node_modules/azurite" ]; then
   # They are large, and only tests of volumes need them.
   npm install --prefix "$servers" --ignore-scripts --no-audit --no-fund --loglevel=error azurite@3.35.0 s3rver@3.7.1 >&2 ||
     say "npm could not install the servers for tests of volumes"
+fi
+# Outside the checkout, so that all clones share its 2 GB. The copy of the list marks a finished installation.
+frameworks=/var/cache/gpumesh-tests/frameworks
+list=test/journeys/environment.yml
+if [ "${1:-}" = all ] && [ "$(id -u)" -eq 0 ] && command -v micromamba >/dev/null && ! cmp -s "$list" "$frameworks/environment.yml"; then
+  say "installing $list"
+  rm -rf "$frameworks"
+  { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$frameworks" --file "$list" >&2 && cp "$list" "$frameworks"; } ||
+    say "micromamba could not install $list"
 fi
 [ -n "$missing" ] || exit 0
 

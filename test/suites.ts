@@ -6,6 +6,7 @@ const lastingFiles =
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
 const timerFiles = "daemon/leader/{leases,scheduling,voters}.test.ts";
 const ciFiles = "test/cluster/**/*.ci.test.ts";
+const ciJourneyFiles = "test/journeys/**/*.ci.test.ts";
 const mpiFiles = "test/cluster/**/*.mpi.test.ts";
 const torchFiles = "test/cluster/**/*.torch.test.ts";
 /** Disks that are full or broken. */
@@ -168,6 +169,25 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 20,
+  },
+  {
+    name: "journeys",
+    stage: "ci",
+    include: [ciJourneyFiles],
+    needs: ["root", "network namespaces", "debootstrap", "frameworks"],
+    workers: 1,
+    testTimeoutMs: 900_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "long journeys",
+    stage: "long",
+    include: ["test/journeys/**/*.test.ts"],
+    exclude: [ciJourneyFiles],
+    needs: ["root", "network namespaces", "debootstrap", "frameworks"],
+    workers: 1,
+    testTimeoutMs: 900_000,
+    limitMinutes: 60,
   },
   {
     name: "room",

@@ -1,6 +1,7 @@
 #!/bin/sh
 # The first process of a test machine, in namespaces of its own.
-# usage: boot-machine.sh SYSTEM FOLDER shell|systemd     SYSTEM is read only; changes go to FOLDER/changes
+# usage: boot-machine.sh SYSTEM FOLDER shell|systemd [LENT...]
+# SYSTEM is read only; changes go to FOLDER/changes. The machine can read each folder LENT, at the same path.
 set -eu
 root=$2/root
 mkdir -p "$2/changes" "$2/work" "$root"
@@ -20,7 +21,13 @@ done
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
 grep -qs "$(hostname)" "$root/etc/hosts" || echo "127.0.1.1 $(hostname)" >>"$root/etc/hosts"
-if [ "$3" = systemd ]; then
+init=$3
+shift 3
+for lent; do
+  mkdir -p "$root$lent"
+  mount --bind -o ro "$lent" "$root$lent"
+done
+if [ "$init" = systemd ]; then
   hostname >"$root/etc/hostname"
   # The settings of the kernel are those of the test's machine.
   mount --bind "$root/proc/sys" "$root/proc/sys"

@@ -32,20 +32,24 @@ export class CleanMachine {
     this.#first = boot();
   }
 
-  /** Runs a command line of bash as the user of the machine, who may use sudo. */
-  async type(line: string): Promise<Ended> {
+  /** Runs a command line of bash as the user of the machine, who may use sudo. `onOutput` gets its output as it comes. */
+  async type(line: string, onOutput?: (piece: string) => void): Promise<Ended> {
+    if (this.#pid() === null) return { code: null, output: `the machine ${this.address} is off\n` };
     const login = ["runuser", "--login", userName, "--command", line];
     const child = spawn("nsenter", [...this.#entry(), ...login], { stdio: ["ignore", "pipe", "pipe"] });
     const ended = new Promise<number | null>((done) => child.once("close", done));
     let output = "";
     for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding("utf8").on("data", (piece: string) => (output += piece));
+      stream.setEncoding("utf8").on("data", (piece: string) => {
+        output += piece;
+        onOutput?.(piece);
+      });
     return { code: await ended, output };
   }
 
   /** Like `type`, for a command that has to succeed. Resolves to its output. */
-  async does(line: string): Promise<string> {
-    const { code, output } = await this.type(line);
+  async does(line: string, onOutput?: (piece: string) => void): Promise<string> {
+    const { code, output } = await this.type(line, onOutput);
     if (code !== 0) throw new Error(`${line}\nexited with ${code}: ${output}`);
     return output;
   }
@@ -128,10 +132,17 @@ export class CleanMachines {
   readonly #folder: string;
   readonly #groups: string[] = [];
 
-  /** @param init what the machines run first: systemd, or a shell that only waits */
-  static async boot(count: number, init: "shell" | "systemd" = "shell"): Promise<CleanMachines> {
+  /**
+   * @param init what the machines run first: systemd, or a shell that only waits
+   * @param lent folders of the test's machine that all machines can read
+   */
+  static async boot(
+    count: number,
+    init: "shell" | "systemd" = "shell",
+    lent: readonly string[] = [],
+  ): Promise<CleanMachines> {
     const system = await cleanDebian();
-    const all = new CleanMachines(count, system, init);
+    const all = new CleanMachines(count, system, init, lent);
     try {
       await Promise.all(all.machines.map((machine) => machine.whenBooted()));
       return all;
@@ -141,7 +152,7 @@ export class CleanMachines {
     }
   }
 
-  private constructor(count: number, system: string, init: "shell" | "systemd") {
+  private constructor(count: number, system: string, init: "shell" | "systemd", lent: readonly string[]) {
     this.#folder = mkdtempSync("/var/tmp/gm-machines-");
     this.#hosts = Hosts.make(count);
     this.machines = Array.from({ length: count }, (_, index) => {
@@ -160,6 +171,7 @@ export class CleanMachines {
         system,
         folder,
         init,
+        ...lent,
       ];
       const boot = (): ChildProcess => spawn(program, words, { stdio: ["ignore", "inherit", "inherit"] });
       return new CleanMachine(this.#hosts.address(index + 1), system, folder, boot);

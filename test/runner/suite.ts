@@ -4,6 +4,7 @@ export type Need =
   | "network namespaces"
   | "mpi"
   | "torch"
+  | "frameworks"
   | "strace"
   | "prometheus"
   | "chromium"

@@ -1,0 +1,120 @@
+import { execFileSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Job } from "../../cli/client/client.ts";
+import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { joinLineIn, makeArchive } from "../install/archive.ts";
+import { CleanMachines, type CleanMachine } from "../install/clean-machines.ts";
+import { frameworksPrefix } from "../machine.ts";
+
+const voters = ["host-1", "host-2", "host-3"] as const;
+const workers = ["host-4", "host-5", "host-6"];
+const laptop = "host-7";
+const electionMsMax = 120_000;
+
+/**
+ * A mesh as a team has it, installed from the archive on clean machines with systemd. Three voters have a pool of their
+ * own, so jobs run on three workers that have never voted. A contributor works on a laptop, which is no node. All
+ * machines have the conda environment with the frameworks, and share no other files.
+ */
+export class Lab {
+  readonly #all: CleanMachines;
+
+  /** Leaves nothing behind if it rejects. */
+  static async start(): Promise<Lab> {
+    const count = [...voters, ...workers, laptop].length;
+    const lab = new Lab(await CleanMachines.boot(count, "systemd", [frameworksPrefix]));
+    try {
+      lab.#copyArchive();
+      await lab.#installMesh();
+      await lab.#logIn();
+      return lab;
+    } catch (error) {
+      await lab.remove();
+      throw error;
+    }
+  }
+
+  private constructor(all: CleanMachines) {
+    this.#all = all;
+  }
+
+  /** The machine with the owner's credentials. */
+  get owner(): CleanMachine {
+    return this.machine(voters[0]);
+  }
+
+  machine(name: string): CleanMachine {
+    const found = this.#all.machines.find((_, index) => name === `host-${index + 1}`);
+    if (found === undefined) throw new Error(`there is no machine ${name}`);
+    return found;
+  }
+
+  /**
+   * Makes a new copy of a folder of `projects` on the laptop. Returns the contributor's shell, which is in that copy and
+   * has the environment activated.
+   */
+  async checkOut(project: string): Promise<CleanMachine["does"]> {
+    const machine = this.machine(laptop);
+    machine.copyIn(join(import.meta.dirname, "projects", project), `/srv/${project}`);
+    const folder = (await machine.does("mktemp -d -p ~")).trim();
+    await machine.does(`cp -rT /srv/${project} ${folder}`);
+    const activate = `eval "$(micromamba shell hook --shell bash)" && micromamba activate ${frameworksPrefix}`;
+    return (line, onOutput) => machine.does(`${activate} && cd ${folder} && ${line}`, onOutput);
+  }
+
+  async job(name: string): Promise<Job> {
+    return JSON.parse(await this.machine(laptop).does(`gpumesh job show ${name} --output json`)) as Job;
+  }
+
+  /** The job, the events and the logs of the daemons that still run, for the reader of a failed test. */
+  async diagnose(job: string): Promise<string> {
+    const outputs = await Promise.all([
+      this.machine(laptop).type(`gpumesh job show ${job}; gpumesh events`),
+      ...[...voters, ...workers].map((name) =>
+        this.machine(name).type("hostname; sudo journalctl --unit gpumesh --output cat --lines 25"),
+      ),
+    ]);
+    return outputs.map(({ output }) => output).join("\n");
+  }
+
+  remove(): Promise<void> {
+    return this.#all.remove();
+  }
+
+  #copyArchive(): void {
+    const archive = makeArchive();
+    for (const machine of [this.owner, this.machine(laptop)]) machine.copyIn(archive, "/srv/gpumesh");
+    rmSync(archive, { recursive: true });
+  }
+
+  async #installMesh(): Promise<void> {
+    const line = joinLineIn(await this.owner.does("sudo sh /srv/gpumesh/install.sh init --pool voters"));
+    await this.owner.does(`gpumesh mesh set --voters-max ${voters.length}`);
+    await Promise.all(voters.slice(1).map((name) => this.machine(name).does(`${line} --pool voters`)));
+    await untilOrThrow(
+      () => this.#hasAllVoters(),
+      electionMsMax,
+      () => `${voters.join(", ")} vote`,
+    );
+    await Promise.all(workers.map((name) => this.machine(name).does(line)));
+  }
+
+  async #hasAllVoters(): Promise<boolean> {
+    const status = await this.owner.does("gpumesh status --output json");
+    return (JSON.parse(status) as { voters: readonly string[] }).voters.length === voters.length;
+  }
+
+  async #logIn(): Promise<void> {
+    const machine = this.machine(laptop);
+    const micromamba = execFileSync("sh", ["-c", 'realpath "$(command -v micromamba)"'], {
+      encoding: "utf8",
+    });
+    machine.copyIn(micromamba.trim(), "/usr/local/bin/micromamba");
+    await machine.does("sudo ln -s /srv/gpumesh/bin/gpumesh /usr/local/bin");
+    const invitation = await this.owner.does("gpumesh user create researcher --role contributor");
+    const line = /gpumesh login \S+/.exec(invitation)?.[0];
+    if (line === undefined) throw new Error(`there is no line to log in with: ${invitation}`);
+    await machine.does(line);
+  }
+}
