@@ -5,17 +5,17 @@ import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { joinMsMax, type Machine } from "./model/cloud/machine.ts";
 import type { PoolPlan } from "./model/cloud/pool-plan.ts";
-import { poolId, type JobId } from "./model/ids.ts";
-import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
+import { poolId, type JobId, type NodeId } from "./model/ids.ts";
+import { TestCluster, testFacts, testSpec } from "./state/testing/cluster.fixture.ts";
 import { testPlan } from "./state/testing/machines.fixture.ts";
 
 const gpus = poolId("gpus");
 
 /** A mesh of one node without GPUs, with a pool that makes machines of 8 GPUs. */
 class Cloud extends TestCluster {
-  constructor(plan: Partial<PoolPlan> = {}) {
+  constructor(plan: Partial<PoolPlan> = {}, format = 0) {
     super();
-    this.register("dev1", { gpus: 0 });
+    this.register("dev1", { gpus: 0, format });
     this.must({ kind: "createPool", at: this.now, requestId: "create", plan: testPlan(plan) });
   }
 
@@ -38,7 +38,7 @@ class Cloud extends TestCluster {
     for (const { name, state } of this.machines) {
       if (state.kind !== "asked") continue;
       this.must({ kind: "noteMachine", at: this.now, machine: name, is: "made" });
-      this.register(name, { pool: "gpus", gpus: gpusEach });
+      this.register(name, { pool: "gpus", gpus: gpusEach, format: 3 });
     }
     this.settle();
   }
@@ -188,7 +188,7 @@ describe("a pool", () => {
     expect(until - since).toBeLessThan(310_000);
   });
 
-  it("learns from a machine that has less than it should, and makes no more in vain", () => {
+  it("before format 3, learns from a machine that has less than it should, and makes no more in vain", () => {
     const cloud = new Cloud();
     const job = cloud.gang(1);
     cloud.settle();
@@ -279,5 +279,83 @@ describe("a pool", () => {
       }),
       { numRuns: 50 },
     );
+  });
+});
+
+describe("a pool whose machines fail", () => {
+  const hardware = { pool: "gpus", format: 3 };
+  const faulty = (kind: string, reason: string) => (cloud: Cloud, name: NodeId) => {
+    cloud.register(name, hardware);
+    const facts = {
+      ...testFacts(name, hardware),
+      faults: [{ kind, reason, since: cloud.now, stopsJobs: true }],
+    };
+    cloud.must({ kind: "registerNode", at: cloud.now, facts });
+  };
+  const boots: Record<string, (cloud: Cloud, name: NodeId) => void> = {
+    "set-up task ended with 3": faulty("setup", "set-up task ended with 3"),
+    "health check disk": faulty("check", "health check disk"),
+    "0 of 8 working GPUs": (cloud, name) => cloud.register(name, { ...hardware, gpus: 0 }),
+    "7 of 8 working GPUs": (cloud, name) => cloud.register(name, { ...hardware, sick: [0] }),
+    "did not join": () => undefined,
+    "provider no longer has it": (cloud, machine) =>
+      cloud.must({ kind: "forgetMachine", at: cloud.now, machine }),
+    "node was lost": (cloud, name) => {
+      cloud.register(name, hardware);
+      cloud.expire(name);
+    },
+  };
+
+  /** Lets hours pass, and returns the number of machines ordered. */
+  function ordered(cloud: Cloud, boot: (typeof boots)[string]): number | undefined {
+    for (let round = 0; round < 30; round += 1) {
+      cloud.settle();
+      for (const { name } of cloud.machines.filter(({ state }) => state.kind === "asked")) {
+        cloud.must({ kind: "noteMachine", at: cloud.now, machine: name, is: "made" });
+        boot(cloud, name);
+      }
+      cloud.settle();
+      cloud.takeAway();
+      cloud.skip(400_000);
+    }
+    return cloud.state.mesh?.newestMachine;
+  }
+
+  it.each(Object.entries(boots))("stops after three rounds, says '%s', and can be resumed", (cause, boot) => {
+    const cloud = new Cloud({}, 3);
+    const job = cloud.gang(2);
+    expect(ordered(cloud, boot)).toBe(6);
+    expect(cloud.machines).toEqual([]);
+    expect(cloud.why(job)).toMatch(new RegExp(`${cause}.*gpumesh pool resume gpus`));
+    cloud.must({ kind: "resumeNodes", at: cloud.now, requestId: "resume", nodes: [], pool: gpus });
+    cloud.settle();
+    cloud.provide();
+    expect(cloud.job(job).state.kind).toBe("starting");
+  });
+
+  it.each(Object.entries(boots))("stops replacing its fewest after '%s'", (_, boot) => {
+    expect(ordered(new Cloud({ dedicated: { least: 1, most: 1 } }, 3), boot)).toBe(3);
+  });
+
+  it("stops if healthy machines never suit their job", () => {
+    const cloud = new Cloud({}, 3);
+    const job = cloud.gang(1);
+    expect(
+      ordered(cloud, (_, name) => cloud.register(name, { ...hardware, foreign: [0] })),
+    ).toBeLessThanOrEqual(12);
+    expect(cloud.why(job)).toMatch(/could not start there.*pool resume/);
+  });
+
+  it("backs off after one machine without a driver, and forgets it once a job has run", () => {
+    const cloud = new Cloud({}, 3);
+    const job = cloud.gang(1);
+    cloud.settle();
+    cloud.provide(0);
+    expect(cloud.machines).toHaveLength(1);
+    cloud.skip((nextDue(cloud.state, cloud.now) ?? 0) - cloud.now);
+    cloud.settle();
+    cloud.provide();
+    cloud.finish(job);
+    expect(cloud.state.cloud.plans.get(gpus)).not.toHaveProperty("failures");
   });
 });

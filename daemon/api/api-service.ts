@@ -15,7 +15,7 @@ import type { HeldLogs } from "./jobs/read-log.ts";
 import { readLog } from "./jobs/read-log.ts";
 import { askedTunnel, memberNamed, mustBeConfined, openTunnel, placeOf } from "./tunnel.ts";
 import type { ApiContext } from "./api-context.ts";
-import { listJobFiles, readJobFile } from "./jobs/job-files.ts";
+import { endedLogs, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
 import { heldUntil, LeaderWait } from "./leader-wait.ts";
 import {
@@ -205,7 +205,12 @@ export function apiService(options: ApiOptions): ApiHandlers {
     ReadLog: (call) =>
       answerStream(call, async () =>
         readLog(
-          { peers: options.peers, self: options.self, heldLogs: options.heldLogs },
+          {
+            peers: options.peers,
+            self: options.self,
+            heldLogs: options.heldLogs,
+            endedLogs: endedLogs(options),
+          },
           await findJob(call, { jobId: call.request.jobId }),
           call,
         ),

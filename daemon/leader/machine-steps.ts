@@ -2,6 +2,7 @@ import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/
 import { machineNumber, type Machine } from "../../scheduler/model/cloud/machine.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
+import { failsByVanishing } from "../../scheduler/state/cloud/probation.ts";
 
 export type MachineStep =
   | { readonly kind: "create"; readonly machine: Machine }
@@ -74,6 +75,7 @@ function withMachine(
     at,
     machine: name,
     reason: "its provider has stopped it",
+    ...(failsByVanishing(machine) && { failed: true }),
     atOnce: true,
   });
 }

@@ -222,27 +222,30 @@ function outputIsGone(where: string): CallError {
 }
 
 async function* heldLog(
-  { agent, jobRoom }: Pick<ServersOptions, "agent" | "jobRoom">,
+  { agent, jobRoom, contents }: Pick<ServersOptions, "agent" | "jobRoom" | "contents">,
   request: ReadHeldLogRequest,
   signal: AbortSignal,
 ): AsyncGenerator<HeldLogChunk, void> {
   const job = jobId(Number(request.jobId));
   const attempt = request.attempt ?? 0;
-  const part = agent.part(job, attempt);
-  const command = request.command ?? "";
-  const log = part?.log(command) ?? null;
-  if (part === undefined || log === null) {
+  const { command = "", copyOf = "", fileName = "" } = request;
+  const part = copyOf === "" ? agent.part(job, attempt) : undefined;
+  const copy =
+    copyOf === "" ? null : contents.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
+  const current = () => part?.log(command) ?? copy;
+  const log = current();
+  if (log === null) {
     const where = `attempt ${attempt} of job ${job}`;
     if (request.isOver === true) throw outputIsGone(where);
     throw new CallError(grpc.status.NOT_FOUND, `this node has no log of ${command} of ${where}`);
   }
-  if (jobRoom.isGone(part.name, log.stdoutPath)) throw outputIsGone(`attempt ${part.name}`);
+  if (part && jobRoom.isGone(part.name, log.stdoutPath)) throw outputIsGone(`attempt ${part.name}`);
   let offset = Number(request.offset ?? 0);
   const stream = request.stream === "stderr" ? "stderr" : "stdout";
   const sinceMs = Number(request.sinceMs ?? 0);
   try {
     if (sinceMs > 0) offset = await agent.outputTimes.startSince(log, stream, sinceMs);
-    const pieces = readHeldLog(() => part.log(command), {
+    const pieces = readHeldLog(current, {
       stream,
       offset,
       follow: request.follow ?? false,
@@ -256,7 +259,7 @@ async function* heldLog(
     if (!(error instanceof FileSystemHangs)) throw error;
     throw new CallError(grpc.status.FAILED_PRECONDITION, `the log cannot be read: ${error.message}`);
   }
-  yield { offset, data: Buffer.alloc(0), end: part.log(command)?.ended ?? true };
+  yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true };
 }
 
 type Asked = Parameters<typeof peerIdentity>[0];

@@ -415,6 +415,11 @@ interface Job__Output {
    */
   'invocation': (Invocation__Output | null);
   'checkpoint': (CheckpointStatus__Output | null);
+  /**
+   * The logs and results that were lost with deleted machines, a line for each of the last few; absent for none.
+   */
+  'lostFiles'?: (string);
+  '_lostFiles'?: "lostFiles";
 }
 /**
  * What ended jobs take on the disk of a node.

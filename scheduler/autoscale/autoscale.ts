@@ -1,20 +1,22 @@
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/cloud/cloud-command.ts";
-import { joinMsMax, type Machine } from "../model/cloud/machine.ts";
-import type { PoolPlan } from "../model/cloud/pool-plan.ts";
+import { EVACUATION_MS_MAX, joinMsMax, PROBATION_MS, type Machine } from "../model/cloud/machine.ts";
+import { backOffUntil, type PoolPlan } from "../model/cloud/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { lastHolders } from "../state/files/copies.ts";
 import type { PlanView } from "../state/supposition.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
+import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
+import { isReady } from "../model/node/node.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 
 /**
  * Says which machines the pools need and which they do not. A pool gets what its waiting gangs would need to start, each
  * gang whole or not at all, and always its fewest. A machine that no job has needed for the pool's idle time goes, unless
- * it has the last copy of a checkpoint or an input.
+ * it has the last copy of a checkpoint or an input. Its logs and results are moved first.
  *
- * Applied in the order given, every command is accepted. A second call then returns nothing, until something changes or
- * falls due.
+ * Applied in the order given, every command is accepted. After a few calls it returns nothing, until something changes
+ * or falls due.
  *
  * @param now Unix ms
  * @param known the result of `demandOf`, if the caller has it
@@ -22,13 +24,17 @@ export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 export function autoscale(view: PlanView, now: number, known?: Demand): readonly AutoscaleCommand[] {
   const { plans, machines } = view.cloud;
   if (plans.size === 0) return [];
+  // A failure must count before its machine is replaced.
+  const due = [...verdicts(view, now)];
+  if (due.length > 0) return due;
   const demand = known ?? demandOf(view, now);
   const holders = lastHolders(view);
-  const asks = demand.missing.map(({ pool, spot }): AskMachine => ({
+  const asks = demand.missing.map(({ pool, spot, job }): AskMachine => ({
     kind: "askMachine",
     at: now,
     pool,
     spot,
+    job,
   }));
   const commands: AutoscaleCommand[] = [...asks];
   for (const plan of plans.values()) {
@@ -49,12 +55,17 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
 
 /** The times (Unix ms) at which `autoscale` may have something to do even if nothing changes. */
 export function* autoscaleDue({ cloud }: Pick<PlanView, "cloud">): Generator<number> {
-  for (const { trouble } of cloud.plans.values()) if (trouble !== undefined) yield trouble.until;
-  for (const { pool, idleSince, state } of cloud.machines.values()) {
+  for (const plan of cloud.plans.values()) {
+    if (plan.trouble !== undefined) yield plan.trouble.until;
+    if (Number.isFinite(backOffUntil(plan))) yield backOffUntil(plan);
+  }
+  for (const { pool, idleSince, evacuatingSince, probation, state } of cloud.machines.values()) {
     if (state.kind === "unwanted") continue;
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
     if (state.kind !== "joined") yield state.since + joinMsMax;
+    else if (probation !== undefined) yield state.since + PROBATION_MS;
+    if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
   }
 }
 
@@ -93,27 +104,65 @@ function judged(
   for (const machine of machines.toSorted(
     (a, b) => (a.idleSince ?? Infinity) - (b.idleSince ?? Infinity) || 0,
   )) {
-    const { name, state, idleSince } = machine;
+    const { name, state, idleSince, evacuatingSince } = machine;
     const node = view.nodes.get(name);
     if (node !== undefined && node.vote !== "barred") continue;
     const isBusy = view.allocationsOf(name).length > 0;
     const note = (is: NoteMachine["is"]): number =>
       commands.push({ kind: "noteMachine", at: now, machine: name, is });
+    const retire = (reason: string, more?: Partial<GiveUpMachine>): void => {
+      if (!mustEvacuate(view, machine, now)) return giveUp(machine, reason, more);
+      left -= 1;
+      if (evacuatingSince === undefined) note("evacuating");
+    };
+    const expiry = idleExpiry(view, plan, machine, left > least, now);
     if (state.kind !== "joined" && (node?.facts ?? null) !== null) note("joined");
     else if (plan.leaving !== undefined && (!isBusy || plan.leaving.atOnce))
-      giveUp(machine, "its pool is deleted", { atOnce: true });
-    else if (plan.drained !== undefined && !isBusy && !holders.has(name))
-      giveUp(machine, "its pool is drained");
+      retire("its pool is deleted", { atOnce: true });
+    else if (plan.drained !== undefined && !isBusy && !holders.has(name)) retire("its pool is drained");
     else if (state.kind === "joined" && node === undefined) giveUp(machine, "its node has left the mesh");
     else if (state.kind === "made" && now - state.since >= joinMsMax) {
       const message = `machine ${name} was made, and did not join within ${joinMsMax / 60_000} min`;
-      giveUp(machine, "it did not join", { problem: { kind: "passing", message } });
+      giveUp(
+        machine,
+        "it did not join",
+        machine.probation ? { failed: true } : { problem: { kind: "passing", message } },
+      );
     } else if (isBusy || needed.has(name) || holders.has(name)) {
-      if (idleSince !== null) note("needed");
-    } else if (left > most) giveUp(machine, "its pool may have fewer");
+      if (idleSince !== null || evacuatingSince !== undefined) note("needed");
+    } else if (left > most) retire("its pool may have fewer");
     else if (idleSince === null) note("idle");
-    else if (now - idleSince >= plan.idleSeconds * 1_000 && (left > least || node?.state.kind === "lost"))
-      giveUp(machine, `no job needed it for ${plan.idleSeconds} s`);
+    else if (expiry !== null) retire(expiry.reason, expiry);
+    else if (evacuatingSince !== undefined) note("needed");
   }
   return commands;
+}
+
+/** Why an idle machine goes now; null if it stays. One that is of no use goes even if it is not spare. */
+function idleExpiry(
+  view: PlanView,
+  { idleSeconds }: PoolPlan,
+  machine: Machine,
+  isSpare: boolean,
+  now: number,
+): Pick<GiveUpMachine, "reason" | "failed"> | null {
+  if (machine.idleSince === null || now - machine.idleSince < idleSeconds * 1_000) return null;
+  const defect = findDefect(view, machine);
+  if (defect !== null) return { reason: defect };
+  const node = view.nodes.get(machine.name);
+  if (!isSpare && node?.state.kind !== "lost") return null;
+  const job = node !== undefined && isReady(node) ? unservedJob(view, machine) : null;
+  return job === null
+    ? { reason: `no job needed it for ${idleSeconds} s` }
+    : { reason: `it was ordered for job ${job}, which could not start there`, failed: true };
+}
+
+function mustEvacuate(
+  { files, nodes, cloud }: PlanView,
+  { name, pool, evacuatingSince }: Machine,
+  now: number,
+): boolean {
+  const hasTime =
+    cloud.plans.get(pool)?.leaving?.atOnce !== true && now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
+  return hasTime && files.atRisk.has(name) && nodes.get(name)?.state.kind === "ready";
 }

@@ -1,5 +1,5 @@
 import { alternativesOf } from "../model/job/alternatives.ts";
-import type { PoolPlan } from "../model/cloud/pool-plan.ts";
+import { backOffUntil, type PoolPlan } from "../model/cloud/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
 import type { JobRecord, JobSpec, KeptPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
@@ -87,10 +87,11 @@ function roomBeingLeft(view: PlanView, draft: Draft, job: JobRecord): readonly K
 }
 
 /** Whether the mesh may ask for such machines of the pool now. */
-export function isOpen({ trouble, drained, leaving }: PoolPlan, spot: boolean, now: number): boolean {
+export function isOpen(plan: PoolPlan, spot: boolean, now: number): boolean {
+  const { trouble, drained, leaving } = plan;
   const others = spot ? "dedicated" : "spot";
   const isTroubled = trouble !== undefined && trouble.until > now && trouble.only !== others;
-  return leaving === undefined && drained === undefined && !isTroubled;
+  return leaving === undefined && drained === undefined && !isTroubled && backOffUntil(plan) <= now;
 }
 
 /** The machines that the pools could still get. */

@@ -4,6 +4,7 @@ import { dueCopies } from "../state/files/copies.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
 import { autoscale } from "./autoscale.ts";
+import { EVACUATION_MS_MAX } from "../model/cloud/machine.ts";
 
 const pool = poolId("gpus");
 let cluster: TestCluster;
@@ -69,4 +70,39 @@ it("keeps the machine with a job's inputs until a node that stays has a copy", (
   const part = { job: train, attempt: 1, node: nodeId(first), holders: [nodeId("n1")] };
   cluster.must({ kind: "noteResultCopy", at: cluster.now, part });
   expect(survivors()).toEqual([]);
+});
+
+function cancelledOn(node: string) {
+  const job = cluster.submit({ pool });
+  cluster.run(job, node);
+  cluster.cancel(job);
+  cluster.stop(job, node);
+  return { job, attempt: 1, node: nodeId(node) };
+}
+
+it.each([
+  ["moved", { holders: [nodeId("n1")] }],
+  ["declared lost", { holders: [], lost: { reason: "too large" } }],
+])("keeps an idle machine until the files of any ended attempt are %s", (_, outcome) => {
+  const part = cancelledOn(first);
+  expect([...dueCopies(cluster.state)]).toEqual([]);
+  expect(survivors()).toEqual([first]);
+  expect([...dueCopies(cluster.state)]).toMatchObject([{ part, targets: ["n1"], why: "evacuation" }]);
+  cluster.must({ kind: "noteResultCopy", at: cluster.now, part: { ...part, ...outcome } });
+  expect([...dueCopies(cluster.state)]).toEqual([]);
+  expect(autoscale(cluster.state, cluster.now)).toMatchObject([{ kind: "giveUpMachine", machine: first }]);
+});
+
+it.each([false, true])("deletes a pool without moving its files only if told so: %s", (atOnce) => {
+  cancelledOn(first);
+  cluster.must({ kind: "deletePool", at: cluster.now, requestId: "delete", pool, atOnce });
+  expect(survivors()).toEqual(atOnce ? [] : [first]);
+});
+
+it("does not pay for ever for a machine whose files cannot be moved", () => {
+  const part = cancelledOn(first);
+  expect(survivors()).toEqual([first]);
+  cluster.skip(EVACUATION_MS_MAX);
+  expect(survivors()).toEqual([]);
+  expect([...dueCopies(cluster.state)]).toMatchObject([{ part, why: "orphan" }]);
 });

@@ -44,8 +44,11 @@ export function outlookOf(
   const own = [...view.cloud.machines.values()]
     .filter((machine) => machine.pool === pool)
     .toSorted((a, b) => (a.idleSince ?? Infinity) - (b.idleSince ?? Infinity) || 0);
-  const goneFor = ({ name, state }: Machine): string | undefined =>
-    state.kind === "unwanted" ? state.reason : given.get(name);
+  const goneFor = ({ name, state, evacuatingSince }: Machine): string | undefined =>
+    state.kind === "unwanted"
+      ? state.reason
+      : (given.get(name) ??
+        (evacuatingSince === undefined ? undefined : "its logs and results are being moved"));
   const spare = (spot: boolean): number =>
     own.filter((one) => one.spot === spot && goneFor(one) === undefined).length - rangeOf(plan, spot).least;
   const spares = new Map([false, true].map((spot) => [spot, spare(spot)]));

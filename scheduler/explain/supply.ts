@@ -1,5 +1,5 @@
 import type { Machine } from "../model/cloud/machine.ts";
-import { usualJoinMs, type PoolPlan } from "../model/cloud/pool-plan.ts";
+import { describeFailures, usualJoinMs, type PoolPlan } from "../model/cloud/pool-plan.ts";
 import type { PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
@@ -65,7 +65,8 @@ export function describeTrouble(plan: PoolPlan, now: number): string {
     const why = drained.reason === "" ? "" : `: ${drained.reason}`;
     return `pool ${pool} was drained by ${drained.by}${why}; to end that: gpumesh pool resume ${pool}`;
   }
-  if (trouble === undefined) return "";
+  const failures = describeFailures(plan, now);
+  if (failures !== "" || trouble === undefined) return failures;
   const next = trouble.until > now ? `, next try at ${formatInstant(trouble.until)}` : "";
   const hasBoth = dedicated.most > 0 && spot.most > 0;
   const kind = hasBoth && trouble.only !== undefined ? `${trouble.only} ` : "";

@@ -18,6 +18,8 @@ import { afterFailedResume } from "./saved-steps.ts";
 import type { State } from "./state.ts";
 import { learnFrom } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
+import { passProbation } from "./cloud/probation.ts";
+import { noteResultsAtRisk } from "./files/results.ts";
 
 /** A job keeps at most this many past attempts; the oldest is dropped. */
 export const historyLengthMax = 20;
@@ -76,6 +78,9 @@ export function settle(state: State, job: JobRecord, next: ActiveState, at: numb
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     outcome,
   };
+  noteResultsAtRisk(state, job, past);
+  if (past.startedAt !== null && outcome.kind !== "retry")
+    for (const node of nodes) passProbation(state, node);
   moveJob(state, {
     ...job,
     ...tally(job, outcome),

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { readFileSync, readlinkSync } from "node:fs";
+import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -21,6 +21,7 @@ it("results that are kept on two nodes can be fetched after the node that made t
     "mkdir $GPUMESH_OUTPUT_MODEL/best",
     "echo weights >$GPUMESH_OUTPUT_MODEL/best/model.pt",
     "ln -s best/model.pt $GPUMESH_OUTPUT_MODEL/latest",
+    "chmod 750 $GPUMESH_OUTPUT_MODEL/best/model.pt",
     "echo trained",
   ];
   const id = await mesh.submit({
@@ -43,6 +44,8 @@ it("results that are kept on two nodes can be fetched after the node that made t
     expect(readFileSync(join(to, "outputs/MODEL/best/model.pt"), "utf8")).toBe("weights\n");
     expect(readlinkSync(join(to, "outputs/MODEL/latest"))).toBe("best/model.pt");
     expect(readFileSync(join(to, "logs/stdout.txt"), "utf8")).toBe("trained\n");
+    expect(statSync(join(to, "outputs/MODEL/best/model.pt")).mode & 0o777).toBe(0o750);
+    expect((await gpumesh("job", "logs", String(id))).stdout).toBe("trained\n");
   } finally {
     await mesh.daemon(node).start();
   }

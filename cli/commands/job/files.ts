@@ -38,7 +38,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .argument("<id>", "the job's number or name");
   bind<FilesFlags>(withChoice(files), async (cli, options, [word]) =>
     withMesh(cli, options, async (mesh) => {
-      const { id, list } = await listed(cli, mesh, word, options);
+      const { id, list, isWhole } = await listed(cli, mesh, word, options);
       const now = Date.now();
       const rows = list.map(({ node, path, size, changedAtMs, link }) => [
         node || "-",
@@ -49,7 +49,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       await present(cli, options, list, (width) => table(["node", "size", "changed", "file"], rows, width));
       if (list.length > 0 && options.output === "table")
         note(cli, `To fetch them: gpumesh job files get ${id}${options.checkpoint ? " --checkpoint" : ""}`);
-      return EXIT.ok;
+      return isWhole || list.length > 0 ? EXIT.ok : EXIT.failed;
     }),
   );
 
@@ -63,7 +63,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .option("--force", "replace files that are there in another version");
   bind<GetFlags>(withChoice(get), async (cli, options, [word, ...paths]) =>
     withMesh(cli, options, async (mesh) => {
-      const { id, list } = await listed(cli, mesh, word, options);
+      const { id, list, isWhole } = await listed(cli, mesh, word, options);
       const wanted = chosen(list, paths, id);
       const saved = await saveFiles(cli, mesh, id, wanted, {
         to: options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`,
@@ -72,7 +72,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
         attempt: attemptOf(options),
       });
       await present(cli, options, saved.paths, () => "");
-      return saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
+      return isWhole && wanted.length > 0 && saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
     }),
   );
 
@@ -153,7 +153,7 @@ async function listed(
   mesh: Mesh,
   word: string | undefined,
   options: FilesFlags,
-): Promise<{ readonly id: number; readonly list: readonly JobFile[] }> {
+): Promise<{ readonly id: number; readonly list: readonly JobFile[]; readonly isWhole: boolean }> {
   const { node, checkpoint = false } = options;
   if (checkpoint && (node ?? options.attempt) !== undefined)
     throw new CliError(
@@ -173,7 +173,7 @@ async function listed(
     .toSorted((a, b) => (`${a.node}/${a.path}` < `${b.node}/${b.path}` ? -1 : 1));
   if (list.length === 0 && faults.length === 0)
     note(cli, `job ${word} has written no files into its folders`);
-  return { id, list };
+  return { id, list, isWhole: !faults.some((fault) => node === undefined || fault.node === node) };
 }
 
 /** The files that the words name: a whole path, its end, or a folder on the way. */

@@ -42,12 +42,14 @@ export function addPlanCommands(group: Command, bind: Bind): void {
     });
   });
 
-  bind(named("resume", "let a drained pool take jobs again"), async (cli, options, [pool = ""]) =>
-    withMesh(cli, options, async (mesh) => {
-      const nodes = await mesh.resumePool(pool);
-      await present(cli, options, { nodes }, () => visible(`pool ${pool} takes jobs again`) + "\n");
-      return EXIT.ok;
-    }),
+  bind(
+    named("resume", "let a pool go on after a drain or after failed machines"),
+    async (cli, options, [pool = ""]) =>
+      withMesh(cli, options, async (mesh) => {
+        const nodes = await mesh.resumePool(pool);
+        await present(cli, options, { nodes }, () => visible(`pool ${pool} takes jobs again`) + "\n");
+        return EXIT.ok;
+      }),
   );
 }
 

@@ -9,10 +9,12 @@ import { jobId as toJobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
 import { resultSources } from "../../mesh/preferred.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
-import { refuseRemoved } from "./read-log.ts";
+import { refuseRemoved, type LogSource } from "./read-log.ts";
 import { listCheckpoint, readCheckpointFile } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
 import { relayFirst, sourceAt, type Source } from "./relay-first.ts";
+import { logFileName } from "../../../scheduler/model/job/log-name.ts";
+import { describeLostFiles, type ResultPart } from "../../../scheduler/model/job/results.ts";
 
 /** Lists the files of an attempt over all its nodes. A node that does not answer is named. */
 export async function listJobFiles(
@@ -25,17 +27,13 @@ export async function listJobFiles(
   const { number, nodes } = attemptOf(job, call.request);
   const request = { jobId: call.request.jobId, attempt: number };
   const list = async (node: string): Promise<void> => {
-    const sources = ownThenCopies<JobFiles>(
-      neighbours,
-      job,
-      { attempt: number, node },
-      {
+    try {
+      const { hasMessages, loss } = await relayOwnOrCopy(neighbours, job, { attempt: number, node }, call, {
         own: (peer) => peer.listHeldFiles(request),
         copy: (peer) => peer.listKeptFiles({ ...request, node }),
-      },
-    );
-    try {
-      if (!(await relayFirst(sources, call, { node }))) call.write({ node, files: [] });
+        extra: { node },
+      });
+      if (!hasMessages || loss !== "") call.write({ node, files: [], fault: loss });
     } catch (error) {
       if (!call.cancelled) call.write({ node, files: [], fault: callErrorOf(error).details });
     }
@@ -59,31 +57,62 @@ export async function readJobFile(
     throw new CallError(status.NOT_FOUND, `${where}: it ran on ${nodes.join(", ")}`);
   }
   const request = { jobId, attempt: number, node, path, offset };
-  const sources = ownThenCopies<FilePiece>(neighbours, job, request, {
+  await relayOwnOrCopy(neighbours, job, request, call, {
     own: (peer) => peer.readHeldFile(request),
     copy: (peer) => peer.readKeptFile(request),
   });
-  await relayFirst(sources, call);
   call.end();
 }
 
-/** The node that wrote the files, and then the nodes that may have copies. These are only looked up if needed. */
-async function* ownThenCopies<Reply>(
+/** Streams logs of ended attempts from the node that wrote them, or from one that keeps a copy. */
+export function endedLogs(neighbours: Neighbours): LogSource["endedLogs"] {
+  return async (job, node, request, call) => {
+    const { attempt = 0, command = "", stream = "" } = request;
+    const { parts = [] } = job.attempts?.find(({ number }) => number === attempt) ?? {};
+    const gang = { nodes: parts.length, tasks: parts.flatMap(({ commands = [] }) => commands).length };
+    const spec = parseJobSpec(job.specJson ?? "");
+    const fileName =
+      spec.kind === "value" ? logFileName(spec.value.toolkit, gang, { node, command, stream }) : "";
+    await relayOwnOrCopy(neighbours, job, { attempt, node }, call, {
+      own: (peer) => peer.readHeldLog(request),
+      copy: (peer) => peer.readHeldLog({ ...request, copyOf: node, fileName }),
+    });
+    call.end();
+  };
+}
+
+/**
+ * Asks the node that wrote the files, and then the nodes that may have copies. These are only looked up if needed.
+ * `loss` names the files that the copy lacks.
+ */
+async function relayOwnOrCopy<Request, Reply>(
   neighbours: Neighbours,
   { id, specJson }: Job,
   { attempt, node }: { readonly attempt: number; readonly node: string },
-  ask: Readonly<Record<"own" | "copy", (peer: PeerClient) => ClientReadableStream<Reply>>>,
-): AsyncGenerator<Source<Reply>, void> {
-  yield sourceAt(neighbours.peers, node, ask.own);
-  const job = toJobId(Number(id));
-  const { parts = [] } = (await locateFiles(neighbours, job))?.copied ?? {};
-  const copied = parts.find((part) => part.node === node && part.attempt === attempt);
-  const spec = parseJobSpec(specJson ?? "");
-  const isKept = spec.kind === "value" && (spec.value.outputs?.keep ?? 1) > 1;
-  if (copied === undefined && !isKept) return;
-  const part = copied ?? { job, attempt, node: nodeId(node), holders: [] };
-  for (const name of resultSources(neighbours.directory, part))
-    if (name !== node) yield sourceAt(neighbours.peers, name, ask.copy);
+  call: ServerWritableStream<Request, Reply>,
+  ask: NoInfer<
+    Readonly<Record<"own" | "copy", (peer: PeerClient) => ClientReadableStream<Reply>>> & {
+      readonly extra?: Partial<Reply>;
+    }
+  >,
+): Promise<{ readonly hasMessages: boolean; readonly loss: string }> {
+  let loss = "";
+  async function* sources(): AsyncGenerator<Source<Reply>, void> {
+    yield sourceAt(neighbours.peers, node, ask.own);
+    const job = toJobId(Number(id));
+    const { parts = [] } = (await locateFiles(neighbours, job))?.copied ?? {};
+    const copied = parts.find((part) => part.node === node && part.attempt === attempt);
+    const spec = parseJobSpec(specJson ?? "");
+    const isKept = spec.kind === "value" && (spec.value.outputs?.keep ?? 1) > 1;
+    const part: ResultPart = copied ?? { job, attempt, node: nodeId(node), holders: [] };
+    loss = describeLostFiles(part);
+    const holders = isKept ? resultSources(neighbours.directory, part) : part.holders;
+    for (const name of new Set([...holders, part.lost?.logsOn ?? node]))
+      if (name !== node) yield sourceAt(neighbours.peers, name, ask.copy);
+    if (loss !== "") throw new CallError(status.NOT_FOUND, loss);
+  }
+  const hasMessages = await relayFirst(sources(), call, ask.extra);
+  return { hasMessages, loss };
 }
 
 function attemptOf(

@@ -22,6 +22,7 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../present-slots.ts";
 import { presentInvocation } from "./present-invocation.ts";
+import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -55,6 +56,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     alternative: writtenNumber(spec, spec.alternative),
     secrets: namesOfSecrets(spec),
     ...presentRemoval(record),
+    ...presentLosses(view, record),
     ...pastOf(record, now),
     lostMs: record.lostRunMs ?? 0,
     saveGapMs: record.saveGapMs ?? 0,
@@ -62,6 +64,15 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     trial: spec.trial === undefined ? null : presentTrial(spec.trial),
     member: spec.member === undefined ? null : { arrayId: spec.member.array, index: spec.member.index },
   };
+}
+
+const LOSSES_SHOWN_MAX = 10;
+
+function presentLosses({ files, nodes }: StateView, { id }: JobRecord): Pick<Job, "lostFiles"> {
+  const parts = files.copied.get(id)?.parts.filter(({ lost, node }) => lost && !nodes.has(node)) ?? [];
+  return parts.length === 0
+    ? {}
+    : { lostFiles: parts.slice(-LOSSES_SHOWN_MAX).map(describeLostFiles).join("\n") };
 }
 
 export function presentRemoval({

@@ -18,6 +18,7 @@ export interface LogSource {
   readonly self: string;
   readonly peers: Peers;
   readonly heldLogs: HeldLogs;
+  readonly endedLogs: (job: Job, node: string, request: ReadHeldLogRequest, call: LogCall) => Promise<void>;
 }
 
 type LogCall = ServerWritableStream<ReadLogRequest__Output, LogChunk>;
@@ -60,6 +61,7 @@ export async function readLog(source: LogSource, job: Job, call: LogCall): Promi
     isOver: Number(job.endedAtMs ?? 0) > 0,
   };
   if (part.node === source.self) return copy(source.heldLogs, held, call);
+  if (attempt.outcome) return source.endedLogs(job, part.node, held, call);
   const line = source.peers.line(part.node);
   if (line === null)
     throw new CallError(status.UNAVAILABLE, `the address of node ${part.node} is not known here`);

@@ -32,7 +32,8 @@ export function presentCluster({ store }: Pick<Asked, "store">, resource: Resour
     machines.some(({ state }) => state.kind !== "joined") ||
     machines.length < sum("least") ||
     machines.length > sum("most");
-  const { trouble } = plan ?? {};
+  const trouble =
+    plan?.trouble ?? (plan?.failures && { kind: "invalid" as const, message: plan.failures.cause });
   const movedAt = Math.max(changedAt, ...machines.map(({ state }) => state.since));
   return {
     ...presentName(id, "workspaces/clusters"),

@@ -8,7 +8,7 @@ import { asUser, runAs } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
 import { untar } from "../untar.ts";
 
-const PACK = `find "$@" -print0 | tar -c --mode=a-s --format=posix --null --no-recursion -T - -f -`;
+const PACK = `find "$@" -print0 | tar -c --sparse --mode=a-s --format=posix --null --no-recursion -T - -f -`;
 /** Keeps permission bits. With `--ignore-zeros` tar reads until the stream ends, which may be with an error. */
 const UNPACK = "umask 0; tar -x --ignore-zeros --no-same-owner --no-same-permissions -f -";
 /** Two blocks of zeros end an archive. */

@@ -1,13 +1,13 @@
-import { constants, existsSync } from "node:fs";
-import { chown, mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { constants, existsSync, lstatSync } from "node:fs";
+import { chown, mkdir, mkdtemp, readdir, rename, rm, statfs } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import { filesBelow } from "../../agent/output/job-files.ts";
-import { openOutput } from "../../agent/output/output-file.ts";
+import { openOutput, type CommandLog } from "../../agent/output/output-file.ts";
 import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
@@ -41,6 +41,12 @@ export class KeptResults {
     if (!first?.folder) throw new Error("the first message names no folder");
     const place = this.#placeOf(first.folder);
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const { bavail, bsize } = await statfs(this.#folder);
+    if (bavail * bsize < first.folder.freeBytesMin)
+      throw new CallError(
+        status.RESOURCE_EXHAUSTED,
+        "the node that should take them has too little free disk space",
+      );
     const draft = await mkdtemp(join(this.#folder, `${first.folder.jobId}.new-`));
     try {
       const user = keeper();
@@ -69,6 +75,17 @@ export class KeptResults {
   async list(part: PartOfJob): Promise<readonly JobFile[] | null> {
     const folder = this.#folderOf(part);
     return (await files.look(folder)) === null ? null : filesBelow({ path: folder }, undefined);
+  }
+
+  /** One stream of a command, by the name of its file; null if the part's logs are not kept here. */
+  log(part: PartOfJob, command: string, fileName: string): CommandLog | null {
+    const folder = join(this.#folderOf(part), "logs");
+    if (!existsSync(folder)) return null;
+    const path = join(folder, basename(fileName));
+    // A link may lead to the copies of other jobs, which have the same owner.
+    if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) return null;
+    const name = `${part.jobId}.${part.attempt}/${command}`;
+    return { name, stdoutPath: path, stderrPath: path, owner: keeper()?.uid ?? null, ended: true };
   }
 
   async *read(part: PartOfJob, path: string, start: number): AsyncGenerator<FilePiece, void> {

@@ -12,7 +12,7 @@ import { peerIdentity } from "../../mesh/channels.ts";
 import type { Checkpoints } from "../checkpoints/checkpoints.ts";
 import { packFolder } from "./archive.ts";
 import type { KeptResults, PartOfJob } from "./kept-results.ts";
-import { sendPart } from "./send-results.ts";
+import { sendPart, spaceNeeded } from "./send-results.ts";
 
 export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
 
@@ -84,9 +84,12 @@ export function holderCalls({ self, context, jobFiles, contents, checkpoints }: 
       }),
     CopyResults: (call, callback) =>
       answer(call, callback, async () => {
-        const { jobId: job, attempt, node, to } = call.request;
+        const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
         const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
-        if (to !== self) await sendPart(context.peers.line(to), node, made);
+        if (to === self) return {};
+        const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
+        const freeBytesMin = maxBytes === 0 ? 0 : await spaceNeeded(made, maxBytes);
+        await sendPart(context.peers.line(to), node, { ...made, folders }, freeBytesMin);
         return {};
       }),
   } satisfies Partial<PeerHandlers>;

@@ -9,12 +9,15 @@ import type { Peers, PeerLine } from "../../mesh/peers.ts";
 import { preferred, resultsKey } from "../../mesh/preferred.ts";
 import { messageOf } from "../bring-code.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
+import { filesBelow } from "../../agent/output/job-files.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** For so long nodes are asked again, for example while all are restarted. */
 const TRY_MS_MAX = 600_000;
 const TRY_EVERY_MS = 5_000;
 const FAULTS_NAMED_MAX = 3;
+/** Copies that no job has asked for leave this much of a disk free. */
+const DISK_RESERVE_BYTES = 2e9;
 
 export interface Mesh {
   readonly self: string;
@@ -63,17 +66,39 @@ export async function sendPart(
   line: PeerLine | null,
   node: string,
   { job: jobId, attempt, folders, user, onBytes }: Omit<MadeResults, "keep" | "onRetry">,
+  freeBytesMin = 0,
 ): Promise<void> {
   if (line === null) throw new Error("its address is not known");
   for (const folder of folders) {
     const { name } = folder;
     try {
-      await sendArchive(line, { jobId, attempt, node, name }, packFolder(folder, user), onBytes);
+      await sendArchive(
+        line,
+        { jobId, attempt, node, name, freeBytesMin },
+        packFolder(folder, user),
+        onBytes,
+      );
     } catch (error) {
       // Daemons before format 3 refuse the usage log, and no job should fail for it.
       if (name !== "usage") throw error;
     }
   }
+}
+
+/** The free space that a node needs to take these results. Throws if they are over the limit, for which logs do not count. */
+export async function spaceNeeded(
+  { folders, user }: Pick<MadeResults, "folders" | "user">,
+  bytesMax: number,
+): Promise<number> {
+  let bytes = 0;
+  for (const folder of folders.filter(({ name }) => name !== "logs"))
+    for (const { size } of await filesBelow(folder, user)) bytes += Number(size);
+  if (bytes <= bytesMax) return bytes + DISK_RESERVE_BYTES;
+  const sizes = `they had ${Math.ceil(bytes / 1e8) / 10} GB, and at most ${bytesMax / 1e9} GB are moved`;
+  throw new CallError(
+    status.OUT_OF_RANGE,
+    `${sizes}; to keep more, set outputs.keep: 2 or write to a volume`,
+  );
 }
 
 async function sendArchive(

@@ -1,4 +1,4 @@
-import type { NodeId, PoolId } from "../ids.ts";
+import type { JobId, NodeId, PoolId } from "../ids.ts";
 import type { PlanChange, PoolPlan, Problem } from "./pool-plan.ts";
 import type { ProviderRecord } from "./provider.ts";
 
@@ -19,7 +19,7 @@ export interface CreatePool {
   readonly kind: "createPool";
   readonly at: number;
   readonly requestId: string;
-  readonly plan: Omit<PoolPlan, "seen" | "joinedAfterMs" | "drained" | "trouble" | "leaving">;
+  readonly plan: Omit<PoolPlan, "seen" | "joinedAfterMs" | "drained" | "trouble" | "failures" | "leaving">;
 }
 
 /** Also ends the pause after a failure of the provider. */
@@ -56,14 +56,21 @@ export interface AskMachine {
   readonly at: number;
   readonly pool: PoolId;
   readonly spot: boolean;
+  /** The job that needs it. */
+  readonly job?: JobId;
 }
 
-/** `made`: the provider has it. `joined`: its daemon has registered. `needed` and `idle`: whether a job needs it. */
+/**
+ * `made`: the provider has it. `joined`: its daemon has registered. `needed` and `idle`: whether a job needs it.
+ * From format 3 on, `proven` and `failed`: the result of its probation. `evacuating`: it goes once its files are moved.
+ */
 export interface NoteMachine {
   readonly kind: "noteMachine";
   readonly at: number;
   readonly machine: NodeId;
-  readonly is: "made" | "joined" | "needed" | "idle";
+  readonly is: "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating";
+  /** Why it has failed. */
+  readonly cause?: string;
 }
 
 /** The machine is no longer wanted. From then on it may be deleted, and this is never taken back. */
@@ -76,6 +83,8 @@ export interface GiveUpMachine {
   readonly atOnce?: true;
   /** Why the provider did not make it. */
   readonly problem?: Problem;
+  /** The reason counts against a machine on probation. */
+  readonly failed?: true;
 }
 
 /** The provider no longer has the machine, so everything that ran there is dead. */

@@ -1,4 +1,4 @@
-import { nodeId, type NodeId, type PoolId } from "../ids.ts";
+import { nodeId, type JobId, type NodeId, type PoolId } from "../ids.ts";
 
 /**
  * A machine that the mesh makes for a pool. Its record is there before the provider is asked for it, and goes when the
@@ -14,6 +14,15 @@ export interface Machine {
   readonly askedAt?: number;
   /** Since when (Unix ms) no job runs there or waits for it; null while one does. */
   readonly idleSince: number | null;
+  /** Set until a job has run to its end there, or it has been healthy for `PROBATION_MS`. From format 3 on. */
+  readonly probation?: {
+    /** The job for which it was ordered; absent for one of the pool's fewest. */
+    readonly job?: JobId;
+    /** Why it has failed. It may still recover. */
+    readonly failure?: string;
+  };
+  /** Since when (Unix ms) it stays only until its logs and results are moved. From format 3 on. */
+  readonly evacuatingSince?: number;
 }
 
 export type MachineState =
@@ -29,6 +38,9 @@ export type MachineState =
 export const machinesMax = 1_000;
 /** A machine that has not joined this long after it was made is replaced. */
 export const joinMsMax = 900_000;
+export const PROBATION_MS = 600_000;
+/** After this time a machine is deleted with the logs and results that are still there. */
+export const EVACUATION_MS_MAX = 1_800_000;
 
 /** @param number from `Mesh.newestMachine`, so that no two machines of a mesh share a name */
 export function machineName(meshId: string, pool: PoolId, number: number): NodeId {

@@ -1,4 +1,5 @@
 import type { PoolId } from "../ids.ts";
+import { formatInstant } from "../text/instant.ts";
 
 /** What the mesh may make for a pool, and what became of it. Only pools that `gpumesh pool create` made have a plan. */
 export interface PoolPlan {
@@ -21,8 +22,35 @@ export interface PoolPlan {
   readonly drained?: { readonly since: number; readonly by: string; readonly reason: string };
   /** Why the pool gets no machines at present; absent if there is no trouble. */
   readonly trouble?: Trouble;
+  /** Machines were made, and were of no use; absent once one has passed its probation. From format 3 on. */
+  readonly failures?: Failures;
   /** People have deleted the pool. It goes with its last machine. */
   readonly leaving?: { readonly since: number; readonly atOnce: boolean };
+}
+
+interface Failures {
+  /** Machines that were ordered before the last failure belong to its round. */
+  readonly rounds: number;
+  /** Unix ms. */
+  readonly at: number;
+  readonly cause: string;
+}
+
+const BACK_OFFS_MS = [30_000, 240_000];
+
+/** When (Unix ms) the pool may order again after failed machines; Infinity if only a user can let it. */
+export function backOffUntil({ failures }: Pick<PoolPlan, "failures">): number {
+  return failures === undefined ? -Infinity : failures.at + (BACK_OFFS_MS[failures.rounds - 1] ?? Infinity);
+}
+
+/** Empty unless failed machines keep the pool from ordering now. */
+export function describeFailures(plan: PoolPlan, now: number): string {
+  const { pool, failures } = plan;
+  const until = backOffUntil(plan);
+  if (failures === undefined || until <= now) return "";
+  return until === Infinity
+    ? `pool ${pool} stopped ordering machines after ${failures.rounds} failures in a row (${failures.cause}); fix the cause, then run: gpumesh pool resume ${pool}`
+    : `pool ${pool} orders no machines until ${formatInstant(until)} (${failures.cause})`;
 }
 
 /** What people may change of a plan. */

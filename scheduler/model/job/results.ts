@@ -9,15 +9,29 @@ export interface ResultPart {
   readonly node: NodeId;
   /** That node, and then those that are known to have a copy. Some may have left the mesh. */
   readonly holders: readonly NodeId[];
+  /** Only machines that the mesh may delete have the files. `keep`: the job has `outputs.keep`, so no size limit applies. */
+  readonly atRisk?: "limited" | "keep";
+  /** Why the files were not moved off their machine, and the node that got at least the logs. */
+  readonly lost?: { readonly reason: string; readonly logsOn?: NodeId };
 }
 
-/** The results of a job's last attempt, or of all tasks of an array. */
+/** Larger results of one part are deleted with their machine. Logs do not count. */
+export const EVACUATED_BYTES_MAX = 10e9;
+
+/** Empty if nothing is lost. */
+export function describeLostFiles({ attempt, node, lost }: ResultPart): string {
+  if (lost === undefined) return "";
+  const files = lost.logsOn === undefined ? "logs and results" : "results";
+  return `the ${files} of attempt ${attempt} were lost with machine ${node}: ${lost.reason}`;
+}
+
+/** The results of a job's attempts, or of all tasks of an array. */
 export interface JobResults {
   readonly job: JobId;
   readonly parts: readonly ResultPart[];
 }
 
-/** These holders have the results of an ended job, in addition to the known ones. From format 3 on. */
+/** These holders have the results of an ended attempt, in addition to the known ones; or the results are lost. From format 3 on. */
 export interface NoteResultCopy {
   readonly kind: "noteResultCopy";
   readonly at: number;
@@ -29,5 +43,13 @@ const node = name.transform(nodeId);
 
 export const jobResults: z.ZodType<JobResults> = z.object({
   job,
-  parts: z.array(z.object({ job, attempt: z.int().min(1), node, holders: z.array(node) })),
+  parts: z.array(
+    z.object({
+      job,
+      attempt: z.int().min(1),
+      node,
+      holders: z.array(node),
+      lost: z.object({ reason: z.string(), logsOn: node.exactOptional() }).exactOptional(),
+    }),
+  ),
 });

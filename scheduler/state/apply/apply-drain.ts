@@ -13,6 +13,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import { reservedForOthers } from "../reservation.ts";
 import type { State } from "../state.ts";
 import { withoutSuspicions } from "../nodes/suspicion.ts";
+import { forgetFailures } from "../cloud/probation.ts";
 
 /** The nodes take nothing new until they are resumed, even if their daemons restart. */
 export function drainNodes(state: State, command: DrainNodes): ApplyResult {
@@ -41,6 +42,7 @@ function markPool(state: State, pool: PoolId, drained: PoolPlan["drained"] | nul
   if (plan === undefined) return;
   const { drained: _, ...rest } = plan;
   state.cloud.put({ kind: "plan", plan: { ...rest, ...(drained ? { drained } : {}) } });
+  if (drained === null) forgetFailures(state, pool);
 }
 
 /** Forgets all suspicions against the nodes, and the GPUs that they miss. */

@@ -14,8 +14,10 @@ import type { State } from "../state.ts";
 import { lose } from "./apply-nodes.ts";
 import { endPlan, relieved, troubled } from "./apply-plans.ts";
 import { beginLeaving } from "./apply-removal.ts";
+import { expectedGpus, failMachine, failsByVanishing, passProbation } from "../cloud/probation.ts";
+import { formatOf } from "../format.ts";
 
-export function askMachine(state: State, { pool, spot, at }: AskMachine): ApplyResult {
+export function askMachine(state: State, { pool, spot, job, at }: AskMachine): ApplyResult {
   const { mesh, cloud, nodes } = state;
   const plan = cloud.plans.get(pool);
   if (mesh === null || plan === undefined || plan.leaving !== undefined)
@@ -30,12 +32,20 @@ export function askMachine(state: State, { pool, spot, at }: AskMachine): ApplyR
   const name = machineName(mesh.id, pool, number);
   cloud.put({
     kind: "machine",
-    machine: { name, pool, spot, state: { kind: "asked", since: at }, askedAt: at, idleSince: null },
+    machine: {
+      name,
+      pool,
+      spot,
+      state: { kind: "asked", since: at },
+      askedAt: at,
+      idleSince: null,
+      ...(formatOf(state) >= 3 && { probation: job === undefined ? {} : { job } }),
+    },
   });
   return APPLIED;
 }
 
-export function noteMachine(state: State, { machine: name, is, at }: NoteMachine): ApplyResult {
+export function noteMachine(state: State, { machine: name, is, cause = "", at }: NoteMachine): ApplyResult {
   const machine = state.cloud.machines.get(name);
   if (machine === undefined || machine.state.kind === "unwanted") return stale(`${name} is not wanted`);
   const put = (change: Partial<Machine>): ApplyResult => {
@@ -45,8 +55,19 @@ export function noteMachine(state: State, { machine: name, is, at }: NoteMachine
   switch (is) {
     case "idle":
       return put({ idleSince: machine.idleSince ?? at });
-    case "needed":
-      return put({ idleSince: null });
+    case "needed": {
+      const { evacuatingSince: _, ...rest } = machine;
+      state.cloud.put({ kind: "machine", machine: { ...rest, idleSince: null } });
+      return APPLIED;
+    }
+    case "evacuating":
+      return put({ evacuatingSince: machine.evacuatingSince ?? at });
+    case "proven":
+      passProbation(state, name);
+      return APPLIED;
+    case "failed":
+      failMachine(state, machine, cause, at);
+      return APPLIED;
     case "made":
       if (machine.state.kind !== "asked") return stale(`${name} is already made`);
       return put({ state: { kind: "made", since: at } });
@@ -57,8 +78,9 @@ export function noteMachine(state: State, { machine: name, is, at }: NoteMachine
       if (plan !== undefined) {
         const { joinedAfterMs = [] } = plan;
         const took = machine.askedAt === undefined ? [] : [Math.max(0, at - machine.askedAt)];
+        const lacksGpus = formatOf(state) >= 3 && facts.inventory.gpus.length < expectedGpus(plan);
         const learnt = {
-          seen: shapeSeen(plan, facts),
+          ...(!lacksGpus && { seen: shapeSeen(plan, facts) }),
           joinedAfterMs: [...joinedAfterMs, ...took].slice(-joinsRememberedMax),
         };
         state.cloud.put({ kind: "plan", plan: { ...relieved(plan, machine.spot), ...learnt } });
@@ -76,6 +98,7 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
   if (node !== undefined && node.vote !== "barred") return stale(`node ${name} may vote`);
   const [held] = state.allocationsOf(name);
   if (held !== undefined && atOnce !== true) return stale(`job ${held.job} runs on ${name}`);
+  if (command.failed === true) failMachine(state, machine, reason, at);
   state.cloud.put({
     kind: "machine",
     machine: { ...machine, state: { kind: "unwanted", since: at, reason } },
@@ -94,6 +117,7 @@ export function forgetMachine(state: State, { machine: name, at }: ForgetMachine
   if (machine === undefined) return stale(`the mesh has no machine ${name}`);
   const node = state.nodes.get(name);
   if (node?.state.kind === "ready" && node.state.silence === null) return stale(`node ${name} still answers`);
+  if (failsByVanishing(machine)) failMachine(state, machine, "its provider no longer has it", at);
   if (node !== undefined && node.state.kind !== "joining")
     lose(state, node, { at, reason: "its provider no longer has the machine" }, "dead");
   const left = state.nodes.get(name);

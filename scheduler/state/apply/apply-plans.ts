@@ -11,6 +11,7 @@ import type { PoolId } from "../../model/ids.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { forgetFailures } from "../cloud/probation.ts";
 
 /** Machines that have joined the pool by hand, and its set-up task, stay as they are. */
 export function createPool(state: State, { requestId, plan }: CreatePool): ApplyResult {
@@ -34,7 +35,7 @@ export function changePool(state: State, { requestId, pool, change }: ChangePool
     const known = state.cloud.plans.get(pool);
     if (known === undefined) return noPlan(pool);
     if (known.leaving !== undefined) return refused("impossible", `pool ${pool} is being deleted`);
-    const { trouble: _, seen, ...rest } = known;
+    const { trouble: _, failures: __, seen, ...rest } = known;
     const isSame = change.machine === undefined && seen !== undefined;
     state.cloud.put({ kind: "plan", plan: { ...rest, ...(isSame && { seen }), ...change } });
     return APPLIED;
@@ -102,6 +103,7 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
       return refused("not-found", `the mesh has no secret ${missing}: gpumesh secret set ${missing}`);
     if (provider !== null) {
       state.cloud.put({ kind: "provider", provider });
+      for (const plan of plans.values()) if (plan.provider === name) forgetFailures(state, plan.pool);
       return APPLIED;
     }
     if (!providers.has(name)) return refused("not-found", `the mesh has no provider ${name}`);

@@ -8,6 +8,7 @@ import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { Mesh } from "../state-view.ts";
+import { forgetFailures } from "../cloud/probation.ts";
 
 /** Replaces the settings of a pool. A set-up task that has not changed is not run again. */
 export function setPool(state: State, command: SetPool, index: number): ApplyResult {
@@ -27,6 +28,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
     const isOrdered = order !== undefined && formatOf(state) >= 2;
     const queueOrders = isOrdered ? { queueOrders: { ...mesh.queueOrders, [pool]: order } } : {};
     putPools(state, { ...mesh, pools, ...queueOrders });
+    forgetFailures(state, pool);
     return APPLIED;
   });
 }

@@ -1,5 +1,5 @@
 import type { Machine } from "../../model/cloud/machine.ts";
-import type { PoolPlan } from "../../model/cloud/pool-plan.ts";
+import { describeFailures, type PoolPlan } from "../../model/cloud/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/mesh-event.ts";
@@ -116,7 +116,10 @@ function machineEvent({ name, pool }: Machine, what: string): Happening {
   return { kind: "pool.machine", nodes: [name], pool, text: `machine ${name} of pool ${pool} ${what}` };
 }
 
-function eventOfPlan(before: PoolPlan | undefined, { pool, trouble }: PoolPlan): Happening | null {
+function eventOfPlan(before: PoolPlan | undefined, plan: PoolPlan): Happening | null {
+  const { pool, trouble, failures } = plan;
+  if (failures !== undefined && failures.cause !== before?.failures?.cause)
+    return { kind: "pool.trouble", pool, text: describeFailures(plan, failures.at) };
   if (trouble === undefined || before?.trouble?.message === trouble.message) return null;
   return { kind: "pool.trouble", pool, text: `pool ${pool} gets no machines: ${trouble.message}` };
 }

@@ -2,7 +2,7 @@ import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import type { ResultPart } from "../../model/job/results.ts";
 import type { StateView } from "../state-view.ts";
 import type { PlanView } from "../supposition.ts";
-import { neededInputs, resultParts } from "./results.ts";
+import { neededInputs, resultParts, stays } from "./results.ts";
 
 /** How likely files on a node are to be there later, from worst to best. */
 const DURABILITY = { gone: 0, away: 1, spot: 2, scaled: 3, permanent: 4 } as const;
@@ -11,10 +11,30 @@ export interface DueCopy {
   readonly part: ResultPart;
   /** One of these nodes should get a copy. The best comes first. */
   readonly targets: readonly NodeId[];
+  /** `input`: a job needs the files. `evacuation`: their machine waits to be deleted. `orphan`: it is gone already. */
+  readonly why: "input" | "evacuation" | "orphan";
 }
 
-/** The copies that are missing: an input is on two ready nodes, one of which is as durable as any in the mesh. */
+/** The copies that are missing, the most urgent first. */
 export function* dueCopies(view: StateView): Generator<DueCopy> {
+  yield* inputCopies(view);
+  yield* evacuations(view);
+}
+
+function* evacuations(view: StateView): Generator<DueCopy> {
+  const isTarget = (node: NodeId): boolean => stays(view, node) && durability(view, node) > DURABILITY.away;
+  for (const [node, jobs] of view.files.atRisk) {
+    const why = durability(view, node) === DURABILITY.gone ? "orphan" : "evacuation";
+    if (why === "evacuation" && view.cloud.machines.get(node)?.evacuatingSince === undefined) continue;
+    const targets = mostDurableFirst(view, [...view.nodes.keys()].filter(isTarget));
+    for (const job of jobs)
+      for (const part of view.files.copied.get(job)?.parts ?? [])
+        if (part.node === node && part.atRisk !== undefined) yield { part, targets, why };
+  }
+}
+
+/** An input is on two ready nodes, one of which is as durable as any in the mesh. */
+function* inputCopies(view: StateView): Generator<DueCopy> {
   const parts = [...neededInputs(view).keys()].flatMap((job) => resultParts(view, job));
   if (parts.length === 0) return;
   const isReady = (node: NodeId): boolean => durability(view, node) > DURABILITY.away;
@@ -25,7 +45,7 @@ export function* dueCopies(view: StateView): Generator<DueCopy> {
     const hasTwo = part.holders.filter(isReady).length >= 2;
     if (hasTwo && part.holders.some(isBest)) continue;
     const targets = ready.filter((node) => !part.holders.includes(node) && (!hasTwo || isBest(node)));
-    if (targets.length > 0) yield { part, targets };
+    if (targets.length > 0) yield { part, targets, why: "input" };
   }
 }
 

@@ -1,10 +1,12 @@
-import type { JobId } from "../../model/ids.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import type { JobResults } from "../../model/job/results.ts";
 
 export interface FileView {
-  /** Results that the leader has had copied. They have records of their own, because an ended job never changes. */
+  /** Results that were copied, or made on a pool's machine. They have their own records: an ended job never changes. */
   readonly copied: ReadonlyMap<JobId, JobResults>;
+  /** The jobs with results at risk, by the machine that made them. No set is empty. */
+  readonly atRisk: ReadonlyMap<NodeId, ReadonlySet<JobId>>;
   /** The jobs that have not ended, and have inputs or a checkpoint. */
   readonly readers: ReadonlyMap<JobId, JobRecord>;
 }
@@ -12,6 +14,7 @@ export interface FileView {
 /** A part of `State`: where copies of results are, and which jobs still need stored files. */
 export class FileRecords implements FileView {
   readonly copied = new Map<JobId, JobResults>();
+  readonly atRisk = new Map<NodeId, Set<JobId>>();
   readonly readers = new Map<JobId, JobRecord>();
   readonly #onChange: (key: `results/${string}`) => void;
 
@@ -20,11 +23,16 @@ export class FileRecords implements FileView {
   }
 
   put(results: JobResults): void {
+    this.#unindex(results.job);
+    for (const { node, atRisk } of results.parts)
+      if (atRisk !== undefined)
+        this.atRisk.set(node, (this.atRisk.get(node) ?? new Set<JobId>()).add(results.job));
     this.copied.set(results.job, results);
     this.#onChange(`results/${results.job}`);
   }
 
   remove(job: JobId): void {
+    this.#unindex(job);
     if (this.copied.delete(job)) this.#onChange(`results/${job}`);
   }
 
@@ -32,5 +40,12 @@ export class FileRecords implements FileView {
     const reads = !isTerminal(job.state) && (job.spec.inputsFrom ?? job.steps) !== undefined;
     if (reads) this.readers.set(job.id, job);
     else this.readers.delete(job.id);
+  }
+
+  #unindex(job: JobId): void {
+    for (const { node } of this.copied.get(job)?.parts ?? []) {
+      const jobs = this.atRisk.get(node);
+      if (jobs?.delete(job) === true && jobs.size === 0) this.atRisk.delete(node);
+    }
   }
 }

@@ -1,12 +1,13 @@
 import type { ApplyResult } from "../../model/command.ts";
-import type { JobId } from "../../model/ids.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
-import type { Attempt, JobSpec } from "../../model/job/job.ts";
+import type { Attempt, JobRecord, JobSpec, PastAttempt } from "../../model/job/job.ts";
 import type { NoteResultCopy, ResultPart } from "../../model/job/results.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../supposition.ts";
+import { formatOf } from "../format.ts";
 
 type View = Pick<PlanView, "jobs" | "array" | "arrays" | "files">;
 
@@ -15,9 +16,10 @@ export function resultParts(view: View, id: JobId): readonly ResultPart[] {
   const job = view.jobs.get(id);
   const last = job?.history.at(-1);
   if (job?.state.kind !== "succeeded" || job.removed !== undefined || last === undefined) return [];
-  return (
-    view.files.copied.get(id)?.parts ??
-    last.nodes.map((node) => ({ job: id, attempt: last.number, node, holders: [node] }))
+  const recorded = view.files.copied.get(id)?.parts.filter(({ attempt }) => attempt === last.number);
+  const byNode = new Map(recorded?.map((part) => [part.node, part]));
+  return last.nodes.map(
+    (node) => byNode.get(node) ?? { job: id, attempt: last.number, node, holders: [node] },
   );
 }
 
@@ -45,13 +47,47 @@ export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
   return needed;
 }
 
-export function noteResultCopy(state: State, { part: { job, node, holders } }: NoteResultCopy): ApplyResult {
-  const known = resultParts(state, job);
-  if (known.length === 0) return stale(`job ${job} has no results`);
-  const parts = known.map((part) =>
-    part.node === node ? { ...part, holders: [...new Set([...part.holders, ...holders])] } : part,
+/** Whether the node is in the mesh, and no scale-down can delete it. */
+export function stays({ nodes, cloud }: Pick<PlanView, "nodes" | "cloud">, name: NodeId): boolean {
+  const node = nodes.get(name);
+  return (
+    node !== undefined && node.leaving === undefined && (!cloud.machines.has(name) || node.vote !== "barred")
   );
-  state.files.put({ job, parts });
+}
+
+/** Records the files that an attempt, which ends now, leaves on machines of a pool. */
+export function noteResultsAtRisk(
+  state: State,
+  { id: job, spec, history }: JobRecord,
+  past: PastAttempt,
+): void {
+  const machines = past.nodes.filter((node) => state.cloud.machines.has(node));
+  const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
+  if (formatOf(state) < 3 || machines.length === 0 || !hasOutput) return;
+  const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : "limited";
+  const remembered = new Set(history.map(({ number }) => number));
+  const earlier = state.files.copied.get(job)?.parts.filter(({ attempt }) => remembered.has(attempt)) ?? [];
+  const added = machines.map((node): ResultPart => ({
+    job,
+    attempt: past.number,
+    node,
+    holders: [node],
+    atRisk,
+  }));
+  state.files.put({ job, parts: [...earlier, ...added] });
+}
+
+export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyResult {
+  const { job, attempt, node, lost } = part;
+  const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
+  const { parts = [] } = state.files.copied.get(job) ?? {};
+  const known = parts.find(isSame) ?? resultParts(state, job).find(isSame);
+  if (known === undefined) return stale(`job ${job} has no results`);
+  const holders = [...new Set([...known.holders, ...part.holders])];
+  const safe = { job, attempt, node, holders };
+  const unsafe = lost === undefined ? { ...known, holders } : { ...safe, lost };
+  const noted = holders.some((holder) => stays(state, holder)) ? safe : unsafe;
+  state.files.put({ job, parts: [...parts.filter((other) => !isSame(other)), noted] });
   return APPLIED;
 }
 

@@ -5,6 +5,8 @@ import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
 import { layoutPath, readRecipe, readWritten, RECIPES, WRITTEN } from "./recipes.ts";
+import { logFileName } from "../../../scheduler/model/job/log-name.ts";
+import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 
 /** The attempt's folder. Its path differs from mesh to mesh. */
 const folder = "/var/lib/gpumesh/jobs/1.1";
@@ -20,6 +22,16 @@ it.each([
   const processes = dryRun(spec, nodes);
   if ("kind" in processes) throw new Error(processes.reason);
   await expect(describeLayout(processes)).toMatchFileSnapshot(path);
+
+  // Readers of copied logs must find the same files.
+  const tasks = nodes.flatMap(({ host: node }, part) =>
+    tasksOfPart(spec, part).map((command) => ({ node, command, stream: "stdout" })),
+  );
+  const gang = { nodes: nodes.length, tasks: tasks.length };
+  const written = processes
+    .filter(({ name }) => name !== "preparation")
+    .map(({ stdout }) => basename(stdout));
+  expect(new Set(tasks.map((task) => logFileName(spec.toolkit, gang, task)))).toEqual(new Set(written));
 });
 
 /** First come the variables that all processes share, then each process with its own variables. */

@@ -12,8 +12,14 @@ import { nameOf, type EndedBy, type Rank } from "./ground-truth.ts";
 import type { MeshNode } from "./mesh-node.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
+import { backOffUntil } from "../../../scheduler/model/cloud/pool-plan.ts";
+import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
+
+export const DEFECTS = ["fails its set-up task", "lacks GPUs", "never joins"] as const;
 
 export interface CloudRates {
+  /** Every machine has it, until the pool has stopped and an operator has repaired the image. */
+  readonly defect?: (typeof DEFECTS)[number];
   /** The probability that a call goes wrong, in one of its ways. */
   readonly failures: number;
   /** The mean time of a call. */
@@ -30,6 +36,10 @@ export const cloudPlan = testPlan({
   idleSeconds: 10,
 });
 
+/** Three rounds, each of all machines that the pool may have. */
+const DEFECTIVE_MAX = 3 * cloudPlan.spot.most;
+/** Longer than any back-off, so that a pool which has not really stopped orders again. */
+const OPERATOR_EVERY_MS = 300_000;
 const LIST_EVERY_MS = 3_000;
 /** Lists may miss a new machine for less than this time. */
 const SETTLE_MS = 10_000;
@@ -49,29 +59,33 @@ interface Vm {
 export class Cloud {
   readonly #mesh: Mesh;
   readonly #users: Users;
-  readonly #boot: (name: string, spot: boolean) => MeshNode;
+  readonly #boot: (name: string, hardware: TestMachine) => MeshNode;
   readonly #random: Random;
   readonly #vms = new Map<string, Vm>();
   /** Deleted machines, and until when lists still have them. */
   readonly #deleted = new Map<string, number>();
   #failures: number;
+  #defect: CloudRates["defect"];
   #calls = 0;
   #evictions = 0;
 
-  constructor(mesh: Mesh, users: Users, boot: (name: string, spot: boolean) => MeshNode) {
+  constructor(mesh: Mesh, users: Users, boot: (name: string, hardware: TestMachine) => MeshNode) {
     this.#mesh = mesh;
     this.#users = users;
     this.#boot = boot;
     this.#random = mesh.random.fork("cloud");
     this.#failures = mesh.scenario.cloud?.failures ?? 0;
     if (mesh.scenario.cloud === undefined) return;
+    this.#defect = mesh.scenario.cloud.defect;
     this.#createPool(1);
+    if (this.#defect !== undefined) this.#operate(null);
     for (const atMs of mesh.scenario.cloud.evictions) mesh.clock.after(atMs, () => this.#evict());
   }
 
   /** How much longer than otherwise the mesh may take to finish its work, because it waits after failures. */
   get patienceMs(): number {
-    return this.#mesh.scenario.cloud === undefined ? 0 : 2 * joinMsMax;
+    const { cloud } = this.#mesh.scenario;
+    return cloud === undefined ? 0 : (cloud.defect === undefined ? 2 : 6) * joinMsMax;
   }
 
   /** From now on every call works. */
@@ -141,6 +155,28 @@ export class Cloud {
     );
   }
 
+  /** @param orderedAtStop the number of machines ordered so far, if the last look found the pool stopped */
+  #operate(orderedAtStop: number | null): void {
+    const { clock, consensus, verdict } = this.#mesh;
+    const { pool } = cloudPlan;
+    const ordered = consensus.view.mesh?.newestMachine ?? 0;
+    if (ordered > (orderedAtStop ?? DEFECTIVE_MAX))
+      verdict.fail(
+        "no fault spends money in a loop",
+        `${ordered} machines ordered, and each ${this.#defect}`,
+      );
+    if (orderedAtStop === null) {
+      const isStopped = backOffUntil(consensus.view.cloud.plans.get(pool) ?? {}) === Infinity;
+      clock.after(OPERATOR_EVERY_MS, () => this.#operate(isStopped ? ordered : null));
+      return;
+    }
+    this.#users.ask(
+      (at) => ({ kind: "resumeNodes", at, requestId: "repaired", nodes: [], pool }),
+      () => verdict.mark(`pool stopped: a machine ${this.#mesh.scenario.cloud?.defect}`),
+    );
+    this.#defect = undefined;
+  }
+
   #create(order: MachineOrder, caller: Process): Done {
     const { clock, verdict } = this.#mesh;
     const { name } = order;
@@ -163,11 +199,19 @@ export class Cloud {
   #join(vm: Vm, { name, spot, joinToken }: MachineOrder): void {
     const [tokenId = "", secret = ""] = joinToken.split(" ");
     const request = { requestId: `join ${name} ${vm.listedFrom}`, node: nodeId(name), tokenId };
-    if (this.#vms.get(name) !== vm) return;
+    if (this.#vms.get(name) !== vm || this.#defect === "never joins") return;
     this.#users.ask(
       (at) => ({ kind: "admitNode", at, ...request, secretHash: hashSecret(secret), numbered: true }),
       ({ kind }) => {
-        if (kind === "node" && this.#vms.get(name) === vm) vm.node = this.#boot(name, spot);
+        if (kind !== "node" || this.#vms.get(name) !== vm) return;
+        vm.node = this.#boot(name, { spot, ...(this.#defect === "lacks GPUs" && { gpus: 0 }) });
+        if (this.#defect === "fails its set-up task")
+          vm.node.hear({
+            kind: "setup",
+            reason: "its pool's set-up task ended with 3",
+            since: 0,
+            stopsJobs: true,
+          });
       },
     );
   }

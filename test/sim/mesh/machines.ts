@@ -2,11 +2,13 @@ import { Random } from "../random.ts";
 import { simulatorOf } from "../simulator.ts";
 import { faultsOf, scenarioOf, type Scenario } from "./scenario.ts";
 import { simulate } from "./simulation.ts";
+import { DEFECTS } from "./cloud.ts";
 
 /** The mesh simulator, with all jobs in a pool whose provider lies, lags and fails, and takes machines away. */
 export const simulator = simulatorOf({
   script: "sim:machines",
-  scenarioOf: (seed) => (seed % 10 === 0 ? evictionOf(seed) : troubleOf(seed)),
+  scenarioOf: (seed) =>
+    seed % 10 === 0 ? evictionOf(seed) : seed % 50 === 1 ? defectOf(seed) : troubleOf(seed),
   simulate,
   marks: [
     "deletion forgotten",
@@ -17,6 +19,8 @@ export const simulator = simulatorOf({
     "machine made, and failure reported",
     "machine made after its leader had gone",
     "machine refused",
+    "results moved",
+    ...DEFECTS.map((defect) => `pool stopped: a machine ${defect}`),
   ],
 });
 
@@ -63,4 +67,22 @@ function evictionOf(seed: number): Scenario {
   const disk = { ...usual.disk, slowFsync: 0, fsyncErrors: 0 };
   const kernel = { ...usual.kernel, lateShare: 0 };
   return { ...usual, chaosMs: 30_000, faults: [], jobs: [gang], disk, kernel, cloud };
+}
+
+/** All machines have one defect, while a gang waits for GPUs and the faults strike the voters. */
+function defectOf(seed: number): Scenario {
+  const nodes = 1 + new Random(`defect ${seed}`).below(4);
+  const jobs = evictionOf(seed).jobs.map((gang) => ({
+    ...gang,
+    nodes,
+    ranks: nodes,
+    gpus: 1,
+    runsMs: 1_000,
+  }));
+  const defect = DEFECTS[seed % DEFECTS.length] ?? DEFECTS[0];
+  return {
+    ...troubleOf(seed),
+    jobs,
+    cloud: { failures: 0, callMs: 100, evictions: [], isCalm: false, defect },
+  };
 }

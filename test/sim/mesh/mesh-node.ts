@@ -44,6 +44,7 @@ export interface MeshNodeOptions extends Pick<
   readonly members: readonly Member[];
   /** How its daemon makes machines while it leads. */
   readonly makerFor: (process: Process) => MachineMaker;
+  readonly copiesResults: boolean;
   /** Called when the mesh refuses its daemon for good. */
   readonly onLeftBehind: (reason: string) => void;
   /** Called when a leader asks the witnesses about this node. */
@@ -139,7 +140,7 @@ export class MeshNode {
     this.start();
   }
 
-  /** Its cloud announces something, which its daemon passes on. */
+  /** Its cloud announces something, or it has a fault, which its daemon passes on. */
   hear(notice: NodeFault): void {
     this.#notice = notice;
     this.process?.post("io", 0, () => this.#daemon?.agent?.factsChanged());
@@ -274,6 +275,7 @@ export class MeshNode {
       },
       now: () => Date.now(),
       maker: this.#options.makerFor(process),
+      ...(this.#options.copiesResults && { peers }),
       founding: null,
       log: (line) => this.#log(line),
     });
@@ -300,6 +302,14 @@ export class MeshNode {
         call.on("data", (request) => {
           const { nodes } = request as { readonly nodes: readonly string[] };
           call.write({ silentMs: nodes.map((node) => witness.silentMs(node)) });
+          call.end();
+        });
+        return undefined;
+      case "CopyResults":
+        // Simulated jobs write no files, so a copy is done at once.
+        call.on("data", () => {
+          this.#options.verdict.mark("results moved");
+          call.write({});
           call.end();
         });
         return undefined;

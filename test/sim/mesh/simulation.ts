@@ -107,6 +107,7 @@ export async function simulate(
       disk: scenario.disk,
       hardware: { gpus: scenario.gpus, slots: 16, ...(scenario.cloud && { format: FORMAT }), ...more },
       makerFor: (process) => cloud.makerFor(process),
+      copiesResults: scenario.cloud !== undefined,
       onLeftBehind: (reason) => {
         if (!cloud.isGivenUp(name)) verdict.fail("nobody is left behind", `${name}: ${reason}`);
       },
@@ -118,8 +119,8 @@ export async function simulate(
   const parts = { scenario, clock, random, verdict, truth, network, consensus, nodes, log };
   const users: Users = new Users(parts);
   const followers: Followers = new Followers(parts);
-  const cloud: Cloud = new Cloud(parts, users, (name, spot) =>
-    boot(name, members, { pool: cloudPlan.pool, spot }),
+  const cloud: Cloud = new Cloud(parts, users, (name, hardware) =>
+    boot(name, members, { pool: cloudPlan.pool, ...hardware }),
   );
   const world: World = { ...parts, users, followers, cloud };
   const faults: Faults = new Faults(world);

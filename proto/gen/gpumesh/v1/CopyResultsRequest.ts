@@ -13,6 +13,11 @@ export interface CopyResultsRequest {
    * The node that gets the copy.
    */
   'to'?: (string);
+  /**
+   * Refuse with OUT_OF_RANGE if the files besides the logs are larger; 0 for no limit.
+   */
+  'maxBytes'?: (number | string | Long);
+  'logsOnly'?: (boolean);
 }
 
 export interface CopyResultsRequest__Output {
@@ -26,4 +31,9 @@ export interface CopyResultsRequest__Output {
    * The node that gets the copy.
    */
   'to': (string);
+  /**
+   * Refuse with OUT_OF_RANGE if the files besides the logs are larger; 0 for no limit.
+   */
+  'maxBytes': (number);
+  'logsOnly': (boolean);
 }

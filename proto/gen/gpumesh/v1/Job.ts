@@ -108,6 +108,11 @@ export interface Job {
    */
   'invocation'?: (_gpumesh_v1_Invocation | null);
   'checkpoint'?: (_gpumesh_v1_CheckpointStatus | null);
+  /**
+   * The logs and results that were lost with deleted machines, a line for each of the last few; absent for none.
+   */
+  'lostFiles'?: (string);
+  '_lostFiles'?: "lostFiles";
 }
 
 export interface Job__Output {
@@ -209,4 +214,9 @@ export interface Job__Output {
    */
   'invocation': (_gpumesh_v1_Invocation__Output | null);
   'checkpoint': (_gpumesh_v1_CheckpointStatus__Output | null);
+  /**
+   * The logs and results that were lost with deleted machines, a line for each of the last few; absent for none.
+   */
+  'lostFiles'?: (string);
+  '_lostFiles'?: "lostFiles";
 }

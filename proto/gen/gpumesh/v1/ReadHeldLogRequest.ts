@@ -20,6 +20,11 @@ export interface ReadHeldLogRequest {
    * As in ReadLogRequest.
    */
   'sinceMs'?: (number | string | Long);
+  /**
+   * Read the copy of this node's log, which has this file name. Both are empty for a log of the called node.
+   */
+  'copyOf'?: (string);
+  'fileName'?: (string);
 }
 
 export interface ReadHeldLogRequest__Output {
@@ -40,4 +45,9 @@ export interface ReadHeldLogRequest__Output {
    * As in ReadLogRequest.
    */
   'sinceMs': (number);
+  /**
+   * Read the copy of this node's log, which has this file name. Both are empty for a log of the called node.
+   */
+  'copyOf': (string);
+  'fileName': (string);
 }

@@ -1,0 +1,48 @@
+import type { NoteMachine } from "../model/cloud/cloud-command.ts";
+import { PROBATION_MS, type Machine } from "../model/cloud/machine.ts";
+import type { JobId } from "../model/ids.ts";
+import { isReady } from "../model/node/node.ts";
+import { expectedGpus } from "../state/cloud/probation.ts";
+import type { PlanView } from "../state/supposition.ts";
+
+/** The machines on probation that have just failed or passed it. */
+export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
+  for (const machine of view.cloud.machines.values()) {
+    const { name, state, probation } = machine;
+    if (probation === undefined || state.kind === "unwanted") continue;
+    const note = { kind: "noteMachine", at: now, machine: name } as const;
+    const [node, cause] = [view.nodes.get(name), findDefect(view, machine)];
+    if (cause !== null) {
+      if (probation.failure === undefined) yield { ...note, is: "failed", cause };
+    } else if (state.kind === "joined" && now - state.since >= PROBATION_MS) {
+      if (node !== undefined && isReady(node) && unservedJob(view, machine) === null)
+        yield { ...note, is: "proven" };
+    }
+  }
+}
+
+/** Why the node of a machine on probation is of no use now; null if nothing speaks against it. */
+export function findDefect({ nodes, cloud }: PlanView, machine: Machine): string | null {
+  const [node, plan] = [nodes.get(machine.name), cloud.plans.get(machine.pool)];
+  if (machine.probation === undefined || plan === undefined || !node?.facts) return null;
+  if (node.state.kind === "lost" && !machine.spot) return `its node was lost: ${node.state.reason}`;
+  const { faults = [], inventory } = node.facts;
+  const fault = faults.find(({ stopsJobs, notice }) => stopsJobs && notice === undefined);
+  if (fault !== undefined) return fault.reason;
+  // The set-up task may install the driver, or the programs that mount volumes.
+  if (node.awaitsSetup === true) return null;
+  const gpus = inventory.gpus.filter(({ healthy }) => healthy).length;
+  return gpus < expectedGpus(plan)
+    ? `it has ${gpus} of ${expectedGpus(plan)} working GPUs; check the image's NVIDIA driver and the pool's --gpus`
+    : (node.lacksVolumes ?? null);
+}
+
+/** The job for which a machine on probation was ordered, if it has not been placed since and the provider is not the cause. */
+export function unservedJob(
+  { jobs, cloud }: PlanView,
+  { probation, pool, askedAt = 0 }: Machine,
+): JobId | null {
+  const job = probation?.job === undefined ? undefined : jobs.get(probation.job);
+  if (job?.state.kind !== "queued" || cloud.plans.get(pool)?.trouble !== undefined) return null;
+  return job.history.some(({ placedAt }) => placedAt >= askedAt) ? null : job.id;
+}

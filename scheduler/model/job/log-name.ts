@@ -1,0 +1,19 @@
+import type { JobSpec } from "./job.ts";
+import { partOfSetup } from "./setup-command.ts";
+
+/**
+ * The file to which `scheduler/launch` sends a stream of a task or a set-up.
+ *
+ * @param gang the attempt's numbers of nodes and tasks
+ */
+export function logFileName(
+  toolkit: JobSpec["toolkit"],
+  gang: { readonly nodes: number; readonly tasks: number },
+  { node, command, stream }: Readonly<Record<"node" | "command" | "stream", string>>,
+): string {
+  if (partOfSetup(command) !== null) return `${stream}-setup${gang.nodes > 1 ? `-${node}` : ""}.txt`;
+  const task = Number(command.slice("task-".length));
+  if (toolkit.kind === "tensorFlow")
+    return `${stream}-${task < toolkit.workerCount ? `wk-${task}` : `ps-${task - toolkit.workerCount}`}.txt`;
+  return gang.tasks > 1 ? `${stream}-${task}.txt` : `${stream}.txt`;
+}
