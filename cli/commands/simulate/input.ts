@@ -1,15 +1,20 @@
 import { readFile } from "node:fs/promises";
+import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
 import { describeFault, TraceFault } from "../../../scheduler/simulate/traces/trace-fault.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** Reads a file with `parse`. A fault names the file, the line, the column, and what was expected. */
 export async function readInput<T>(file: string, parse: (text: string) => T): Promise<T> {
-  const text = await readFile(file, "utf8").catch((error: unknown) => {
+  const bytes = await readFile(file).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
     throw new CliError(`cannot read ${file}: ${reason}`, EXIT.usage);
   });
+  const read = textOfBytes(bytes);
+  if (read.kind === "unreadable" && bytes.includes(0))
+    throw new CliError(`${file} ${read.reason}: unpack it, or save the spreadsheet as CSV`, EXIT.usage);
   try {
-    return parse(text);
+    // Spreadsheets also save in the system's code page. That changes only names, which stay distinct in Latin-1.
+    return parse(read.kind === "text" ? read.text : bytes.toString("latin1"));
   } catch (error) {
     if (error instanceof TraceFault) throw new CliError(describeFault(file, error), EXIT.usage);
     throw error;

@@ -2,7 +2,7 @@ import { nodeId, DEFAULT_POOL } from "../../model/ids.ts";
 import { FORMAT } from "../../model/format.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { numberIn } from "./cell.ts";
-import { readCsv } from "./csv.ts";
+import { hasColumn, readCsv } from "./csv.ts";
 
 /** The number of GPUs of each machine. */
 export type Cluster = readonly number[];
@@ -21,8 +21,8 @@ export function parseClusterSize(text: string): Cluster | null {
  * `num_gpu_p_node`), or one with a row for each machine and a column `gpu`.
  */
 export function readCluster(text: string): Cluster {
-  const isList = /^.*\bgpu\b(?!_)/m.test(text.split("\n", 1)[0] ?? "");
-  if (isList) return readCsv(text, ["gpu"]).map((row) => numberIn(row.cell("gpu"), { whole: true }));
+  if (hasColumn(text, "gpu"))
+    return readCsv(text, ["gpu"]).map((row) => numberIn(row.cell("gpu"), { whole: true }));
   return readCsv(text, ["num_switch", "num_node_p_switch", "num_gpu_p_node"]).flatMap((row) => {
     const numberOf = (name: string): number => numberIn(row.cell(name), { whole: true, least: 1 });
     const machines = numberOf("num_switch") * numberOf("num_node_p_switch");

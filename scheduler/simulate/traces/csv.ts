@@ -10,31 +10,124 @@ export interface Row {
   text(name: string): string;
 }
 
+type Value = Pick<Cell, "text" | "column">;
+
+interface Header {
+  /** The index of its line. */
+  readonly at: number;
+  readonly separator: string;
+  readonly names: readonly string[];
+  /** The needed columns that it lacks. */
+  readonly missing: readonly string[];
+}
+
+const SEPARATORS = [",", ";", "\t", "|"];
+/** The header is looked for in so many lines that are not empty. */
+const titleLinesMax = 100;
+const totalLabel = /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt)(?:$|[\s:])/i;
+
 /**
- * Reads a table with a header. Its values may be separated by commas, semicolons or tabs, and stand in quotes.
+ * Reads a table with a header, as programs and spreadsheets save it. Its values may be separated by commas, semicolons,
+ * tabs or bars, and stand in quotes. Titles, comments, empty rows, repeated headers and totals are left out.
  *
  * @param needed the columns that it must have
  */
 export function readCsv(text: string, needed: readonly string[]): readonly Row[] {
-  const lines = text.replace(/^\uFEFF/, "").split(/\r\n|\n|\r/);
-  const headerAt = lines.findIndex((line) => line.trim() !== "");
-  const header = lines[headerAt] ?? "";
-  const separator = [",", ";", "\t"].find((one) => header.includes(one)) ?? ",";
-  const names = cellsOf(header, separator).map((cell) => cell.text);
-  const missing = needed.filter((name) => !names.includes(name));
+  const lines = linesOf(text);
+  const { at, separator, names, missing } = headerOf(lines, needed);
   if (missing.length > 0)
     throw new TraceFault(
-      Math.max(1, headerAt + 1),
+      at + 1,
       1,
       `expected a header with the columns ${needed.join(", ")}; ${missing.join(", ")} ${missing.length === 1 ? "is" : "are"} missing`,
     );
-  return lines.flatMap((line, index) => {
-    if (index <= headerAt || line.trim() === "") return [];
-    return [rowOf(cellsOf(line, separator), names, index + 1, line.length)];
+  const twice = needed.find((name) => names.indexOf(name) !== names.lastIndexOf(name));
+  if (twice !== undefined) throw new TraceFault(at + 1, 1, `two columns are named ${twice}: expected one`);
+
+  const rows: Row[] = [];
+  const sums = new Map(needed.map((name) => [name, 0]));
+  for (const [index, line] of lines.entries()) {
+    if (index <= at) continue;
+    const values = cellsOf(line, separator);
+    const first = values.find((value) => value.text !== "");
+    if (first === undefined || (first.text.startsWith("#") && values.length < names.length)) continue;
+    const row = rowOf(values, names, index + 1, line.length);
+    if (needed.every((name) => columnName(row.text(name)) === name)) continue;
+    const extra = values.slice(names.length).find((value) => value.text !== "");
+    if (extra !== undefined)
+      throw new TraceFault(
+        row.line,
+        extra.column,
+        `the line has more values than the header's ${names.length}: expected quotes around a value with ${JSON.stringify(separator)}`,
+      );
+    if (totalLabel.test(first.text)) {
+      if (needed.some((name) => Number(row.text(name)) === sums.get(name))) continue;
+      throw new TraceFault(
+        row.line,
+        first.column,
+        `${JSON.stringify(first.text)} looks like a total, but is not the sum of the rows above: remove or rename this row`,
+      );
+    }
+    for (const [name, sum] of sums) sums.set(name, sum + Number(row.text(name)));
+    rows.push(row);
+  }
+  for (const name of needed) refuseAmbiguousPoints(rows, name);
+  return rows;
+}
+
+/** In many countries `1.500` is 1500. Another value of the column, such as `0.25` or `1500`, shows that it is not. */
+function refuseAmbiguousPoints(rows: readonly Row[], name: string): void {
+  const pointed = rows.find((row) => row.text(name).includes("."));
+  if (pointed === undefined || !rows.every((row) => /^(?:0|[1-9]\d{0,2}(?:\.\d{3})*)$/.test(row.text(name))))
+    return;
+  const { text, line, column } = pointed.cell(name);
+  throw new TraceFault(
+    line,
+    column,
+    `${name} is "${text}", whose point may separate thousands: expected ${text.replaceAll(".", "")}, or ${text}0 for a fraction`,
+  );
+}
+
+/** Whether the table's header has this column. */
+export function hasColumn(text: string, name: string): boolean {
+  return headerOf(linesOf(text), [name]).missing.length === 0;
+}
+
+/** A row with line breaks in a quoted value becomes one line. Empty lines follow it, so that later ones keep their numbers. */
+function linesOf(text: string): readonly string[] {
+  const rows = text
+    .replace(/^\uFEFF/, "")
+    .replaceAll(/\r\n?/g, "\n")
+    .matchAll(/^(?:(?<=^|[,;\t|])(?:"[^"]*")+(?=$|[,;\t|])|[^\n])*/gm);
+  return [...rows].flatMap(([row]) => {
+    const parts = row.split("\n");
+    return parts.map((_, nth) => (nth === 0 ? parts.join(" ") : ""));
   });
 }
 
-type Value = Pick<Cell, "text" | "column">;
+/** The first line with most of the needed columns. */
+function headerOf(lines: readonly string[], needed: readonly string[]): Header {
+  let best: Header = { at: 0, separator: ",", names: [], missing: needed };
+  for (const [at, line] of lines
+    .entries()
+    .filter(([, one]) => one.trim() !== "")
+    .take(titleLinesMax)) {
+    for (const separator of SEPARATORS) {
+      const names = cellsOf(line, separator).map(({ text }) => columnName(text));
+      const missing = needed.filter((name) => !names.includes(name));
+      if (missing.length < best.missing.length) best = { at, separator, names, missing };
+    }
+  }
+  return best;
+}
+
+/** `Submit Time` means `submit_time`. */
+function columnName(text: string): string {
+  return text
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[\s-]+/g, "_");
+}
 
 function rowOf(values: readonly Value[], names: readonly string[], line: number, length: number): Row {
   const valueOf = (name: string): Value | undefined => values[names.indexOf(name)];
