@@ -1,4 +1,4 @@
-import { gpusOfOneNodeMax } from "./limits.ts";
+import { alternativesMax, gpusOfOneNodeMax } from "./limits.ts";
 import { isObject, patched, type Entries } from "./merge-patch.ts";
 import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
 
@@ -9,7 +9,8 @@ export const PROCESS_COUNTS: readonly string[] = ["processCount", "workerCount"]
 export function documentsOfAlternatives(document: unknown): readonly unknown[] {
   if (!isObject(document)) return [];
   const { alternatives } = document;
-  if (!Array.isArray(alternatives)) return [];
+  // The schema refuses too many, and each would cost as much as the whole job.
+  if (!Array.isArray(alternatives) || alternatives.length > alternativesMax) return [];
   // With the empty list, the rules still refuse a range of nodes beside alternatives.
   const base = { ...document, alternatives: [] };
   return alternatives.map((patch) => (isObject(patch) ? patched(base, patch) : base));

@@ -41,3 +41,17 @@ it("counts the variables that a sweep adds", () => {
     faults: [{ path: "job.environmentVariables", found: '300001 characters with {"A":1}' }],
   });
 });
+
+it("refuses a chain of variables that would overflow the stack", () => {
+  const chain = Array.from({ length: variablesMax }, (_, nth) => [`V${nth}`, `$V${nth + 1}`] as const);
+  expect(parseJobDocument({ ...toolkit, environmentVariables: Object.fromEntries(chain) })).toMatchObject({
+    faults: [{ found: "V1000 ends a chain of more than 1000 variables that each name the next" }],
+  });
+});
+
+it("does not check the job again for each of too many alternatives", () => {
+  const alternatives = Array.from({ length: 1_000 }, () => ({ environmentVariables: { A: "$B", B: "$A" } }));
+  expect(parseJobDocument({ ...toolkit, alternatives })).toMatchObject({
+    faults: [{ path: "alternatives" }],
+  });
+});

@@ -7,6 +7,7 @@ export function nearestName(found: string, known: readonly string[]): string | n
   const editsMax = Math.max(1, Math.floor(found.length / 3));
   let best: { readonly name: string; readonly edits: number } | null = null;
   for (const name of known) {
+    if (Math.abs(name.length - found.length) > editsMax) continue;
     const edits = editDistance(found.toLowerCase(), name.toLowerCase());
     if (edits <= editsMax && (best === null || edits < best.edits)) best = { name, edits };
   }

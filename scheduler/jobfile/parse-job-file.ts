@@ -12,11 +12,12 @@ import { nativeFormOf, normalise } from "./normalise.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import type { NotSupported } from "./batch-ai/not-supported.ts";
-import { readDocument } from "./text/read-document.ts";
+import { readDocumentInSteps } from "./text/read-document.ts";
 import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
 import { secretValuesOf } from "./secrets.ts";
 import { expandShorthands, type LongForm } from "./shorthands.ts";
 import { faultsOfVolumes } from "./volumes/volumes.ts";
+import { atOnce, type Steps } from "./text/steps.ts";
 
 export type ParsedJob =
   | {
@@ -34,10 +35,16 @@ export type ParsedJob =
  * text gives a job, or all its faults at once; the function never throws.
  */
 export function parseJobFile(text: string): ParsedJob {
-  const read = readDocument(text);
+  return atOnce(parseJobFileInSteps(text));
+}
+
+export function* parseJobFileInSteps(text: string): Steps<ParsedJob> {
+  const read = yield* readDocumentInSteps(text);
   if (read.kind === "faults") return refused(read.faults);
   const other = faultOfKind(read.value, "job");
-  return other === null ? parseJobDocument(read.value) : refused([other]);
+  if (other !== null) return refused([other]);
+  yield;
+  return yield* parseTyped(asMeant(read.value, meantByJobFile));
 }
 
 /**
@@ -51,10 +58,11 @@ export const meantByJobFile = z.union([
 
 /** Like `parseJobFile`, for a document that has already been read, e.g. the body of a request. */
 export function parseJobDocument(document: unknown): ParsedJob {
-  return parseTyped(asMeant(document, meantByJobFile));
+  return atOnce(parseTyped(asMeant(document, meantByJobFile)));
 }
 
-function parseTyped(document: unknown): ParsedJob {
+function* parseTyped(document: unknown): Steps<ParsedJob> {
+  yield;
   const batchAi = batchAiDocument(document);
   if (batchAi !== null) {
     const faults = faultsOfRules(batchAi["properties"], "properties");
@@ -63,8 +71,13 @@ function parseTyped(document: unknown): ParsedJob {
   const long = expandShorthands(document);
   const parsed = checkNative(long);
   const plain = parsed.kind === "job" ? spelledOut(long.document) : long.document;
-  if (plain !== long.document) return parseTyped(plain);
-  return joined(parsed, documentsOfAlternatives(document).map(expandShorthands).map(checkNative));
+  if (plain !== long.document) return yield* parseTyped(plain);
+  const others: ParsedJob[] = [];
+  for (const other of documentsOfAlternatives(document)) {
+    yield;
+    others.push(checkNative(expandShorthands(other)));
+  }
+  return yield* joined(parsed, others);
 }
 
 function checkNative({ document, faults, asWritten }: LongForm): ParsedJob {
@@ -79,7 +92,7 @@ function checkNative({ document, faults, asWritten }: LongForm): ParsedJob {
 }
 
 /** The job with its alternatives, or the faults of all. A fault of the job itself is not repeated for its alternatives. */
-function joined(job: ParsedJob, others: readonly ParsedJob[]): ParsedJob {
+function* joined(job: ParsedJob, others: readonly ParsedJob[]): Steps<ParsedJob> {
   const own = job.kind === "faults" ? job.faults : [];
   const known = new Set(own.map((fault) => JSON.stringify(fault)));
   const more = others.flatMap((other, nth) =>
@@ -89,9 +102,11 @@ function joined(job: ParsedJob, others: readonly ParsedJob[]): ParsedJob {
   );
   if (job.kind === "faults" || more.length > 0) return refused([...own, ...more]);
   if (others.length === 0) return job;
-  const alternatives = others.flatMap((other) =>
-    other.kind === "job" ? [patchBetween({ ...job.job }, { ...other.job })] : [],
-  );
+  const alternatives = [];
+  for (const other of others) {
+    yield;
+    if (other.kind === "job") alternatives.push(patchBetween({ ...job.job }, { ...other.job }));
+  }
   return { ...job, job: { ...job.job, alternatives } };
 }
 

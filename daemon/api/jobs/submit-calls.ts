@@ -7,7 +7,7 @@ import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
 import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
 import { faultOfUnsupported } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
 import { defaultWorkspace } from "../../../scheduler/jobfile/normalise.ts";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
@@ -29,6 +29,7 @@ import { mustReachAll } from "../people/reach.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
 import { submitterFacts } from "./submitter-facts.ts";
+import { inTurns } from "./in-turns.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -94,7 +95,7 @@ export async function submitNamed(
   user: string,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [judged] = await judge(context, [parse(context, request, placed)], user);
+  const [judged] = await judge(context, [await parse(context, request, placed)], user);
   if (judged?.kind !== "job") return judged?.faults ?? [];
   await queue(context, judged, user, resource);
   return [];
@@ -128,7 +129,7 @@ export async function judgedJob(
   request: SubmitJobRequest__Output,
   user: string,
 ): Promise<Judged> {
-  const [judged] = await judge(context, [parse(context, request, placedFor(context, user))], user);
+  const [judged] = await judge(context, [await parse(context, request, placedFor(context, user))], user);
   if (judged === undefined) throw new Error("judge returned no result for a job");
   return judged;
 }
@@ -142,7 +143,7 @@ async function parseAll(
   const all: Judged[] = [];
   let bytes = 0;
   for (const request of requests) {
-    all.push(parse(context, request, placed));
+    all.push(await parse(context, request, placed));
     bytes += request.jobFile.length;
     if (bytes <= PARSED_BYTES_PER_TURN) continue;
     bytes = 0;
@@ -157,9 +158,13 @@ function placedFor(context: ApiContext, user: string): NamedJob["placed"] {
   return (job) => (workspace !== null && job.workspace === defaultWorkspace ? { ...job, workspace } : job);
 }
 
-function parse(context: ApiContext, request: SubmitJobRequest__Output, placed: NamedJob["placed"]): Judged {
+async function parse(
+  context: ApiContext,
+  request: SubmitJobRequest__Output,
+  placed: NamedJob["placed"],
+): Promise<Judged> {
   const { requestId, jobFile, array: asked } = request;
-  const parsed = parseJobFile(jobFile);
+  const parsed = await inTurns(parseJobFileInSteps(jobFile));
   if (parsed.kind === "faults") return parsed;
   if (parsed.notSupportedYet.length === 0) {
     const text = asked === "" ? (parsed.job.array ?? null) : asked;

@@ -1,5 +1,5 @@
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import { removeJobs } from "../../api/jobs/removal-calls.ts";
@@ -16,6 +16,7 @@ import { page, placeOfPage } from "./page.ts";
 import { listRemoteLoginInformation } from "./remote-login.ts";
 import { idOf, inGroup, mustHold, nameOf, parentOf, resourceOf } from "./resource-id.ts";
 import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { inTurns } from "../../api/jobs/in-turns.ts";
 
 const path = `${inGroup}/workspaces/:workspace/experiments/:experiment/jobs`;
 const action = "workspaces/experiments/jobs";
@@ -68,7 +69,7 @@ async function put(asked: Asked): Promise<Reply> {
   const cluster = clusterOf(asked, properties);
   const missing = required.filter((one) => properties[one] === undefined).map((one) => missingAt(one));
   if (cluster === null || missing.length > 0) {
-    const parsed = parseJobFile(jobFile);
+    const parsed = await inTurns(parseJobFileInSteps(jobFile));
     const others =
       parsed.kind === "faults" ? parsed.faults.map((fault) => detailOf(fault, "properties.")) : [];
     const known = cluster === null ? [...missing, noCluster(properties)] : missing;

@@ -46,7 +46,8 @@ function faultsOf(issue: z.core.$ZodIssue, base: Path, document: unknown): reado
   const place = pathText(path);
   switch (issue.code) {
     case "unrecognized_keys":
-      return issue.keys.map((name) => unknownProperty(name, path, issue.message));
+      // The search for a similar name is costly, and later faults are only counted.
+      return issue.keys.map((name, nth) => unknownProperty(name, path, nth < faultsMax ? issue.message : ""));
     case "invalid_union":
       return faultsOfUnion(issue, path, document);
     case "invalid_key":

@@ -1,11 +1,12 @@
-import { Lexer, LineCounter, isScalar, parseAllDocuments } from "yaml";
-import type { Document } from "yaml";
+import { Composer, Lexer, LineCounter, Parser, isScalar } from "yaml";
+import type { CST } from "yaml";
 import type { Fault } from "../../model/fault.ts";
 import { jobFileBytesMax, jobFileDepthMax, jobFileTokensMax } from "../limits.ts";
 import { placeIn } from "./document-path.ts";
 import { withoutJsonComments } from "./json-comments.ts";
 import { otherText } from "./other-text.ts";
 import { plainValue, type Reading } from "./plain-value.ts";
+import { atOnce, type Steps } from "./steps.ts";
 import { faultsOfSyntax } from "./syntax-faults.ts";
 
 export type ReadDocument =
@@ -17,13 +18,17 @@ export type ReadDocument =
  * The function never throws, and the limits in `limits.ts` limit its work.
  */
 export function readDocument(text: string, reading: Reading = "typed"): ReadDocument {
-  if (reading === "kept") return readYaml(text, reading);
+  return atOnce(readDocumentInSteps(text, reading));
+}
+
+export function* readDocumentInSteps(text: string, reading: Reading = "typed"): Steps<ReadDocument> {
+  if (reading === "kept") return yield* readYaml(text, reading);
   const lines = withPlainLineEnds(text);
   const lost = lostCharacter(lines);
   if (lost !== null) return { kind: "faults", faults: [lost] };
   const written = fromProgram(lines);
   if (written !== null) return { kind: "document", value: written };
-  const read = readYaml(withoutJsonComments(lines), reading);
+  const read = yield* readYaml(withoutJsonComments(lines), reading);
   if (read.kind === "document" && typeof read.value === "object" && read.value !== null) return read;
   const other = otherText(lines, read.kind === "document" ? read.value : undefined);
   return other === null ? read : { kind: "faults", faults: [other] };
@@ -55,21 +60,22 @@ function withPlainLineEnds(text: string): string {
   return text.replaceAll(/\r+\n?/g, (ends) => (ends.endsWith("\n") ? "\n" : "\n".repeat(ends.length)));
 }
 
-function readYaml(text: string, reading: Reading): ReadDocument {
-  const tooBig = checkSize(text) ?? checkTokens(text);
-  if (tooBig !== null) return { kind: "faults", faults: [tooBig] };
+const tokensPerStep = 1_000;
+
+function* readYaml(text: string, reading: Reading): Steps<ReadDocument> {
+  const tokens = checkSize(text) ?? (yield* tokensOf(text));
+  if (!Array.isArray(tokens)) return { kind: "faults", faults: [tokens] };
 
   const lines = new LineCounter();
+  const trees = yield* syntaxTrees(tokens, lines);
   // `plainValue` finds duplicate keys, because the package compares every key of a map with every other.
   const options = {
     schema: "core",
     resolveKnownTags: false,
     uniqueKeys: false,
-    lineCounter: lines,
-    prettyErrors: false,
   } as const;
-  const parsed = parseAllDocuments(text, options);
-  const all: readonly Document.Parsed[] = Array.isArray(parsed) ? parsed : [];
+  const all = [...new Composer(options).compose(trees)];
+  yield;
   // A --- at the end begins another document, which is empty.
   const documents = all.filter(({ contents, errors }) => errors.length > 0 || !isBlank(contents));
   const [document] = documents;
@@ -85,6 +91,18 @@ function readYaml(text: string, reading: Reading): ReadDocument {
   const plain = plainValue(document.contents, lines, reading);
   if (plain.faults.length > 0) return { kind: "faults", faults: plain.faults };
   return { kind: "document", value: plain.value };
+}
+
+/** As the package's `Parser.parse`, from tokens that are already there. */
+function* syntaxTrees(tokens: readonly string[], lines: LineCounter): Steps<CST.Token[]> {
+  const parser = new Parser(lines.addNewLine);
+  const trees: CST.Token[] = [];
+  lines.addNewLine(0);
+  for (const [nth, token] of tokens.entries()) {
+    trees.push(...parser.next(token));
+    if (nth % tokensPerStep === 0) yield;
+  }
+  return [...trees, ...parser.end()];
 }
 
 const isBlank = (contents: unknown): boolean =>
@@ -128,21 +146,21 @@ const isLineEnd = (token: string): boolean => token === "\n" || token === "\r\n"
  * For nesting by indentation this check is rough, because lines of other depths may stand between. `plainValue`
  * checks it exactly.
  */
-function checkTokens(text: string): Fault | null {
+function* tokensOf(text: string): Steps<string[] | Fault> {
   const tooDeep = { path: "", found: "too many nested levels", allowed: `at most ${jobFileDepthMax} levels` };
-  let tokens = 0;
+  const tokens: string[] = [];
   let flowDepth = 0;
   let indicatorsOfLine = 0;
   let last = "";
   const indents = [0];
   for (const token of new Lexer().lex(text)) {
-    tokens++;
+    if (tokens.push(token) % tokensPerStep === 0) yield;
     if (isLineEnd(last) && /^ +$/.test(token)) {
       while ((indents.at(-1) ?? 0) >= token.length) indents.pop();
       indents.push(token.length);
     }
     last = token;
-    if (tokens > jobFileTokensMax) {
+    if (tokens.length > jobFileTokensMax) {
       return {
         path: "",
         found: `more than ${jobFileTokensMax} tokens`,
@@ -155,5 +173,5 @@ function checkTokens(text: string): Fault | null {
     else if (isLineEnd(token)) indicatorsOfLine = 0;
     if (Math.max(flowDepth, indicatorsOfLine, indents.length / 2) > jobFileDepthMax) return tooDeep;
   }
-  return null;
+  return tokens;
 }

@@ -49,6 +49,8 @@ export function expander(
     if (open.has(name)) {
       return refused(`the variables ${[...open].join(", ")} name each other: give one of them a fixed value`);
     }
+    if (open.size >= chainLengthMax)
+      return refused(`${name} ends a chain of more than ${chainLengthMax} variables that each name the next`);
     open.add(name);
     const result = expand(definition, name, (other) => (other === name ? fact(name) : value(other)));
     open.delete(name);
@@ -59,6 +61,8 @@ export function expander(
   return { value, path: (template, what) => expand({ template, as: "path" }, what, value) };
 }
 
+/** Each link takes room on the stack. */
+const chainLengthMax = 1_000;
 /** In UTF-16 units of at most three bytes each: below Linux's limit of 131,072 bytes for one argument or variable. */
 const expandedLengthMax = 40_000;
 
