@@ -41,6 +41,16 @@ export function defaultDataDir(): string {
   return process.getuid?.() === 0 ? "/var/lib/gpumesh" : join(homedir(), ".local/share/gpumesh");
 }
 
+/** The folder in which the commands of the user with this home look for credentials. */
+export function defaultContextDir(home = homedir()): string {
+  return resolve(process.env["GPUMESH_CONTEXT"] || join(home, ".config/gpumesh"));
+}
+
+/** The option for the folder that gets new credentials. `--context` is its name in the commands that read them. */
+export function contextOption(folder = defaultContextDir()): Option {
+  return new Option("--context, --context-dir <dir>", "folder for the user's credentials").default(folder);
+}
+
 interface Defaults {
   readonly contextDir?: string;
   /** Without it, the daemon has no HTTPS port. */
@@ -49,7 +59,7 @@ interface Defaults {
 
 /** A command that sets this machine up as a node. */
 export function nodeCommand(name: string, defaults: Defaults = {}): Command {
-  const { contextDir = join(homedir(), ".config/gpumesh"), httpPort } = defaults;
+  const { contextDir, httpPort } = defaults;
   return new Command(name)
     .option(
       "--advertise <host:port>",
@@ -96,7 +106,7 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
     .option("--http-key <file>", "its key, if that is in another file", absolute)
     .option("--cloud <name>", `move jobs away when this cloud takes the VM: ${CLOUDS.join(", ")}`)
     .option("--metadata-url <url>", "the address of the cloud's metadata service, if it is not the usual one")
-    .option("--context-dir <dir>", "folder for the client's credentials", contextDir);
+    .addOption(contextOption(contextDir));
 }
 
 /**

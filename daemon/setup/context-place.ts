@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { lstat, mkdtemp, readFile, rmdir, stat } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { getSystemErrorMessage } from "node:util";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { spkiDigestOf } from "../security/ca.ts";
 import type { Directory } from "../mesh/directory.ts";
@@ -28,6 +29,26 @@ export async function wantsContext(folder: string, digest: string | null): Promi
     `${path} holds the credentials of ${mesh}, and nothing was changed. To keep them, give another folder with ` +
       `--context-dir, or for a development mesh with --data; if that mesh is gone: mv ${shellWord(path)} ${shellWord(`${path}.old`)}`,
   );
+}
+
+/** Throws a SetupError if credentials could not be written to the folder. Call it before a token or a name is spent. */
+export async function mustBeWritable(folder: string): Promise<void> {
+  const path = resolve(folder);
+  let nearest = path;
+  while ((await lstat(nearest).catch(() => null)) === null) nearest = dirname(nearest);
+  const refusal = (why: string): SetupError =>
+    new SetupError(
+      `cannot write credentials to ${path}: ${why}. Nothing was changed; give another folder with --context-dir or GPUMESH_CONTEXT`,
+    );
+  try {
+    await rmdir(await mkdtemp(join(nearest, ".gpumesh-")));
+  } catch (error) {
+    const { errno, message } = error as NodeJS.ErrnoException;
+    throw refusal(`${nearest}: ${errno === undefined ? message : getSystemErrorMessage(errno)}`);
+  }
+  // Only its owner can make the folder private.
+  if (nearest === path && ![0, (await stat(path)).uid].includes(process.geteuid?.() ?? 0))
+    throw refusal("it belongs to another user");
 }
 
 /** The addresses for a new context: these, then those of the mesh's daemons. A client needs only one of them. */

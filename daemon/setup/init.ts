@@ -13,7 +13,7 @@ import { writeClientContext, writeDaemonCredentials } from "../security/credenti
 import type { Credentials } from "../security/credentials-store.ts";
 import { formatJoinToken, hashSecret, newTokenSecret } from "../security/join-token.ts";
 import { Directory } from "../mesh/directory.ts";
-import { wantsContext } from "./context-place.ts";
+import { mustBeWritable, wantsContext } from "./context-place.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
 import { checkConfig, settingsDefault, SetupError } from "./data-folder.ts";
 import { makePortKey } from "./installer-place.ts";
@@ -54,6 +54,7 @@ export async function initMesh(options: InitOptions): Promise<MadeMesh> {
 
   const begun = await authorityOf(folder);
   const newContext = await wantsContext(contextDir, begun?.authority.spkiDigest ?? null);
+  if (newContext) await mustBeWritable(contextDir);
   const meshId = begun?.meshId ?? `m${randomBytes(6).toString("hex")}`;
   const authority = begun?.authority ?? (await createAuthority(meshId));
   const secret = newTokenSecret();

@@ -13,7 +13,7 @@ import {
 } from "../security/credentials-store.ts";
 import { parseJoinToken } from "../security/join-token.ts";
 import { askMesh } from "./ask-mesh.ts";
-import { wantsContext } from "./context-place.ts";
+import { mustBeWritable, wantsContext } from "./context-place.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
 import { checkConfig, settingsDefault, SetupError } from "./data-folder.ts";
 import { alreadyOf } from "./init.ts";
@@ -44,6 +44,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   const existing = folder.readConfig();
   if (existing !== null) return goOn(folder, existing, rest, token.digest);
   const newContext = contextDir !== null && (await wantsContext(contextDir, token.digest));
+  if (newContext) await mustBeWritable(contextDir);
   const authorityPem = await fetchAuthority(token.address, token.digest).catch((error: unknown) => {
     throw error instanceof ChannelError ? new SetupError(error.message) : error;
   });

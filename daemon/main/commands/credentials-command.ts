@@ -1,11 +1,10 @@
 import { homedir, userInfo } from "node:os";
-import { join } from "node:path";
 import { Command } from "commander";
 import { findUser } from "../../executor/run-as.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { DataFolder } from "../../setup/data-folder.ts";
 import { newCredentials } from "../../setup/new-credentials.ts";
-import { defaultDataDir } from "../node-options.ts";
+import { contextOption, defaultContextDir, defaultDataDir } from "../node-options.ts";
 
 interface CredentialsOptions {
   readonly data: string;
@@ -25,7 +24,7 @@ export function credentialsCommand(): Command {
     .description("get credentials for the user who types this, on a machine with a daemon")
     .option("--data <dir>", "data folder of the daemon", defaultDataDir())
     .option("--name <user>", "the user's name in the mesh (default: as before, or else the login name)")
-    .option("--context-dir <dir>", "folder for the credentials", join(user.home, ".config/gpumesh"))
+    .addOption(contextOption(defaultContextDir(user.home)))
     .action(async ({ data, name: given = null, contextDir }: CredentialsOptions) => {
       const otherwise = nodeNameSchema.safeParse(label).data ?? "user";
       const owner = { uid: user.uid, gid: user.gid, contextDir };

@@ -21,7 +21,13 @@ import { hasSystemd, Systemd } from "../../setup/service/systemd.ts";
 import { endNode } from "../end-node.ts";
 import { loadLateModules } from "../late-modules.ts";
 import { readMachineFacts } from "../machine-facts.ts";
-import { configOf, defaultDataDir, nodeCommand, type NodeOptions } from "../node-options.ts";
+import {
+  configOf,
+  defaultContextDir,
+  defaultDataDir,
+  nodeCommand,
+  type NodeOptions,
+} from "../node-options.ts";
 import { readOwnDaemon } from "../../setup/own-daemon.ts";
 import { overSshCommand } from "./over-ssh-command.ts";
 
@@ -32,7 +38,7 @@ const ADDRESSES_MAX = 16;
 /** `gpumeshd service`: this machine's node as a service. `install.sh` calls it once the programs are in place. */
 export function serviceCommand(): Command {
   const user = caller();
-  const defaults = { contextDir: join(user.home, ".config/gpumesh"), httpPort: HTTP_PORT };
+  const defaults = { contextDir: defaultContextDir(user.home), httpPort: HTTP_PORT };
   const command = new Command("service").description("this machine's node as a service, for install.sh");
   command.addCommand(
     nodeCommand("init", defaults)

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { wantsContext } from "../context-place.ts";
+import { mustBeWritable, wantsContext } from "../context-place.ts";
 import type { DataFolder } from "../data-folder.ts";
 import { SetupError } from "../data-folder.ts";
 import { spkiDigestOf } from "../../security/ca.ts";
@@ -21,12 +21,14 @@ export function pendingContext(folder: DataFolder): string {
 }
 
 /**
- * Throws a SetupError if the owner already has the credentials of another mesh.
+ * Throws a SetupError if the owner already has the credentials of another mesh, or cannot write new ones.
  *
  * @param digest the digest of the key of the mesh's authority; null for a mesh that does not exist yet
  */
 export async function checkContext(owner: ContextOwner, digest: string | null): Promise<void> {
-  await asOwner(owner, () => wantsContext(owner.contextDir, digest));
+  await asOwner(owner, async () => {
+    if (await wantsContext(owner.contextDir, digest)) await mustBeWritable(owner.contextDir);
+  });
 }
 
 /**
