@@ -3,6 +3,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from "commander
 import { note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
+import { refusalAsTyped } from "./output/refusal.ts";
 import { addVerbs } from "./verbs.ts";
 import { durationSeconds } from "../scheduler/model/text/duration.ts";
 
@@ -11,9 +12,12 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
   const forDaemon = daemonArguments(argv);
   if (forDaemon !== null) return runDaemonProgram(forDaemon);
   let exitCode: number = EXIT.ok;
+  const typed = new Map<string, unknown>();
   const bind = <Options>(command: Command, action: Action<Options>): void => {
     addGlobalOptions(command).action(async () => {
       const options = { ...DEFAULTS, ...command.optsWithGlobals<Options & GlobalOptions>() };
+      for (const option of command.options)
+        typed.set(option.name(), command.getOptionValue(option.attributeName()));
       exitCode = await action(cli, options, command.args);
     });
   };
@@ -26,8 +30,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const message = error instanceof Error ? error.message : String(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";
-    const { refusalOfOptions } = await import("./commands/submit/typed-options.ts");
-    note(cli, `gpumesh: ${isRefusal ? refusalOfOptions(message) : message}`);
+    note(cli, `gpumesh: ${isRefusal ? refusalAsTyped(message, typed) : message}`);
     return exitCodeOfError(error);
   }
 }

@@ -39,8 +39,8 @@ const words = z.object({
   spotMost: count,
   idleSeconds: z
     .int()
-    .min(1)
-    .max(30 * 86_400),
+    .min(1, "give 1 s or more")
+    .max(30 * 86_400, "give at most 30 days"),
 });
 
 export async function createPool(

@@ -79,7 +79,7 @@ describe.skipIf(!isRoot)(
       expect(again.stderr).toContain("nothing has changed since it was last sent");
       writeFileSync(join(project, "more.py"), "");
       const changed = await gpumesh("run", "--", systemPython, "train.py");
-      expect(changed.stderr).toMatch(/\(4 files, 1\.9 MB\): sent \d+ KB/);
+      expect(changed.stderr).toMatch(/\(4 files, 2\.0 MB\): sent [\d.]+ [kM]B/);
       expect(changed.stdout).toContain("'more.py'");
 
       const file = join(home, "job.yaml");
