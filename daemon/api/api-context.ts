@@ -35,6 +35,11 @@ export interface ApiContext {
   readonly ownProviders: readonly string[];
 }
 
+/** A call whose caller may leave before the answer. Long reads stop then. */
+export interface Cancellable {
+  readonly cancelled: boolean;
+}
+
 /** The first format whose nodes take a folder along, set up what it needs and mount volumes, see `FORMAT`. */
 const STORAGE_FORMAT = 2;
 

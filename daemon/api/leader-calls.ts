@@ -1,6 +1,6 @@
 import type { Decide, Foresee } from "../../scheduler/explain/decision.ts";
 import type { EventTrail } from "../store/event-trail.ts";
-import type { ApiContext } from "./api-context.ts";
+import type { ApiContext, Cancellable } from "./api-context.ts";
 import { confirmDead } from "./nodes/confirm-dead.ts";
 import { usedContents } from "./content-calls.ts";
 import { listDataSets, setDataSet } from "./data-calls.ts";
@@ -47,23 +47,24 @@ export const leaderCalls = (decide: Decide, outlook: Foresee, events: Pick<Event
 
 export type LeaderCalls = ReturnType<typeof leaderCalls>;
 
-type Unary = (context: ApiContext, request: never, user: string) => Promise<object>;
+type Unary = (context: ApiContext, request: never, user: string, call?: Cancellable) => Promise<object>;
 
 type Guarded<Calls extends Readonly<Record<string, Unary>>> = {
   readonly [Name in keyof Calls]: (
     context: ApiContext,
     request: Parameters<Calls[Name]>[1],
     user: string,
+    call?: Cancellable,
   ) => ReturnType<Calls[Name]>;
 };
 
 /** The same calls, refused to people with a role for one workspace if the request names a thing of another one. */
 function withinReach<Calls extends Readonly<Record<string, Unary>>>(calls: Calls): Guarded<Calls> {
-  const guarded = Object.entries(calls).map(([name, call]): [string, Unary] => [
+  const guarded = Object.entries(calls).map(([name, answer]): [string, Unary] => [
     name,
-    async (context, request, user) => {
+    async (context, request, user, call) => {
       await mustReach(context, user, request);
-      return call(context, request, user);
+      return answer(context, request, user, call);
     },
   ]);
   return Object.fromEntries(guarded) as Guarded<Calls>;

@@ -1,9 +1,8 @@
-import { jobId } from "../model/ids.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import type { Past } from "../model/job/save-interval.ts";
 import type { StateView } from "../state/state-view.ts";
 
-/** Only jobs with so many of the newest numbers count. What a cloud did long ago says little. */
+/** Only so many of the newest jobs count, because clouds change. */
 const recentMax = 1_000;
 
 /** How often the job has lost its nodes, and how long it has run by `now` (Unix ms). */
@@ -19,7 +18,7 @@ export function pastOf({ used, state }: JobRecord, now: number): Past {
  * Nothing unless the job has lost work, or is on spot machines where it could.
  */
 export function pastOfPool(
-  view: Pick<StateView, "jobs" | "newestJob" | "nodes">,
+  view: Pick<StateView, "jobs" | "jobNumbers" | "nodes">,
   job: JobRecord,
   now: number,
 ): Past {
@@ -27,8 +26,8 @@ export function pastOfPool(
   const isAtRisk = isOnSpot && job.spec.savesOnNotice !== true;
   if (!isAtRisk && (job.lostRunMs ?? 0) === 0) return { evictions: 0, ranMs: 0 };
   let [evictions, nodeMs] = [0, 0];
-  for (let id = Math.max(1, view.newestJob - recentMax + 1); id <= view.newestJob; id++) {
-    const other = view.jobs.get(jobId(id));
+  for (const id of view.jobNumbers().take(recentMax)) {
+    const other = view.jobs.get(id);
     if (other?.spec.pool !== job.spec.pool || other.id === job.id) continue;
     const past = pastOf(other, now);
     evictions += Math.max(0, past.evictions - other.preemptions);

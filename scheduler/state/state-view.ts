@@ -143,6 +143,8 @@ export interface StateView {
   readonly newestQueuedFrom: number;
   /** The highest number that a job, an array or a sweep has taken; 0 if there is none. */
   readonly newestJob: number;
+  /** The numbers of `jobs` and of arrays, the highest first. The state may change between two steps. */
+  jobNumbers(below?: number): IteratorObject<JobId>;
   /**
    * Jobs in state `queued`, in no particular order. Leaves out members of arrays that have to wait for other members.
    */

@@ -24,6 +24,7 @@ import { ResourceRecords } from "./resources/resource-records.ts";
 import { JobIndex, type QueueLine } from "./indexes/job-index.ts";
 import type { Stake } from "./stake.ts";
 import { NodeIndex } from "./indexes/node-index.ts";
+import { NumberIndex } from "./indexes/number-index.ts";
 import { PoolIndex } from "./indexes/pool-index.ts";
 import { ShapeIndex } from "./indexes/shape-index.ts";
 import { TrialIndex } from "./indexes/trial-index.ts";
@@ -56,6 +57,7 @@ export class State implements StateView {
   #newestQueuedFrom = 0;
 
   readonly #jobIndex = new JobIndex();
+  readonly #jobNumbers = new NumberIndex();
   readonly #arrayIndex = new ArrayIndex();
   readonly #deadlines = new DeadlineIndex();
   readonly #sweeps = new Map<JobId, Sweep>();
@@ -115,6 +117,9 @@ export class State implements StateView {
   }
   get newestJob(): number {
     return this.#newestJob;
+  }
+  jobNumbers(below = Infinity): IteratorObject<JobId> {
+    return this.#jobNumbers.below(below);
   }
   get answers(): ReadonlyMap<number, Answer> {
     return this.#answers;
@@ -320,6 +325,7 @@ export class State implements StateView {
 
   putArray(array: JobArray): void {
     this.#arrayIndex.put(array);
+    this.#jobNumbers.add(array.id);
     this.#deadlines.put(array, array.cancelled === null && array.together.length > 0);
     this.#noteDependencies(array.id, array.waitsFor);
     this.#requests.set(array.requestId, array.id);
@@ -338,6 +344,7 @@ export class State implements StateView {
   putJob(job: JobRecord): void {
     const before = this.#jobs.get(job.id);
     this.#jobs.set(job.id, job);
+    if (before === undefined) this.#jobNumbers.add(job.id);
     const { member } = job.spec;
     if (member === undefined) this.#requests.set(job.requestId, job.id);
     else if (before === undefined) this.#setApart(member);

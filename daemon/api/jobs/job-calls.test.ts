@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.ts";
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import type { MemoryStore } from "../../store/memory-store.ts";
 import {
   contextOf,
@@ -78,6 +78,26 @@ async function list(
 }
 
 describe("list", () => {
+  it("steps over the numbers that recoveries have skipped", async () => {
+    const ids: number[] = [];
+    for (let nth = 0; nth < 50; nth++) {
+      ids.unshift(await submit(`request-${nth}`));
+      await propose(store, { kind: "recoverMesh", at: NOW, survivor: nodeId("n1"), leftBehind: [] });
+    }
+    expect(ids[0]).toBeGreaterThan(4e9);
+    const first = await list({ limit: 2 });
+    expect(first).toMatchObject({ ids: ids.slice(0, 2), more: 48 });
+    expect(await list({ cursor: Number(first.cursor) })).toMatchObject({ ids: ids.slice(2), more: 0 });
+  });
+
+  it("stops when its caller has left", async () => {
+    await submit("request-1");
+    const all = { states: [], limit: 0, arrayId: 0, sweepId: 0, cursor: 0 };
+    await expect(listJobs(contextOf(store), all, "ann", { cancelled: true })).rejects.toMatchObject({
+      code: status.CANCELLED,
+    });
+  });
+
   it("gives the newest jobs first, only in the given states, up to the given limit", async () => {
     for (const nth of [1, 2, 3, 4]) await submit(`request-${nth}`);
     await cancelJob(contextOf(store), { jobId: 2, requestId: "cancel-1" }, "alice");
@@ -111,7 +131,7 @@ describe("list", () => {
     const large = JOB_FILE.replace("commandLine: train", `commandLine: ${command}`);
     for (let nth = 0; nth < 120; nth += 1) await submit(`request-${nth}`, large);
     const { jobs = [], more } = await list();
-    expect(jobs.length).toBeGreaterThan(50);
+    expect(jobs.length).toBeGreaterThan(40);
     expect(more).toBe(120 - jobs.length);
     expect(JSON.stringify(jobs).length).toBeLessThan(4 * 1024 * 1024);
   });

@@ -14,7 +14,7 @@ import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/List
 import type { NoteCheckpointReply } from "../../../proto/gen/gpumesh/v1/NoteCheckpointReply.ts";
 import type { NoteCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/NoteCheckpointRequest.ts";
 import type { Store } from "../../store/store.ts";
-import type { ApiContext } from "../api-context.ts";
+import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { seenBy } from "../people/reach.ts";
@@ -83,22 +83,24 @@ export async function listJobs(
   context: ApiContext,
   request: ListJobsRequest__Output,
   user: string,
+  call?: Cancellable,
 ): Promise<ListJobsReply> {
   const store = await freshStore(context);
   const view = store.view();
   const isSeen = seenBy(view, user);
   const limit = Math.min(request.limit > 0 ? request.limit : JOBS_LISTED_MAX, JOBS_LISTED_MAX);
   const states = new Set(request.states);
-  const { highest, lowest, at } = rangeOf(view, request);
+  const { placesBelow, at } = rangeOf(view, request);
   const isFirst = request.cursor === 0;
   const jobs: Job[] = [];
   let [bytes, more, last] = [0, 0, 0];
   let turnEnds = performance.now() + TURN_MS_MAX;
-  for (let place = isFirst ? highest : Math.min(highest, request.cursor - 1); place >= lowest; place--) {
+  for (const place of placesBelow(isFirst ? Infinity : request.cursor)) {
     if (performance.now() > turnEnds) {
       await nextTurn();
       turnEnds = performance.now() + TURN_MS_MAX;
     }
+    if (call?.cancelled === true) throw new CallError(status.CANCELLED, "the caller has left");
     const one = at(place);
     if (one === undefined || !isSeen(one.spec.workspace)) continue;
     if (states.size > 0 && !states.has(stateOf(view, one))) continue;
@@ -150,26 +152,35 @@ export function stateOf(view: StateView, found: JobRecord | JobArray): JobState[
  * How a list is ordered: by job number, or by index for trials, because a trial's newest job may change between pages.
  */
 interface ListRange {
-  readonly highest: number;
-  readonly lowest: number;
+  /** The highest first. */
+  readonly placesBelow: (limit: number) => Iterable<number>;
   readonly at: (place: number) => JobRecord | JobArray | undefined;
 }
 
 function rangeOf(view: StateView, { arrayId, sweepId }: ListJobsRequest__Output): ListRange {
   if (arrayId !== 0) {
     const array = findArray(view, arrayId);
-    return { highest: lastMemberId(array), lowest: memberId(array.id, 0), at: (id) => view.job(jobId(id)) };
+    return {
+      placesBelow: countDown(lastMemberId(array), memberId(array.id, 0)),
+      at: (id) => view.job(jobId(id)),
+    };
   }
   if (sweepId !== 0) {
     const { id, next } = findSweep(view, sweepId);
-    return { highest: next - 1, lowest: 0, at: (index) => view.trialsOf(id).get(index) };
+    return { placesBelow: countDown(next - 1, 0), at: (index) => view.trialsOf(id).get(index) };
   }
   // All jobs except the members of arrays.
   const at: ListRange["at"] = (id) => {
     const job = view.jobs.get(jobId(id)) ?? view.array(jobId(id));
     return job?.spec.member === undefined ? job : undefined;
   };
-  return { highest: view.newestJob, lowest: 1, at };
+  return { placesBelow: (limit) => view.jobNumbers(limit), at };
+}
+
+function countDown(highest: number, lowest: number): ListRange["placesBelow"] {
+  return function* (limit) {
+    for (let place = Math.min(highest, limit - 1); place >= lowest; place--) yield place;
+  };
 }
 
 function findArray(view: StateView, id: number): JobArray {

@@ -1,4 +1,4 @@
-import { jobId, type PoolId } from "../../model/ids.ts";
+import type { PoolId } from "../../model/ids.ts";
 import { thousandthsEach, wholeGpu } from "../../model/job/gpu-part.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { patienceOf, workOf } from "../../model/need.ts";
@@ -72,11 +72,8 @@ export function prospectOf(view: StateView, job: JobRecord, now: number): Prospe
       ranMs: one.state.kind === "running" ? now - one.state.startedAt : 0,
     };
   };
-  const past = Array.from(
-    { length: Math.min(pastJobsMax, view.newestJob) },
-    (_, back) => view.newestJob - back,
-  )
-    .flatMap((id) => view.jobs.get(jobId(id)) ?? [])
+  const past = [...view.jobNumbers().take(pastJobsMax)]
+    .flatMap((id) => view.jobs.get(id) ?? [])
     .filter((one) => isOfPool(one) && hasLimit(one))
     .toReversed();
   const came = past
