@@ -36,8 +36,10 @@ export class TestBench {
   environment: Readonly<Record<string, string>> = {};
   #mesh: TestMesh | null = null;
   #server: TestServer | null = null;
+  #address: string | null = null;
 
   async begin(): Promise<void> {
+    this.#address = null;
     this.#mesh ??= await makeTestMesh();
     this.folder = mkdtempSync(join(tmpdir(), "gpumesh-cli-"));
   }
@@ -52,7 +54,8 @@ export class TestBench {
     if (this.#mesh === null) throw new Error("begin first");
     this.#server = await serve(this.#mesh, handlers);
     writeContext(this.folder, this.#mesh, [this.#server.address]);
-    return this.#server.address;
+    this.#address = this.#server.address;
+    return this.#address;
   }
 
   async stopServer(): Promise<void> {
@@ -61,6 +64,8 @@ export class TestBench {
   }
 
   start(argv: readonly string[], stdin = ""): CliRun {
+    // An earlier command may have stored the made-up addresses of nodes, which nothing may call.
+    if (this.#mesh !== null && this.#address !== null) writeContext(this.folder, this.#mesh, [this.#address]);
     const written = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     const collector = (name: "stdout" | "stderr"): Writable =>
       new Writable({

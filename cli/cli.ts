@@ -86,12 +86,15 @@ export async function withMesh<T>(
 ): Promise<T> {
   const { connectMesh, contextFolder, readContext } = await import("./client/client.ts");
   const { renewContext } = await import("./client/renew-context.ts");
+  const { preferAddresses } = await import("./client/context.ts");
   const folder = contextFolder(options.context, cli.environment);
   const context = await readContext(folder);
   // Nothing waits for it here. If it is still busy when the command is done, the process ends up to 2 s later.
   void renewContext(folder, context);
+  let addresses: readonly string[] = [];
   const mesh = await connectMesh({
     context,
+    onAddresses: (told) => void (addresses = told),
     retryForMs: (options.timeout ?? patience.answered) * 1_000,
     unansweredForMs: (options.timeout ?? patience.unanswered) * 1_000,
     onTrouble: (remainingMs) => {
@@ -111,6 +114,8 @@ export async function withMesh<T>(
     throw error;
   } finally {
     mesh.close();
+    // A context may be read-only.
+    await preferAddresses(folder, addresses).catch(() => undefined);
   }
 }
 

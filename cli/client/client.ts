@@ -96,6 +96,11 @@ export interface ConnectOptions {
    * Called when a call has failed for 3 s, with the time left for more tries. Called once for calls that fail together.
    */
   readonly onTrouble?: (remainingMs: number) => void;
+  /**
+   * Called at each reply with the address that gave it, followed by others of the mesh. With this option the client
+   * also uses these addresses; without it, only those of its context.
+   */
+  readonly onAddresses?: (addresses: readonly string[]) => void;
   /** Closes the connection when aborted. */
   readonly signal?: AbortSignal;
 }

@@ -1,7 +1,14 @@
-import type { CallOptions, ClientReadableStream, ClientUnaryCall, requestCallback } from "@grpc/grpc-js";
+import type {
+  CallOptions,
+  ClientReadableStream,
+  ClientUnaryCall,
+  Metadata,
+  requestCallback,
+} from "@grpc/grpc-js";
+import { addressesIn } from "../../proto/address-header.ts";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { BrokenCall, callErrorOf } from "./broken-call.ts";
-import type { ClientContext } from "./context.ts";
+import { usableAddresses, type ClientContext } from "./context.ts";
 import { openLine, type Line } from "./line.ts";
 import { abortReason } from "./pause.ts";
 import { Retrying } from "./retrying.ts";
@@ -20,13 +27,22 @@ export interface ConnectionOptions {
   readonly retryForMs: number;
   readonly unansweredForMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly onAddresses?: ((addresses: readonly string[]) => void) | undefined;
   readonly onTrouble?: ((remainingMs: number) => void) | undefined;
+}
+
+interface Connecting {
+  /** Why the call was hung up; null if it was not. */
+  failure: BrokenCall | null;
+  stop(): void;
 }
 
 /** A connection attempt or TLS handshake that takes longer fails. grpc-js itself has no such limit. */
 const connectTimeoutMs = 3_000;
 /** A handshake takes three round trips, and each of them may take a third of a second. */
 const connectTimeoutLeastMs = 1_000;
+/** The head start of a connection attempt before others begin beside it, as in RFC 8305, section 5. */
+const headStartMs = 250;
 /** The longest time that one daemon may take for a unary call before the client asks another one. */
 const tryTimeoutMs = 5_000;
 const tryTimeoutLeastMs = 500;
@@ -44,14 +60,18 @@ export class Connection {
   readonly #stopped = new AbortController();
   readonly #unlink: () => void;
   readonly #onTrouble: ((remainingMs: number) => void) | undefined;
+  readonly #onAddresses: ConnectionOptions["onAddresses"];
+  #addresses: readonly string[];
   #troubleToldAt = -Infinity;
   #current = 0;
 
   constructor(
     context: ClientContext,
-    { retryForMs, unansweredForMs = retryForMs, signal, onTrouble }: ConnectionOptions,
+    { retryForMs, unansweredForMs = retryForMs, signal, onTrouble, onAddresses }: ConnectionOptions,
   ) {
     this.#onTrouble = onTrouble;
+    this.#onAddresses = onAddresses;
+    this.#addresses = context.addresses;
     this.meshId = context.meshId;
     this.retryForMs = retryForMs;
     this.unansweredForMs = unansweredForMs;
@@ -63,12 +83,12 @@ export class Connection {
   }
 
   get addresses(): readonly string[] {
-    return this.#context.addresses;
+    return this.#addresses;
   }
 
   /** The address whose daemon is asked next. */
   get address(): string {
-    const { addresses } = this.#context;
+    const { addresses } = this;
     return addresses[this.#current % addresses.length] ?? "";
   }
 
@@ -117,14 +137,9 @@ export class Connection {
     if (signal.aborted) throw abortReason(signal);
     const { address } = this;
     const line = this.#line(address);
-    const begun = performance.now();
     const call = open(line.api, {});
-    let stuck = false;
     const hangUp = (): void => call.cancel();
-    const connecting = setTimeout(() => {
-      stuck = !line.ready();
-      if (stuck) hangUp();
-    }, this.#connectTimeoutMs());
+    const connecting = this.#watchConnecting(address, hangUp);
     signal.addEventListener("abort", hangUp, { once: true });
     // The status may arrive after the loop below has ended, when nothing else listens for it.
     call.on("error", () => undefined);
@@ -132,9 +147,9 @@ export class Connection {
       for await (const message of call as AsyncIterable<Message>) yield message;
     } catch (error) {
       if (signal.aborted) throw abortReason(signal);
-      throw stuck ? this.#stuck(address, begun) : callErrorOf(error, "stream");
+      throw connecting.failure ?? callErrorOf(error, "stream");
     } finally {
-      clearTimeout(connecting);
+      connecting.stop();
       signal.removeEventListener("abort", hangUp);
       hangUp();
     }
@@ -156,24 +171,57 @@ export class Connection {
     const timeoutMs = Math.min(tryTimeoutMs, Math.max(tryTimeoutLeastMs, remainingMs));
     return new Promise((resolve, reject) => {
       const begun = performance.now();
-      let stuck = false;
       const call = send(line.api, { deadline: Date.now() + timeoutMs }, (error, reply) => {
-        clearTimeout(connecting);
+        connecting.stop();
         signal.removeEventListener("abort", hangUp);
         const failure = callErrorOf(error, "unary");
-        stuck ||= failure instanceof BrokenCall && failure.timedOut && !line.ready();
-        if (stuck) reject(this.#stuck(address, begun));
+        if (connecting.failure !== null) reject(connecting.failure);
+        else if (failure instanceof BrokenCall && failure.timedOut && !line.ready())
+          reject(this.#stuck(address, begun));
         else if (error !== null) reject(failure);
         else if (reply === undefined) reject(new BrokenCall("INTERNAL", "the daemon answered nothing"));
         else resolve(reply);
       });
       const hangUp = (): void => call.cancel();
-      const connecting = setTimeout(() => {
-        stuck = !line.ready();
-        if (stuck) hangUp();
-      }, this.#connectTimeoutMs());
+      const connecting = this.#watchConnecting(address, hangUp);
+      call.once("metadata", (header: Metadata) => this.#learn(address, addressesIn(header)));
       signal.addEventListener("abort", hangUp, { once: true });
     });
+  }
+
+  /**
+   * Hangs up if the connection takes too long, or if another daemon connects first, which becomes the current one. Only
+   * connections race: the call itself goes to one daemon at a time.
+   */
+  #watchConnecting(address: string, hangUp: () => void): Connecting {
+    const line = this.#line(address);
+    const begun = performance.now();
+    // A daemon that is connected already has had its turn, and must not keep a slower one from getting its own.
+    const rivals = this.addresses.filter(
+      (other) => other !== address && this.#lines.get(other)?.ready() !== true,
+    );
+    let racing = 0;
+    const timer = setInterval(() => {
+      if (line.ready() || this.#stopped.signal.aborted) return connecting.stop();
+      const winner = rivals.find((other) => this.#lines.get(other)?.ready());
+      if (winner === undefined && performance.now() - begun < this.#connectTimeoutMs()) {
+        racing = 2 * racing + 2;
+        for (const other of rivals.slice(0, racing)) this.#line(other).connect();
+        return;
+      }
+      if (winner !== undefined) this.#current = this.addresses.indexOf(winner);
+      connecting.stop();
+      connecting.failure = this.#stuck(address, begun);
+      hangUp();
+    }, headStartMs);
+    const connecting: Connecting = { failure: null, stop: () => clearInterval(timer) };
+    return connecting;
+  }
+
+  #learn(from: string, told: readonly string[]): void {
+    if (this.#onAddresses === undefined) return;
+    this.#addresses = usableAddresses([...this.#addresses, ...told]);
+    this.#onAddresses([from, ...told]);
   }
 
   /** Short enough to try every address before the time is over, if that is possible. */

@@ -1,5 +1,5 @@
 import { createPrivateKey, randomUUID, X509Certificate } from "node:crypto";
-import { open, readFile, rename, rm } from "node:fs/promises";
+import { open, readFile, rename, rm, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
@@ -67,9 +67,7 @@ export async function readContext(folder: string, now = new Date()): Promise<Cli
  * @returns whether the file was written
  */
 export async function updateAddresses(folder: string, addresses: readonly string[]): Promise<boolean> {
-  const wanted = [...new Set(addresses)]
-    .filter((address) => parseAddress(address) !== null)
-    .slice(0, addressesMax);
+  const wanted = usableAddresses(addresses);
   if (wanted.length === 0) return false;
   const old = parseContextFile(folder, present(folder, contextFile, await readIfThere(folder, contextFile)));
   if (old.addresses.join() === wanted.join()) return false;
@@ -78,6 +76,19 @@ export async function updateAddresses(folder: string, addresses: readonly string
     `${JSON.stringify({ meshId: old.meshId, addresses: wanted }, null, 2)}\n`,
   );
   return true;
+}
+
+/** The first 64 different addresses that are well-formed. */
+export function usableAddresses(addresses: readonly string[]): readonly string[] {
+  return [...new Set(addresses)].filter((address) => parseAddress(address) !== null).slice(0, addressesMax);
+}
+
+/** Puts these addresses before the others of a context. Leaves another user's file alone, who could not read a new one. */
+export async function preferAddresses(folder: string, addresses: readonly string[]): Promise<void> {
+  const path = join(folder, contextFile);
+  if ((await stat(path)).uid !== process.geteuid?.()) return;
+  const known = parseContextFile(folder, await readFile(path, "utf8")).addresses;
+  await updateAddresses(folder, [...addresses, ...known]);
 }
 
 /** The name that the mesh has given the holder of a certificate; empty if it names nobody. */

@@ -1,9 +1,11 @@
+import { setMaxListeners } from "node:events";
 import { createSecureContext } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { loadApi } from "../../proto/load.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { ClientContext } from "./context.ts";
+import { abortableDns } from "./abortable-dns.ts";
 
 /** A channel to one daemon. It connects on first use and again after a loss. */
 export interface Line {
@@ -12,6 +14,8 @@ export interface Line {
   of<Client>(service: ServiceConstructor<Client>): Client;
   /** Whether it is connected. */
   ready(): boolean;
+  /** Begins to connect, without a call. */
+  connect(): void;
   close(): void;
 }
 
@@ -21,6 +25,8 @@ type ServiceConstructor<Client> = new (
   options: grpc.ClientOptions,
 ) => Client;
 
+/** The time for a connection to close in good order, before its socket is destroyed. */
+const closingMs = 100;
 const replyBytesMax = 16 * 1024 * 1024;
 /** The same as between daemons. */
 const windowBytes = 262_144;
@@ -53,12 +59,21 @@ export function openLine(address: string, context: ClientContext): Line {
   const secure = createSecureContext({ ca, cert: certificate, key, minVersion: "TLSv1.3" });
   const credentials = grpc.ChannelCredentials.createFromSecureContext(secure);
   const Api = (apiConstructor ??= loadApi().Api);
-  const api = new Api(grpcTarget(address), credentials, channelOptions);
+  const sockets = new AbortController();
+  setMaxListeners(0, sockets.signal);
+  const api = new Api(grpcTarget(address), credentials, {
+    ...channelOptions,
+    [abortableDns]: sockets.signal,
+  });
   return {
     api,
     of: (Service) => new Service(address, credentials, { channelOverride: api.getChannel() }),
     ready: () => api.getChannel().getConnectivityState(false) === grpc.connectivityState.READY,
-    close: () => api.close(),
+    connect: () => void api.getChannel().getConnectivityState(true),
+    close() {
+      api.close();
+      setTimeout(() => sockets.abort(), closingMs).unref();
+    },
   };
 }
 
@@ -68,5 +83,5 @@ function grpcTarget(address: string): string {
   const parsed = parseAddress(address);
   if (parsed === null) throw new Error(`${JSON.stringify(address)} is not host:port`);
   const { host, port } = parsed;
-  return `dns:${host.includes(":") ? `[${host}]` : host}:${port}`;
+  return `${abortableDns}:${host.includes(":") ? `[${host}]` : host}:${port}`;
 }

@@ -1,4 +1,4 @@
-import { status } from "@grpc/grpc-js";
+import { propagate, status } from "@grpc/grpc-js";
 import type { CallOptions, Metadata, sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
 import { nodeId } from "../../scheduler/model/ids.ts";
 import { whyLeftBehind } from "../../scheduler/model/node/left-behind.ts";
@@ -14,7 +14,7 @@ import { Forwarder, forwardedUser } from "./forward.ts";
 import type { HeldLogs } from "./jobs/read-log.ts";
 import { readLog } from "./jobs/read-log.ts";
 import { askedTunnel, memberNamed, mustBeConfined, openTunnel, placeOf } from "./tunnel.ts";
-import type { ApiContext } from "./api-context.ts";
+import type { ApiContext, Cancellable } from "./api-context.ts";
 import { endedLogs, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
 import { heldUntil, LeaderWait } from "./leader-wait.ts";
@@ -26,6 +26,8 @@ import {
   withRoles,
 } from "./people/needed-role.ts";
 import { mustReach } from "./people/reach.ts";
+import { addressHeader } from "../../proto/address-header.ts";
+import { entryAddresses } from "../mesh/entry-addresses.ts";
 
 export interface ApiOptions extends ApiContext {
   /** Null on a daemon that is not a member of raft. */
@@ -39,7 +41,12 @@ export interface ApiOptions extends ApiContext {
   readonly self: string;
 }
 
-type Unary<Request, Reply> = (context: ApiContext, request: Request, user: string) => Promise<Reply>;
+type Unary<Request, Reply> = (
+  context: ApiContext,
+  request: Request,
+  user: string,
+  call: Cancellable,
+) => Promise<Reply>;
 type UnaryName = Exclude<keyof LeaderCalls, "watchJob" | "watchMesh">;
 type RequestOf<Name extends UnaryName> = Parameters<LeaderCalls[Name]>[1];
 type ReplyOf<Name extends UnaryName> = Awaited<ReturnType<LeaderCalls[Name]>>;
@@ -74,11 +81,17 @@ export function apiService(options: ApiOptions): ApiHandlers {
       for (;;) {
         await leaderWait.settled(refused, deadline);
         const here = ownCalls()?.[name] as Unary<RequestOf<Name>, ReplyOf<Name>> | undefined;
-        if (here !== undefined) return here(options, call.request, user);
+        if (here !== undefined) return here(options, call.request, user, call);
         const forwardedUnder: Leadership | null = options.store()?.leadership() ?? null;
         try {
           return await forwarder.unary<ReplyOf<Name>>(call, user, (api, metadata, forwardedUntil, done) =>
-            forward(api, call.request, metadata, { deadline: forwardedUntil }, done),
+            forward(
+              api,
+              call.request,
+              metadata,
+              { deadline: forwardedUntil, parent: call, propagate_flags: propagate.CANCELLATION },
+              done,
+            ),
           );
         } catch (error) {
           // This call never reached the leader, so it can wait for the next leader.
@@ -93,7 +106,11 @@ export function apiService(options: ApiOptions): ApiHandlers {
       callback: sendUnaryData<ReplyOf<Name>>,
     ): void => {
       answer(call).then(
-        (reply) => callback(null, reply),
+        (reply) => {
+          if (forwardedUser(call.metadata) === null)
+            call.sendMetadata(addressHeader(entryAddresses(options.directory)));
+          callback(null, reply);
+        },
         (error: unknown) => callback(callErrorOf(error)),
       );
     };

@@ -13,9 +13,8 @@ export async function keepAddresses(
 ): Promise<void> {
   const { addressesOf, updateAddresses } = await import("../../client/client.ts");
   try {
-    const known = addressesOf(nodes);
     // After all addresses have changed, the mesh may still know only the old ones.
-    await updateAddresses(folder, known.includes(address) ? known : [address, ...known]);
+    await updateAddresses(folder, [address, ...addressesOf(nodes)]);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     note(cli, `cannot write the mesh's new addresses into ${folder}: ${why}`);

@@ -1,0 +1,15 @@
+import { Metadata } from "@grpc/grpc-js";
+
+const key = "gpumesh-addresses-bin";
+
+/** The header of a reply that tells a client where else it reaches the mesh. */
+export function addressHeader(addresses: readonly string[]): Metadata {
+  const header = new Metadata();
+  header.set(key, Buffer.from(addresses.join(" ")));
+  return header;
+}
+
+/** Empty for the replies of older daemons. */
+export function addressesIn(header: Metadata): readonly string[] {
+  return header.get(key)[0]?.toString().match(/\S+/g) ?? [];
+}
