@@ -1,4 +1,4 @@
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
@@ -25,6 +25,7 @@ import { createListener, type Listener } from "../mesh/listener.ts";
 import { Peers } from "../mesh/peers.ts";
 import { whyBarred } from "../mesh/barred.ts";
 import { Witness } from "../mesh/witness.ts";
+import { LogSuperseded } from "../raft/log/raft-log.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import { readDaemonCredentials } from "../security/credentials-store.ts";
 import { formatJoinToken } from "../security/join-token.ts";
@@ -76,6 +77,7 @@ export class Daemon {
   #diskUsers: () => readonly DiskUser[] = () => [];
   #replica: Replica | null = null;
   #startingReplica: Promise<void> | null = null;
+  #isLogSuperseded = false;
   #agent: Agent | null = null;
   #listener: Listener | null = null;
   #servers: ReturnType<typeof createServers> | null = null;
@@ -324,12 +326,38 @@ export class Daemon {
   #startReplica(): Promise<void> {
     const self = this.#directory.byName(this.#config.name);
     if (self === undefined || self.raftRole === "client") return Promise.resolve();
+    // Only a learner may begin with an empty log. A voter that the recovery has excluded keeps its data.
+    if (this.#isLogSuperseded && self.raftRole !== "learner") return Promise.resolve();
     this.#startingReplica = this.#openReplica(self.number, self.raftRole);
     return this.#startingReplica;
   }
 
+  /** This node voted some time before a recovery. It goes on as a worker, until the mesh makes it a learner. */
+  async #retireReplica(starting: Promise<void> | null): Promise<void> {
+    await starting;
+    const replica = this.#replica;
+    this.#replica = null;
+    await replica?.stop();
+    this.#isLogSuperseded = true;
+    this.#startingReplica = null;
+    if (this.#kept.follow()) this.#followRole();
+  }
+
+  #replicaFailed(failure: Error): void {
+    const { log, onFatal } = this.#options;
+    if (!(failure instanceof LogSuperseded)) return onFatal(failure);
+    log(`${failure.message}; this node goes on without that log`);
+    this.#startingReplica = this.#retireReplica(this.#startingReplica).catch(onFatal);
+  }
+
   async #openReplica(number: number, role: RaftRole): Promise<void> {
-    const { folder, log, onFatal } = this.#options;
+    const { folder, log } = this.#options;
+    if (this.#isLogSuperseded) {
+      const aside = `${folder.raft}.before-recovery`;
+      rmSync(aside, { recursive: true, force: true });
+      renameSync(folder.raft, aside);
+      this.#isLogSuperseded = false;
+    }
     const founding = folder.readFounding();
     // With an empty log, this voter could vote against entries that it has acknowledged.
     if (role === "voter" && founding === null && !existsSync(folder.raft))
@@ -351,7 +379,7 @@ export class Daemon {
       founding: founding === null ? null : firstCommands(founding, this.#config),
       now: () => Date.now(),
       log,
-      onFatal,
+      onFatal: (error) => this.#replicaFailed(error),
     });
     const { store } = this.#replica;
     if (founding === null) return;

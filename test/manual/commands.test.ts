@@ -78,7 +78,6 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
   [/confirm-dead/, /Make sure that the machine is off/],
   [/mesh upgrade/, /Upgrade one machine first/],
-  [/recover .* --yes/, /is already the only member/],
 ];
 
 /** These take nodes away or need the daemons stopped, so they come last. */

@@ -1,5 +1,5 @@
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
-import { DataFolder, SetupError } from "../../setup/data-folder.ts";
+import { DataFolder } from "../../setup/data-folder.ts";
 import { readHolding, recoverMember } from "../recover.ts";
 import type { Holding } from "../recover.ts";
 
@@ -16,16 +16,21 @@ export async function recover(options: RecoverOptions, now: () => number): Promi
   const folder = new DataFolder(options.data);
   if (!options.yes) return describe(await readHolding(folder), folder.path);
   const held = await recoverMember(folder, now);
-  if (held.others.length === 0) throw new SetupError(`${held.name} is already the only member`);
-  const [excluded, are] = [held.others.join(", "), held.others.length === 1 ? "is" : "are"];
   return [
     `${held.name} is now the only voter of mesh ${held.meshId}, in recovery epoch ${held.recoveryEpoch + 1}.`,
-    `${excluded} ${are} excluded for good. Never start ${held.others.length === 1 ? "it" : "them"} on the old data ` +
-      "folders: remove those, and join again under other names.",
+    ...exclusion(held.others),
     `To start this one: gpumeshd run --data ${shellWord(folder.path)}`,
     "Then join new nodes. With three nodes, the mesh has three voters again: gpumesh mesh voters",
     "",
   ].join("\n");
+}
+
+function exclusion(others: readonly string[]): readonly string[] {
+  if (others.length === 0) return [];
+  const [are, them] = others.length === 1 ? ["is", "it"] : ["are", "them"];
+  return [
+    `${others.join(", ")} ${are} excluded for good. Never start ${them} on the old data folders: remove those, and join again under other names.`,
+  ];
 }
 
 function describe(held: Holding, path: string): string {

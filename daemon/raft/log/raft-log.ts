@@ -136,6 +136,13 @@ export class LogError extends Error {
   }
 }
 
+/** The log is from before a recovery. Its entries may contradict the mesh's, and its promises no longer count. */
+export class LogSuperseded extends LogError {
+  constructor(folder: string, details: string) {
+    super("refused", `the mesh refuses the raft log in ${folder}: ${details}`);
+  }
+}
+
 export function damage(folder: string, what: string): LogError {
   return new LogError(
     "damaged",

@@ -6,7 +6,7 @@ import { STORE_FAULTS } from "./peer-identity.ts";
 import type { PeerRefusal } from "./peer-identity.ts";
 import { PeerRefusals } from "./peer-refusals.ts";
 import type { RefusalCounts } from "./peer-refusals.ts";
-import { LogError } from "../log/raft-log.ts";
+import { LogError, LogSuperseded } from "../log/raft-log.ts";
 import type { RaftLog } from "../log/raft-log.ts";
 import type { Introduction } from "../transport/transport.ts";
 
@@ -126,10 +126,10 @@ export class Identification implements Introduction {
   #condemn({ reason, details }: PeerRefusal): void {
     this.#condemned = true;
     const { folder, log, onFatal } = this.#options;
+    // No restart changes the epoch, so this refusal needs no record.
+    if (reason === "epoch") return onFatal(new LogSuperseded(folder, details));
     const why =
-      reason === "epoch"
-        ? "This data folder belongs to the mesh before that"
-        : "This data folder is a copy, or was put back to an older state, and lacks votes or entries that this daemon had confirmed";
+      "This data folder is a copy, or was put back to an older state, and lacks votes or entries that this daemon had confirmed";
     const message =
       `the mesh refuses the raft log in ${folder}: ${details}. ${why}. Remove this daemon from the mesh, delete its ` +
       "data folder, and join anew: gpumesh join TOKEN";

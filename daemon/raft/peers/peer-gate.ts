@@ -54,7 +54,8 @@ export class PeerGate {
     const judged = judgePeer({ meshId, recoveryEpoch, counted: counted(caller) }, before, hello);
     if (!judged.ok) return judged.refusal;
     if (isBlank(place())) await identity.enterEpoch(hello.recoveryEpoch);
-    if (!isNewest(before, hello)) await identity.meet(caller, judged.known);
+    if (!isNewest(before, hello) || before?.recoveryEpoch !== judged.known.recoveryEpoch)
+      await identity.meet(caller, judged.known);
     return null;
   }
 

@@ -60,6 +60,8 @@ export interface KnownPeer {
   readonly opening: string;
   /** The newest synced batch of the peer that this member has heard of. */
   readonly batch: number;
+  /** The recovery epoch in which they last met; absent for 0. */
+  readonly recoveryEpoch?: number;
 }
 
 export const OPENINGS_KEPT_MAX = 64;
@@ -101,12 +103,12 @@ export interface Judge {
 }
 
 /**
- * Decides whether to admit a peer. `known` is what this member remembers of it; null if they never met. Returns what to
+ * Decides whether to admit a peer. `remembered` is from their last meeting; null if they never met. Returns what to
  * remember from now on.
  */
 export function judgePeer(
   judge: Judge,
-  known: KnownPeer | null,
+  remembered: KnownPeer | null,
   hello: PeerHello,
 ): { readonly ok: true; readonly known: KnownPeer } | Refused {
   const { storeId, incarnation, recoveryEpoch, lastIndex } = hello;
@@ -117,6 +119,10 @@ export function judgePeer(
   }
   const own = hello.openings.at(-1);
   if (own === undefined) return refused("malformed", "it names no opening of its store");
+  const epoch = Math.max(recoveryEpoch, judge.recoveryEpoch);
+  // A recovery voids all earlier promises, so a former member may begin again with a new store.
+  const beginsAgain = remembered?.storeId !== storeId && (remembered?.recoveryEpoch ?? 0) < epoch;
+  const known = beginsAgain ? null : remembered;
   if (known !== null) {
     const wrong = contradiction(known, hello, own);
     if (wrong !== null) return wrong;
@@ -126,7 +132,10 @@ export function judgePeer(
     return refused("regressed", text);
   }
   const batch = Math.max(own.foundBatch, known?.batch ?? 0);
-  return { ok: true, known: { storeId, incarnation, opening: own.name, batch } };
+  return {
+    ok: true,
+    known: { storeId, incarnation, opening: own.name, batch, ...(epoch > 0 && { recoveryEpoch: epoch }) },
+  };
 }
 
 /** A store without entries and terms belongs to the epoch that first admits it. */
