@@ -53,7 +53,7 @@ describe("the evictions in the pool of a job", () => {
 
   it("are forgotten after a thousand further jobs", () => {
     evicted({}, "spot1");
-    for (let nth = 0; nth < 1_000; nth++) cluster.submit();
+    cluster.submitArray(1_000);
     expect(beside(running({}, "spot2"))).toEqual(nothing);
   });
 });

@@ -1,3 +1,4 @@
+import { sizeOf } from "../model/index-set.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import type { Past } from "../model/job/save-interval.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -18,15 +19,17 @@ export function pastOf({ used, state }: JobRecord, now: number): Past {
  * Nothing unless the job has lost work, or is on spot machines where it could.
  */
 export function pastOfPool(
-  view: Pick<StateView, "jobs" | "jobNumbers" | "nodes">,
+  view: Pick<StateView, "jobs" | "array" | "jobNumbers" | "nodes">,
   job: JobRecord,
   now: number,
 ): Past {
   const isOnSpot = activeAttempt(job)?.parts.some(({ node }) => view.nodes.get(node)?.facts?.spot) === true;
   const isAtRisk = isOnSpot && job.spec.savesOnNotice !== true;
   if (!isAtRisk && (job.lostRunMs ?? 0) === 0) return { evictions: 0, ranMs: 0 };
-  let [evictions, nodeMs] = [0, 0];
-  for (const id of view.jobNumbers().take(recentMax)) {
+  let [evictions, nodeMs, seen] = [0, 0, 0];
+  for (const id of view.jobNumbers()) {
+    seen += 1 + sizeOf(view.array(id)?.together ?? []);
+    if (seen > recentMax) break;
     const other = view.jobs.get(id);
     if (other?.spec.pool !== job.spec.pool || other.id === job.id) continue;
     const past = pastOf(other, now);
