@@ -82,7 +82,7 @@ it("a daemon's refusal has no milliseconds", async () => {
   );
   await bench.serve({ DrainNodes: (_, reply) => reply(refusal) });
   const ran = await bench.run(["node", "drain", "a", "--deadline", "960h"]);
-  expect(ran.stderr).toBe("gpumesh: --deadline is 40d; it must be 0 to 30 days\n");
+  expect(ran.stderr).toBe('gpumesh: --deadline "960h": it must be 0 to 30 days\n');
 });
 
 it("a daemon's refusal names the option too", async () => {

@@ -1,5 +1,4 @@
 import type { Fault } from "../../../scheduler/model/fault.ts";
-import { span } from "../../output/times.ts";
 
 const COMMAND = "the command";
 const OLDER_MESH = {
@@ -80,23 +79,4 @@ export function faultsOfOptions(faults: readonly Fault[], typed: object): readon
   // A property without a typed option was made from another option, which has a fault of its own.
   const typedOnes = named.filter(({ isTyped }) => isTyped);
   return (typedOnes.length === 0 ? named : typedOnes).map(({ fault }) => fault);
-}
-
-/** The option for each field of a call. */
-const FIELDS: Readonly<Record<string, string>> = {
-  reason: "--reason",
-  for_whom: "--for",
-  valid_ms: "--valid",
-  deadline_after_ms: "--deadline",
-  voter_replace_after_ms: "--voter-replace-after",
-  voters_max: "--voters-max",
-};
-
-/**
- * Rewrites a daemon's refusal, which begins with the name of a field: names the option instead, and turns milliseconds
- * into a time span.
- */
-export function refusalOfOptions(message: string): string {
-  const named = message.replace(/^\w+(?= (?:has|is|must) )/, (field) => FIELDS[field] ?? field);
-  return named === message ? message : named.replace(/\b\d+ ms\b/, (ms) => span(Number.parseInt(ms)));
 }
