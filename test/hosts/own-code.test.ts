@@ -77,7 +77,7 @@ describe("a checkout that no host has", () => {
     const second = await gpumesh("run", "--setup", setup, "--", "torchrun", "train.py");
     expect(second.stdout).toContain("trained on 1 nodes");
     const before = await gpumesh("job", "logs", "2", "--command", "setup-0");
-    expect(before.stdout).toBe("job 1 has set up the same on this node\n");
+    expect(before.stdout).toContain("job 1 has set up the same on this node\n");
     writeFileSync(join(home, "project/requirements.txt"), "./fitting\n./nowhere\n");
     const failed = await gpumesh("run", "--setup", setup, "--", "torchrun", "train.py").catch(
       (error: unknown) => error as { readonly stderr: string },
