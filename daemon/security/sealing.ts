@@ -42,8 +42,15 @@ export function unseal(authorityKeyPem: string, label: Label, sealed: string): s
   }
 }
 
+/** A daemon has one authority, and a job may have thousands of secrets. */
+let derived: { readonly from: string; readonly key: Uint8Array } | undefined;
+
 function keyOf(authorityKeyPem: string): Uint8Array {
-  return new Uint8Array(hkdfSync("sha256", authorityKeyPem, "", "gpumesh secrets", 32));
+  if (derived?.from !== authorityKeyPem) {
+    const key = new Uint8Array(hkdfSync("sha256", authorityKeyPem, "", "gpumesh secrets", 32));
+    derived = { from: authorityKeyPem, key };
+  }
+  return derived.key;
 }
 
 function bytesOf({ owner, name }: Label): Buffer {
