@@ -98,6 +98,8 @@ export interface PartSetup {
   readonly readable?: readonly FolderMount[] | undefined;
   /** Only for a daemon that can mount, or with a container. The working directory of a command may be in it. */
   readonly view?: JobView | undefined;
+  /** As `readable`, at paths that only the commands have. Only for a daemon that can mount, and without a container. */
+  readonly grafts?: readonly FolderMount[] | undefined;
   /** Commands find the files of an image in place of the node's own; their rights and limits are the same. */
   readonly container?: ContainerSetup | undefined;
 }

@@ -276,6 +276,7 @@ export class ProcessExecutor implements Executor {
         inside,
         readable: record.setup.readable ?? [],
         view: record.setup.view,
+        grafts: record.setup.grafts && { mounts: record.setup.grafts, scratch: folder.path },
       };
       const { settings, script } = renderLaunch(part, command, places, this.#tools);
       folder.create(settings);

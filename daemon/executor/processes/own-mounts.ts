@@ -1,10 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { userInfo } from "node:os";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { mountOf, readMounts } from "../../files/place.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import type { JobView } from "../job-view.ts";
 import { needProgram, systemPath } from "./system-programs.ts";
+import type { User } from "../run-as.ts";
+
+const GRAFT_SCRIPT = readFileSync(new URL("./graft.sh", import.meta.url), "utf8");
 
 let known: boolean | undefined;
 
@@ -39,8 +43,33 @@ export function withFolders(
   // Later mounts of the node reach the command, and its own reach nobody else.
   const words = inOwnNamespace("slave", steps, cwd);
   const isMoved = folders.some(({ source, target }) => source !== target);
-  const keep = isOther && isMoved ? [needProgram("setpriv", "util-linux"), "--no-new-privs", "--"] : [];
-  return [...words, ...keep].map(quote);
+  return [...words, ...(isOther && isMoved ? withoutNewPrivileges() : [])].map(quote);
+}
+
+/** Folders that commands can only read, at paths that the node need not have and does not get. */
+export interface Grafts {
+  /** A target comes before those inside it. */
+  readonly mounts: readonly FolderMount[];
+  /** A folder that only root can reach, and that is removed after the command. */
+  readonly scratch: string;
+}
+
+/** The words, quoted for a shell, that run a command with these grafts. `user` is null for root. */
+export function withGrafts(grafts: Grafts | undefined, cwd: string, user: User | null): readonly string[] {
+  if (grafts === undefined) return [];
+  const { uid, gid, home } = user ?? { uid: 0, gid: 0, home: userInfo().homedir };
+  const script = ["/bin/sh", "-c", GRAFT_SCRIPT, "graft.sh", grafts.scratch, String(uid), String(gid), home];
+  return [
+    ...inOwnNamespace("slave", [], cwd),
+    ...script,
+    ...grafts.mounts.flatMap(({ source, target }) => [source, target]),
+    "--",
+    ...(user === null ? [] : withoutNewPrivileges()),
+  ].map(quote);
+}
+
+function withoutNewPrivileges(): readonly string[] {
+  return [needProgram("setpriv", "util-linux"), "--no-new-privs", "--"];
 }
 
 /**

@@ -4,7 +4,7 @@ import type { FolderMount } from "../containers/folder-mount.ts";
 import { termGraceMsDefault, type CommandSpec, type PartHandle } from "../executor.ts";
 import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
-import { withFolders, withView } from "../processes/own-mounts.ts";
+import { withFolders, withGrafts, withView, type Grafts } from "../processes/own-mounts.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { asUser, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
@@ -35,6 +35,7 @@ export interface LaunchPlaces {
   /** As in PartSetup. A container has them already. */
   readonly readable?: readonly FolderMount[];
   readonly view?: JobView | undefined;
+  readonly grafts?: Grafts | undefined;
 }
 
 export interface Launch {
@@ -58,12 +59,17 @@ export function renderLaunch(
   places: LaunchPlaces,
   tools: LaunchTools,
 ): Launch {
-  const { user, limits, inside, readable = [], view } = places;
+  const { user, limits, inside, readable = [], view, grafts } = places;
   const asOwner = user === null ? [] : asUser(user, []).map(quote);
   const shell =
     inside !== null
       ? [...guarded(tools), ...entrance(inside, user)]
-      : [...withView(view, command.cwd), ...withFolders(readable, command.cwd, user !== null), ...asOwner];
+      : [
+          ...withView(view, command.cwd),
+          ...withFolders(readable, command.cwd, user !== null),
+          ...withGrafts(grafts, command.cwd, user),
+          ...asOwner,
+        ];
   const read = shell.length === 0 ? ". /proc/self/fd/3" : `exec ${shell.join(" ")} /bin/sh <&3 3<&-`;
   const become =
     inside === null ? becomeHere(part, command, tools, user) : becomeInside(part, command, inside);
