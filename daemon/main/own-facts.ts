@@ -18,6 +18,7 @@ import { readInventory } from "../hardware/inventory.ts";
 import { hasNvidiaGpu, judgeMachine, readDisk } from "../hardware/machine-health.ts";
 import { KernelLog } from "../hardware/kernel-log.ts";
 import { XidLog } from "../hardware/xid-log.ts";
+import { canMount } from "../executor/processes/own-mounts.ts";
 import { mountableKinds } from "../storage/volumes/kinds.ts";
 import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
 import { VERSION } from "./version.ts";
@@ -80,6 +81,8 @@ export class OwnFacts {
       format: FORMAT,
       inventory,
       volumes: mountableKinds(),
+      architecture: process.arch,
+      canMount: canMount(),
     };
     const own = new OwnFacts(options, xids, gpus, facts);
     await own.#judge();

@@ -279,6 +279,10 @@ interface Invocation__Output {
    * Appended to the command of an attempt that restores a checkpoint.
    */
   'resumeArgs': (string);
+  /**
+   * Its nodes get a copy of that environment.
+   */
+  'environmentUploaded': (boolean);
 }
 /**
  * The newest checkpoint of a job.
@@ -1896,6 +1900,11 @@ export interface ConnectOptions {
    * Called when a call has failed for 3 s, with the time left for more tries. Called once for calls that fail together.
    */
   readonly onTrouble?: (remainingMs: number) => void;
+  /**
+   * Called at each reply with the address that gave it, followed by others of the mesh. With this option the client
+   * also uses these addresses; without it, only those of its context.
+   */
+  readonly onAddresses?: (addresses: readonly string[]) => void;
   /** Closes the connection when aborted. */
   readonly signal?: AbortSignal;
 }

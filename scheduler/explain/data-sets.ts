@@ -3,7 +3,7 @@ import type { JobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/apply-data-set.ts";
 import type { StateView } from "../state/state-view.ts";
-import { retainedUntil } from "../model/job/retention.ts";
+import { retainedUntil, storedContents } from "../model/job/retention.ts";
 
 /** A fault for each data set of the job that the mesh does not have. */
 export function missingDataSets({ mesh }: Pick<StateView, "mesh">, { data = [] }: JobSpec): readonly Fault[] {
@@ -35,20 +35,13 @@ export function contentsInUse(
   now: number,
 ): ReadonlySet<string> {
   const used = new Set<string>();
-  const note = (id: string | undefined): void => void (id !== undefined && ids.has(id) && used.add(id));
-  for (const [, { code, data = [] }] of specsInUse(view)) {
-    note(code?.id);
-    for (const { content } of data) note(content?.id);
-  }
+  const note = (id: string): void => void (ids.has(id) && used.add(id));
+  for (const [, spec] of specsInUse(view)) for (const { id } of storedContents(spec)) note(id);
   for (const job of view.jobs.values()) {
     if (retainedUntil(job) <= now) continue;
     const { spec, steps = [] } = job;
-    const held = [
-      spec.code,
-      ...(spec.data ?? []).map(({ content }) => content),
-      ...steps.flatMap(({ parts }) => parts),
-    ];
-    for (const content of held) if (content?.nodes.includes(keeper) === true) note(content.id);
+    const held = [...storedContents(spec), ...steps.flatMap(({ parts }) => parts)];
+    for (const content of held) if (content.nodes.includes(keeper)) note(content.id);
     // Nodes that have restored a checkpoint need not read its files again for the next one.
     const from = activeAttempt(job)?.from?.name;
     for (const { id } of steps.find(({ name }) => name === from)?.parts ?? []) note(id);

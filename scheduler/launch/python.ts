@@ -1,6 +1,7 @@
 import type { JobSpec } from "../model/job/job.ts";
 import { isUnderMpirun } from "../model/job/ranks.ts";
 import type { LaunchInput } from "./launch-input.ts";
+import { codeFolderName } from "./layout.ts";
 import { quoteWord } from "./shell.ts";
 
 type Variables = Readonly<Record<string, string>>;
@@ -30,22 +31,42 @@ function activeVariables({ pythonEnvironment }: JobSpec, path: string): Variable
   return { PATH: folders.join(":"), CONDA_PREFIX: prefix, CONDA_DEFAULT_ENV: name, CONDA_SHLVL: "1" };
 }
 
-/** Makes `import gpumesh` work. The folders of the user's PYTHONPATH, or else those of the image's, come first. */
+/**
+ * Makes `import gpumesh` work, and the editable installs of an uploaded environment that are in the job's code. The
+ * folders of the user's PYTHONPATH, or else those of the image's, come first.
+ */
 export function pythonPath({ spec, attempt, paths }: LaunchInput, user: Variables): Variables {
   if (attempt.format === undefined || paths.pythonModules === undefined) return {};
   const first = user["PYTHONPATH"] ?? (spec.container === undefined ? "" : "$PYTHONPATH");
-  return { PYTHONPATH: first === "" ? paths.pythonModules : `${first}:${paths.pythonModules}` };
+  const code = `${paths.attemptDir}/${codeFolderName}`;
+  const editable = spec.uploadedEnvironment?.importPaths.map((path) => `${code}/${path}`) ?? [];
+  return { PYTHONPATH: [...(first === "" ? [] : [first]), ...editable, paths.pythonModules].join(":") };
 }
 
 /** A shell line that fails on a node without the job's environment; null for a job that has none. */
-export function environmentCheck({ pythonEnvironment }: JobSpec): string | null {
+export function environmentCheck({ pythonEnvironment, uploadedEnvironment }: JobSpec): string | null {
   if (pythonEnvironment === undefined) return null;
   const { kind, prefix } = pythonEnvironment;
+  if (uploadedEnvironment !== undefined && kind === "venv") return interpreterCheck(prefix);
   // A venv's Python is a link to the one that made it, which a node may lack.
   const [name, proof] = kind === "venv" ? ["venv", "bin/python"] : ["conda environment", "conda-meta"];
-  const cure = "Create it on this node, or let the job install its packages with --setup";
+  const cure =
+    "Create it on this node, send it with --upload-env, or let the job install its packages with --setup";
   const reason = `the ${name} ${prefix} is missing, or the job's user cannot use its ${proof}. ${cure}`;
-  return `[ -x ${quoteWord(`${prefix}/${proof}`)} ] || { printf '%s\\n' ${quoteWord(reason)} >&2; exit 1; }`;
+  return failUnless(`[ -x ${quoteWord(`${prefix}/${proof}`)} ]`, reason);
+}
+
+/** A system's Python does not travel with its venv, and one of another version would find no packages there. */
+function interpreterCheck(prefix: string): string {
+  const findsPackages = "import os, site, sys; sys.exit(not os.path.isdir(site.getsitepackages()[0]))";
+  return failUnless(
+    `${quoteWord(`${prefix}/bin/python`)} -I -c ${quoteWord(findsPackages)} 2>/dev/null`,
+    `this node lacks the Python that made the venv ${prefix} (see its pyvenv.cfg). Install that version, or use --setup`,
+  );
+}
+
+function failUnless(test: string, reason: string): string {
+  return `${test} || { printf '%s\\n' ${quoteWord(reason)} >&2; exit 1; }`;
 }
 
 /** The words in front of a command that do the part of the activation which depends on the node's files. */

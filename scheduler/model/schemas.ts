@@ -103,6 +103,8 @@ const nodeFacts = z.object({
     .array(z.object({ kind: name, missing: text.exactOptional() }))
     .max(listEntriesMax)
     .exactOptional(),
+  architecture: name.exactOptional(),
+  canMount: z.boolean().exactOptional(),
   holdsKey: z.literal(true).exactOptional(),
 });
 

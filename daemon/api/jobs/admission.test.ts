@@ -1,16 +1,18 @@
 import { expect, it } from "vitest";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { retentionMs } from "../../../scheduler/model/job/retention.ts";
+import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { resubmitJob, resumeJob } from "./resubmit-job.ts";
 import { submitJob } from "./submit-calls.ts";
 
 const content = (digit: string) => ({ id: digit.repeat(64), bytes: 1, nodes: ["one"] });
 
-async function meshOfFormat(format: number) {
+async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format, ...facts } });
   let requests = 0;
   const next = () => ({ requestId: `request-${++requests}`, at: NOW, by: "ann" });
   return {
@@ -37,6 +39,8 @@ async function meshOfFormat(format: number) {
         workspace,
         token: { id: name, secretHash: "hash", expiresAt: NOW + 1 },
       }),
+    keeps: (id: string, afterMs: number) =>
+      contentsInUse(store.view(), new Set([id]), "one", NOW + afterMs).has(id),
     spec: (id: number) => store.view().job(jobId(id))?.spec,
   };
 }
@@ -65,6 +69,39 @@ it("takes the submitter's commit and environment where they apply, and refuses n
   expect(mesh.spec(2)).not.toHaveProperty("pythonEnvironment");
   const relative = { pythonEnvironment: { kind: "venv", prefix: "env" } };
   await expect(mesh.submit("", relative)).rejects.toThrow("pythonEnvironment.prefix: give an absolute path");
+});
+
+const uploaded = (path = "/opt/env") => ({
+  pythonEnvironment: { kind: "conda", prefix: "/opt/env" },
+  uploadedEnvironment: { architecture: "x64", folders: [{ path, content: content("e") }], importPaths: [] },
+});
+
+it("keeps an uploaded environment for reruns by its owner, until the job's retention ends", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.submit("", uploaded());
+  await mesh.cancel(1);
+  expect([retentionMs - 1, retentionMs].map((ms) => mesh.keeps(content("e").id, ms))).toEqual([true, false]);
+  await expect(mesh.rerun(1, retentionMs)).rejects.toThrow("its environment expired");
+  await expect(mesh.rerun(1, 0, "bob")).rejects.toThrow("an environment that ann uploaded");
+  await mesh.rerun(1);
+  expect(mesh.spec(2)?.uploadedEnvironment).toEqual({ ...uploaded().uploadedEnvironment, owner: "ann" });
+});
+
+it.each([
+  [{ canMount: false }, "its daemon is not root"],
+  [{ architecture: "arm64" }, "has arm64 CPUs, and the environment is for x64"],
+])("refuses an uploaded environment for a node with %j", async (facts, why) => {
+  const { faults } = await (await meshOfFormat(3, facts)).submit("", uploaded());
+  expect(faults?.[0]?.found).toContain(why);
+  expect(faults?.[0]?.allowed).toContain("--setup");
+});
+
+it("never leaves out an uploaded environment that it cannot use", async () => {
+  const [old, mesh] = [await meshOfFormat(2), await meshOfFormat(3)];
+  await expect(old.submit("", uploaded())).rejects.toThrow("upload an environment");
+  await expect(mesh.submit("setup: make\n", uploaded())).rejects.toThrow("without a container or setup");
+  for (const path of ["/", "env", "/opt/../env", "/opt//env"])
+    await expect(mesh.submit("", uploaded(path))).rejects.toThrow("give a normalized absolute path");
 });
 
 it("refuses inputs from a job that has no files to give, or that the user may not read", async () => {

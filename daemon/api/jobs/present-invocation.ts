@@ -11,6 +11,7 @@ export function presentInvocation({ spec, removed }: Submission): Invocation | n
     workingDirectory: spec.workingDirectory ?? "",
     onCopy: spec.code !== undefined && spec.workingDirectory === null,
     pythonEnvironment: spec.pythonEnvironment ?? null,
+    environmentUploaded: spec.uploadedEnvironment !== undefined,
     git: spec.git ?? null,
     image: spec.container?.image ?? "",
     setup: spec.setup ?? "",

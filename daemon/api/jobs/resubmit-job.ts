@@ -75,6 +75,12 @@ async function rerun(
   const earlier = await store.wholeJob(found);
   if (found.submittedBy !== user && secretsIn(earlier.spec).some((secret) => !("kept" in secret)))
     throw refusal(jobId, `has secrets of ${found.submittedBy}`, status.PERMISSION_DENIED);
+  if (found.submittedBy !== user && earlier.spec.uploadedEnvironment !== undefined)
+    throw refusal(
+      jobId,
+      `runs in an environment that ${found.submittedBy} uploaded`,
+      status.PERMISSION_DENIED,
+    );
   checkRetention(store, earlier, context.now());
   const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
   const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], user);
@@ -82,13 +88,16 @@ async function rerun(
   return { jobId: await queue(context, judged, user), faults: [] };
 }
 
-/** Throws a CallError if the mesh no longer keeps the job's code, or the version of a data set that the job read. */
+/** Throws a CallError if the mesh no longer keeps the job's code, its environment, or its version of a data set. */
 function checkRetention(store: Store, job: JobRecord, now: number): void {
   if (now < retainedUntil(job)) return;
-  const { code, data = [] } = job.spec;
+  const { code, data = [], uploadedEnvironment } = job.spec;
   const current = new Set(store.view().mesh?.dataSets?.map(({ id }) => id));
   const replaced = data.find(({ content }) => content !== undefined && !current.has(content.id));
-  const lost = code === undefined ? replaced && `its version of data set ${replaced.name}` : "its code";
+  const lost =
+    (code && "its code") ??
+    (uploadedEnvironment && "its environment") ??
+    (replaced && `its version of data set ${replaced.name}`);
   if (lost !== undefined)
     throw refusal(job.id, `is past its retention: ${lost} expired at ${formatInstant(retainedUntil(job))}`);
 }

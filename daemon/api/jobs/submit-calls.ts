@@ -4,6 +4,7 @@ import { missingDataSets } from "../../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { deadlineFaults, feasibility } from "../../../scheduler/explain/feasibility.ts";
 import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
+import { environmentFaults } from "../../../scheduler/explain/environment-faults.ts";
 import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
 import { faultOfUnsupported } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
 import { defaultWorkspace } from "../../../scheduler/jobfile/normalise.ts";
@@ -95,7 +96,7 @@ export async function submitNamed(
   user: string,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [judged] = await judge(context, [await parse(context, request, placed)], user);
+  const [judged] = await judge(context, [await parse(context, request, user, placed)], user);
   if (judged?.kind !== "job") return judged?.faults ?? [];
   await queue(context, judged, user, resource);
   return [];
@@ -129,7 +130,7 @@ export async function judgedJob(
   request: SubmitJobRequest__Output,
   user: string,
 ): Promise<Judged> {
-  const [judged] = await judge(context, [await parse(context, request, placedFor(context, user))], user);
+  const [judged] = await judge(context, [await parse(context, request, user)], user);
   if (judged === undefined) throw new Error("judge returned no result for a job");
   return judged;
 }
@@ -139,11 +140,10 @@ async function parseAll(
   requests: readonly SubmitJobRequest__Output[],
   user: string,
 ): Promise<readonly Judged[]> {
-  const placed = placedFor(context, user);
   const all: Judged[] = [];
   let bytes = 0;
   for (const request of requests) {
-    all.push(await parse(context, request, placed));
+    all.push(await parse(context, request, user));
     bytes += request.jobFile.length;
     if (bytes <= PARSED_BYTES_PER_TURN) continue;
     bytes = 0;
@@ -161,7 +161,8 @@ function placedFor(context: ApiContext, user: string): NamedJob["placed"] {
 async function parse(
   context: ApiContext,
   request: SubmitJobRequest__Output,
-  placed: NamedJob["placed"],
+  user: string,
+  placed = placedFor(context, user),
 ): Promise<Judged> {
   const { requestId, jobFile, array: asked } = request;
   const parsed = await inTurns(parseJobFileInSteps(jobFile));
@@ -186,7 +187,7 @@ async function parse(
     )
       needFormat(context, "give parts of slots");
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
-    const whole = { ...spec, ...code, ...submitterFacts(context, request, spec) };
+    const whole = { ...spec, ...code, ...submitterFacts(context, request, spec, user) };
     return { kind: "job", requestId, spec: whole, array: array?.array ?? null };
   }
   return { kind: "faults", faults: parsed.notSupportedYet.map(faultOfUnsupported) };
@@ -256,6 +257,7 @@ async function judgedBy(
           ...missingSecrets(view, job.spec),
           ...missingDataSets(view, job.spec),
           ...missingFileServers(view, job.spec),
+          ...environmentFaults(view, job.spec),
           ...faultsOfCopies(view, job.spec),
           ...(await faultsOf(job.spec)),
         ]

@@ -2,7 +2,8 @@ import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { storeOf, type ApiContext } from "../api-context.ts";
+import { uploadedEnvironment as uploadSchema } from "../../../scheduler/model/job/job-spec.ts";
+import { needFormat, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 
 const submitterFactsSchema = z.object({
@@ -15,27 +16,39 @@ const submitterFactsSchema = z.object({
       prefix: z.string().regex(/^\/\P{Cc}{0,4095}$/u, "give an absolute path"),
     })
     .nullish(),
+  uploadedEnvironment: uploadSchema.omit({ owner: true }).nullish(),
 });
 
 /**
  * The checkout and the Python environment that the client found around the submitter. The user did not ask for these,
- * so a mesh with older nodes leaves them out instead of refusing the job. Throws a CallError if they are malformed.
+ * so a mesh with older nodes leaves them out instead of refusing the job, unless the environment was uploaded.
+ * Throws a CallError if they are malformed.
  */
 export function submitterFacts(
   context: ApiContext,
   request: SubmitJobRequest__Output,
   { container, setup }: JobSpec,
-): Pick<JobSpec, "git" | "pythonEnvironment"> {
+  user: string,
+): Pick<JobSpec, "git" | "pythonEnvironment" | "uploadedEnvironment"> {
   const parsed = submitterFactsSchema.safeParse(request);
   if (!parsed.success) {
     const faults = parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`);
     throw new CallError(status.INVALID_ARGUMENT, faults.join("; "));
   }
-  if ((storeOf(context).view().mesh?.format ?? 0) < 3) return {};
-  const { git, pythonEnvironment } = parsed.data;
+  const { git, pythonEnvironment, uploadedEnvironment } = parsed.data;
   const hasOwnEnvironment = container !== undefined || setup !== undefined;
+  if (uploadedEnvironment) {
+    needFormat(context, "upload an environment", 3);
+    if (!pythonEnvironment || hasOwnEnvironment)
+      throw new CallError(
+        status.INVALID_ARGUMENT,
+        "uploadedEnvironment: give it with pythonEnvironment, for a job without a container or setup",
+      );
+  }
+  if ((storeOf(context).view().mesh?.format ?? 0) < 3) return {};
   return {
     ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),
     ...(pythonEnvironment && !hasOwnEnvironment && { pythonEnvironment }),
+    ...(uploadedEnvironment && { uploadedEnvironment: { ...uploadedEnvironment, owner: user } }),
   };
 }

@@ -155,6 +155,26 @@ const jobData: z.ZodType<JobData> = z.object({
   content: code.exactOptional(),
 });
 
+/** The copy of a Python environment that travels with a job. */
+export const uploadedEnvironment = z.object({
+  /** The user who submitted the job. Nodes refuse folders that another user has uploaded. */
+  owner: name,
+  /** Of the machine that it comes from, as Node names it: `x64`, `arm64`. */
+  architecture: name,
+  /** The environment itself, a venv's base interpreter, and editable installs. Each is mounted at its own path. */
+  folders: z
+    .array(
+      z.object({
+        path: text.regex(/^(?:\/(?!\.\.?(?:\/|$))[^/\p{Cc}]+)+$/u, "give a normalized absolute path"),
+        content: code,
+      }),
+    )
+    .min(1)
+    .max(64),
+  /** The import roots of editable installs that are in the job's code, relative to it. */
+  importPaths: listOf(text),
+});
+
 const dependency: z.ZodType<Dependency> = z.object({
   rule: z.enum(DEPENDENCY_RULES),
   job: jobNumber,
@@ -263,6 +283,8 @@ export const jobSpec = z.object({
   git: z.object({ commit: name, dirty: z.literal(true).exactOptional() }).exactOptional(),
   /** The conda environment or venv on its nodes in which the job runs. Format 3. */
   pythonEnvironment: z.object({ kind: z.enum(["conda", "venv"]), prefix: text }).exactOptional(),
+  /** Absent if the nodes have `pythonEnvironment` themselves. Format 3. */
+  uploadedEnvironment: uploadedEnvironment.exactOptional(),
   /** After this time, `job show` reports a command that does nothing; null for never, absent for 10 minutes. */
   hangAfterSeconds: count.nullable().exactOptional(),
   after: listOf(dependency).exactOptional(),

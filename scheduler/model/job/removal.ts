@@ -56,8 +56,12 @@ export function inShort(job: JobRecord): JobRecord {
   // And how much of their time limits jobs use.
   const { maxRunSeconds } = job.spec;
   const limit = maxRunSeconds === undefined ? {} : { maxRunSeconds };
-  // Nodes ask which code and data they must still keep.
-  const { code, data } = job.spec;
-  const stored = { ...(code && { code }), ...(data && { data }) };
+  // Nodes ask which code, data and environments they must still keep.
+  const { code, data, uploadedEnvironment } = job.spec;
+  const stored = {
+    ...(code && { code }),
+    ...(data && { data }),
+    ...(uploadedEnvironment && { uploadedEnvironment }),
+  };
   return { ...job, spec: { ...remainsOf(job.spec), ...gpu, ...limit, ...stored }, history, isShort: true };
 }

@@ -31,6 +31,10 @@ export interface NodeFacts {
   readonly setup?: number;
   /** What it can mount for jobs; absent if its daemon does not say. */
   readonly volumes?: readonly VolumeSupport[];
+  /** Of its CPUs, as Node names it; absent if its daemon does not say. */
+  readonly architecture?: string;
+  /** Whether it can give a job mounts of its own; absent if its daemon does not say. */
+  readonly canMount?: boolean;
   /** Its disk holds a copy of the mesh's state, and with it the key of the mesh's authority. */
   readonly holdsKey?: true;
 }

@@ -30,6 +30,10 @@ export interface Invocation {
    * Appended to the command of an attempt that restores a checkpoint.
    */
   'resumeArgs'?: (string);
+  /**
+   * Its nodes get a copy of that environment.
+   */
+  'environmentUploaded'?: (boolean);
 }
 
 /**
@@ -59,4 +63,8 @@ export interface Invocation__Output {
    * Appended to the command of an attempt that restores a checkpoint.
    */
   'resumeArgs': (string);
+  /**
+   * Its nodes get a copy of that environment.
+   */
+  'environmentUploaded': (boolean);
 }

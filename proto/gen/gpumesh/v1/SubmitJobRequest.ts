@@ -3,6 +3,7 @@
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from '../../gpumesh/v1/GitCommit.ts';
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
+import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from '../../gpumesh/v1/UploadedEnvironment.ts';
 
 export interface SubmitJobRequest {
   /**
@@ -33,8 +34,13 @@ export interface SubmitJobRequest {
    * The environment on its nodes in which the job runs. Ignored likewise, and for a job with a container or `setup`.
    */
   'pythonEnvironment'?: (_gpumesh_v1_PythonEnvironment | null);
+  /**
+   * A copy of python_environment, for nodes that lack it. A job that cannot use it is refused.
+   */
+  'uploadedEnvironment'?: (_gpumesh_v1_UploadedEnvironment | null);
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
+  '_uploadedEnvironment'?: "uploadedEnvironment";
 }
 
 export interface SubmitJobRequest__Output {
@@ -66,6 +72,11 @@ export interface SubmitJobRequest__Output {
    * The environment on its nodes in which the job runs. Ignored likewise, and for a job with a container or `setup`.
    */
   'pythonEnvironment'?: (_gpumesh_v1_PythonEnvironment__Output | null);
+  /**
+   * A copy of python_environment, for nodes that lack it. A job that cannot use it is refused.
+   */
+  'uploadedEnvironment'?: (_gpumesh_v1_UploadedEnvironment__Output | null);
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
+  '_uploadedEnvironment'?: "uploadedEnvironment";
 }
