@@ -44,6 +44,21 @@ export default defineConfig({
     ...rooms.map(roomRules),
     ...rooms.filter(({ pure }) => pure).map(purityRules),
     { files: ["cli/**", "test/**", "examples/**"], rules: { "no-console": "off" } },
+    {
+      files: ["cli/commands/**", "cli/output/**"],
+      // An upload has its own process.
+      excludeFiles: ["**/*.{test,fixture}.ts", "cli/commands/submit/code/git-checkout.ts"],
+      rules: {
+        "no-restricted-properties": [
+          "error",
+          ...["cwd", "chdir", "env"].map((property) => ({
+            object: "process",
+            property,
+            message: "Take it from Cli: in the agent, the process is not the caller's.",
+          })),
+        ],
+      },
+    },
     { files: ["*.config.ts"], rules: { "import/no-default-export": "off" } },
     {
       // Plain JavaScript has no types to be safe with.

@@ -10,6 +10,8 @@ export default defineConfig({
         name: suite.name,
         include: [...suite.include],
         exclude: ["**/node_modules/**", ...(suite.exclude ?? [])],
+        // An agent would outlive its test.
+        env: { GPUMESH_AGENT: "off" },
         pool: "forks",
         maxWorkers: suite.workers === "all cores" ? "100%" : suite.workers,
         isolate: suite.workers !== "all cores",

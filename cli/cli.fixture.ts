@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable, Writable } from "node:stream";
 import type { ApiHandlers } from "../proto/gen/gpumesh/v1/Api.ts";
+import { runThroughAgent } from "./agent/agent.fixture.ts";
 import {
   makeTestMesh,
   serve,
@@ -75,12 +76,13 @@ export class TestBench {
         },
       });
     let interrupt = (): void => undefined;
-    const exitCode = runCli(
+    const exitCode = (process.env["GPUMESH_TEST_AGENT"] === "on" ? runThroughAgent : runCli)(
       {
+        cwd: process.cwd(),
         stdin: Readable.from([Buffer.from(stdin)]),
         stdout: collector("stdout"),
         stderr: collector("stderr"),
-        environment: { ...this.environment, GPUMESH_CONTEXT: this.folder },
+        environment: { PATH: process.env["PATH"], ...this.environment, GPUMESH_CONTEXT: this.folder },
         onInterrupt(handler) {
           interrupt = handler;
           return () => (interrupt = () => undefined);

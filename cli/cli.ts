@@ -2,22 +2,51 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import type { Command } from "commander";
 import type { Mesh } from "./client/client.ts";
+import type { ConnectionOptions } from "./client/connection.ts";
+import type { ClientContext } from "./client/context.ts";
 import { jobId } from "../scheduler/model/ids.ts";
 import { memberId } from "../scheduler/model/job/job-array.ts";
 import { CliError, EXIT } from "./exit-code.ts";
 import { jsonDocument } from "./output/json.ts";
 import { visibleLines } from "./output/visible.ts";
 
-/** The streams and the environment that a command works with. Tests of commands give their own. */
+type Output = Writable & { readonly columns?: number | undefined };
+
+/**
+ * The caller of a command. The agent runs the commands of many callers at once, so a command takes directory, environment
+ * and streams from here, never from the process, and keeps no state in modules.
+ */
 export interface Cli {
+  /** The absolute path of the working directory. */
+  readonly cwd: string;
   readonly stdin: Readable;
-  readonly stdout: Writable;
-  readonly stderr: Writable;
+  readonly stdout: Output;
+  readonly stderr: Output;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /**
    * Calls `handler` at each Ctrl-C or SIGTERM, which then has no other effect, until the returned function is called.
    */
   onInterrupt(handler: () => void): () => void;
+  /** Present while the command runs in the agent. */
+  readonly agent?: {
+    readContext(folder: string): Promise<ClientContext>;
+    readonly connection: Required<Pick<ConnectionOptions, "openLine">> & { readonly signal: AbortSignal };
+  };
+  /** Notes that the agent printed before it handed the command over. They are not repeated. */
+  readonly shownNotes?: Set<string>;
+}
+
+/** Makes the agent hand a command over to the caller's process, which runs it from the start. */
+export class NeedsOwnProcess extends Error {}
+
+/** Call this before interactive or bulk work, and before the command has changed anything or written to stdout. */
+export function requireOwnProcess({ agent }: Pick<Cli, "agent">): void {
+  if (agent !== undefined) throw new NeedsOwnProcess();
+}
+
+/** The path by which this process opens a file that the caller named. Unlike `resolve`, it leaves `link/..` to the kernel. */
+export function callerPath(cli: Cli, path: string): string {
+  return cli.agent === undefined || path.startsWith("/") ? path : `${cli.cwd}/${path}`;
 }
 
 /** The options that every command has. */
@@ -49,13 +78,14 @@ export async function write(stream: Writable, data: string | Uint8Array): Promis
 
 /** The width of the terminal in columns. Infinity if the output goes elsewhere, or if the terminal says 0. */
 function terminalWidth({ stdout }: Pick<Cli, "stdout">): number {
-  const { columns = 0 } = stdout as Writable & { readonly columns?: number };
+  const { columns = 0 } = stdout;
   return columns > 0 ? columns : Infinity;
 }
 
 /** Writes a message for people to stderr, apart from the command's output. */
 export function note(cli: Cli, message: string): void {
-  cli.stderr.write(`${visibleLines(message)}\n`);
+  const text = `${visibleLines(message)}\n`;
+  if (cli.shownNotes?.delete(text) !== true) cli.stderr.write(text);
 }
 
 /** Prints `value` as JSON for programs, or the result of `text` for people. `text` gets the width of their terminal. */
@@ -87,12 +117,13 @@ export async function withMesh<T>(
   const { connectMesh, contextFolder, readContext } = await import("./client/client.ts");
   const { renewContext } = await import("./client/renew-context.ts");
   const { preferAddresses } = await import("./client/context.ts");
-  const folder = contextFolder(options.context, cli.environment);
-  const context = await readContext(folder);
+  const folder = callerPath(cli, contextFolder(options.context, cli.environment));
+  const context = await (cli.agent?.readContext(folder) ?? readContext(folder));
   // Nothing waits for it here. If it is still busy when the command is done, the process ends up to 2 s later.
-  void renewContext(folder, context);
+  if (cli.agent === undefined) void renewContext(folder, context);
   let addresses: readonly string[] = [];
   const mesh = await connectMesh({
+    ...cli.agent?.connection,
     context,
     onAddresses: (told) => void (addresses = told),
     retryForMs: (options.timeout ?? patience.answered) * 1_000,
@@ -115,7 +146,8 @@ export async function withMesh<T>(
   } finally {
     mesh.close();
     // A context may be read-only.
-    await preferAddresses(folder, addresses).catch(() => undefined);
+    if ([...new Set(addresses)].some((address, nth) => address !== context.addresses[nth]))
+      await preferAddresses(folder, addresses).catch(() => undefined);
   }
 }
 

@@ -1,5 +1,7 @@
 import { join } from "node:path";
-import { runCli } from "./program.ts";
+import { AGENT_ARGUMENT, findAddress } from "./agent/address.ts";
+import { runInAgent, suitsAgent } from "./agent/front.ts";
+import type { Cli } from "./cli.ts";
 
 /** npm runs scripts in the folder of their package. `INIT_CWD` is the folder in which the user called npm. */
 const { npm_lifecycle_event: script, INIT_CWD: caller = "." } = process.env;
@@ -17,18 +19,41 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
  */
 const interrupts = ["SIGINT", "SIGTERM"] as const;
 
+const shownNotes = new Set<string>();
+const cli: Cli = {
+  // Most commands work in a deleted folder, where this throws.
+  get cwd() {
+    return process.cwd();
+  },
+  get stdin() {
+    return process.stdin;
+  },
+  stdout: process.stdout,
+  stderr: process.stderr,
+  environment: process.env,
+  onInterrupt(handler) {
+    for (const signal of interrupts) process.on(signal, handler);
+    return () => interrupts.forEach((signal) => process.off(signal, handler));
+  },
+  shownNotes,
+};
+
+/** Loads the program only if no agent runs the command. */
+async function main(argv: readonly string[]): Promise<number> {
+  if (argv[0] === AGENT_ARGUMENT) {
+    await (await import("./agent/main.ts")).becomeAgent();
+    return 0;
+  }
+  const address = suitsAgent(cli, argv) ? findAddress() : null;
+  if (address !== null) {
+    const outcome = await runInAgent(cli, argv, address);
+    if (outcome.kind === "exit") return outcome.code;
+    if (outcome.kind === "handOver") for (const text of outcome.shownNotes) shownNotes.add(text);
+    else (await import("./agent/start.ts")).startAgentIfBusy(address, outcome);
+  }
+  return (await import("./program.ts")).runCli(cli, argv);
+}
+
 // The bundle is CommonJS, which cannot wait here. A command that never comes to its end has failed.
 process.exitCode = 1;
-void runCli(
-  {
-    stdin: process.stdin,
-    stdout: process.stdout,
-    stderr: process.stderr,
-    environment: process.env,
-    onInterrupt(handler) {
-      for (const signal of interrupts) process.on(signal, handler);
-      return () => interrupts.forEach((signal) => process.off(signal, handler));
-    },
-  },
-  process.argv.slice(2),
-).then((code) => (process.exitCode = code));
+void main(process.argv.slice(2)).then((code) => (process.exitCode = code));

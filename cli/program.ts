@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
+import { NeedsOwnProcess, note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
 import { refusalAsTyped } from "./output/refusal.ts";
@@ -27,6 +27,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     await program.parseAsync(argv, { from: "user" });
     return exitCode;
   } catch (error) {
+    if (error instanceof NeedsOwnProcess) throw error;
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const message = error instanceof Error ? error.message : String(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";
@@ -36,6 +37,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
 }
 
 const DEFAULTS: GlobalOptions = { output: "table" };
+const HELP_COLUMNS = 80;
 const timeoutSecondsMax = 86_400;
 
 function emptyProgram(cli: Cli): Command {
@@ -46,6 +48,8 @@ function emptyProgram(cli: Cli): Command {
     .showHelpAfterError("(--help says more)")
     .exitOverride()
     .configureOutput({
+      getOutHelpWidth: () => cli.stdout.columns ?? HELP_COLUMNS,
+      getErrHelpWidth: () => cli.stderr.columns ?? HELP_COLUMNS,
       writeOut: (text) => void cli.stdout.write(text),
       writeErr: (text) => void cli.stderr.write(text),
     });

@@ -8,7 +8,7 @@ DEMO_DIR=${GPUMESH_DEMO_DIR:-$PWD/.gpumesh-demo}
 case $DEMO_DIR in /*) ;; *) DEMO_DIR=$caller/$DEMO_DIR ;; esac
 
 gpumesh() {
-  node_modules/.bin/node cli/main.ts --context "$DEMO_DIR/context" "$@"
+  GPUMESH_AGENT=off node_modules/.bin/node cli/main.ts --context "$DEMO_DIR/context" "$@"
 }
 
 # The job file of an example, with the example's folder on this machine. In its path, a $ would mean a variable: so one holds it.

@@ -388,6 +388,7 @@ export const suites: readonly Suite[] = [
   ...simulators.map(([name, script, seeds]) =>
     program(`long ${name}`, "long", script, ["--seeds", String(seeds), "--from", String(today)], 90),
   ),
+  program("commands through the agent", "long", "test:agent", [], 10),
   program("plans", "long", "test:plans", [], 30),
   program("planted bugs", "long", "sim:mutants", [], 90),
 ];

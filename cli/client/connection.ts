@@ -24,6 +24,8 @@ export type Open<Message> = (api: ApiClient, options: CallOptions) => ClientRead
 
 /** See `ConnectOptions`. */
 export interface ConnectionOptions {
+  /** Lets the CLI agent lend its connections. It is no part of the public `ConnectOptions`. */
+  readonly openLine?: typeof openLine;
   readonly retryForMs: number;
   readonly unansweredForMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -57,6 +59,7 @@ export class Connection {
   readonly unansweredForMs: number;
   readonly #context: ClientContext;
   readonly #lines = new Map<string, Line>();
+  readonly #openLine: typeof openLine;
   readonly #stopped = new AbortController();
   readonly #unlink: () => void;
   readonly #onTrouble: ((remainingMs: number) => void) | undefined;
@@ -67,8 +70,16 @@ export class Connection {
 
   constructor(
     context: ClientContext,
-    { retryForMs, unansweredForMs = retryForMs, signal, onTrouble, onAddresses }: ConnectionOptions,
+    {
+      retryForMs,
+      unansweredForMs = retryForMs,
+      signal,
+      onTrouble,
+      onAddresses,
+      openLine: open = openLine,
+    }: ConnectionOptions,
   ) {
+    this.#openLine = open;
     this.#onTrouble = onTrouble;
     this.#onAddresses = onAddresses;
     this.#addresses = context.addresses;
@@ -242,7 +253,7 @@ export class Connection {
   #line(address: string): Line {
     const known = this.#lines.get(address);
     if (known !== undefined) return known;
-    const line = openLine(address, this.#context);
+    const line = this.#openLine(address, this.#context);
     this.#lines.set(address, line);
     return line;
   }

@@ -23,6 +23,8 @@ export class ContextError extends Error {
 const addressesMax = 64;
 const clocksAskedMax = 3;
 const contextFile = "context.json";
+export const CONTEXT_FILES = [contextFile, "ca.pem", "client.pem", "client.key"];
+export const REPLACEMENT_FOLDER = "replacement";
 
 /** The folder of the context: the one given, else `$GPUMESH_CONTEXT`, else `~/.config/gpumesh`. */
 export function contextFolder(
@@ -42,7 +44,7 @@ export function contextFolder(
  */
 export async function readContext(folder: string, now = new Date()): Promise<ClientContext> {
   const [json, ca, certificate, key] = await Promise.all(
-    [contextFile, "ca.pem", "client.pem", "client.key"].map((name) => readIfThere(folder, name)),
+    CONTEXT_FILES.map((name) => readIfThere(folder, name)),
   );
   if (json === null && ca === null && certificate === null && key === null) {
     throw new ContextError(
@@ -182,7 +184,7 @@ function present(folder: string, name: string, text: string | null | undefined):
  * has been moved into place. Until then, a file in it takes precedence over the one beside it.
  */
 async function readIfThere(folder: string, name: string): Promise<string | null> {
-  for (const path of [join(folder, "replacement", name), join(folder, name)]) {
+  for (const path of [join(folder, REPLACEMENT_FOLDER, name), join(folder, name)]) {
     try {
       return await readFile(path, "utf8");
     } catch (error) {

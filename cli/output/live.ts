@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { print, type Cli } from "../cli.ts";
+import { print, requireOwnProcess, type Cli } from "../cli.ts";
 
 /** How long a picture stays. */
 const pictureMs = 2_000;
@@ -16,9 +16,10 @@ const REST_OF_SCREEN = "\x1b[J";
  * terminal, it prints one picture.
  */
 export async function live(
-  cli: Pick<Cli, "stdout" | "onInterrupt">,
+  cli: Pick<Cli, "stdout" | "onInterrupt" | "agent">,
   draw: (columns: number, rows: number) => Promise<string>,
 ): Promise<void> {
+  requireOwnProcess(cli);
   const screen = cli.stdout as { readonly columns?: number; readonly rows?: number };
   if (!screen.rows) {
     await print(cli, await draw(Infinity, Infinity));

@@ -11,7 +11,7 @@ const RATE_AFTER_MS = 1_000;
 
 /** How far a transfer is: a bar that moves on a terminal, and now and then a line in a file. */
 export class Progress {
-  readonly #stderr: Writable & { readonly isTTY?: boolean; readonly columns?: number };
+  readonly #stderr: Writable & { readonly isTTY?: boolean; readonly columns?: number | undefined };
   readonly #what: string;
   readonly #bytes: number;
   readonly #startedAt = performance.now();

@@ -11,6 +11,8 @@ import { benchNames, loadBench } from "./bench.ts";
 const [name = "", ...rest] = process.argv.slice(2);
 const rawAt = rest.indexOf("--raw");
 const rawFile = rawAt < 0 ? undefined : rest[rawAt + 1];
+// An agent would outlive the benchmark, and hide CPU time from it.
+process.env["GPUMESH_AGENT"] = "off";
 const run = await loadBench(name);
 
 if (!run) {

@@ -24,7 +24,7 @@ describe("the unpacked archive", () => {
 
   it("runs a mesh and its commands with its own Node, read-only and from any folder", async () => {
     const data = join(place, "mesh");
-    const env = { PATH: "/bin", HOME: place, GPUMESH_CONTEXT: join(data, "context") };
+    const env = { PATH: "/bin", HOME: place, GPUMESH_AGENT: "off", GPUMESH_CONTEXT: join(data, "context") };
     const gpumesh = async (...words: readonly string[]): Promise<string> =>
       (await run(join(archive, "bin/gpumesh"), words, { cwd: "/", env })).stdout;
     const { version } = JSON.parse(readFileSync(join(repositoryRoot, "package.json"), "utf8")) as {

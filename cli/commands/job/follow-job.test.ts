@@ -198,7 +198,9 @@ describe("gpumesh job wait, run and cancel", () => {
     const run = bench.start(["run", "--", "sleep", "1000"]);
     await expect.poll(run.stdout).toBe("x");
     run.interrupt();
-    expect(run.stderr()).toMatch(/Cancelling job 7, which has 30s to save its work[^]*job cancel 7 --now/);
+    await expect
+      .poll(run.stderr)
+      .toMatch(/Cancelling job 7, which has 30s to save its work[^]*job cancel 7 --now/);
     await expect.poll(() => cancels).toEqual([7]);
     run.interrupt();
     expect(await run.exitCode).toBe(130);

@@ -46,7 +46,7 @@ export function addShellCommand(program: Command, bind: Bind): void {
       customToolkitSettings,
     };
     return withMesh(cli, options, async (mesh) => {
-      const place = await startingPlace(cli, mesh, requestFromOptions(options, ""));
+      const place = await startingPlace(cli, mesh, requestFromOptions(cli, options, ""));
       const jobFile = JSON.stringify(withPlace(document, place));
       const submitted = await mesh.submit(jobFile, {
         secrets: await ownSecrets(cli, jobFile),

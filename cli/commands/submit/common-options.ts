@@ -11,7 +11,8 @@ export interface CommonFlags {
   readonly workspace?: string;
   readonly priority?: Priority;
   readonly env?: readonly string[];
-  readonly setupRefresh?: true;
+  /** A node runs a setup again once for each value, so all jobs of one call have the same. */
+  readonly setupRefresh?: string;
   readonly after?: readonly string[];
 }
 
@@ -60,7 +61,9 @@ export function addCommonOptions(command: Command): Command {
       "an environment variable for the command, or NAME alone for your value; may be repeated",
       another,
     )
-    .option("--setup-refresh", "run the setup from scratch, even on nodes that have cached its result")
+    .option("--setup-refresh", "run the setup from scratch, even on nodes that have cached its result", () =>
+      randomUUID(),
+    )
     .option(
       "--after <job>",
       "begin once this job has succeeded, or with after:12 has ended; may be repeated",
@@ -102,11 +105,8 @@ export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli
   return env === undefined ? flags : { ...flags, env };
 }
 
-/** A node runs a setup again once for each value, so all jobs of one call have the same. */
-const SETUP_REFRESH = `SETUP_REFRESH=${randomUUID()}`;
-
 export function variablesOfOptions({ env = [], setupRefresh }: CommonFlags): readonly NamedValue[] {
-  return (setupRefresh === true ? [...env, SETUP_REFRESH] : env).map((pair) => {
+  return (setupRefresh === undefined ? env : [...env, `SETUP_REFRESH=${setupRefresh}`]).map((pair) => {
     const at = pair.indexOf("=");
     if (at < 1) throw new CliError(`--env ${JSON.stringify(pair)}: give NAME=VALUE`, EXIT.usage);
     return { name: pair.slice(0, at), value: pair.slice(at + 1) };

@@ -10,7 +10,7 @@ const reference = `\${${DOLLAR.name}}`;
 /**
  * The absolute path of a folder of this machine, as a job file needs it. Variables that the user typed stay variables.
  */
-export function filePath(typed: string, here = process.cwd()): string {
+export function filePath(typed: string, here: string): string {
   const path = resolve(here, typed);
   const own = !typed.includes("$") ? path : `${path}/`.startsWith(`${here}/`) ? here : "";
   return own.replaceAll(/\$(?=[{\w])/g, () => reference) + path.slice(own.length);

@@ -1,8 +1,18 @@
-import { createReadStream } from "node:fs";
+import { createReadStream, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import type { Command } from "commander";
-import { note, present, print, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import {
+  callerPath,
+  note,
+  present,
+  print,
+  requireOwnProcess,
+  withMesh,
+  type Bind,
+  type Cli,
+  type GlobalOptions,
+} from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jsonDocument } from "../../output/json.ts";
 import { visibleLines } from "../../output/visible.ts";
@@ -184,13 +194,18 @@ const nameOf = (path: string): string => (path === "-" ? "stdin" : path);
 /** The text of a file, or of stdin for `-`. Throws a usage error that names the file and what is wrong with it. */
 export async function readJobFile(cli: Cli, path: string): Promise<string> {
   try {
-    const text = await readText(path === "-" ? cli.stdin : createReadStream(path), nameOf(path));
+    const file = callerPath(cli, path);
+    // A pipe can be read only once, and may block.
+    if (path === "-" || !statSync(file).isFile()) requireOwnProcess(cli);
+    const text = await readText(path === "-" ? cli.stdin : createReadStream(file), nameOf(path));
     // Batch AI's command line did this too.
     return text.replaceAll(
       accountPlaceholder,
       () => cli.environment["AZURE_BATCHAI_STORAGE_ACCOUNT"] ?? accountPlaceholder,
     );
   } catch (error) {
+    // Only there does the error name the path as it was typed.
+    requireOwnProcess(cli);
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") throw new CliError(`there is no file ${path} here`, EXIT.usage);
     if (code === "EISDIR") throw new CliError(`${path} is a folder: give a file in it`, EXIT.usage);

@@ -9,7 +9,7 @@ import {
   variablesOfOptions,
   type CommonFlags,
 } from "./common-options.ts";
-import { filePath, variablesOf } from "./file-path.ts";
+import { variablesOf } from "./file-path.ts";
 
 /** The options of a job without a job file. */
 export interface JobFlags extends CommonFlags {
@@ -20,7 +20,7 @@ export interface JobFlags extends CommonFlags {
   readonly data?: readonly string[];
   readonly pool?: string;
   readonly image?: string;
-  /** A path from `filePath`. */
+  /** As typed; `jobProperties` needs a path from `filePath`. */
   readonly workdir?: string;
   readonly upload?: boolean;
   readonly followLinks?: true;
@@ -45,7 +45,7 @@ export function addJobOptions(command: Command): Command {
     )
     .option("--pool <name>", "run on nodes of this pool")
     .option("--image <name>", "run in a container of this image")
-    .option("--workdir <folder>", "start in this folder", (path) => filePath(path))
+    .option("--workdir <folder>", "start in this folder")
     .option("--upload", "give its nodes a copy of the folder, in which the command starts")
     .option("--no-upload", "never do that (default: when the job needs a folder that a node may lack)")
     .option("--follow-links", FOLLOW_LINKS_HELP)

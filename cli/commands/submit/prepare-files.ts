@@ -36,9 +36,9 @@ export function filePreparer(
   mesh: Mesh,
   flags: UploadFlags,
 ): (text: string, others?: readonly string[]) => Promise<Submission> {
-  const folder = resolve(flags.workdir ?? ".");
+  const folder = resolve(cli.cwd, flags.workdir ?? ".");
   if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
-  const gitFor = memoize(readGitCommit);
+  const gitFor = memoize((path: string) => readGitCommit(cli, path));
   const environmentFor = memoize((nodes: JobNodes, isUsed: boolean) =>
     chooseEnvironment(cli, mesh, nodes, isUsed),
   );
@@ -60,7 +60,7 @@ export function filePreparer(
         cli,
         "its command runs only on the first node; to run it on each, write launch: {everyNode: {commandLine: ...}}",
       );
-    const request = placeRequest(file, flags);
+    const request = placeRequest(cli, file, flags);
     const place = await placeFor(request);
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
     const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
@@ -87,7 +87,7 @@ async function parseNative(text: string): Promise<NativeFile | null> {
 }
 
 /** A job file needs the caller's folder only for `command`, files that `setup` names, a checkpoint directory or inputs. */
-function placeRequest(file: NativeFile | null, flags: UploadFlags): PlaceRequest {
+function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags): PlaceRequest {
   const job: Partial<NormalisedJob> = file?.job ?? {};
   const {
     pool = "default",
@@ -102,11 +102,11 @@ function placeRequest(file: NativeFile | null, flags: UploadFlags): PlaceRequest
     ...alternatives.map((patch) => patch["pool"]).filter((name) => typeof name === "string"),
   ];
   const upload = flags.upload ?? (flags.workdir === undefined ? undefined : true);
-  const need = findFolderNeed({
+  const need = findFolderNeed(cwd, {
     command:
       file !== null && ("command" in file.written || upload === true) ? commandLineIn(file) : undefined,
     setup: job.setup,
-    workdir: flags.workdir && filePath(flags.workdir),
+    workdir: flags.workdir && filePath(flags.workdir, cwd),
   });
   const request = {
     nodes: { pools, runAs },

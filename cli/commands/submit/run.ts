@@ -20,7 +20,6 @@ import { withJobNumbers } from "./after-names.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import { chooseEnvironment, noteEnvironment, usesEnvironment } from "./code/python-environment.ts";
 import { notePlace, requestFromOptions, startingPlace } from "./code/starting-place.ts";
-import { shownPath } from "./file-path.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { ARRAY_HELP, printFaults } from "./job-file.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
@@ -64,12 +63,11 @@ export function addRunCommand(program: Command, bind: Bind): void {
     const { workdir: _, ...others } = withCallerValues(cli, options);
     const document = jobDocument(others, words);
     return withMesh(cli, options, async (mesh) => {
-      const request = requestFromOptions(options, commandLineOf(words));
+      const request = requestFromOptions(cli, options, commandLineOf(words));
       const isPlain = !request.inContainer && options.setup === undefined;
       const place = await startingPlace(cli, mesh, { ...request, triesFolder: isPlain });
       const placed = withPlace(document, place);
-      const ownFile =
-        place.kind === "anywhere" ? textStartingIn(process.cwd(), placed) : JSON.stringify(placed);
+      const ownFile = place.kind === "anywhere" ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
       const jobFile = await withJobNumbers(mesh, ownFile);
       const environment = isPlain
         ? await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)))
@@ -77,7 +75,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
       const submitted = await mesh.submit(jobFile, {
         secrets: await ownSecrets(cli, jobFile),
         ...(place.kind === "copy" && { code: place.code }),
-        ...(await readGitCommit(shownPath(options.workdir ?? "."))),
+        ...(await readGitCommit(cli, options.workdir ?? ".")),
         ...environment,
       });
       if (submitted.kind === "faults") {
@@ -86,7 +84,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         return printFaults(cli, { output }, { jobId: 0, faults });
       }
       if (place.kind === "anywhere")
-        note(cli, `it runs in place, in ${process.cwd()} where a node has that folder, else in an empty one`);
+        note(cli, `it runs in place, in ${cli.cwd} where a node has that folder, else in an empty one`);
       notePlace(cli, place);
       await noteEnvironment(cli, mesh, submitted.jobId, environment.pythonEnvironment);
       if (leavesNodesIdle(document))

@@ -27,8 +27,8 @@ interface JobCommands {
 }
 
 /** Decides whether a job needs the caller's working directory. */
-export function findFolderNeed({ command, setup, workdir }: JobCommands): FolderNeed {
-  const folder = workdir === undefined ? process.cwd() : shownPath(workdir);
+export function findFolderNeed(cwd: string, { command, setup, workdir }: JobCommands): FolderNeed {
+  const folder = workdir === undefined ? cwd : shownPath(workdir);
   const named = [command, setup].flatMap((line = "") => namedPaths(line, folder));
   if (workdir !== undefined || named.some((path) => !path.startsWith("/")))
     return { workdir: workdir ?? filePath(".", folder), isGuess: false, named };

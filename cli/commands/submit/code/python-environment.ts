@@ -9,11 +9,16 @@ import { findCandidates, whyMissing, type JobNodes } from "./node-folders.ts";
 type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
 
 /** The caller's conda environment or venv. If one was activated on top of the other, the first in PATH counts. */
-export function activeEnvironment({ environment }: Pick<Cli, "environment">): PythonEnvironment | null {
+export function activeEnvironment({
+  cwd,
+  environment,
+}: Pick<Cli, "cwd" | "environment">): PythonEnvironment | null {
   const { VIRTUAL_ENV: venv, CONDA_PREFIX: conda, PATH: path = "" } = environment;
   for (const folder of path.split(":")) {
-    if (venv && resolve(venv, "bin") === resolve(folder)) return { kind: "venv", prefix: resolve(venv) };
-    if (conda && resolve(conda, "bin") === resolve(folder)) return { kind: "conda", prefix: resolve(conda) };
+    if (venv && resolve(cwd, venv, "bin") === resolve(cwd, folder))
+      return { kind: "venv", prefix: resolve(cwd, venv) };
+    if (conda && resolve(cwd, conda, "bin") === resolve(cwd, folder))
+      return { kind: "conda", prefix: resolve(cwd, conda) };
   }
   return null;
 }
@@ -24,7 +29,7 @@ export function usesEnvironment(cli: Cli, commandLine: string): boolean {
   if (prefix === undefined) return false;
   return programsIn(commandLine).some((program) =>
     program.includes("/")
-      ? program.endsWith(".py") || resolve(program).startsWith(`${prefix}/`)
+      ? program.endsWith(".py") || resolve(cli.cwd, program).startsWith(`${prefix}/`)
       : existsSync(join(prefix, "bin", program)),
   );
 }

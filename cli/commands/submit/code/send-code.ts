@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
-import { note, type Cli } from "../../../cli.ts";
+import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { bytesText } from "../../../output/bytes.ts";
 import type { FolderFile } from "./files-of-folder.ts";
@@ -24,6 +24,7 @@ export async function sendCode(
   folder: string,
   { checkpoint, followLinks, named }: CodeRequest,
 ): Promise<StoredContent> {
+  requireOwnProcess(cli);
   const { filesOfFolder } = await import("./files-of-folder.ts");
   const { storeFolder } = await import("./store-folder.ts");
   const listing = filesOfFolder(folder, { followLinks, named, bytesMax: BYTES_MAX });

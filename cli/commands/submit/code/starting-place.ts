@@ -4,7 +4,7 @@ import { dependencyOf, jobPattern, namedDependency } from "../../../../scheduler
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
-import { note, type Cli } from "../../../cli.ts";
+import { callerPath, note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { newestNamed } from "../../job/choice/job-words.ts";
 import type { ResumeFlags } from "../common-options.ts";
@@ -27,7 +27,11 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
 }
 
 /** The request of a job without a job file. */
-export function requestFromOptions(flags: JobFlags & ResumeFlags, command: string): PlaceRequest {
+export function requestFromOptions(
+  { cwd }: Cli,
+  flags: JobFlags & ResumeFlags,
+  command: string,
+): PlaceRequest {
   const {
     pool = "default",
     upload,
@@ -39,7 +43,11 @@ export function requestFromOptions(flags: JobFlags & ResumeFlags, command: strin
     workdir,
   } = flags;
   return {
-    ...findFolderNeed({ command, setup, workdir }),
+    ...findFolderNeed(cwd, {
+      command,
+      setup,
+      workdir: workdir === undefined ? undefined : filePath(workdir, cwd),
+    }),
     nodes: { pools: [pool], runAs: "" },
     upload,
     followLinks,
@@ -69,7 +77,7 @@ export type StartingPlace = Start & {
  */
 export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<StartingPlace> {
   const { nodes, checkpoint, inContainer } = request;
-  const workdir = request.workdir ?? filePath(process.cwd());
+  const workdir = request.workdir ?? filePath(".", cli.cwd);
   if (checkpoint === undefined) return chooseStart(cli, mesh, request);
   const isInside = locatePath(checkpoint) === "workingDirectory";
   const isAbsolute = checkpoint.startsWith("/");
@@ -77,7 +85,7 @@ export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest)
   const canProbe =
     !/^[$~]/.test(checkpoint) && (isAbsolute || workdir.startsWith("/")) && (isInside || !inContainer);
   const shared = canProbe && (await isShared(mesh, nodes, resolve(shownPath(workdir), checkpoint)));
-  const upload = request.upload ?? (isInside && !shared && isFolder(workdir) ? true : undefined);
+  const upload = request.upload ?? (isInside && !shared && isFolder(cli, workdir) ? true : undefined);
   const needsFolder = isInside || (shared && !isAbsolute);
   const start = await chooseStart(cli, mesh, {
     ...request,
@@ -90,22 +98,22 @@ export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest)
 }
 
 async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<Start> {
-  const { nodes, upload, isGuess, inputsFrom, workdir = filePath(process.cwd()) } = request;
+  const { nodes, upload, isGuess, inputsFrom, workdir = filePath(".", cli.cwd) } = request;
   const folder = shownPath(workdir);
   const copy = async (): Promise<Start> => ({
     kind: "copy",
     code: await sendCode(cli, mesh, folder, request),
   });
   if (upload === true) {
-    if (isFolder(workdir)) return copy();
+    if (isFolder(cli, workdir)) return copy();
     throw new CliError(`--upload: there is no folder ${folder} on this machine`, EXIT.usage);
   }
-  const mayCopy = upload !== false && isFolder(workdir);
+  const mayCopy = upload !== false && isFolder(cli, workdir);
   if (inputsFrom.length > 0) {
     const hasInputs =
       (await allRunIn(mesh, inputsFrom, workdir)) &&
-      isFolder(workdir) &&
-      (await isShared(mesh, nodes, folder));
+      isFolder(cli, workdir) &&
+      (await isShared(mesh, nodes, callerPath(cli, folder)));
     return mayCopy && !hasInputs ? copy() : { kind: "there", workdir, hasInputs };
   }
   if (request.workdir === undefined) return { kind: "anywhere" };
@@ -128,9 +136,9 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   }
 }
 
-function isFolder(workdir: string): boolean {
+function isFolder(cli: Cli, workdir: string): boolean {
   // The dot makes it false for a file.
-  return existsSync(`${shownPath(workdir)}/.`);
+  return existsSync(callerPath(cli, `${shownPath(workdir)}/.`));
 }
 
 /** Whether these jobs run, or ran, in place in the folder. */

@@ -13,6 +13,7 @@ it.each([0, 11])("counts the %i bytes of the files, and not tar's headers", asyn
     stdin: stderr,
     stdout: stderr,
     stderr,
+    cwd: "/",
     environment: {},
     onInterrupt: () => () => undefined,
   };
