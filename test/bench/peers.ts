@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { BenchArguments, BenchResult } from "./bench.ts";
+import { hasNomad } from "./peers/nomad.ts";
 import { slurmMissing } from "./peers/slurm.ts";
 import { percentile } from "./percentile.ts";
 import { etcdMissing } from "./raft/etcd-group.ts";
@@ -16,14 +17,26 @@ const network =
  * nothing, and submits beside etcd's writes. All runs in a network namespace, so it needs root.
  *
  *   --rounds N   each figure is the median of so many (5)
+ *   --commands   only the commands in a loop, beside Slurm and Nomad where they are installed
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
-  const { values } = parseArgs({ args: [...flags], options: { rounds: { type: "string", default: "5" } } });
+  const { values } = parseArgs({
+    args: [...flags],
+    options: { rounds: { type: "string", default: "5" }, commands: { type: "boolean", default: false } },
+  });
   if (!/^[1-9]\d*$/.test(values.rounds))
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
   const missing = slurmMissing() ?? etcdMissing();
-  if (missing !== null) throw new Error(missing);
-  const main = [process.execPath, join(import.meta.dirname, "peers/main.ts"), rawFile, values.rounds];
+  if (missing !== null && !values.commands) throw new Error(missing);
+  if (slurmMissing() !== null) console.error(`Slurm is left out: ${slurmMissing()}`);
+  if (!hasNomad()) console.error("Nomad is left out: there is no nomad on PATH; conda-forge has it");
+  const main = [
+    process.execPath,
+    join(import.meta.dirname, "peers/main.ts"),
+    rawFile,
+    values.rounds,
+    values.commands ? "commands" : "all",
+  ];
   const words = ["--net", "--uts", "sh", "-ec", `${network}; exec "$@"`, "sh", ...main];
   const { status } = spawnSync("unshare", words, { stdio: "inherit" });
   if (status !== 0) throw new Error(`the measurement ended with ${status}`);

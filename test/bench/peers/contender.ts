@@ -2,6 +2,8 @@
 export interface Contender {
   readonly name: "gpumesh" | "slurm";
   readonly environment: Readonly<Record<string, string>>;
+  /** The words that run a shell in its network namespace, if it has its own. */
+  readonly enter?: readonly string[];
   /** Submits a job of one slot, or an array of them, and prints its number. */
   submit(commandLine: string, members?: number): string;
   /** Submits a job that takes all nodes until it is cancelled. */

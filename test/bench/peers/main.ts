@@ -6,12 +6,15 @@ import { measure } from "../raft.ts";
 import { startEtcd } from "../raft/etcd-group.ts";
 import { startTied } from "../raft/tied-process.ts";
 import { RawLog } from "../raw-log.ts";
+import { commandLoops } from "./command-loops.ts";
+import type { Contender } from "./contender.ts";
 import { startGpumesh } from "./gpumesh.ts";
-import { startSlurm } from "./slurm.ts";
+import { hasNomad, startNomad } from "./nomad.ts";
+import { slurmMissing, startSlurm } from "./slurm.ts";
 import { afterCrash, atRest, onFreeNodes, onFullNodes, typed, type Figures } from "./trials.ts";
 
-/** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events and the number of rounds. */
-const [rawFile = "", rounds = ""] = process.argv.slice(2);
+/** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events, the number of rounds, and `all` or `commands`. */
+const [rawFile = "", rounds = "", scope = ""] = process.argv.slice(2);
 const inFlight = 64;
 const loadMs = 2_000;
 const listedJobs = 10_000;
@@ -26,14 +29,32 @@ const started: { stop(): Promise<void> }[] = [];
 const own = <Thing extends { stop(): Promise<void> }>(thing: Thing): Thing => (started.push(thing), thing);
 try {
   const gpumesh = own(await startGpumesh(join(folder, "archive")));
-  const both = [gpumesh, own(await startSlurm(join(folder, "slurm")))];
-  await Promise.all(both.map(async (system) => keep(system.name, await atRest(system))));
+  const systems = [
+    gpumesh,
+    ...(slurmMissing() === null ? [own(await startSlurm(join(folder, "slurm")))] : []),
+  ];
+  const nomad = hasNomad() ? own(await startNomad(join(folder, "nomad"))) : null;
+  for await (const [system, figures] of commandLoops(systems, nomad, Number(rounds))) keep(system, figures);
+  await nomad?.stop();
+  if (scope === "all") await compareSystems(gpumesh, systems);
+} finally {
+  raw.close();
+  await Promise.all(started.map((thing) => thing.stop()));
+  rmSync(folder, { recursive: true });
+}
+
+async function compareSystems(
+  gpumesh: Contender & { readonly mesh: TestMesh },
+  systems: readonly Contender[],
+): Promise<void> {
+  await Promise.all(systems.map(async (system) => keep(system.name, await atRest(system))));
   for (let round = 0; round < Number(rounds); round++) {
     for (const trial of [onFreeNodes, onFullNodes])
-      for (const system of round % 2 === 0 ? both : both.toReversed()) keep(system.name, await trial(system));
+      for (const system of round % 2 === 0 ? systems : systems.toReversed())
+        keep(system.name, await trial(system));
     keep("node", { "submit, processor ms": (await typed(gpumesh, "node -e 0", 5)).processorMs });
   }
-  for (const system of both) keep(system.name, await afterCrash(system));
+  for (const system of systems) keep(system.name, await afterCrash(system));
 
   const etcd = own(
     await startEtcd(["127.0.9.1", "127.0.9.2", "127.0.9.3"], { folder: join(folder, "etcd") }),
@@ -52,10 +73,6 @@ try {
   for (let round = 0; round < Number(rounds); round++)
     for (const [system, line] of Object.entries({ gpumesh: gpumesh.list, node: "node -e 0" }))
       keep(system, { "list of 10,000 jobs, processor ms": (await typed(gpumesh, line, 3)).processorMs });
-} finally {
-  raw.close();
-  await Promise.all(started.map((thing) => thing.stop()));
-  rmSync(folder, { recursive: true });
 }
 
 async function submitsPerSecond(mesh: TestMesh): Promise<number> {

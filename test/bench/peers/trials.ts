@@ -17,13 +17,14 @@ const restS = 30;
 
 /** Types a line, once or several times, and measures one time. */
 export async function typed(
-  { environment }: Pick<Contender, "environment">,
+  { environment, enter = [] }: Pick<Contender, "environment" | "enter">,
   line: string,
   times = 1,
 ): Promise<{ readonly wallMs: number; readonly processorMs: number; readonly output: string }> {
   const script = `set -e; TIMEFORMAT="%R %U %S"; time for _ in {1..${times}}; do ${line}; done`;
   const options = { env: { ...process.env, LC_ALL: "C", ...environment }, cwd: "/", maxBuffer: 2 ** 26 };
-  const { stdout, stderr } = await promisify(execFile)("bash", ["-c", script], options);
+  const [program, ...words] = [...enter, "bash", "-c", script];
+  const { stdout, stderr } = await promisify(execFile)(program, words, options);
   const seconds = stderr.trim().split("\n").at(-1)?.split(" ") ?? [];
   const [wallMs = NaN, user = NaN, system = NaN] = seconds.map((each) => (Number(each) * 1_000) / times);
   return { wallMs, processorMs: user + system, output: stdout.trim() };
@@ -92,7 +93,7 @@ export async function afterCrash(system: Contender): Promise<Figures> {
   };
 }
 
-function untilEmpty(system: Contender): Promise<void> {
+export function untilEmpty(system: Contender): Promise<void> {
   const isEmpty = async (): Promise<boolean> => (await system.unfinished()) === 0 || sleep(200, false);
   return untilOrThrow(isEmpty, 120_000, () => `the jobs of ${system.name} to end`);
 }
