@@ -18,6 +18,7 @@ import { lagsAt } from "./state/fair-share.ts";
 import { formatOf } from "./state/format.ts";
 import { restsUntil } from "./state/interruption.ts";
 import { requestOf, type QueueLine } from "./state/indexes/job-index.ts";
+import { allBranches, representatives } from "./state/indexes/order-index.ts";
 import { costOfLeaving, type Stake } from "./state/stake.ts";
 import { nextAttempt } from "./state/numbering.ts";
 import { accessIn, turnsAt, turnsDue } from "./state/reservation.ts";
@@ -130,11 +131,9 @@ export function nextDue(view: StateView, now: number): number | null {
     if ((runsUntil(job) ?? Infinity) - stopLeadMsMax > next) break;
     consider(endsAt(view, job));
   }
-  for (const line of view.queueLines()) {
-    // A job for which a place is kept has a line of its own.
-    const [head] = line.jobs();
-    if (head?.state.kind === "queued") consider(head.state.roomFreeAt ?? null);
-  }
+  // A job for which a place is kept has a branch of its own.
+  for (const { state } of representatives(view.indexedQueue()))
+    if (state.kind === "queued") consider(state.roomFreeAt ?? null);
   consider(firstToBegin(view));
   for (const instant of leavingSpotDue(view)) consider(instant);
   for (const instant of autoscaleDue(view)) consider(instant);
@@ -219,7 +218,8 @@ function placeQueue(
   const allowances = new Allowances(view);
   const places = new KeptPlaces({ view, draft, now, price, allowances }, leaving);
   const moving = [...movingJobs(view)].map((job) => lineOfOne(job, `moving job ${job.id}`));
-  const queue = new Queue([...view.queueLines(), ...moving], lagsAt(view, now, patience), accessIn(view));
+  const branches = [...allBranches(view.indexedQueue()), ...moving];
+  const queue = new Queue(branches, lagsAt(view, now, patience), accessIn(view));
   const commands: (PlaceGang | MakeRoom)[] = [];
 
   const place = (by: JobRecord, avoided: ReadonlySet<NodeId>): Refusal | null => {

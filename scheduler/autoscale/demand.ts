@@ -10,6 +10,7 @@ import { Allowances, gpusOf } from "../queue/allowances.ts";
 import { Queue } from "../queue/order.ts";
 import { expectedNode, isOnItsWay, roomIn } from "../state/cloud/expected-node.ts";
 import { lagsAt } from "../state/fair-share.ts";
+import { allBranches } from "../state/indexes/order-index.ts";
 import { restsUntil } from "../state/interruption.ts";
 import { nextAttempt } from "../state/numbering.ts";
 import { accessIn } from "../state/reservation.ts";
@@ -57,7 +58,7 @@ export function demandOf(view: PlanView, now: number): Demand {
     return true;
   };
 
-  const queue = new Queue(view.queueLines(), lagsAt(view, now), accessIn(view));
+  const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
     if (restsUntil(job, now) !== null) continue;
     const room = roomBeingLeft(view, draft, job);

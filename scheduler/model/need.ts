@@ -1,5 +1,5 @@
 import type { PoolId } from "./ids.ts";
-import type { JobRecord, JobSpec } from "./job/job.ts";
+import { priorityPoints, type JobRecord, type JobSpec } from "./job/job.ts";
 
 /** In which order a pool serves the jobs of one person, workspace and priority. */
 export const queueOrders = ["need", "arrival"] as const;
@@ -73,3 +73,16 @@ export function kindOf({ spec, submittedBy }: Pick<JobRecord, "spec" | "submitte
 export function nameOfKind({ name }: Pick<JobSpec, "name">): string {
   return name.replaceAll(/\d+/g, "#");
 }
+
+/** Equal for the jobs among which smaller ones go first. */
+export function ownerOf(job: JobRecord): string {
+  const { spec, submittedBy } = job;
+  let owner = ownersOfJobs.get(job);
+  if (owner !== undefined) return owner;
+  owner = `${spec.pool} ${spec.workspace} ${priorityPoints(spec.priority)} ${submittedBy}`;
+  ownersOfJobs.set(job, owner);
+  return owner;
+}
+
+/** Each cycle asks about the same records, which never change. */
+const ownersOfJobs = new WeakMap<JobRecord, string>();

@@ -5,6 +5,7 @@ import { nodeId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import { startsBefore, stopGraceMs } from "../model/job/time-limits.ts";
 import { expectedNode } from "../state/cloud/expected-node.ts";
+import { representatives } from "../state/indexes/order-index.ts";
 import { kindOf, suits } from "../state/nodes/node-kind.ts";
 import type { PlanView } from "../state/supposition.ts";
 import { Draft } from "./draft.ts";
@@ -73,6 +74,7 @@ function leave({ id }: JobRecord, at: number, why: string): LeaveSpot {
 
 /** The queued jobs that look for spot machines, by the lines of the queue. */
 function* waiting(view: PlanView): Generator<readonly JobRecord[]> {
+  if (representatives(view.indexedQueue()).every(({ spec }) => wayFromSpot(spec) === null)) return;
   for (const line of view.queueLines()) {
     const [first] = line.jobs();
     if (first !== undefined && wayFromSpot(first.spec) !== null)

@@ -1,10 +1,11 @@
 import type { MakeRoom, PlaceGang } from "../model/command.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { sizeOf, workOf } from "../model/need.ts";
+import { ownerOf, sizeOf, workOf } from "../model/need.ts";
 import { demandOn } from "../state/capacity.ts";
+import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { guessedNeed, letsSmallerGo, ownerOf } from "../state/queue-order.ts";
+import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { suppose, type PlanView } from "../state/supposition.ts";
 
 /** A job gives way once it has had this many times what a waiting one needs, and what it had when it last gave way. */
@@ -73,9 +74,8 @@ export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; 
 function leastWork(view: PlanView): ReadonlyMap<string, ReadonlyMap<number, number>> {
   const owners = new Map<string, Map<number, number>>();
   const served = new Set<string>();
-  for (const line of view.queueLines()) {
-    const [job] = line.jobs();
-    if (job?.state.kind !== "queued") continue;
+  for (const job of representatives(view.indexedQueue())) {
+    if (job.state.kind !== "queued") continue;
     const [owner, size] = [ownerOf(job), sizeOf(job.spec)];
     if (job.state.room !== undefined && job.state.roomFreeAt === undefined) served.add(owner);
     const sizes = owners.get(owner) ?? new Map<number, number>();

@@ -1,7 +1,7 @@
 import sortedBTree from "sorted-btree";
 import { priorityPoints, type JobRecord } from "../model/job/job.ts";
 import { standsSince } from "../model/queue-place.ts";
-import type { QueueLine } from "../state/indexes/job-index.ts";
+import type { LineGroup, QueueBranch } from "../state/indexes/order-index.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -16,34 +16,32 @@ export interface Candidate {
 interface Rest {
   readonly request: string;
   readonly jobs: Iterator<JobRecord>;
-  readonly lagOf: (job: JobRecord) => number;
 }
+
+/** A group of lines. It stands in the queue as its bound, and is split only when that has its turn. */
+type Unopened = Pick<LineGroup, "request" | "split">;
 
 /** Hands out the queued jobs in the order in which they are served, and skips those that are known not to fit. */
 export class Queue {
-  /** The first job of each line, with the rest of its line. */
-  readonly #heads = new BTree<Candidate, Rest>([], compare);
+  /** The first job of each line, with the rest of its line; or the bound of a group, with the group. */
+  readonly #heads = new BTree<Candidate, Rest | Unopened>([], compare);
   /** The refused jobs, by what they asked for. */
   readonly #refused = new Map<string, JobRecord[]>();
+  readonly #lagOf: (job: JobRecord) => number;
   #last: { readonly job: JobRecord; readonly rest: Rest } | null = null;
 
   /**
    * @param lagOf how much later (ms) a job stands in the queue than by its time and priority. It never changes the order
-   * of the jobs of one line.
-   * @param accessOf the same for all jobs of a line, and equal for jobs that may use the same nodes. Where a job does not fit, one with other access may.
+   * of the jobs of one line, and puts no line of a group before its bound.
+   * @param accessOf the same for all jobs of a branch, and equal for jobs that may use the same nodes. Where a job does not fit, one with other access may.
    */
   constructor(
-    lines: Iterable<QueueLine>,
+    branches: Iterable<QueueBranch>,
     lagOf: (job: JobRecord) => number = () => 0,
     accessOf: (job: JobRecord) => string = () => "",
   ) {
-    for (const line of lines) {
-      const jobs = line.jobs()[Symbol.iterator]();
-      const first = jobs.next();
-      if (first.done === true) continue;
-      const request = line.request + accessOf(first.value);
-      this.#enter(first.value, { request, jobs, lagOf });
-    }
+    this.#lagOf = lagOf;
+    for (const branch of branches) this.#add(branch, (job) => branch.request + accessOf(job));
   }
 
   /** The job that is served next; null at the end. */
@@ -60,9 +58,12 @@ export class Queue {
       if (first === undefined || rest === undefined) return null;
       this.#heads.delete(first);
       const { job } = first;
-      if (this.#refused.get(rest.request)?.some((other) => hasNoLessToTake(other, job)) === true) continue;
-      this.#last = { job, rest };
-      return job;
+      if (this.#isRefused(job, rest)) continue;
+      if ("jobs" in rest) {
+        this.#last = { job, rest };
+        return job;
+      }
+      for (const branch of rest.split()) this.#add(branch, () => rest.request);
     }
   }
 
@@ -85,8 +86,21 @@ export class Queue {
     this.#last = null;
   }
 
-  #enter(job: JobRecord, rest: Rest): void {
-    this.#heads.set({ job, standsSince: standsSince(job) + rest.lagOf(job) }, rest);
+  #isRefused(job: JobRecord, { request }: Rest | Unopened): boolean {
+    return this.#refused.get(request)?.some((other) => hasNoLessToTake(other, job)) === true;
+  }
+
+  #add(branch: QueueBranch, requestOf: (job: JobRecord) => string): void {
+    if ("bound" in branch)
+      return this.#enter(branch.bound, { request: requestOf(branch.bound), split: branch.split });
+    const jobs = branch.jobs()[Symbol.iterator]();
+    const first = jobs.next();
+    if (first.done !== true) this.#enter(first.value, { request: requestOf(first.value), jobs });
+  }
+
+  #enter(job: JobRecord, rest: Rest | Unopened): void {
+    if (this.#isRefused(job, rest)) return;
+    this.#heads.set({ job, standsSince: standsSince(job) + this.#lagOf(job) }, rest);
   }
 }
 

@@ -10,6 +10,7 @@ import {
 } from "../model/account.ts";
 import { wholeGpu } from "../model/job/gpu-part.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import { ownerOf } from "../model/need.ts";
 import { NO_USAGE, type Usage } from "../model/quota.ts";
 import { stepMs } from "../model/queue-place.ts";
 import type { State } from "./state.ts";
@@ -63,7 +64,7 @@ export function lagBy(view: Books, holder: Holder, now: number): number {
  * @returns a function that is valid until the state changes
  */
 export function lagsAt(
-  view: Books & Pick<StateView, "mesh" | "queueLines" | "durations">,
+  view: Books & Pick<StateView, "mesh" | "indexedQueue" | "durations">,
   now: number,
   patience?: number,
 ): (job: JobRecord) => number {
@@ -80,8 +81,7 @@ export function lagsAt(
 export function shareLagsAt(view: Books, now: number): (job: JobRecord) => number {
   const known = new Map<string, number>();
   return (job) => {
-    const { spec, submittedBy } = job;
-    const key = `${spec.pool} ${spec.workspace} ${submittedBy}`;
+    const key = ownerOf(job);
     const lag = known.get(key) ?? holdersOf(job).reduce((sum, holder) => sum + lagBy(view, holder, now), 0);
     known.set(key, lag);
     return lag;

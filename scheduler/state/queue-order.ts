@@ -1,5 +1,15 @@
-import { priorityPoints, type JobRecord } from "../model/job/job.ts";
-import { lendingPatience, needOf, orderOf, patienceOf, sizeOf, workOf, type Need } from "../model/need.ts";
+import type { JobRecord } from "../model/job/job.ts";
+import {
+  lendingPatience,
+  needOf,
+  orderOf,
+  ownerOf,
+  patienceOf,
+  sizeOf,
+  workOf,
+  type Need,
+} from "../model/need.ts";
+import type { IndexedQueue } from "./indexes/order-index.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Whether smaller jobs of its owner may go before the job. One with a deadline waits for none of them. */
@@ -21,14 +31,7 @@ export function guessedNeed(view: Pick<StateView, "mesh" | "durations">, job: Jo
   return needIn(view, job) ?? { runMs: 3_600_000, gpus: sizeOf(job.spec), from: "history" };
 }
 
-type Lines = Pick<StateView, "mesh" | "queueLines" | "durations">;
-
-/** The queued jobs of one person, workspace and priority that need the same. */
-interface Step {
-  readonly work: number;
-  /** Since when (Unix ms) the newest of them is queued. */
-  newest: number;
-}
+type Lines = Pick<StateView, "mesh" | "indexedQueue" | "durations">;
 
 /**
  * How much later (ms) a job stands in the queue because smaller jobs of the same person, workspace and priority go
@@ -39,10 +42,12 @@ interface Step {
  * @returns a function that is valid until the state changes
  */
 export function needLags(view: Lines, patience?: number): (job: JobRecord) => number {
-  const owners = new Map<string, Map<number, Step>>();
+  const { index, unindexed } = view.indexedQueue();
+  /** For each owner and amount of work, since when the newest job is queued. */
+  const owners = new Map<string, Map<number, number>>();
   /** Since when each owner's newest job is queued of which nothing is known. Only jobs that gave way stand behind those. */
   const unknown = new Map<string, number>();
-  for (const { jobs, newestFrom } of view.queueLines()) {
+  for (const { jobs, newestFrom } of unindexed) {
     const [first] = jobs();
     if (first === undefined) continue;
     const need = needIn(view, first);
@@ -51,19 +56,22 @@ export function needLags(view: Lines, patience?: number): (job: JobRecord) => nu
       unknown.set(ownerOf(first), Math.max(newestOfLine, unknown.get(ownerOf(first)) ?? 0));
       continue;
     }
-    const steps = owners.get(ownerOf(first)) ?? new Map<number, Step>();
+    const steps = owners.get(ownerOf(first)) ?? new Map<number, number>();
     owners.set(ownerOf(first), steps);
     const work = workOf(need);
-    const newest = Math.max(newestOfLine, steps.get(work)?.newest ?? 0);
-    steps.set(work, { work, newest });
+    steps.set(work, Math.max(newestOfLine, steps.get(work) ?? 0));
   }
-  const standing = new Map([...owners].map(([owner, steps]) => [owner, new Standing(steps.values())]));
+  const standings = new Map<string, Standing>();
   return (job) => {
-    const steps = standing.get(ownerOf(job));
-    const need = steps === undefined || !letsSmallerGo(view, job) ? null : needIn(view, job);
-    if (steps === undefined || need === null) return 0;
-    const untried = job.gaveWay === undefined ? 0 : (unknown.get(ownerOf(job)) ?? 0);
-    const behind = steps.behind(workOf(need), untried);
+    const need = letsSmallerGo(view, job) ? needIn(view, job) : null;
+    if (need === null) return 0;
+    const owner = ownerOf(job);
+    const standing = standings.get(owner) ?? new Standing(owner, index, owners.get(owner) ?? []);
+    standings.set(owner, standing);
+    if (standing.isEmpty) return 0;
+    const untried =
+      job.gaveWay === undefined ? 0 : Math.max(unknown.get(owner) ?? 0, index?.newestUnknown(owner) ?? 0);
+    const behind = standing.behind(workOf(need), untried);
     return Math.max(0, Math.min(patientUntil(job, need, patience), behind) - job.queuedFrom);
   };
 }
@@ -85,14 +93,38 @@ export function lendsUntil(view: Pick<StateView, "mesh" | "durations">, job: Job
 /** Jobs that stand behind the same newer one go by their need: each step stands this much (ms) behind the one before. */
 const stepMs = 1 / 1_024;
 
+/** An owner's unindexed lines that need at most `work`. */
+interface Step {
+  readonly work: number;
+  /** How many different amounts of work they have that no indexed line has. */
+  readonly distinct: number;
+  /** Since when (Unix ms) their newest job is queued. */
+  readonly newest: number;
+}
+
 /** Where the jobs of one owner stand, by what they need. */
 class Standing {
+  readonly isEmpty: boolean;
+  readonly #owner: string;
+  readonly #index: IndexedQueue["index"];
   readonly #steps: readonly Step[];
 
-  constructor(steps: Iterable<Step>) {
-    this.#steps = [...steps].toSorted((a, b) => a.work - b.work);
-    let newest = 0;
-    for (const step of this.#steps) step.newest = newest = Math.max(newest, step.newest);
+  constructor(
+    owner: string,
+    index: IndexedQueue["index"],
+    unindexed: Iterable<readonly [work: number, newest: number]>,
+  ) {
+    this.#owner = owner;
+    this.#index = index;
+    let [distinct, newest] = [0, 0];
+    this.#steps = [...unindexed]
+      .toSorted(([a], [b]) => a - b)
+      .map(([work, since]) => {
+        if (index?.needs(owner, (other) => other <= work)?.mostWork !== work) distinct++;
+        newest = Math.max(newest, since);
+        return { work, distinct, newest };
+      });
+    this.isEmpty = this.#steps.length === 0 && !index?.needs(owner, () => true);
   }
 
   /** Just after the newest job that needs less than this, and after `earliest` (Unix ms); about 0 if there is none. */
@@ -103,20 +135,10 @@ class Standing {
       if ((this.#steps[middle]?.work ?? Infinity) < work) from = middle + 1;
       else to = middle;
     }
-    const newest = this.#steps[from - 1]?.newest ?? 0;
-    return earliest > 0 ? Math.max(newest, earliest) + (from + 1) * stepMs : newest + from * stepMs;
+    const unindexed = from > 0 ? this.#steps[from - 1] : null;
+    const indexed = this.#index?.needs(this.#owner, (other) => other < work);
+    const newest = Math.max(unindexed?.newest ?? 0, indexed?.newest ?? 0);
+    const steps = (unindexed?.distinct ?? 0) + (indexed?.distinct ?? 0);
+    return earliest > 0 ? Math.max(newest, earliest) + (steps + 1) * stepMs : newest + steps * stepMs;
   }
 }
-
-/** Equal for the jobs among which smaller ones go first. */
-export function ownerOf(job: JobRecord): string {
-  const { spec, submittedBy } = job;
-  let owner = ownersOfJobs.get(job);
-  if (owner !== undefined) return owner;
-  owner = `${spec.pool} ${spec.workspace} ${priorityPoints(spec.priority)} ${submittedBy}`;
-  ownersOfJobs.set(job, owner);
-  return owner;
-}
-
-/** Each cycle asks about the same records, which never change. */
-const ownersOfJobs = new WeakMap<JobRecord, string>();

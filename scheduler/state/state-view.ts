@@ -24,6 +24,7 @@ import type { MemberCounts } from "./indexes/array-index.ts";
 import type { Allocation } from "./capacity.ts";
 import type { DurationIndex } from "./indexes/duration-index.ts";
 import type { QueueLine } from "./indexes/job-index.ts";
+import type { IndexedQueue } from "./indexes/order-index.ts";
 import type { NodeIndex } from "./indexes/node-index.ts";
 import type { AskedShapes } from "./indexes/shape-index.ts";
 import type { Stake } from "./stake.ts";
@@ -151,6 +152,8 @@ export interface StateView {
   queuedJobs(): Iterable<JobRecord>;
   /** The same jobs, grouped by what they ask for. */
   queueLines(): Iterable<QueueLine>;
+  /** The same lines, for code that runs in every cycle and cannot afford to visit each. */
+  indexedQueue(): IndexedQueue;
   /** Jobs and arrays that were submitted to wait for this job or array. */
   dependentsOf(id: JobId): Iterable<JobId>;
   /** Queued jobs with a time before which they must not be placed. That time may have come. */

@@ -22,6 +22,7 @@ import { DeadlineIndex } from "./indexes/deadline-index.ts";
 import { DurationIndex } from "./indexes/duration-index.ts";
 import { ResourceRecords } from "./resources/resource-records.ts";
 import { JobIndex, type QueueLine } from "./indexes/job-index.ts";
+import { OrderIndex, type IndexedQueue } from "./indexes/order-index.ts";
 import type { Stake } from "./stake.ts";
 import { NodeIndex } from "./indexes/node-index.ts";
 import { NumberIndex } from "./indexes/number-index.ts";
@@ -56,7 +57,7 @@ export class State implements StateView {
   #newestJob = 0;
   #newestQueuedFrom = 0;
 
-  readonly #jobIndex = new JobIndex();
+  readonly #jobIndex = new JobIndex((line) => this.#order.update(line));
   readonly #jobNumbers = new NumberIndex();
   readonly #arrayIndex = new ArrayIndex();
   readonly #deadlines = new DeadlineIndex();
@@ -64,7 +65,8 @@ export class State implements StateView {
   readonly #trials = new TrialIndex();
   readonly #quotas = new Map<string, Quota>();
   readonly #usage = new UsageIndex();
-  readonly durations = new DurationIndex();
+  readonly durations: DurationIndex = new DurationIndex((kind) => this.#order.reestimate(kind));
+  readonly #order = new OrderIndex(this.durations);
   readonly asked = new ShapeIndex();
   readonly #accounts = new Map<string, Account>();
   readonly #pools = new PoolIndex();
@@ -169,6 +171,9 @@ export class State implements StateView {
   *queueLines(): Iterable<QueueLine> {
     yield* this.#jobIndex.lines();
     yield* this.#arrayIndex.lines();
+  }
+  indexedQueue(): IndexedQueue {
+    return { index: this.#order, unindexed: [...this.#arrayIndex.lines()] };
   }
   dependentsOf(id: JobId): Iterable<JobId> {
     return this.#dependents.get(id) ?? [];

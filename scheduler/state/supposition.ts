@@ -14,6 +14,7 @@ export interface PlanView extends Pick<
   StateView,
   | "mesh"
   | "queueLines"
+  | "indexedQueue"
   | "vacancies"
   | "asked"
   | "drainedNodes"
@@ -58,7 +59,11 @@ export type Supposition =
 export function suppose(view: PlanView, supposition: Supposition): PlanView {
   switch (supposition.kind) {
     case "queued":
-      return { ...delegate(view), queueLines: () => linesWith(view, supposition.jobs) };
+      return {
+        ...delegate(view),
+        queueLines: () => linesWith(view, supposition.jobs),
+        indexedQueue: () => ({ index: null, unindexed: [...linesWith(view, supposition.jobs)] }),
+      };
     case "ended":
       return withoutJob(view, supposition.job, supposition.at);
     case "resumed":
@@ -75,6 +80,7 @@ function delegate(view: PlanView): PlanView {
     jobs: view.jobs,
     nodes: view.nodes,
     queueLines: () => view.queueLines(),
+    indexedQueue: () => view.indexedQueue(),
     vacancies: () => view.vacancies(),
     asked: view.asked,
     drainedNodes: () => view.drainedNodes(),
@@ -126,6 +132,10 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
   return {
     ...delegate(view),
     queueLines: () => [...view.queueLines(), ...nextMember(view, gone)],
+    indexedQueue: () => {
+      const { index, unindexed } = view.indexedQueue();
+      return { index, unindexed: [...unindexed, ...nextMember(view, gone)] };
+    },
     allocationsOf: (node) => view.allocationsOf(node).filter(({ job }) => job !== gone.id),
     usageOf: (key) => (holders.includes(key) ? usageWith(view.usageOf(key), gone, -1) : view.usageOf(key)),
     accounts: new Map([

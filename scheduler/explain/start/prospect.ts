@@ -1,10 +1,10 @@
 import type { PoolId } from "../../model/ids.ts";
 import { thousandthsEach, wholeGpu } from "../../model/job/gpu-part.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import { patienceOf, workOf } from "../../model/need.ts";
+import { ownerOf, patienceOf, workOf } from "../../model/need.ts";
 import { standsSince } from "../../model/queue-place.ts";
 import { lagsAt } from "../../state/fair-share.ts";
-import { letsSmallerGo, needIn, ownerOf } from "../../state/queue-order.ts";
+import { letsSmallerGo, needIn } from "../../state/queue-order.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Load } from "./course.ts";
 

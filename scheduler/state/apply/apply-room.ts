@@ -1,10 +1,11 @@
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ApplyResult, MakeRoom } from "../../model/command.ts";
 import type { JobRecord } from "../../model/job/job.ts";
+import { ownerOf } from "../../model/need.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
 import { givesWay, mayYield, ranUntil } from "../preemption.ts";
-import { letsSmallerGo, ownerOf } from "../queue-order.ts";
+import { letsSmallerGo } from "../queue-order.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";

@@ -20,6 +20,12 @@ const kinds = new WeakMap<Job, string>();
 /** How long the jobs of each kind ran that have succeeded. */
 export class DurationIndex {
   readonly #sums = new Map<string, Sum>();
+  readonly #onChange: (kind: string) => void;
+
+  /** @param onChange is called after the mean of a kind may have changed */
+  constructor(onChange: (kind: string) => void = () => {}) {
+    this.#onChange = onChange;
+  }
 
   /**
    * The geometric mean (ms) over jobs of the same kind; null if none has succeeded. One run of a month among trials of
@@ -43,6 +49,7 @@ export class DurationIndex {
     const [jobs, logs] = [before.jobs + moreJobs, before.logs + moreLogs];
     if (jobs === 0) this.#sums.delete(kind);
     else this.#sums.set(kind, { jobs, logs, meanMs: Math.round(Math.expm1(logs / jobs / logScale)) * 1_000 });
+    this.#onChange(kind);
   }
 }
 

@@ -58,6 +58,12 @@ export class JobIndex {
   readonly #stakes = new Map<JobId, Stake>();
   /** For each pool and priority (in points), how many jobs hold resources and are not about to end. */
   readonly #holding = new Map<PoolId, Map<number, number>>();
+  readonly #onChange: (line: QueueLine) => void;
+
+  /** @param onChange is called after a job has joined or left a line */
+  constructor(onChange: (line: QueueLine) => void = () => {}) {
+    this.#onChange = onChange;
+  }
 
   lines(): Iterable<QueueLine> {
     return this.#lines.values();
@@ -136,13 +142,15 @@ export class JobIndex {
     const line = this.#lines.get(key) ?? new Line(job.spec.priority, request);
     line.tree.set(job.id, job);
     this.#lines.set(key, line);
+    this.#onChange(line);
   }
 
   #leave(job: JobRecord): void {
     const key = keyOf(job);
     const line = this.#lines.get(key);
-    line?.tree.delete(job.id);
-    if (line?.tree.isEmpty === true) this.#lines.delete(key);
+    if (line?.tree.delete(job.id) !== true) return;
+    if (line.tree.isEmpty) this.#lines.delete(key);
+    this.#onChange(line);
   }
 }
 
