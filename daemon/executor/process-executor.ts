@@ -31,7 +31,7 @@ import { linkView, unlinkView } from "./job-view.ts";
 import { findLaunchTools, renderLaunch, type LaunchTools } from "./shim/launch-file.ts";
 import { defaultPidsMax, LimitGroups } from "./processes/limit-groups.ts";
 import { withNameless } from "./shim/nameless-file.ts";
-import { askUnguarded, endProcesses, killMsMax } from "./processes/part-ending.ts";
+import { askUnguarded, endProcesses, isPartGone, killMsMax } from "./processes/part-ending.ts";
 import {
   existingCommand,
   PartFolder,
@@ -231,11 +231,15 @@ export class ProcessExecutor implements Executor {
     const commands = folder.commands();
     const cgroup = this.#partCgroup(part);
     const groups = commands.map((command) => this.#group(part, command));
-    const processes = { cgroup, groups, tokenEntry: tokenEntry(part) };
-    // Sends TERM only once: many programs end at a second one, even if they have work to save.
-    if (!wasEnded && killAtMs > bootClockMs()) await askUnguarded(processes);
-    const end = await endProcesses(processes, () => folder.killAtMs ?? killAtMs);
-    if (end.kind === "left") return end;
+    // A container's own process descends from no shim.
+    const since = record?.setup.container === undefined ? this.#firstShimStart(commands) : 0;
+    const processes = { cgroup, groups, tokenEntry: tokenEntry(part), since };
+    if (!(await isPartGone(processes))) {
+      // Sends TERM only once: many programs end at a second one, even if they have work to save.
+      if (!wasEnded && killAtMs > bootClockMs()) await askUnguarded(processes);
+      const end = await endProcesses(processes, () => folder.killAtMs ?? killAtMs);
+      if (end.kind === "left") return end;
+    }
     await Promise.all(commands.map((command) => this.#settle(part, command)));
     if (cgroup !== null) await removeCgroup(cgroup);
     await this.#limits.remove(part.id);
@@ -244,7 +248,14 @@ export class ProcessExecutor implements Executor {
       folder.markGone();
       await rm(record.deadlineFile, { force: true });
     }
-    return end;
+    return { kind: "gone" };
+  }
+
+  /** The start time of the oldest shim of these commands, in clock ticks after boot; 0 if that is not known. */
+  #firstShimStart(commands: readonly CommandFolder[]): number {
+    const shims = commands.map((command) => command.shim());
+    const starts = shims.map((shim) => (shim?.bootId === this.#bootId ? shim.startTime : 0));
+    return starts.length === 0 ? 0 : Math.min(...starts);
   }
 
   async #start(part: PartHandle, command: CommandSpec, folder: CommandFolder): Promise<StartedCommand> {

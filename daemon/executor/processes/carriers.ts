@@ -13,6 +13,7 @@ const [openFile, readPiece] = [promisify(open), promisify(read)];
 interface Wanted {
   readonly needle: Buffer;
   readonly mark: string;
+  readonly since: number;
   readonly pids: number[];
 }
 
@@ -36,8 +37,10 @@ export function limitMark(entry: string): string {
  * that goes with it. Processes that this user may not signal are left out: they are not ours to end.
  *
  * One search answers all who ask before it begins. Nobody gets the answer of a search that began before the question.
+ *
+ * @param since older processes are left out; as `ProcessStat.startTime`. Unlike pids, start times never wrap around.
  */
-export async function environmentCarriers(entry: string): Promise<readonly number[]> {
+export async function environmentCarriers(entry: string, since = 0): Promise<readonly number[]> {
   if (next === null) {
     const wanted: Wanted[] = [];
     const done = last.then(() => {
@@ -47,7 +50,7 @@ export async function environmentCarriers(entry: string): Promise<readonly numbe
     next = { wanted, done };
     last = done.catch(() => undefined);
   }
-  const own: Wanted = { needle: Buffer.from(`\0${entry}\0`), mark: limitMark(entry), pids: [] };
+  const own: Wanted = { needle: Buffer.from(`\0${entry}\0`), mark: limitMark(entry), since, pids: [] };
   next.wanted.push(own);
   await next.done;
   return own.pids.toSorted((a, b) => a - b);
@@ -60,10 +63,13 @@ async function search(wanted: readonly Wanted[]): Promise<void> {
 }
 
 /** Adds the process to all that it carries. */
-async function look(pid: number, wanted: readonly Wanted[]): Promise<void> {
+async function look(pid: number, all: readonly Wanted[]): Promise<void> {
   try {
-    if (liveProcess(pid)?.isOfKernel !== false) return;
-    const limits = readFileSync(`/proc/${pid}/limits`, "latin1");
+    const stat = liveProcess(pid);
+    if (stat === undefined || stat.isOfKernel) return;
+    const wanted = all.filter(({ since }) => stat.startTime >= since);
+    if (wanted.length === 0) return;
+    const limits = readFileSync(`/proc/${pid}/limits`, "utf8");
     const unmarked = wanted.filter(({ mark }) => !limits.includes(mark));
     for (const each of wanted) if (!unmarked.includes(each) && sendSignal(pid, 0)) each.pids.push(pid);
     if (unmarked.length === 0) return;

@@ -4,7 +4,7 @@ import type { CommandGroup } from "./command-group.ts";
 import { endProcesses } from "./part-ending.ts";
 
 const killMs = 200;
-const part = { cgroup: null, tokenEntry: "GPUMESH_ATTEMPT_TOKEN=of-nobody" };
+const part = { cgroup: null, tokenEntry: "GPUMESH_ATTEMPT_TOKEN=of-nobody", since: 0 };
 
 /**
  * A group on a machine so busy that each look takes longer than a kill may take to work.

@@ -21,13 +21,14 @@ export interface PartProcesses {
   readonly groups: readonly CommandGroup[];
   /** `GPUMESH_ATTEMPT_TOKEN=...` */
   readonly tokenEntry: string;
+  /** No process of the part is older; as `ProcessStat.startTime`. */
+  readonly since: number;
 }
 
 /** Sends TERM to those processes of a part that no guard signals. */
 export async function askUnguarded(part: PartProcesses): Promise<void> {
   const inGroups = new Set(groupPids(part));
-  for (const pid of await environmentCarriers(part.tokenEntry))
-    if (!inGroups.has(pid)) sendSignal(pid, "SIGTERM");
+  for (const pid of await taggedPids(part)) if (!inGroups.has(pid)) sendSignal(pid, "SIGTERM");
 }
 
 /**
@@ -43,7 +44,7 @@ export async function endProcesses(
   for (;;) {
     // A look can take seconds on a busy machine. What it saw first may have ended since.
     const lookedAtMs = bootClockMs();
-    if (await isGone(part)) return { kind: "gone" };
+    if (await isPartGone(part)) return { kind: "gone" };
     if (lookedAtMs >= killedAtMs + killMs) return { kind: "left", processes: await leftProcesses(part) };
     const tookMs = bootClockMs() - lookedAtMs;
     const leftMs = killAtMs() - bootClockMs();
@@ -56,22 +57,26 @@ export async function endProcesses(
   }
 }
 
-/** Asks the groups first. That is cheap, while a search by token reads the environment of every process. */
-async function isGone(part: PartProcesses): Promise<boolean> {
+/** Asks the groups first. That is cheap, while a search by token visits every process. */
+export async function isPartGone(part: PartProcesses): Promise<boolean> {
   const grouped =
     part.cgroup !== null ? !cgroupIsEmpty(part.cgroup) : part.groups.some((group) => !group.isEmpty());
-  return !grouped && (await environmentCarriers(part.tokenEntry)).length === 0;
+  return !grouped && (await taggedPids(part)).length === 0;
 }
 
 async function killPart(part: PartProcesses): Promise<void> {
   if (part.cgroup !== null) await killCgroup(part.cgroup);
   await Promise.all(part.groups.map((group) => group.kill()));
-  await killAll(() => environmentCarriers(part.tokenEntry));
+  await killAll(() => taggedPids(part));
 }
 
 async function leftProcesses(part: PartProcesses): Promise<readonly LeftProcess[]> {
-  const pids = new Set([...groupPids(part), ...(await environmentCarriers(part.tokenEntry))]);
+  const pids = new Set([...groupPids(part), ...(await taggedPids(part))]);
   return [...pids].map((pid) => ({ pid, command: commandLine(pid) }));
+}
+
+function taggedPids({ tokenEntry, since }: PartProcesses): Promise<readonly number[]> {
+  return environmentCarriers(tokenEntry, since);
 }
 
 function groupPids(part: PartProcesses): readonly number[] {

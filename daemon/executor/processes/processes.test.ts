@@ -61,8 +61,22 @@ describe("processes", () => {
     await Promise.resolve();
     const carrier = sleeperWith({ LONG: "x".repeat(100_000), MARK: value });
     try {
-      const later = await Promise.all([`MARK=${value}`, "MARK=of-nobody"].map(environmentCarriers));
+      const later = await Promise.all(
+        [`MARK=${value}`, "MARK=of-nobody"].map((entry) => environmentCarriers(entry)),
+      );
       expect([await earlier, ...later]).toEqual([[], [carrier.pid], []]);
+    } finally {
+      carrier.kill("SIGKILL");
+    }
+  });
+
+  it("leaves out processes that are older than each caller asks for", async () => {
+    const value = `${process.pid}-young`;
+    const carrier = sleeperWith({ MARK: value });
+    try {
+      const start = liveProcess(carrier.pid ?? 0)?.startTime ?? 0;
+      const searches = [start, start + 1].map((since) => environmentCarriers(`MARK=${value}`, since));
+      expect(await Promise.all(searches)).toEqual([[carrier.pid], []]);
     } finally {
       carrier.kill("SIGKILL");
     }

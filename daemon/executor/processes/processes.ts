@@ -1,5 +1,5 @@
 /** What `/proc` says about processes. Each read expects that the process may be gone by then. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { findUser } from "../run-as.ts";
 
 export interface ProcessStat {
@@ -24,11 +24,24 @@ const PF_KTHREAD = 0x20_0000;
 /** Undefined if there is no such process, or only its zombie. */
 export function liveProcess(pid: number): ProcessStat | undefined {
   try {
-    const stat = parseStat(readFileSync(`/proc/${pid}/stat`, "latin1"));
+    const stat = parseStat(readStat(pid));
     return stat.state === "Z" || stat.state === "X" ? undefined : stat;
   } catch (error) {
     if (isGone(error)) return undefined;
     throw error;
+  }
+}
+
+/** The file has a name of at most 64 bytes and about 50 numbers, and one read gives all of it. */
+const statBuffer = Buffer.alloc(4_096);
+
+/** A search reads this file of every process, and `readFileSync` would allocate buffers for each. */
+function readStat(pid: number): string {
+  const file = openSync(`/proc/${pid}/stat`, "r");
+  try {
+    return statBuffer.toString("latin1", 0, readSync(file, statBuffer));
+  } finally {
+    closeSync(file);
   }
 }
 
@@ -40,7 +53,7 @@ export function isAlive(pid: number, startTime: number): boolean {
 /** The second field is the program's name in parentheses, which itself may hold spaces, parentheses and newlines. */
 export function parseStat(text: string): ProcessStat {
   const nameEnd = text.lastIndexOf(")");
-  const fields = text.slice(nameEnd + 2).split(" ");
+  const fields = text.slice(nameEnd + 2).split(" ", 20);
   const [state, parent, session, startTime] = [fields[0], fields[1], fields[3], fields[19]];
   if (nameEnd < 0 || state === undefined || session === undefined || startTime === undefined) {
     throw new Error(`a stat file of /proc reads ${JSON.stringify(text)}`);
