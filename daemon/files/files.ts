@@ -142,8 +142,8 @@ export class Files {
 
   #find(path: string): { readonly isOwn: boolean; readonly place: Place } {
     const mounts = readMounts();
-    const own = new Set(this.#own.map((folder) => mountOf(folder, mounts)));
-    const isOwn = (mount: string): boolean => own.has(mount) || mounts.get(mount)?.isInMemory === true;
+    const isOwn = (mount: string): boolean =>
+      mounts.get(mount)?.isInMemory === true || this.#own.some((folder) => mountOf(folder, mounts) === mount);
     const place = findPlace(path, mounts, isOwn);
     return { isOwn: isOwn(place.mount), place };
   }

@@ -1,5 +1,5 @@
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 /** The kernel has the same limit, see path_resolution(7). */
 const LINKS_MAX = 40;
@@ -24,9 +24,16 @@ export interface Place {
   readonly path: string;
 }
 
-/** Reads the mounts from the kernel. This asks no file system, so it cannot hang. */
+let parsed: { readonly text: string; readonly mounts: Mounts } | undefined;
+
+/**
+ * Reads the mounts from the kernel. This asks no file system, so it cannot hang. Returns the same object until they
+ * change. Each call asks the kernel, because a stale table would lead the daemon into a new mount that may hang.
+ */
 export function readMounts(): Mounts {
-  return parseMounts(readFileSync("/proc/self/mountinfo", "utf8"));
+  const text = readFileSync("/proc/self/mountinfo", "utf8");
+  if (parsed?.text !== text) parsed = { text, mounts: parseMounts(text) };
+  return parsed.mounts;
 }
 
 /**
@@ -49,7 +56,7 @@ export function parseMounts(text: string): Mounts {
 
 /** The mount of a path whose links are resolved. */
 export function mountOf(path: string, mounts: Mounts): string {
-  for (let folder = path; folder !== "/"; folder = resolve(folder, ".."))
+  for (let folder = resolve(path); folder !== "/"; folder = dirname(folder))
     if (mounts.has(folder)) return folder;
   return "/";
 }
@@ -70,22 +77,21 @@ export function findPlace(path: string, mounts: Mounts, trusted: (mount: string)
 
 /** The path after its first link is followed, or the path's place if it has no link. */
 function followTo(path: string, mounts: Mounts, trusted: (mount: string) => boolean): string | Place {
-  let folder = mountOf(path, mounts);
+  const mount = mountOf(path, mounts);
+  if (!trusted(mount)) return { mount, path };
+  let folder = mount;
   const names = path
     .slice(folder.length)
     .split("/")
     .filter((name) => name !== "");
   for (const [nth, name] of names.entries()) {
-    if (!trusted(mountOf(folder, mounts))) break;
     const entry = join(folder, name);
-    if (!mounts.has(entry)) {
-      const isLink = looksLikeLink(entry);
-      if (isLink === null) break;
-      if (isLink) return resolve(folder, readlinkSync(entry), ...names.slice(nth + 1));
-    }
+    const isLink = looksLikeLink(entry);
+    if (isLink === null) break;
+    if (isLink) return resolve(folder, readlinkSync(entry), ...names.slice(nth + 1));
     folder = entry;
   }
-  return { mount: mountOf(folder, mounts), path };
+  return { mount, path };
 }
 
 /** Null if the entry cannot be read. The later use of the path then reports the reason. */
