@@ -3,7 +3,7 @@ import { noticeMs, type JobState, type PartProgress } from "../../scheduler/mode
 import { jobId, nodeId, session, type JobId, type NodeId } from "../../scheduler/model/ids.ts";
 import { parseInterfaces, parseJobSpec } from "../../scheduler/model/schemas.ts";
 import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { isNews, ordersFor } from "./orders.ts";
+import { isNews, ordersFor, startsWithReport } from "./orders.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 
 const node = nodeId("n1");
@@ -244,4 +244,15 @@ describe("a report is new", () => {
     expect(isNews({ kind: "exited", exits }, report)).toBe(true);
     expect(isNews({ kind: "exited", exits: failed }, report)).toBe(false);
   });
+});
+
+it.each([
+  [3, {}, true],
+  [2, {}, false],
+  [3, { nodeCount: 2 }, false],
+  [3, { deadline: 2e12 }, false],
+])("in format %i, a job with %j starts with its report: %s", (format, spec, expected) => {
+  const cluster = new TestCluster();
+  for (const name of ["n1", "n2"]) cluster.register(name, { format });
+  expect(startsWithReport(cluster.state, cluster.submit(spec), { kind: "prepared" })).toBe(expected);
 });

@@ -7,6 +7,7 @@ import { withPoolVolumes } from "../../scheduler/model/job/volume.ts";
 import { endOf } from "../../scheduler/model/node/notice.ts";
 import { withoutSealed } from "../../scheduler/model/secret.ts";
 import { isGone } from "../../scheduler/state/finish.ts";
+import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
@@ -147,6 +148,17 @@ function graceMsOf(view: StateView, { spec }: JobRecord, state: Terminating, now
 function savesItsWork(outcome: Outcome): boolean {
   if (outcome.kind !== "retry") return outcome.kind === "cancel";
   return outcome.cause.kind === "preemption" || outcome.cause.kind === "move";
+}
+
+/**
+ * Whether the report's entry in the log can start the job too: a gang of one waits for no other node. A job with a
+ * deadline is left to the cycle, which ends it instead if it is too late.
+ */
+export function startsWithReport(view: StateView, job: JobId, report: PartReport): boolean {
+  const spec = view.jobs.get(job)?.spec;
+  return (
+    report.kind === "prepared" && formatOf(view) >= 3 && spec?.nodeCount === 1 && spec.deadline === undefined
+  );
 }
 
 const PROGRESS_ORDER = ["assigned", "prepared", "started", "exited", "stopped", "lost"] as const;

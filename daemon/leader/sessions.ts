@@ -12,7 +12,7 @@ import type { Directory } from "../mesh/directory.ts";
 import type { Store } from "../store/store.ts";
 import { DirectoryNews } from "./directory-news.ts";
 import type { Leases } from "./leases.ts";
-import { isNews, ordersFor } from "./orders.ts";
+import { isNews, ordersFor, startsWithReport } from "./orders.ts";
 import { LeftBehind, Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 
@@ -226,6 +226,7 @@ export class Sessions {
         fence,
         node: line.node,
         report: report.value,
+        ...(startsWithReport(store.view(), job, report.value) && { thenStart: true as const }),
       } as const;
       store.propose(command).then(
         (result) => {

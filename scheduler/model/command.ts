@@ -373,6 +373,8 @@ export interface ReportPart {
   readonly fence: Fence;
   readonly node: NodeId;
   readonly report: PartReport;
+  /** From format 3 on: the entry is also a `StartGang`, which follows the report. The report stands if that is refused. */
+  readonly thenStart?: true;
 }
 
 /** The result of applying a command. A refusal changes nothing. */

@@ -19,6 +19,7 @@ it("the log of a stopped voter replays to the decisions that the mesh took", asy
   expect(run.filter(({ isIntact }) => !isIntact)).toEqual([]);
   const { decisions, ...same } = replayRun(run);
   expect(same).toEqual({ jobs: 6, others: [] });
-  // Each job was placed and started, at least once.
-  expect(decisions).toBeGreaterThanOrEqual(12);
+  // Each job was placed at least once. A gang of one starts with its report, without a decision.
+  expect(decisions).toBeGreaterThanOrEqual(6);
+  expect(run.filter(({ command }) => command.kind === "startGang")).toEqual([]);
 });

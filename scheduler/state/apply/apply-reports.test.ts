@@ -37,6 +37,23 @@ function placed(spec: Partial<JobSpec>): { cluster: TestCluster; job: JobId } {
   return { cluster, job };
 }
 
+describe("a report that also starts its gang", () => {
+  it.each<[string, string, number, (cluster: TestCluster, job: JobId) => void]>([
+    ["running", "in format 3", 3, () => {}],
+    ["starting", "in format 2", 2, () => {}],
+    ["starting", "on a node that it has to leave", 3, (cluster) => cluster.drain(["dev1"], { forMs: 0 })],
+    ["terminating", "after it was cancelled", 3, (cluster, job) => cluster.cancel(job)],
+  ])("leaves the job %s %s", (expected, _, format, meanwhile) => {
+    const cluster = new TestCluster();
+    cluster.register("dev1", { format });
+    const job = cluster.submit();
+    cluster.place(job, "dev1");
+    meanwhile(cluster, job);
+    cluster.must({ ...(cluster.report(job, "dev1", { kind: "prepared" }) as ReportPart), thenStart: true });
+    expect(cluster.job(job).state.kind).toBe(expected);
+  });
+});
+
 it("a gang without a network blames the node that is cut off, not the one that reports it", () => {
   const cluster = new TestCluster();
   const nodes = ["dev1", "dev2", "dev3"];

@@ -13,6 +13,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import { isProgress, withChange, withStep } from "../saved-steps.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
+import { startGang } from "./apply-placement.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -43,7 +44,11 @@ export function reportPart(state: State, command: ReportPart): ApplyResult {
   if (part === undefined) return stale(`node ${command.node} has no part in job ${job.id}`);
   if (part.progress.kind === "lost") return stale(`the part of job ${job.id} on node ${part.node} was lost`);
 
-  return take({ state, job, current: job.state, part, at: command.at }, command.report);
+  const { at } = command;
+  const result = take({ state, job, current: job.state, part, at }, command.report);
+  if (command.thenStart === true && formatOf(state) >= 3)
+    startGang(state, { kind: "startGang", at, job: job.id, attempt: attempt.number });
+  return result;
 }
 
 function take(context: Context, report: PartReport): ApplyResult {
