@@ -1,0 +1,70 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { TestMesh } from "../cluster/test-mesh.ts";
+import { repositoryRoot } from "../machine.ts";
+import { installRelease } from "../release/release.ts";
+import type { BenchArguments, BenchResult } from "./bench.ts";
+import { ticksOf, ticksPerSecond } from "./process-use.ts";
+
+const RELEASE = "0.2.0";
+const VOTERS = 3;
+const JOBS_PER_ROUND = 30;
+const GOAL = 0.8;
+
+/**
+ * The CPU time of a job that runs `true`, in this checkout and in a release. Each has a mesh of three voters and one
+ * node that does not vote and runs the jobs. The meshes take turns, after one round each to warm up. The time is that
+ * of all daemons and their children.
+ *
+ *   --rounds N   how many arrays of 30 jobs each mesh runs (5)
+ */
+export async function run({ flags }: BenchArguments): Promise<BenchResult> {
+  const { values } = parseArgs({ args: [...flags], options: { rounds: { type: "string", default: "5" } } });
+  const rounds = Number(values.rounds);
+  if (!Number.isInteger(rounds) || rounds < 1)
+    throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
+  const folder = mkdtempSync(join(tmpdir(), "gm-release-"));
+  const sides: { readonly mesh: TestMesh; cpuMs: number }[] = [];
+  try {
+    installRelease(join(folder, RELEASE), RELEASE);
+    for (const root of [join(folder, RELEASE), repositoryRoot])
+      sides.push({ mesh: await startMesh(root), cpuMs: 0 });
+    for (const { mesh } of sides) await runRound(mesh);
+    for (let round = 0; round < rounds; round++)
+      for (const side of sides) side.cpuMs += (await runRound(side.mesh)) / rounds;
+  } finally {
+    await Promise.all(sides.map(({ mesh }) => mesh.stop()));
+    rmSync(folder, { recursive: true });
+  }
+  const [releasedMs = NaN, presentMs = NaN] = sides.map(({ cpuMs }) => Math.round(cpuMs));
+  const ratio = Number((presentMs / releasedMs).toFixed(2));
+  return {
+    table: `CPU time of an empty job: ${presentMs} ms, and ${releasedMs} ms in ${RELEASE}; ratio ${ratio} (goal: ${GOAL})`,
+    result: { jobs: rounds * JOBS_PER_ROUND, presentMs, releasedMs, ratio },
+  };
+}
+
+function startMesh(root: string): Promise<TestMesh> {
+  return TestMesh.start({
+    daemons: VOTERS + 1,
+    slots: 2,
+    spot: (number) => number > VOTERS,
+    pool: (number) => (number > VOTERS ? "default" : "voters"),
+    program: () => join(root, "daemon/main.js"),
+  });
+}
+
+/** Returns the CPU time (ms) per job. */
+async function runRound(mesh: TestMesh): Promise<number> {
+  const ticks = (): number => mesh.daemons.reduce((sum, { pid }) => sum + ticksOf(pid), 0);
+  const before = ticks();
+  const array = await mesh.submit({
+    array: `1-${JOBS_PER_ROUND}`,
+    slotsPerNode: 1,
+    customToolkitSettings: { commandLine: "true" },
+  });
+  await mesh.succeeded(array);
+  return ((ticks() - before) * 1_000) / ticksPerSecond / JOBS_PER_ROUND;
+}
