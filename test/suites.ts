@@ -46,7 +46,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     name: "unit",
     stage: "test",
     include: [
-      "{scheduler,daemon,dashboard,cli,proto}/**/*.test.ts",
+      "{scheduler,daemon,dashboard,cli,proto,transfer}/**/*.test.ts",
       "test/*.test.ts",
       "test/{tidy,runner,bench}/**/*.test.ts",
     ],

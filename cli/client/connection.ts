@@ -97,6 +97,12 @@ export class Connection {
     return this.#addresses;
   }
 
+  /** For a stream to a transfer process. */
+  get credentials(): { readonly ca: string; readonly cert: string; readonly key: string } {
+    const { ca, certificate: cert, key } = this.#context;
+    return { ca, cert, key };
+  }
+
   /** The address whose daemon is asked next. */
   get address(): string {
     const { addresses } = this;

@@ -31,13 +31,13 @@ export function addDataCommands(program: Command, bind: Bind): void {
       throw new CliError(`${folder} is not a folder of this machine`, EXIT.usage);
     return withMesh(cli, options, async (mesh) => {
       const { filesOfFolder } = await import("./submit/code/files-of-folder.ts");
-      const { storeFolder } = await import("./submit/code/store-folder.ts");
+      const { storeFolder, storeTree } = await import("./submit/code/store-folder.ts");
       const listing = filesOfFolder(folder, { isDataSet: true, followLinks: options.followLinks === true });
       if (listing.files.every(({ type }) => type === "directory"))
         throw new CliError(`${folder} has no files; nothing was changed`, EXIT.failed);
-      const { content, fileCount, amount, sent } = await storeFolder(cli, mesh, folder, listing, {
-        readableByAll: true,
-      });
+      const { content, fileCount, amount, sent } = (await mesh.takesTrees())
+        ? await storeTree(cli, mesh, folder, listing)
+        : await storeFolder(cli, mesh, folder, listing, { readableByAll: true });
       await mesh.setDataSet(name, content, { files: fileCount, fileBytes: listing.bytes });
       note(cli, `${name} has ${amount}: ${sent ?? "nothing had changed"}`);
       note(cli, `To read it, a job file has: data: [{ name: ${name}, path: /data }]`);

@@ -15,7 +15,7 @@ import type { HeldLogs } from "./jobs/read-log.ts";
 import { readLog } from "./jobs/read-log.ts";
 import { askedTunnel, memberNamed, mustBeConfined, openTunnel, placeOf } from "./tunnel.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
-import { endedLogs, listJobFiles, readJobFile } from "./jobs/job-files.ts";
+import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
 import { heldUntil, LeaderWait } from "./leader-wait.ts";
 import {
@@ -37,7 +37,7 @@ export interface ApiOptions extends ApiContext {
   /** The logs on this daemon's disk. */
   readonly heldLogs: HeldLogs;
   /** What any daemon answers by itself. */
-  readonly localCalls: Pick<ApiHandlers, "PutContent" | "FindFolder" | "ListAudit">;
+  readonly localCalls: Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder" | "ListAudit">;
   readonly self: string;
 }
 
@@ -242,6 +242,10 @@ export function apiService(options: ApiOptions): ApiHandlers {
         const job = await findJob(call, { jobId: call.request.jobId });
         return readJobFile(options, job, call);
       }),
+    GrantJobFiles: (call) =>
+      answerStream(call, async () =>
+        grantJobFiles(options, await findJob(call, { jobId: call.request.jobId }), call),
+      ),
     Tunnel: (call) =>
       answerStream(call, async () => {
         const user = userOf(call, options.store);

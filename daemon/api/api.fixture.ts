@@ -161,6 +161,7 @@ export class TestDaemons {
         heldLogs: heldLog,
         localCalls: {
           PutContent: (call) => call.end(),
+          PutTree: (call) => call.end(),
           FindFolder: (_, callback) => callback(null, {}),
           ListAudit: (_, callback) => callback(null, {}),
         },

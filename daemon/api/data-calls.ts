@@ -11,11 +11,11 @@ import { CallError } from "./call-error.ts";
 
 /** Voters of an older format do not know the command, and nodes would start jobs without their data. */
 const DATA_FORMAT = 2;
-const FILE_BYTES_FORMAT = 3;
+const TREE_FORMAT = 3;
 
 export async function setDataSet(
   context: ApiContext,
-  { requestId, name, content: asked, files, fileBytes }: SetDataSetRequest__Output,
+  { requestId, name, content: asked, files, fileBytes, tree }: SetDataSetRequest__Output,
   by: string,
 ): Promise<SetDataSetReply> {
   checkRequestId(requestId);
@@ -33,11 +33,16 @@ export async function setDataSet(
       status.FAILED_PRECONDITION,
       "some nodes run an older gpumesh, which has no data sets: upgrade them first",
     );
+  if (tree && format < TREE_FORMAT)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      "some nodes run an older gpumesh, which reads no trees: upgrade them first",
+    );
   const known = view.mesh?.dataSets?.map((one) => one.name) ?? [];
   if (code === undefined && !known.includes(name) && view.answerTo(requestId) === null)
     throw new CallError(status.NOT_FOUND, unknownName("data set", name, known));
-  const size = fileBytes !== undefined && format >= FILE_BYTES_FORMAT && { fileBytes };
-  const content = code === undefined ? null : { ...code, files, ...size };
+  const size = fileBytes !== undefined && format >= TREE_FORMAT && { fileBytes };
+  const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
   const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by } as const;
   await resultOf(storeOf(context).propose(command));
   return {};
@@ -51,6 +56,7 @@ export async function listDataSets(
   const readers = readersOfData(view);
   const dataSets = view.mesh?.dataSets ?? [];
   return {
+    takesTrees: (view.mesh?.format ?? 0) >= TREE_FORMAT,
     dataSets: dataSets.map(({ name, files, bytes, fileBytes, putBy, putAt, nodes }) => {
       const facts = { name, files, bytes: fileBytes ?? bytes, putBy, putAtMs: putAt };
       return { ...facts, nodes: [...nodes], jobs: [...(readers.get(name) ?? [])] };

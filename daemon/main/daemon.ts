@@ -203,6 +203,7 @@ export class Daemon {
     const { storage, ...stores } = openStorage({
       self,
       credentials: () => this.#certificate.credentials,
+      transferLimit: this.#config.transferLimit,
       folders: folder,
       cgroupBaseName: processes.cgroupBaseName,
       directory: this.#directory,

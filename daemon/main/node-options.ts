@@ -29,6 +29,7 @@ export interface NodeOptions {
   readonly keepOutput?: number;
   readonly outputShare?: number;
   readonly keepJobFiles?: number;
+  readonly transferLimit?: number;
   readonly httpPort?: number;
   readonly httpCert?: string;
   readonly httpKey?: string;
@@ -97,6 +98,11 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       spanMs,
     )
     .option(
+      "--transfer-limit <MB/s>",
+      "bandwidth for checkpoints, data sets and results, in each direction (default: no limit)",
+      wholeNumber,
+    )
+    .option(
       "--http-port <port>",
       "serve the installer for further machines on this HTTPS port",
       wholeNumber,
@@ -123,7 +129,7 @@ export async function configOf(
   const options = command.opts<NodeOptions>();
   const { name, pool, spot, failureDomain = null, slots = null, runAs, label: labels, httpPort } = options;
   const { keepOutput: keepOutputMs, outputShare, keepJobFiles: keepJobFilesMs } = options;
-  const { cloud, metadataUrl, httpCert, httpKey } = options;
+  const { cloud, metadataUrl, httpCert, httpKey, transferLimit } = options;
   await checkCertificate(options);
   const advertise = options.advertise ?? existing?.advertise ?? (await addressOfThis(peer));
   const config = {
@@ -139,6 +145,7 @@ export async function configOf(
     ...(keepOutputMs === undefined ? {} : { keepOutputMs }),
     ...(outputShare === undefined ? {} : { outputShare }),
     ...(keepJobFilesMs === undefined ? {} : { keepJobFilesMs }),
+    ...(transferLimit === undefined ? {} : { transferLimit }),
     ...(httpPort === undefined ? {} : { httpPort }),
     ...(httpCert === undefined ? {} : { httpCert }),
     ...(httpKey === undefined ? {} : { httpKey }),

@@ -90,7 +90,7 @@ export function createServers(options: ServersOptions): {
     leaderName,
     heldLogs,
     localCalls: {
-      ...contentCalls(options.contents, context.peers, (call) => isConfinedCaller(context.directory, call)),
+      ...contentCalls(options, context.peers, (call) => isConfinedCaller(context.directory, call)),
       ...auditCalls({ ...context, self, trail: options.trail }),
     },
     self,

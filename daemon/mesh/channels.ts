@@ -17,8 +17,6 @@ export { watchConnecting } from "./channels-watch.ts";
 
 /** The server name (SNI) that selects the joining door. No certificate contains it. */
 export const joinServerName = "join.gpumesh";
-/** The server name that selects the transfer process. */
-export const transferServerName = "transfer.gpumesh";
 
 /** The size limit of a message, in both directions. Larger data travels in chunks. */
 export const messageBytesMax = 4 * 1024 * 1024;
@@ -142,6 +140,11 @@ export async function fetchAuthority(
   } finally {
     hangUp(socket);
   }
+}
+
+/** The public key of the caller's certificate; empty on the joining door. */
+export function peerKey(call: Parameters<typeof peerIdentity>[0]): Buffer {
+  return call.getAuthContext().sslPeerCertificate?.pubkey ?? Buffer.alloc(0);
 }
 
 /** The caller's identity, from the certificate of its connection; null on the joining door. */

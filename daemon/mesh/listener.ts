@@ -7,9 +7,10 @@ import {
   type TLSSocket,
 } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
+import { TRANSFER_SERVER_NAME } from "../../transfer/stream.ts";
 import { identityOf, type Identity } from "../security/ca.ts";
 import type { Credentials } from "../security/credentials-store.ts";
-import { joinServerName, transferServerName } from "./channels.ts";
+import { joinServerName } from "./channels.ts";
 import { peekHello } from "./listener-hello.ts";
 import { defaultListenerLimits, type ListenerLimits } from "./listener-limits.ts";
 import { endedInHandshake, notHttp2, refusalOfHandshake, refusalOfMember } from "./listener-refusals.ts";
@@ -223,7 +224,7 @@ class TwoDoorListener implements Listener {
         case "refused":
           return this.#refuse(connection, hello.reason);
         case "hello":
-          if (hello.serverName === transferServerName && this.#options.onTransfer)
+          if (hello.serverName === TRANSFER_SERVER_NAME && this.#options.onTransfer)
             return this.#options.onTransfer(socket);
           connection.stage = "handshake";
           this.#doors[hello.serverName === joinServerName ? "joining" : "mutual"].tls.emit(

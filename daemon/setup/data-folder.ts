@@ -41,6 +41,8 @@ export interface DaemonConfig {
   readonly keepOutputMs?: number;
   /** The share of the disk that they may take, in percent. */
   readonly outputShare?: number;
+  /** The bandwidth of bulk transfers in MB/s, in each direction; absent for no limit. */
+  readonly transferLimit?: number;
   /** For how long all other files of ended jobs stay; absent for ever. */
   readonly keepJobFilesMs?: number;
   /** The HTTPS port, from which new machines get the installer; absent if there is none. */
@@ -90,6 +92,7 @@ const configSchema = z.object({
   slots: z.int().min(1).max(100_000).nullable(),
   runAs: z.string().min(1).max(64).exactOptional(),
   keepOutputMs: z.int().min(1).exactOptional(),
+  transferLimit: z.int().min(1).exactOptional(),
   outputShare: z.number().min(0).max(100).exactOptional(),
   keepJobFilesMs: z.int().min(1).exactOptional(),
   httpPort: z.int().min(1).max(65_535).exactOptional(),
@@ -176,6 +179,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   slots: "--slots",
   runAs: "--run-as",
   keepOutputMs: "--keep-output",
+  transferLimit: "--transfer-limit",
   outputShare: "--output-share",
   keepJobFilesMs: "--keep-job-files",
   httpPort: "--http-port",

@@ -2,16 +2,18 @@ import { status } from "@grpc/grpc-js";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { LookForFolderRequest } from "../../proto/gen/gpumesh/v1/LookForFolderRequest.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
+import { Interrupted } from "../../transfer/faults.ts";
 import { CallError, callErrorOf } from "../api/call-error.ts";
 import { abortedBy, roomIn } from "../api/jobs/read-log.ts";
 import { userOfJob } from "../executor/run-as.ts";
-import { peerIdentity } from "../mesh/channels.ts";
+import { peerKey, peerIdentity } from "../mesh/channels.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { WrongContent, type Contents } from "./contents.ts";
 import { digestsIn } from "./content-store.ts";
 import { resultCalls, type ResultCall } from "./results/result-calls.ts";
 import { mayEnter } from "./may-enter.ts";
 import type { Steps } from "./steps/steps.ts";
+import { isDiskFull, type Transfers } from "./transfer/transfers.ts";
 
 /** A node that takes longer counts as one without the folder. */
 const LOOK_MS_MAX = 5_000;
@@ -20,11 +22,29 @@ const NODES_ASKED_MAX = 64;
 
 /** The users' calls about folders that travel with jobs. Any daemon carries them out. */
 export function contentCalls(
-  contents: Contents,
+  {
+    contents,
+    transfers,
+    self,
+  }: { readonly contents: Contents; readonly transfers: Transfers; readonly self: string },
   peers: Peers,
   isConfined: (call: Parameters<ApiHandlers["FindFolder"]>[0]) => boolean,
-): Pick<ApiHandlers, "PutContent" | "FindFolder"> {
+): Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder"> {
   return {
+    PutTree: (call) => {
+      answer(call, async () => {
+        const owner = call.request.isPrivate ? peerIdentity(call)?.name : undefined;
+        const sender = { publicKey: peerKey(call), owner };
+        const { id, bytes } = await transfers.receive(
+          sender,
+          (grant) => call.write({ grant }),
+          abortedBy(call),
+        );
+        const nodes = await contents.replicate(id, (peer, done) => peer.keepTree({ id, from: [self] }, done));
+        call.write({ stored: { id, bytes, nodes } });
+        call.end();
+      });
+    },
     PutContent: (call) => {
       answer(call, async () => {
         for await (const message of contents.take(call)) call.write(message);
@@ -121,8 +141,9 @@ function answer(call: { emit(event: "error", error: CallError): boolean }, work:
 
 function faultOf(error: unknown): CallError {
   if (error instanceof WrongContent) return new CallError(status.FAILED_PRECONDITION, error.message);
+  if (error instanceof Interrupted) return new CallError(status.UNAVAILABLE, error.message);
   const isFull = error instanceof Error && "code" in error && error.code === "ENOSPC";
-  return isFull
+  return isFull || isDiskFull(error)
     ? new CallError(status.RESOURCE_EXHAUSTED, "the disk of this node is full")
     : callErrorOf(error);
 }

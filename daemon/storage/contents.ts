@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { status } from "@grpc/grpc-js";
+import { type ServiceError, status } from "@grpc/grpc-js";
+import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { CallError } from "../api/call-error.ts";
 import type { Code } from "../../scheduler/model/job/job.ts";
 import type { Content } from "../../proto/gen/gpumesh/v1/Content.ts";
@@ -12,7 +13,6 @@ import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
 import { KeptResults } from "./results/kept-results.ts";
 import { fetchContent, type ContentSources } from "./fetch-content.ts";
 
-const KEEP_MS_MAX = 600_000;
 /** Nodes that are asked for a second copy before the caller is told that there is none. */
 const KEEPERS_TRIED_MAX = 8;
 /** A node of the same gang asks for a chunk that may still be on its way here. */
@@ -242,14 +242,19 @@ export class Contents {
     // The sender tries again, and is then asked for it.
     if (bytes === null) throw new CallError(status.UNAVAILABLE, "an old chunk was removed meanwhile");
     await this.#store.flush(id);
-    return { id, bytes, nodes: [this.#options.self, ...(await this.#secondKeeper(id))] };
+    const request = { id, from: this.#options.self };
+    // Without a deadline: the other node gives up when nothing moves.
+    return { id, bytes, nodes: await this.replicate(id, (peer, done) => peer.keepContent(request, done)) };
   }
 
-  /** The name of another node that now keeps the content too; none in a mesh of one node. */
-  async #secondKeeper(id: string): Promise<readonly string[]> {
+  /** Has a second node fetch an upload, unless the mesh has none. Returns the nodes that keep it. */
+  async replicate(
+    id: string,
+    ask: (peer: PeerClient, done: (error: ServiceError | null) => void) => void,
+  ): Promise<string[]> {
     const { self, directory, peers } = this.#options;
     const others = directory.members().filter(({ name, address }) => name !== self && address !== "");
-    if (others.length === 0) return [];
+    if (others.length === 0) return [self];
     const faults: string[] = [];
     // Starts somewhere else for each content, so that they are spread over the mesh.
     const first = Number.parseInt(id.slice(0, 8), 16) % others.length;
@@ -258,10 +263,9 @@ export class Contents {
       const line = peers.line(name);
       if (line === null) continue;
       const fault = await new Promise<string | null>((resolve) => {
-        const deadline = Date.now() + KEEP_MS_MAX;
-        line.peer.keepContent({ id, from: self }, { deadline }, (error) => resolve(error?.details ?? null));
+        ask(line.peer, (error) => resolve(error?.details ?? null));
       });
-      if (fault === null) return [name];
+      if (fault === null) return [self, name];
       faults.push(`${name}: ${fault}`);
     }
     throw new Error(`no second node could keep the folder: ${faults.join("; ")}`);

@@ -1,16 +1,17 @@
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { chown, mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
-import { join } from "node:path";
-import { promisify } from "node:util";
+import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
+import { basename, join } from "node:path";
 import type { WantedData } from "../agent/part/job-storage.ts";
 import { ready, type Readiness } from "../agent/part/steps/step.ts";
-import { systemPath } from "../executor/processes/system-programs.ts";
 import { runAs } from "../executor/run-as.ts";
 import { messageOf } from "./bring-code.ts";
 import type { Contents } from "./contents.ts";
+import { removeFolder } from "./remove-folder.ts";
+import { fetchAndUse, isDiskFull, type Transfers } from "./transfer/transfers.ts";
 import { untar } from "./untar.ts";
 
+/** Holds the trees of single users. Only root can enter it, and mounts them for their jobs. */
+const PRIVATE = "private";
 const CLEAN_EVERY_MS = 3_600_000;
 const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
 
@@ -22,21 +23,29 @@ interface Coming {
   readonly listeners: Set<(bytes: number) => void>;
 }
 
-/** The data sets that jobs of this node read. Each version is unpacked once, for all of them. */
+/** The data sets and environments that jobs of this node read. Each version is unpacked once, for all of them. */
 export class DataSets {
   readonly #folder: string;
   readonly #contents: Contents;
+  readonly #transfers: Transfers;
+  /** Of the private trees that were checked since the daemon started. */
+  readonly #owners = new Map<string, string>();
   readonly #coming = new Map<string, Coming>();
 
-  constructor(folder: string, contents: Contents) {
+  constructor(folder: string, contents: Contents, transfers: Transfers) {
     this.#folder = folder;
     this.#contents = contents;
+    this.#transfers = transfers;
+  }
+
+  has(id: string): boolean {
+    return ["", PRIVATE].some((below) => existsSync(join(this.#folder, below, id)));
   }
 
   /** Unpacks a data set unless it is here. Several callers share one download. */
   async bring(wanted: WantedData, signal: AbortSignal): Promise<Readiness> {
-    const { content, onBytes } = wanted;
-    const place = join(this.#folder, content.id);
+    const { content, owner, onBytes } = wanted;
+    const place = join(this.#folder, owner === undefined ? "" : PRIVATE, content.id);
     for (;;) {
       const coming = this.#coming.get(content.id);
       if (coming === undefined) break;
@@ -49,11 +58,15 @@ export class DataSets {
     if (existsSync(place)) {
       const now = new Date();
       await utimes(place, now, now);
-      return ready;
+      if (owner === this.#owners.get(content.id)) return ready;
     }
     const listeners = new Set([onBytes]);
     const tell = (bytes: number): void => listeners.forEach((listener) => listener(bytes));
-    const end = this.#bring({ ...wanted, onBytes: tell }, place, signal);
+    const shared = { ...wanted, onBytes: tell };
+    const end =
+      content.tree || owner !== undefined
+        ? this.#bringTree(shared, place, signal)
+        : this.#bringTar(shared, place, signal);
     this.#coming.set(content.id, { end, listeners });
     return end.finally(() => this.#coming.delete(content.id));
   }
@@ -74,17 +87,50 @@ export class DataSets {
     now = Date.now(),
   ): Promise<void> {
     const old: string[] = [];
-    for (const name of await readdir(this.#folder).catch(() => [])) {
-      const [id = ""] = name.split(".", 1);
-      const found = await stat(join(this.#folder, name)).catch(() => null);
-      if (found !== null && found.mtimeMs < now - UNUSED_MS_MAX && !this.#coming.has(id)) old.push(name);
-    }
+    for (const folder of [this.#folder, join(this.#folder, PRIVATE)])
+      for (const name of await readdir(folder).catch(() => [])) {
+        const [id = ""] = name.split(".", 1);
+        const found = name === PRIVATE ? null : await stat(join(folder, name)).catch(() => null);
+        if (found !== null && found.mtimeMs < now - UNUSED_MS_MAX && !this.#coming.has(id))
+          old.push(join(folder, name));
+      }
     if (old.length === 0) return;
-    const used = new Set(await usedOf(old.filter((name) => !name.includes("."))));
-    for (const name of old) if (!used.has(name)) await remove(join(this.#folder, name));
+    const used = new Set(
+      await usedOf(old.map((path) => basename(path)).filter((name) => !name.includes("."))),
+    );
+    for (const path of old.filter((one) => !used.has(basename(one)))) {
+      // No job may find it half removed.
+      await rename(path, `${path}.${now}`);
+      await removeFolder(`${path}.${now}`);
+    }
   }
 
-  async #bring(
+  async #bringTree(
+    { name, content: { id, nodes: from }, owner, gang, onBytes }: WantedData,
+    folder: string,
+    signal: AbortSignal,
+  ): Promise<Readiness> {
+    const subject = `the ${owner === undefined ? "data set" : "environment"} ${name}`;
+    try {
+      await mkdir(this.#folder, { recursive: true, mode: 0o711 });
+      const fault = await fetchAndUse(
+        () => this.#transfers.fetch({ id, from, gang }, { signal, onBytes }),
+        () => this.#transfers.unpack({ id, owner, folder }, { signal }),
+      );
+      if (fault !== null) {
+        const reason = `${subject} cannot be had: ${messageOf(fault)}`;
+        return { kind: "refused", reason, ...(!isDiskFull(fault) && { outage: "code" }) };
+      }
+      if (owner !== undefined) this.#owners.set(id, owner);
+      return ready;
+    } catch (error) {
+      if (!signal.aborted) await removeFolder(`${folder}.new`).catch(() => undefined);
+      return { kind: "refused", reason: `${subject} cannot be unpacked: ${messageOf(error)}` };
+    }
+  }
+
+  /** For a data set that was put before format 3, or with `putContent`. */
+  async #bringTar(
     { name, content, gang, onBytes }: WantedData,
     place: string,
     signal: AbortSignal,
@@ -99,14 +145,14 @@ export class DataSets {
     // An interrupted call leaves nothing under the final name.
     const draft = `${place}.new`;
     try {
-      await remove(draft);
+      await removeFolder(draft);
       await mkdir(this.#folder, { recursive: true, mode: 0o711 });
       await mkdir(draft, { mode: 0o755 });
       await unpack(chunks, draft, signal);
       await rename(draft, place);
       return ready;
     } catch (error) {
-      await remove(draft).catch(() => undefined);
+      await removeFolder(draft).catch(() => undefined);
       return { kind: "refused", reason: `the data set ${name} cannot be unpacked: ${messageOf(error)}` };
     }
   }
@@ -122,13 +168,6 @@ async function unpack(chunks: AsyncIterable<Buffer>, folder: string, signal: Abo
   const user = as.kind === "user" ? as.user : null;
   if (user !== null) await chown(folder, user.uid, user.gid);
   await untar(chunks, { script: UNPACK, cwd: folder, user }, signal);
-}
-
-/** The folders in it are read-only, and only root can remove files from such a folder. */
-async function remove(folder: string): Promise<void> {
-  if (process.getuid?.() !== 0 && existsSync(folder))
-    await promisify(execFile)("chmod", ["-R", "u+w", folder], { env: { PATH: systemPath } });
-  await rm(folder, { recursive: true, force: true });
 }
 
 async function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<void> {

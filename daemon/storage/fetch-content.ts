@@ -1,3 +1,4 @@
+import { STALL_MS_MAX } from "../../transfer/stream.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { contentId, DIGEST_BYTES, digestsIn, nameOf, type ContentStore } from "./content-store.ts";
 
@@ -124,10 +125,16 @@ async function firstOf(
       continue;
     }
     const call = line.peer.readContent({ id, digests: Buffer.from(digests).subarray(taken) });
-    const hangUp = (): void => call.cancel();
+    // Cancelling emits an error, perhaps when nothing reads the call any more.
+    const hangUp = (): void => call.on("error", () => undefined).cancel();
     signal.addEventListener("abort", hangUp, { once: true });
+    const stalled = setTimeout(
+      () => call.destroy(new Error(`it sent nothing for ${STALL_MS_MAX / 1_000} s`)),
+      STALL_MS_MAX,
+    );
     try {
       for await (const { data } of call as AsyncIterable<{ readonly data: Buffer }>) {
+        stalled.refresh();
         await take(data);
         if (digests.length > 0) taken += DIGEST_BYTES;
       }
@@ -136,6 +143,7 @@ async function firstOf(
       signal.throwIfAborted();
       faults.push(`${name}: ${error instanceof Error ? error.message : String(error)}`);
     } finally {
+      clearTimeout(stalled);
       signal.removeEventListener("abort", hangUp);
       hangUp();
     }

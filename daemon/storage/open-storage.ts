@@ -11,7 +11,8 @@ import { Steps } from "./steps/steps.ts";
 import { Checkpoints } from "./checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "./transfer/transfers.ts";
 
-interface StorageOptions extends Omit<ContentsOptions, "folder">, Pick<TransfersOptions, "credentials"> {
+interface StorageOptions
+  extends Omit<ContentsOptions, "folder">, Pick<TransfersOptions, "credentials" | "transferLimit"> {
   readonly folders: {
     /** The whole data folder. */
     readonly path: string;
@@ -34,13 +35,14 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
 } {
   const contents = new Contents({ ...options, folder: folders.contents });
   contents.cleanUntil(ending);
-  const dataSets = new DataSets(folders.dataSets, contents);
-  dataSets.cleanUntil(ending, options.log);
   cleanSetupsUntil(ending, folders.path, options.log);
   const steps = new Steps({ contents, ...options });
   const transfers = new Transfers({ ...options, store: join(folders.path, "block-store") });
   ending.addEventListener("abort", () => transfers.stop());
-  const checkpoints = new Checkpoints({ ...options, transfers, steps, ending });
+  const dataSets = new DataSets(folders.dataSets, contents, transfers);
+  dataSets.cleanUntil(ending, options.log);
+  const isUnpacked = (tree: string): boolean => dataSets.has(tree);
+  const checkpoints = new Checkpoints({ ...options, isUnpacked, transfers, steps, ending });
   return {
     contents,
     steps,
@@ -48,7 +50,8 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     checkpoints,
     storage: {
       bringCode: (wanted, signal) => bringCode(contents, wanted, signal),
-      bringInput: (wanted, signal) => bringInput(options, wanted, signal),
+      bringInput: (wanted, signal) =>
+        bringInput({ ...options, transfers, drafts: folders.dataSets }, wanted, signal),
       keepResults: (made) => sendResults(options, made),
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       volumes: openVolumes(folders.path, cgroupBaseName, options.log),

@@ -1,7 +1,11 @@
+import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { hasCode } from "../executor/processes/processes.ts";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { toFault, type Fault } from "../../transfer/faults.ts";
 
 const PROGRESS_EVERY_MS = 500;
+const TURN_MS_MAX = 50;
+export const HEARTBEAT_EVERY_MS = 5_000;
 
 /** Both sides of a call between a daemon and its worker process have this. */
 export interface CallContext {
@@ -18,9 +22,7 @@ export type WorkerRequest = { readonly id: number } & (
 );
 
 export type WorkerReply = { readonly id: number } & (
-  | { readonly bytes: number }
-  | { readonly value: unknown }
-  | { readonly error: Pick<Error, "name" | "message"> }
+  { readonly bytes: number } | { readonly value: unknown } | { readonly error: Fault }
 );
 
 /** Serves the daemon that has started this process, and ends with it. */
@@ -36,8 +38,10 @@ export function serveCalls(calls: WorkerCalls): void {
     const { id } = request;
     if ("abort" in request) return running.get(id)?.abort();
     const abort = new AbortController();
+    // Each stream of the call listens.
+    setMaxListeners(0, abort.signal);
     running.set(id, abort);
-    let [bytes, reportedAt] = [0, performance.now()];
+    let [bytes, reportedAt] = [0, -Infinity];
     const onBytes = (more: number): void => {
       bytes += more;
       if (performance.now() - reportedAt < PROGRESS_EVERY_MS) return;
@@ -48,12 +52,8 @@ export function serveCalls(calls: WorkerCalls): void {
       const context = { signal: abort.signal, onBytes, socket };
       reply({ id, value: await calls[request.method]?.(request.input as never, context) });
     } catch (error) {
-      const { name, message } = error instanceof Error ? error : new Error(String(error));
-      const full = "the disk is full: free space there, for example with gpumesh job remove";
-      reply({
-        id,
-        error: hasCode(error, "ENOSPC", "EDQUOT") ? { name: "DiskFull", message: full } : { name, message },
-      });
+      if (bytes > 0) reply({ id, bytes });
+      reply({ id, error: toFault(error) });
     } finally {
       running.delete(id);
     }
@@ -63,5 +63,16 @@ export function serveCalls(calls: WorkerCalls): void {
     "message",
     (request: WorkerRequest, socket) => void serve(request, socket as Socket | undefined),
   );
-  reply({ id: 0, value: "ready" });
+  const beat = (): void => reply({ id: 0, value: "ready" });
+  setInterval(beat, HEARTBEAT_EVERY_MS);
+  beat();
+}
+
+let turnBegunAt = 0;
+
+/** To be awaited in a long loop, so that the other calls of the process go on. */
+export async function shareThread(): Promise<void> {
+  if (performance.now() - turnBegunAt < TURN_MS_MAX) return;
+  await nextTurn();
+  turnBegunAt = performance.now();
 }

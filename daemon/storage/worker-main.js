@@ -2,7 +2,7 @@ import "../../package/strip-types.js";
 
 /** The program of a WorkerProcess. Its argument says which calls it serves. */
 const { serveCalls } = await import("./worker-calls.ts");
-const { calls } = await (process.argv[2] === "transfer"
-  ? import("./transfer/transfer-worker.ts")
-  : import("./checkpoints/checkpoint-worker.ts"));
+const { calls } = await (process.argv[2] === "checkpoint"
+  ? import("./checkpoints/checkpoint-worker.ts")
+  : import("./transfer/transfer-worker.ts"));
 serveCalls(calls);

@@ -1,10 +1,21 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { getCompileCacheDir } from "node:module";
 import { fileURLToPath } from "node:url";
-import type { CallContext, WorkerCalls, WorkerReply, WorkerRequest } from "./worker-calls.ts";
+import { Interrupted, toError } from "../../transfer/faults.ts";
+import {
+  HEARTBEAT_EVERY_MS,
+  type CallContext,
+  type WorkerCalls,
+  type WorkerReply,
+  type WorkerRequest,
+} from "./worker-calls.ts";
 
 const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
 const IDLE_MS_MAX = 30_000;
+const MISSED_HEARTBEATS_MAX = 12;
+
+/** All transfers of a node share one process. The others have one task each, and may block. */
+type Kind = "transfer" | "checkpoint" | "unpack";
 
 interface Waiting extends PromiseWithResolvers<unknown> {
   readonly onBytes: CallContext["onBytes"] | undefined;
@@ -15,14 +26,14 @@ interface Waiting extends PromiseWithResolvers<unknown> {
  * the first call, and ends when it is idle. If it dies, its calls fail, and the next call starts another.
  */
 export class WorkerProcess<Calls extends WorkerCalls> {
-  readonly #kind: "transfer" | "checkpoint";
+  readonly #kind: Kind;
   readonly #waiting = new Map<number, Waiting>();
   #child: { readonly process: ChildProcess; readonly ready: Promise<void> } | null = null;
   #lastId = 0;
   #idle: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(kind: "transfer" | "checkpoint") {
+  constructor(kind: Kind) {
     this.#kind = kind;
   }
 
@@ -67,7 +78,8 @@ export class WorkerProcess<Calls extends WorkerCalls> {
   #end(why: string): void {
     this.#child?.process.kill("SIGKILL");
     this.#child = null;
-    for (const { reject } of this.#waiting.values()) reject(new Error(`the ${this.#kind} process ${why}`));
+    for (const { reject } of this.#waiting.values())
+      reject(new Interrupted(`the ${this.#kind} process ${why}`));
   }
 
   #start(): { readonly process: ChildProcess; readonly ready: Promise<void> } {
@@ -79,16 +91,23 @@ export class WorkerProcess<Calls extends WorkerCalls> {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });
     const ready = Promise.withResolvers<void>();
+    let missed = 0;
     child.on("message", (reply: WorkerReply) => {
       ready.resolve();
+      missed = 0;
       const waiting = this.#waiting.get(reply.id);
       if ("bytes" in reply) waiting?.onBytes?.(reply.bytes);
-      else if ("error" in reply) waiting?.reject(Object.assign(new Error(), reply.error));
+      else if ("error" in reply) waiting?.reject(toError(reply.error));
       else waiting?.resolve(reply.value);
     });
     const ended = (why: string): void => void (this.#child?.process === child && this.#end(why));
     child.on("error", (error) => ended(`failed: ${error.message}`));
     child.on("exit", (code, signal) => ended(`ended with ${signal ?? `code ${code}`}`));
+    // For example on a file system that hangs. The other transfers resume in the next process.
+    const watchdog = setInterval(() => {
+      if (this.#child?.process !== child || this.#kind !== "transfer") clearInterval(watchdog);
+      else if (++missed > MISSED_HEARTBEATS_MAX) ended("stopped answering");
+    }, HEARTBEAT_EVERY_MS).unref();
     return { process: child, ready: ready.promise };
   }
 }

@@ -857,6 +857,14 @@ interface KnownNode {
 }
 /** The nodes' addresses, the ones that most likely answer first. Lost nodes come last, and voters before others. */
 export declare function addressesOf(nodes: readonly KnownNode[]): readonly string[];
+/** A file, link or folder to upload. Its parents need not be listed. */
+interface TreeFile {
+  readonly type: "file" | "symlink" | "directory";
+  /** Relative to the uploaded folder. */
+  readonly path: string;
+  /** Of a link. */
+  readonly target?: string;
+}
 interface PoolPlan {
   /**
    * Who makes the machines. By default the only provider that the mesh has.
@@ -1310,7 +1318,20 @@ interface PutProgress {
   readonly bytes: number;
   readonly sentBytes: number;
 }
+interface UploadedTree extends Content__Output {
+  readonly tree: true;
+}
 interface ContentCalls {
+  /**
+   * Stores files of a folder on two nodes, for `setDataSet`: up to a million, of any size. Only blocks that the mesh lacks
+   * are sent, also after an interruption.
+   *
+   * @param options.isPrivate only jobs of this user may use it, as their environment
+   */
+  putTree(folder: string, files: readonly TreeFile[], options?: {
+    readonly isPrivate?: boolean;
+    readonly onProgress?: (progress: PutProgress) => void;
+  }): Promise<UploadedTree>;
   /**
    * Stores a content on two nodes of the mesh, for `SubmitOptions.code`. Only what the mesh lacks is sent.
    *
@@ -1370,6 +1391,17 @@ interface JobFileList {
     readonly nodes: readonly string[];
   };
 }
+interface JobDownload {
+  readonly file: JobFile;
+  /** A file of this machine, whose folder exists. If the file exists too, the download goes on at its end. */
+  readonly to: string;
+}
+interface DownloadOptions<D> {
+  readonly attempt?: number;
+  readonly signal?: AbortSignal;
+  readonly onBytes?: (bytes: number) => void;
+  readonly onComplete?: (download: D) => void;
+}
 interface FileCalls {
   /**
    * The files that a running or ended job has written into its own folders on its nodes, in the newest attempt by
@@ -1384,6 +1416,11 @@ interface FileCalls {
     readonly attempt?: number;
     readonly offset?: number;
   }): AsyncIterable<Uint8Array>;
+  /**
+   * Downloads files of one node, or of one checkpoint, straight from the node that has them. Returns those that are left
+   * for `readJobFile`, for example because this machine cannot reach that node.
+   */
+  downloadJobFiles<D extends JobDownload>(id: number, downloads: readonly D[], options?: DownloadOptions<D>): Promise<readonly D[]>;
 }
 interface FileServerCalls {
   /**
@@ -1636,7 +1673,7 @@ interface DataCalls {
    * Names a folder as a data set, which jobs read with `data` in their job file. Jobs that were submitted before go on
    * with the version that they have.
    *
-   * @param content the folder as a tar file, from `putContent`; null removes the data set
+   * @param content from `putTree`, or a tar file from `putContent`; null removes the data set
    * @param options.files how many files it has, for people
    * @param options.fileBytes the size of those files together
    */
@@ -1646,6 +1683,8 @@ interface DataCalls {
     readonly requestId?: string;
   }): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;
+  /** False while some node is too old for `putTree`. */
+  takesTrees(): Promise<boolean>;
 }
 interface EndedJobsOptions {
   /** Jobs, arrays and sweeps. Rejects if one of them has not ended. Default: all ended jobs. */

@@ -19,6 +19,7 @@ import type { DirectoryEntry as _gpumesh_v1_DirectoryEntry, DirectoryEntry__Outp
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from './gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
+import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from './gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from './gpumesh/v1/FilePiece.ts';
 import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJobsReply__Output as _gpumesh_v1_FindEndedJobsReply__Output } from './gpumesh/v1/FindEndedJobsReply.ts';
 import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEndedJobsRequest__Output as _gpumesh_v1_FindEndedJobsRequest__Output } from './gpumesh/v1/FindEndedJobsRequest.ts';
@@ -27,7 +28,7 @@ import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequ
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from './gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from './gpumesh/v1/FromLeader.ts';
-import type { GrantTransferReply as _gpumesh_v1_GrantTransferReply, GrantTransferReply__Output as _gpumesh_v1_GrantTransferReply__Output } from './gpumesh/v1/GrantTransferReply.ts';
+import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from './gpumesh/v1/GrantTransferRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
@@ -83,6 +84,8 @@ import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpume
 import type { ProbeRequest as _gpumesh_v1_ProbeRequest, ProbeRequest__Output as _gpumesh_v1_ProbeRequest__Output } from './gpumesh/v1/ProbeRequest.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from './gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from './gpumesh/v1/PutContentOutput.ts';
+import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from './gpumesh/v1/PutTreeOutput.ts';
+import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Output as _gpumesh_v1_PutTreeRequest__Output } from './gpumesh/v1/PutTreeRequest.ts';
 import type { RaftClient as _gpumesh_v1_RaftClient, RaftDefinition as _gpumesh_v1_RaftDefinition } from './gpumesh/v1/Raft.ts';
 import type { RaftBatch as _gpumesh_v1_RaftBatch, RaftBatch__Output as _gpumesh_v1_RaftBatch__Output } from './gpumesh/v1/RaftBatch.ts';
 import type { RaftEntry as _gpumesh_v1_RaftEntry, RaftEntry__Output as _gpumesh_v1_RaftEntry__Output } from './gpumesh/v1/RaftEntry.ts';
@@ -131,6 +134,8 @@ import type { StopOrder as _gpumesh_v1_StopOrder, StopOrder__Output as _gpumesh_
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
 import type { TestifyRequest as _gpumesh_v1_TestifyRequest, TestifyRequest__Output as _gpumesh_v1_TestifyRequest__Output } from './gpumesh/v1/TestifyRequest.ts';
 import type { Testimony as _gpumesh_v1_Testimony, Testimony__Output as _gpumesh_v1_Testimony__Output } from './gpumesh/v1/Testimony.ts';
+import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from './gpumesh/v1/TransferGrant.ts';
+import type { TransferProgress as _gpumesh_v1_TransferProgress, TransferProgress__Output as _gpumesh_v1_TransferProgress__Output } from './gpumesh/v1/TransferProgress.ts';
 import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from './gpumesh/v1/TreeReply.ts';
 import type { TreeRequest as _gpumesh_v1_TreeRequest, TreeRequest__Output as _gpumesh_v1_TreeRequest__Output } from './gpumesh/v1/TreeRequest.ts';
 import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gpumesh_v1_TunnelInput__Output } from './gpumesh/v1/TunnelInput.ts';
@@ -172,6 +177,7 @@ export interface ProtoGrpcType {
       DirectoryObservation: MessageTypeDefinition<_gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryObservation__Output>
       DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>
+      FetchResultsRequest: MessageTypeDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_FetchResultsRequest__Output>
       FilePiece: MessageTypeDefinition<_gpumesh_v1_FilePiece, _gpumesh_v1_FilePiece__Output>
       FindEndedJobsReply: MessageTypeDefinition<_gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsReply__Output>
       FindEndedJobsRequest: MessageTypeDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsRequest__Output>
@@ -180,7 +186,7 @@ export interface ProtoGrpcType {
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       FromAgent: MessageTypeDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromAgent__Output>
       FromLeader: MessageTypeDefinition<_gpumesh_v1_FromLeader, _gpumesh_v1_FromLeader__Output>
-      GrantTransferReply: MessageTypeDefinition<_gpumesh_v1_GrantTransferReply, _gpumesh_v1_GrantTransferReply__Output>
+      GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
       GrantTransferRequest: MessageTypeDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferRequest__Output>
       HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
@@ -236,6 +242,8 @@ export interface ProtoGrpcType {
       ProbeRequest: MessageTypeDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeRequest__Output>
       PutContentInput: MessageTypeDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentInput__Output>
       PutContentOutput: MessageTypeDefinition<_gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentOutput__Output>
+      PutTreeOutput: MessageTypeDefinition<_gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeOutput__Output>
+      PutTreeRequest: MessageTypeDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeRequest__Output>
       /**
        * Consensus between the voters. A stream has only messages of its sender, whose member number must belong to the name
        * in its certificate. After the hello, a healthy stream gets no answers.
@@ -291,6 +299,8 @@ export interface ProtoGrpcType {
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
       TestifyRequest: MessageTypeDefinition<_gpumesh_v1_TestifyRequest, _gpumesh_v1_TestifyRequest__Output>
       Testimony: MessageTypeDefinition<_gpumesh_v1_Testimony, _gpumesh_v1_Testimony__Output>
+      TransferGrant: MessageTypeDefinition<_gpumesh_v1_TransferGrant, _gpumesh_v1_TransferGrant__Output>
+      TransferProgress: MessageTypeDefinition<_gpumesh_v1_TransferProgress, _gpumesh_v1_TransferProgress__Output>
       TreeReply: MessageTypeDefinition<_gpumesh_v1_TreeReply, _gpumesh_v1_TreeReply__Output>
       TreeRequest: MessageTypeDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeRequest__Output>
       TunnelInput: MessageTypeDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelInput__Output>

@@ -56,7 +56,7 @@ it.each(accesses)("so may a token with %o over HTTPS", async (access) => {
     const { code } = await ask(name);
     if (code !== 403 && code !== 501) permitted.push(name);
   }
-  const notOverHttp = new Set(["PutContent", "Tunnel", "CreateApiToken"]);
+  const notOverHttp = new Set(["PutContent", "PutTree", "GrantJobFiles", "Tunnel", "CreateApiToken"]);
   expect(permitted).toEqual(callsOf(access).filter((name) => !notOverHttp.has(name)));
 });
 
@@ -138,6 +138,8 @@ async function askerOf(tokenName: string, access: Access): Promise<Asker> {
 }
 
 interface Stream {
+  once(event: "data", listener: () => void): unknown;
+  cancel(): void;
   on(event: "error", listener: (error: ServiceError) => void): Stream;
   on(event: "end", listener: () => void): Stream;
   resume(): void;
@@ -161,6 +163,8 @@ function answerOf(
     const stream = requestStream === true ? call(options) : call(message, options);
     stream.on("error", done).on("end", () => done(null));
     stream.resume();
+    // It would wait for the upload.
+    if (name === "PutTree") stream.once("data", () => stream.cancel());
     if (requestStream === true) {
       stream.write({ open: {} });
       stream.end();

@@ -35,7 +35,7 @@ const daemonRooms: readonly Room[] = [
   pure("daemon/raft/core", []),
   pure("daemon/hardware/nvidia-smi-parser", ["scheduler/model"]),
   room("daemon/raft", ["daemon/raft/core", "daemon/mesh", "proto"]),
-  room("daemon/mesh", ["daemon/security", "proto", "scheduler/model"]),
+  room("daemon/mesh", ["daemon/security", "proto", "transfer", "scheduler/model"]),
   pure("daemon/voters", ["scheduler/model", "scheduler/state"]),
   room("daemon/store", ["daemon/raft", "daemon/voters", "scheduler/model", "scheduler/state"]),
   room("daemon/cloud", ["daemon/hardware", "daemon/setup", "scheduler/model"]),
@@ -76,6 +76,7 @@ const daemonRooms: readonly Room[] = [
     "daemon/executor",
     "daemon/files",
     "proto",
+    "transfer",
     "scheduler/model",
   ]),
   room("daemon/security", []),
@@ -108,10 +109,18 @@ const codeOfTheProject: readonly Room[] = [
     "proto",
   ]),
   room("proto", []),
+  room("transfer", ["scheduler/model"]),
   room("package", []),
   // Its code runs in browsers: of the wire it may take only types.
   room("dashboard", ["proto"]),
-  room("cli", ["package", ...viewOfTheScheduler, "scheduler/launch", "scheduler/simulate", "proto"]),
+  room("cli", [
+    "package",
+    ...viewOfTheScheduler,
+    "scheduler/launch",
+    "scheduler/simulate",
+    "proto",
+    "transfer",
+  ]),
 ];
 
 export const rooms: readonly Room[] = [

@@ -5,6 +5,7 @@ import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { FindFolderReply__Output } from "../../../proto/gen/gpumesh/v1/FindFolderReply.ts";
 import type { PutContentInput } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput__Output } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
+import type { TreeFile } from "../../../transfer/upload-tree.ts";
 import { ApiError } from "../api-error.ts";
 import { BrokenCall } from "../broken-call.ts";
 import { chunksOf } from "../../../proto/chunks.ts";
@@ -20,7 +21,22 @@ export interface PutProgress {
   readonly sentBytes: number;
 }
 
+export interface UploadedTree extends Content__Output {
+  readonly tree: true;
+}
+
 export interface ContentCalls {
+  /**
+   * Stores files of a folder on two nodes, for `setDataSet`: up to a million, of any size. Only blocks that the mesh lacks
+   * are sent, also after an interruption.
+   *
+   * @param options.isPrivate only jobs of this user may use it, as their environment
+   */
+  putTree(
+    folder: string,
+    files: readonly TreeFile[],
+    options?: { readonly isPrivate?: boolean; readonly onProgress?: (progress: PutProgress) => void },
+  ): Promise<UploadedTree>;
   /**
    * Stores a content on two nodes of the mesh, for `SubmitOptions.code`. Only what the mesh lacks is sent.
    *
@@ -39,23 +55,35 @@ export interface ContentCalls {
 }
 
 export function contentCalls(connection: Connection): ContentCalls {
-  return {
-    async putContent(open, onProgress = () => undefined) {
-      const signal = connection.signalWith(undefined);
-      const retrying = new Retrying(connection, signal);
-      for (;;) {
-        const { address } = connection;
-        try {
-          return await put(connection, open(), signal, (progress) => {
-            retrying.succeeded();
-            onProgress(progress);
-          });
-        } catch (error) {
-          if (!(error instanceof BrokenCall)) throw error;
-          await retrying.after(address, error);
-        }
+  /** Repeats an upload until it gets no further. After progress it stays with the daemon, which has the bytes so far. */
+  const upload = async <T>(
+    send: (onProgress: (progress: PutProgress) => void) => Promise<T>,
+    onProgress?: (progress: PutProgress) => void,
+  ): Promise<T> => {
+    const retrying = new Retrying(connection, connection.signalWith(undefined));
+    for (let furthest = 0; ;) {
+      const { address } = connection;
+      let bytes = 0;
+      try {
+        return await send((progress) => {
+          ({ bytes } = progress);
+          onProgress?.(progress);
+        });
+      } catch (error) {
+        if (!(error instanceof BrokenCall)) throw error;
+        if (bytes > furthest) retrying.succeeded();
+        else await retrying.after(address, error);
+        furthest = Math.max(furthest, bytes);
       }
+    }
+  };
+  return {
+    async putTree(folder, files, { isPrivate = false, onProgress } = {}) {
+      const { putTree } = await import("./transfer-calls.ts");
+      return upload((report) => putTree(connection, { folder, files, isPrivate }, report), onProgress);
     },
+    putContent: (open, onProgress) =>
+      upload((report) => put(connection, open(), connection.signalWith(undefined), report), onProgress),
     async nodesWithout(path, nodes, { runAs = "" } = {}) {
       const request = { path, runAs, nodes: [...nodes] };
       try {

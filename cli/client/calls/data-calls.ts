@@ -9,7 +9,7 @@ export interface DataCalls {
    * Names a folder as a data set, which jobs read with `data` in their job file. Jobs that were submitted before go on
    * with the version that they have.
    *
-   * @param content the folder as a tar file, from `putContent`; null removes the data set
+   * @param content from `putTree`, or a tar file from `putContent`; null removes the data set
    * @param options.files how many files it has, for people
    * @param options.fileBytes the size of those files together
    */
@@ -19,9 +19,13 @@ export interface DataCalls {
     options?: { readonly files?: number; readonly fileBytes?: number; readonly requestId?: string },
   ): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;
+  /** False while some node is too old for `putTree`. */
+  takesTrees(): Promise<boolean>;
 }
 
 export function dataCalls(connection: Connection): DataCalls {
+  const list = () =>
+    connection.unary<ListDataSetsReply__Output>((api, call, done) => api.listDataSets({}, call, done));
   return {
     async setDataSet(name, content, { files = 0, fileBytes, requestId = randomUUID() } = {}) {
       const request = {
@@ -29,15 +33,11 @@ export function dataCalls(connection: Connection): DataCalls {
         name,
         files,
         ...(fileBytes !== undefined && { fileBytes }),
-        ...(content && { content }),
+        ...(content && { content, tree: "tree" in content }),
       };
       await connection.unary((api, call, done) => api.setDataSet(request, call, done));
     },
-    async dataSets() {
-      const reply = await connection.unary<ListDataSetsReply__Output>((api, call, done) =>
-        api.listDataSets({}, call, done),
-      );
-      return reply.dataSets;
-    },
+    dataSets: async () => (await list()).dataSets,
+    takesTrees: async () => (await list()).takesTrees,
   };
 }

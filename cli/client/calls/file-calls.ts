@@ -30,6 +30,19 @@ export interface JobFileList {
   readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
 
+export interface JobDownload {
+  readonly file: JobFile;
+  /** A file of this machine, whose folder exists. If the file exists too, the download goes on at its end. */
+  readonly to: string;
+}
+
+export interface DownloadOptions<D> {
+  readonly attempt?: number;
+  readonly signal?: AbortSignal;
+  readonly onBytes?: (bytes: number) => void;
+  readonly onComplete?: (download: D) => void;
+}
+
 export interface FileCalls {
   /**
    * The files that a running or ended job has written into its own folders on its nodes, in the newest attempt by
@@ -45,6 +58,15 @@ export interface FileCalls {
     file: Pick<JobFile, "node" | "path" | "checkpoint">,
     options?: { readonly attempt?: number; readonly offset?: number },
   ): AsyncIterable<Uint8Array>;
+  /**
+   * Downloads files of one node, or of one checkpoint, straight from the node that has them. Returns those that are left
+   * for `readJobFile`, for example because this machine cannot reach that node.
+   */
+  downloadJobFiles<D extends JobDownload>(
+    id: number,
+    downloads: readonly D[],
+    options?: DownloadOptions<D>,
+  ): Promise<readonly D[]>;
 }
 
 export function fileCalls(connection: Connection): FileCalls {
@@ -81,6 +103,10 @@ export function fileCalls(connection: Connection): FileCalls {
       if (checkpoint && messages.some((message) => message.checkpoint === ""))
         throw new ApiError("UNIMPLEMENTED", "this daemon is too old to list checkpoints: upgrade the mesh");
       return toList(messages);
+    },
+    async downloadJobFiles(jobId, downloads, options = {}) {
+      const { downloadJobFiles } = await import("./transfer-calls.ts");
+      return downloadJobFiles(connection, jobId, downloads, options);
     },
     async *readJobFile(jobId, { node, path, checkpoint = "" }, { attempt = 0, offset = 0 } = {}) {
       let at = offset;

@@ -8,7 +8,7 @@ import { bytesText } from "../../output/bytes.ts";
 import { table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { describe, saveFiles } from "./save-files.ts";
+import { describe } from "./place-files.ts";
 import { tailFile } from "./tail-file.ts";
 
 interface FilesFlags {
@@ -65,6 +65,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     withMesh(cli, options, async (mesh) => {
       const { id, list, isWhole } = await listed(cli, mesh, word, options);
       const wanted = chosen(list, paths, id);
+      const { saveFiles } = await import("./save-files.ts");
       const saved = await saveFiles(cli, mesh, id, wanted, {
         to: options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`,
         merge: options.merge === true,

@@ -66,3 +66,7 @@ const version = ({ link, size, changedAtMs }: JobFile): string => link || `${siz
 
 const nodeNames = (versions: readonly PlacedFile[]): string =>
   versions.map(({ file }) => file.node).join(", ");
+
+export function describe({ node, path }: JobFile): string {
+  return node === "" ? path : `${path} on ${node}`;
+}

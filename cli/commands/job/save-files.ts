@@ -1,17 +1,21 @@
-import { createHash } from "node:crypto";
-import { createWriteStream } from "node:fs";
-import { chmod, lstat, mkdir, readlink, rename, rm, statfs, symlink, utimes } from "node:fs/promises";
+import { hash } from "node:crypto";
+import { lstatSync, readlinkSync, renameSync, type Stats, createWriteStream } from "node:fs";
+import { mkdir, rm, statfs, symlink } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { stampFile } from "../../../transfer/download-files.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { bytesText } from "../../output/bytes.ts";
 import { Progress } from "../../output/progress.ts";
-import { placeFiles, resolveConflicts, type PlacedFile } from "./place-files.ts";
+import { describe, placeFiles, resolveConflicts, type PlacedFile } from "./place-files.ts";
 
 const AT_ONCE = 6;
+/** For fewer bytes and files, a node need not start its transfer process. */
+const DIRECT_BYTES_MIN = 4_000_000;
+const DIRECT_FILES_MIN = 32;
 const NAMED_MAX = 5;
 
 export interface SaveOptions {
@@ -43,10 +47,10 @@ export async function saveFiles(
 ): Promise<Saved> {
   const named = files.filter(({ path }) => !path.includes("\uFFFD"));
   const missed = files
-    .filter((file) => !named.includes(file))
+    .filter(({ path }) => path.includes("\uFFFD"))
     .map((file) => `${describe(file)}: its name is not valid UTF-8`);
   const { placed, conflicts } = resolveConflicts(placeFiles(named, to, merge));
-  const states = await Promise.all(placed.map((one) => stateOf(one)));
+  const states = placed.map(stateOf);
   const different = placed.filter((_, nth) => states[nth] === "different");
   if (different.length > 0 && !force)
     throw new CliError(
@@ -62,15 +66,20 @@ export async function saveFiles(
   const progress = new Progress(cli, `fetching job ${id}`, bytes);
   const fetching = { mesh, id, attempt, progress, ending: new AbortController() };
   try {
-    await checkRoom(to, wanted, bytes);
-    const waiting = wanted.filter(({ file }) => file.link === "");
-    const work = async (): Promise<void> => {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-        const fault = await fetchFile(fetching, next);
-        if (fault !== null) missed.push(`${describe(next.file)}: ${fault}`);
-      }
-    };
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    const drafts = wanted.filter(({ file }) => file.link === "").map((one) => ({ ...one, to: draftOf(one) }));
+    const begun = drafts.reduce((sum, draft) => sum + (look(draft.to)?.size ?? 0), 0);
+    await checkRoom(to, bytes - begun);
+    progress.skip(begun);
+    for (const folder of new Set(drafts.map(({ path }) => dirname(path))))
+      await mkdir(folder, { recursive: true });
+    const left: (readonly Draft[])[] = [];
+    await someAtOnce(Map.groupBy(drafts, ({ file }) => file.node).values(), async (ofNode) => {
+      left.push(await fetchDirectly(fetching, ofNode));
+    });
+    await someAtOnce(left.flat().values(), async (draft) => {
+      const fault = await fetchRelayed(fetching, draft);
+      if (fault !== null) missed.push(`${describe(draft.file)}: ${fault}`);
+    });
     // After the files, so that no file goes through a link.
     for (const one of wanted.filter(({ file }) => file.link !== "")) {
       const fault = await makeLink(one, resolve(to));
@@ -93,23 +102,30 @@ export async function saveFiles(
   return { paths: placed.map(({ path }) => path), missed };
 }
 
-export function describe({ node, path }: JobFile): string {
-  return node === "" ? path : `${path} on ${node}`;
-}
-
 function listed(title: string, lines: readonly string[], end?: string): string {
   const more = lines.length > NAMED_MAX ? [`  and ${lines.length - NAMED_MAX} more`] : [];
   const named = lines.slice(0, NAMED_MAX).map((line) => `  ${line}`);
   return [title, ...named, ...more, ...(end === undefined ? [] : [end])].join("\n");
 }
 
-async function stateOf({ file, path }: PlacedFile): Promise<"absent" | "same" | "different"> {
-  const found = await lstat(path).catch(() => null);
-  if (found === null) return "absent";
+async function someAtOnce<T>(waiting: IterableIterator<T>, work: (item: T) => Promise<void>): Promise<void> {
+  const lane = async (): Promise<void> => {
+    for (const item of waiting) await work(item);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, lane));
+}
+
+function look(path: string): Stats | undefined {
+  return lstatSync(path, { throwIfNoEntry: false });
+}
+
+function stateOf({ file, path }: PlacedFile): "absent" | "same" | "different" {
+  const found = look(path);
+  if (found === undefined) return "absent";
   const isSame =
     file.link === ""
       ? found.isFile() && found.size === file.size && Math.floor(found.mtimeMs) === file.changedAtMs
-      : found.isSymbolicLink() && (await readlink(path)) === file.link;
+      : found.isSymbolicLink() && readlinkSync(path) === file.link;
   return isSame ? "same" : "different";
 }
 
@@ -121,15 +137,32 @@ interface Fetching {
   readonly ending: AbortController;
 }
 
-/** Returns why the file cannot be had, or null. Throws if this machine cannot take it. */
-async function fetchFile(
+interface Draft extends PlacedFile {
+  /** Its path until it is complete. */
+  readonly to: string;
+}
+
+/** Fetches one node's files from its transfer process. Returns those that are left. */
+async function fetchDirectly(
   { mesh, id, attempt, progress, ending: { signal } }: Fetching,
-  { file, path }: PlacedFile,
+  drafts: readonly Draft[],
+): Promise<readonly Draft[]> {
+  const bytes = drafts.reduce((sum, { file }) => sum + file.size, 0);
+  if (bytes < DIRECT_BYTES_MIN && drafts.length < DIRECT_FILES_MIN) return drafts;
+  return mesh.downloadJobFiles(id, drafts, {
+    attempt,
+    signal,
+    onBytes: (more) => progress.add(more),
+    onComplete: complete,
+  });
+}
+
+/** Fetches a file through any daemon. Returns why it cannot be had, or null. Throws if this machine cannot take it. */
+async function fetchRelayed(
+  { mesh, id, attempt, progress, ending: { signal } }: Fetching,
+  { file, path, to: draft }: Draft,
 ): Promise<string | null> {
-  const draft = draftOf({ file, path });
-  await mkdir(dirname(path), { recursive: true });
-  const offset = (await lstat(draft).catch(() => null))?.size ?? 0;
-  progress.skip(offset);
+  const offset = look(draft)?.size ?? 0;
   let left = file.size - offset;
   let refusal = "";
   async function* pieces(): AsyncGenerator<Uint8Array, void> {
@@ -156,16 +189,18 @@ async function fetchFile(
     await rm(draft, { force: true });
     return "the job has changed it meanwhile";
   }
-  const changedAt = new Date(file.changedAtMs);
-  await utimes(draft, changedAt, changedAt);
-  if (file.mode) await chmod(draft, file.mode & 0o777);
-  await rename(draft, path);
+  complete({ file, path, to: draft });
   return null;
+}
+
+function complete({ file, path, to }: Draft): void {
+  stampFile(to, file.changedAtMs, file.mode);
+  renameSync(to, path);
 }
 
 /** Its name says which version it is, so that a later one does not go on where this one stopped. */
 function draftOf({ file: { path: name, size, changedAtMs }, path }: PlacedFile): string {
-  const version = createHash("sha256").update(`${name} ${size} ${changedAtMs}`).digest("hex");
+  const version = hash("sha256", `${name} ${size} ${changedAtMs}`);
   return join(dirname(path), `.${version.slice(0, 16)}.part`);
 }
 
@@ -179,11 +214,9 @@ async function makeLink({ file: { link }, path }: PlacedFile, root: string): Pro
 }
 
 /** Says at once what would otherwise be clear only after a long time. */
-async function checkRoom(to: string, wanted: readonly PlacedFile[], bytes: number): Promise<void> {
+async function checkRoom(to: string, needed: number): Promise<void> {
   await mkdir(to, { recursive: true });
   const { bavail, bsize } = await statfs(to);
-  const drafts = await Promise.all(wanted.map((one) => lstat(draftOf(one)).catch(() => null)));
-  const needed = bytes - drafts.reduce((sum, draft) => sum + (draft?.size ?? 0), 0);
   if (needed <= bavail * bsize) return;
   const free = `${to} has room for ${bytesText(bavail * bsize)}`;
   throw new CliError(

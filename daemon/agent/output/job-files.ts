@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { constants } from "node:fs";
 import { basename, join, normalize, relative } from "node:path";
 import {
@@ -16,20 +15,16 @@ import {
 } from "../../../scheduler/launch/layout.ts";
 import { sharedFolderName } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
-import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
-import { findUser, asUser } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { WrittenFolder } from "../part/job-storage.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
+import { findFiles } from "./find-files.ts";
 import { openOutput } from "./output-file.ts";
 
-const LIST_MS_MAX = 60_000;
-const LIST_BYTES_MAX = 64 * 1024 * 1024;
 const PIECE_BYTES = 262_144;
-const FILES_A_MESSAGE = 1_000;
 
 /** Exists in the attempt's folder once all inputs are in the working directory. */
 export const INPUTS_MARK = "code.inputs";
@@ -93,33 +88,14 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   return isListed ? written : { ...written, inPlace: workingDirectory };
 }
 
-/** The arguments with which find(1) selects the job's own files and links. An action has to follow. */
-export function findArguments({
-  path,
-  newerThan,
-  except = [],
-}: Omit<WrittenFolder, "name">): readonly string[] {
-  const literal = (name: string): string => `${path}/${name}`.replaceAll(/[*?[\\]/g, String.raw`\$&`);
-  const pruned = except.flatMap((name) => ["-path", literal(name), "-prune", "-o"]);
-  const newer = newerThan === undefined ? [] : ["-cnewer", newerThan];
-  // Output files that were on a volume have left copies, and a link to these in their folder's place.
-  return ["-H", path, ...pruned, "(", "-type", "f", "-o", "-type", "l", ")", ...newer];
-}
-
 /** The files that the attempt has written into its folders, in pieces. */
 export async function* listJobFiles(places: JobPlaces, entry: AssignedEntry): AsyncGenerator<JobFiles, void> {
   const { folders, user, inPlace } = writtenFolders(places, entry);
   if (inPlace !== "") yield { inPlace };
   for (const folder of folders) {
     if ((await files.look(folder.path)) === null) continue;
-    const found = await filesBelow(folder, user);
-    yield* inMessages(found.map((file) => ({ ...file, path: `${folder.name}/${file.path}` })));
+    for await (const found of findFiles(folder, user, { prefix: `${folder.name}/` })) yield { files: found };
   }
-}
-
-export function* inMessages(all: readonly JobFile[]): Generator<JobFiles, void> {
-  for (let at = 0; at < all.length; at += FILES_A_MESSAGE)
-    yield { files: all.slice(at, at + FILES_A_MESSAGE) };
 }
 
 /** The bytes of one of these files, from an offset to its present end. Throws if there is no such file. */
@@ -148,41 +124,4 @@ export async function* readJobFile(
   } finally {
     await file.close();
   }
-}
-
-/** Lists as the job's user, who cannot see more than the job. */
-export async function filesBelow(
-  folder: Omit<WrittenFolder, "name">,
-  user: string | undefined,
-): Promise<readonly Required<JobFile>[]> {
-  const found = user === undefined ? undefined : findUser(user);
-  const isOther = found !== undefined && found.uid !== process.getuid?.();
-  const argv = ["/usr/bin/find", ...findArguments(folder), "-printf", String.raw`%s %m %T@ %P\0%l\0`];
-  const [program = "", ...words] = isOther ? asUser(found, argv) : argv;
-  const options = { env: { LC_ALL: "C" }, timeout: LIST_MS_MAX, maxBuffer: LIST_BYTES_MAX };
-  // Files may go while they are listed. Then find fails, and has listed the rest.
-  const list = await new Promise<string>((resolve, reject) => {
-    execFile(program, words, options, (error, stdout) => {
-      if (error === null || (typeof error.code === "number" && !error.killed)) resolve(stdout);
-      else
-        reject(new Error(`the files in ${folder.path} cannot be listed: ${error.message.split("\n", 1)[0]}`));
-    });
-  });
-  const texts = list.split("\0");
-  return texts.flatMap((line, nth) => {
-    const [, size, mode = "", seconds, path] =
-      (nth % 2 === 0 && /^(\d+) (\d+) ([\d.]+) (.+)$/s.exec(line)) || [];
-    if (path === undefined) return [];
-    const link = texts[nth + 1] ?? "";
-    const changedAtMs = Math.floor(Number(seconds) * 1_000);
-    return [
-      {
-        path,
-        size: link === "" ? Number(size) : 0,
-        changedAtMs,
-        link,
-        mode: Number.parseInt(mode, 8) & 0o777,
-      },
-    ];
-  });
 }

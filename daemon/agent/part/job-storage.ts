@@ -26,6 +26,8 @@ export interface WantedInput extends Pick<WantedCode, "folder" | "user" | "onByt
 export interface WantedData extends Wanted {
   readonly name: string;
   readonly content: Code;
+  /** For an environment: the user who must have uploaded it. It is unpacked in the folder `private` of the data sets. */
+  readonly owner?: string;
 }
 
 export interface WrittenFolder {

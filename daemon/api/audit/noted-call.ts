@@ -3,8 +3,8 @@ import type { CallError } from "../call-error.ts";
 import { roleForCall } from "../people/needed-role.ts";
 import type { AuditNote, AuditTrail } from "./audit-trail.ts";
 
-/** Nobody would look for these: the one belongs to a submit, the other changes nothing for people. */
-const minor = new Set(["PutContent", "NoteCheckpoint"]);
+/** Nobody would look for these: an upload belongs to the call that uses it, and a note changes nothing for people. */
+const minor = new Set(["PutContent", "PutTree", "NoteCheckpoint"]);
 const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);
 const subjects = [
   ["jobId", "job"],

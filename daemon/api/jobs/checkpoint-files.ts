@@ -1,7 +1,8 @@
-import { status, type ServerWritableStream } from "@grpc/grpc-js";
-import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
+import { type ClientReadableStream, status, type ServerWritableStream } from "@grpc/grpc-js";
+import type { HeldCheckpointRequest } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
+import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
@@ -40,10 +41,11 @@ export async function listCheckpoint(
   call.end();
 }
 
-/** Streams one file of a checkpoint that `listCheckpoint` has listed. */
-export async function readCheckpointFile(
+/** Passes on the answer of a holder of a checkpoint that `listCheckpoint` has listed. */
+export async function relayFromHolder<Reply>(
   neighbours: Neighbours,
-  call: ServerWritableStream<ReadJobFileRequest__Output, FilePiece>,
+  call: ServerWritableStream<ReadJobFileRequest__Output, Reply>,
+  ask: (peer: PeerClient, request: HeldCheckpointRequest) => ClientReadableStream<NoInfer<Reply>>,
 ): Promise<void> {
   const { jobId, checkpoint, path, offset } = call.request;
   const [tree = "", ...listedHolders] = checkpoint.split(" ", 1 + HOLDERS_MAX);
@@ -59,9 +61,7 @@ export async function readCheckpointFile(
     path,
     offset,
   };
-  const sources = holders.map((node) =>
-    sourceAt<FilePiece>(neighbours.peers, node, (peer) => peer.readHeldCheckpoint(request)),
-  );
+  const sources = holders.map((node) => sourceAt(neighbours.peers, node, (peer) => ask(peer, request)));
   await relayFirst(sources, call);
   call.end();
 }

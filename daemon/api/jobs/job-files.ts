@@ -5,12 +5,14 @@ import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import type { TransferGrant } from "../../../proto/gen/gpumesh/v1/TransferGrant.ts";
 import { jobId as toJobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
+import { peerKey } from "../../mesh/channels.ts";
 import { resultSources } from "../../mesh/preferred.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
 import { refuseRemoved, type LogSource } from "./read-log.ts";
-import { listCheckpoint, readCheckpointFile } from "./checkpoint-files.ts";
+import { listCheckpoint, relayFromHolder } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
 import { relayFirst, sourceAt, type Source } from "./relay-first.ts";
 import { logFileName } from "../../../scheduler/model/job/log-name.ts";
@@ -49,19 +51,40 @@ export async function readJobFile(
   call: ServerWritableStream<ReadJobFileRequest__Output, FilePiece>,
 ): Promise<void> {
   refuseRemoved(job);
-  if (call.request.checkpoint !== "") return readCheckpointFile(neighbours, call);
-  const { jobId, node, path, offset } = call.request;
-  const { number, nodes } = attemptOf(job, call.request);
-  if (!nodes.includes(node)) {
-    const where = `attempt ${number} of job ${jobId} did not run on node ${node}`;
-    throw new CallError(status.NOT_FOUND, `${where}: it ran on ${nodes.join(", ")}`);
-  }
-  const request = { jobId, attempt: number, node, path, offset };
+  if (call.request.checkpoint !== "")
+    return relayFromHolder(neighbours, call, (peer, held) => peer.readHeldCheckpoint(held));
+  const request = resolveAttempt(job, call.request);
   await relayOwnOrCopy(neighbours, job, request, call, {
     own: (peer) => peer.readHeldFile(request),
     copy: (peer) => peer.readKeptFile(request),
   });
   call.end();
+}
+
+/** Has that node let the caller read the files from its transfer process. */
+export async function grantJobFiles(
+  neighbours: Neighbours,
+  job: Job,
+  call: ServerWritableStream<ReadJobFileRequest__Output, TransferGrant>,
+): Promise<void> {
+  refuseRemoved(job);
+  const publicKey = peerKey(call);
+  if (call.request.checkpoint !== "")
+    return relayFromHolder(neighbours, call, (peer, checkpoint) =>
+      peer.grantFiles({ checkpoint, publicKey }),
+    );
+  const { jobId, attempt, node } = resolveAttempt(job, call.request);
+  const ask = (peer: PeerClient) => peer.grantFiles({ jobId, attempt, node, publicKey });
+  await relayOwnOrCopy(neighbours, job, { attempt, node }, call, { own: ask, copy: ask });
+  call.end();
+}
+
+/** The request with the number of its attempt. Throws unless that has run on the node. */
+function resolveAttempt(job: Job, request: ReadJobFileRequest__Output): ReadJobFileRequest__Output {
+  const { number, nodes } = attemptOf(job, request);
+  if (nodes.includes(request.node)) return { ...request, attempt: number };
+  const where = `attempt ${number} of job ${request.jobId} did not run on node ${request.node}`;
+  throw new CallError(status.NOT_FOUND, `${where}: it ran on ${nodes.join(", ")}`);
 }
 
 /** Streams logs of ended attempts from the node that wrote them, or from one that keeps a copy. */

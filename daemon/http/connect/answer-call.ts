@@ -34,8 +34,8 @@ interface Method {
   readonly responseStream?: boolean;
 }
 
-/** Only people can make tokens: a token's rights are those of a person. */
-const notForTokens = new Set(["CreateApiToken"]);
+/** Only people can make tokens: a token's rights are those of a person. A transfer needs a certificate. */
+const notForTokens = new Set(["CreateApiToken", "PutTree", "GrantJobFiles"]);
 
 /**
  * Answers a call of the users' service in JSON, as the Connect protocol describes it (https://connectrpc.com/docs/protocol).

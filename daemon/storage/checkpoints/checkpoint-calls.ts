@@ -3,7 +3,7 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { CallError } from "../../api/call-error.ts";
 import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
-import { peerIdentity } from "../../mesh/channels.ts";
+import { peerKey, peerIdentity } from "../../mesh/channels.ts";
 import { messageOf } from "../bring-code.ts";
 import { isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import type { CaptureRequest } from "./checkpoint-directory.ts";
@@ -29,10 +29,7 @@ export function checkpointPeerCalls({
   | "ReportCheckpoint"
 > {
   return {
-    GrantTransfer: forDaemons(async (call) => {
-      const publicKey = call.getAuthContext().sslPeerCertificate?.pubkey ?? Buffer.alloc(0);
-      return { grant: await transfers.grant(call.request.tree, publicKey) };
-    }),
+    GrantTransfer: forDaemons((call) => transfers.grantBlocks(call.request.tree, peerKey(call))),
     KeepTree: forDaemons(async ({ request: { id, from } }, signal) => {
       await transfers.fetch({ id, from }, { signal }).catch(async (error: unknown) => {
         // After any other failure the blocks stay for the next try.

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { StoredTree } from "../trees/block-store.ts";
-import { BLOCK_BYTES, pathOnDisk } from "../trees/manifest.ts";
+import { BLOCK_BYTES, pathOnDisk } from "../../../transfer/manifest.ts";
 import { TestGang } from "./gang.fixture.ts";
 
 describe("between saves", () => {

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { closeSync, existsSync, mkdirSync, readSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { StoredTree } from "../trees/block-store.ts";
-import { byPath, shownPath, type Entry } from "../trees/manifest.ts";
+import { byPath, shownPath, type Entry } from "../../../transfer/manifest.ts";
 import { scanFolder, signature, type Listing, type Scanned } from "../trees/scan-folder.ts";
 import { openScanned, storeFiles } from "../trees/store-files.ts";
 import { writeTree } from "../trees/write-tree.ts";
@@ -151,7 +151,10 @@ export class CheckpointDirectory {
     const isStored = (old: LiveEntry | undefined): boolean =>
       old?.kind === "file" && (old.size === 0 || old.blocks.length > 0) && old.blocks.every(adopt);
     const toRead = new Set(chosen.entries.filter((one) => one.kind === "file" && !isStored(unchanged(one))));
-    const write = (block: Buffer): string => (onBytes(block.length), tree.write(block));
+    const write = (block: Buffer, digest: string): string => (
+      onBytes(block.length),
+      tree.write(block, digest)
+    );
     const files = storeFiles(this.#ownFolder(), [...toRead], { write, mayChange: isLog });
     const read = new Map(files.map((file) => [file.path, file]));
 

@@ -10,7 +10,7 @@ import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";
 import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
 import type { Steps } from "../steps/steps.ts";
-import { isDamage, isDiskFull, type Transfers } from "../transfer/transfers.ts";
+import { fetchAndUse, isDamage, isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import { GangSnapshots } from "./gang-snapshots.ts";
 import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
 import { SharedDirectories } from "./shared-directory.ts";
@@ -29,6 +29,8 @@ interface CheckpointsOptions extends MeshAccess {
   readonly transfers: Transfers;
   /** For attempts that were placed before format 3, and for their checkpoints. */
   readonly steps: Steps;
+  /** The blocks of such a tree stay, so that its next version needs only those that have changed. */
+  readonly isUnpacked: (tree: string) => boolean;
   readonly ending: AbortSignal;
   readonly log: (line: string) => void;
 }
@@ -88,22 +90,13 @@ export class Checkpoints implements JobCheckpoints {
     { signal, onFetched, onWritten }: RestoreProgress,
   ): Promise<Readiness> {
     const { id, nodes: from } = treeOfStep(step);
-    // A block that this node had may be damaged. It is absent once it was read, so the next turn fetches it.
-    for (let damage = ""; ;) {
-      try {
-        await this.#options.transfers.fetch({ id, from }, { signal, onBytes: onFetched });
-      } catch (error) {
-        signal.throwIfAborted();
-        return this.#refuseRestore(place.entry, error);
-      }
-      try {
-        await this.#watch(place).directory.prepare({ id }, { signal, onBytes: onWritten });
-        return ready;
-      } catch (error) {
-        if (!isDamage(error) || messageOf(error) === damage) throw error;
-        damage = messageOf(error);
-      }
-    }
+    const gang = place.entry.attempt.parts.map(({ node }) => node);
+    const fault = await fetchAndUse(
+      () => this.#options.transfers.fetch({ id, from, gang }, { signal, onBytes: onFetched }),
+      () => this.#watch(place).directory.prepare({ id }, { signal, onBytes: onWritten }),
+    );
+    signal.throwIfAborted();
+    return fault === null ? ready : this.#refuseRestore(place.entry, fault);
   }
 
   /** The job waits for holders that are away. After damage it goes back to an older checkpoint, if it has one. */
@@ -141,7 +134,7 @@ export class Checkpoints implements JobCheckpoints {
       if (!hasSnapshots(entry)) return await steps.finish(entry, hasSucceeded);
       if (entry.kind === "started") await this.#awaitLastSnapshot(place);
       this.#close(attempt);
-      const trees = await transfers.unchangedSince(Infinity);
+      const trees = await transfers.trees();
       await transfers.remove(trees.filter((name) => name.startsWith(`${attempt}.`)));
     } catch (error) {
       this.#close(attempt);
@@ -184,7 +177,7 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   /** The files of a checkpoint that this node holds. */
-  async list(step: SavedStep): ReturnType<Transfers["list"]> {
+  list(step: SavedStep): ReturnType<Transfers["list"]> {
     return this.#options.transfers.list(treeOfStep(step).id);
   }
 
@@ -193,7 +186,7 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   async collectGarbage(now = Date.now()): Promise<void> {
-    await this.release(await this.#options.transfers.unchangedSince(now - UNCOMMITTED_MS_MAX));
+    await this.release(await this.#options.transfers.unusedSince(now - UNCOMMITTED_MS_MAX));
   }
 
   /** Deletes those of these trees that neither an attempt on this node nor the leader needs here. */
@@ -201,6 +194,7 @@ export class Checkpoints implements JobCheckpoints {
     const { peers, leaderName, self: keeper, transfers } = this.#options;
     const isFree = (tree: string): boolean =>
       !this.downloads.needs(tree) &&
+      !this.#options.isUnpacked(tree) &&
       [...this.#watches].every(
         ([attempt, { gang }]) => !tree.startsWith(`${attempt}.`) && !gang?.snapshots.needs(tree),
       );

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { StoredTree } from "../trees/block-store.ts";
-import { pathOnDisk } from "../trees/manifest.ts";
+import { pathOnDisk } from "../../../transfer/manifest.ts";
 import { scanFolder } from "../trees/scan-folder.ts";
 import { CheckpointDirectory } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";

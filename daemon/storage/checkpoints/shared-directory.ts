@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { entryKey } from "../../agent/ledger.ts";
-import { filesBelow } from "../../agent/output/job-files.ts";
+import { findFiles } from "../../agent/output/find-files.ts";
 import type { CheckpointPlace } from "../../agent/part/job-storage.ts";
 import { files } from "../../files/files.ts";
 import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
@@ -51,8 +51,9 @@ export class SharedDirectories {
   async #report({ entry, folder, user }: CheckpointPlace, known: number): Promise<number> {
     if ((await files.look(folder)) === null) return known;
     const { number: attempt, placedAt, from } = entry.attempt;
-    const saved = (await filesBelow({ path: folder }, user)).filter(({ path }) => !isKnownLog(path));
-    const at = saved.reduce((newest, { changedAtMs }) => Math.max(newest, Number(changedAtMs)), 0);
+    let at = 0;
+    for await (const found of findFiles({ path: folder }, user))
+      for (const { path, changedAtMs } of found) if (!isKnownLog(path)) at = Math.max(at, changedAtMs);
     if (at > Math.max(known, placedAt, from?.at ?? 0))
       await reportCheckpoint(this.#mesh, entry, { step: { name: entryKey(entry), at, attempt, parts: [] } });
     return at;

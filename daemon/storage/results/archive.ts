@@ -1,12 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { findArguments } from "../../agent/output/job-files.ts";
+import { findArguments } from "../../agent/output/find-files.ts";
 import type { WrittenFolder } from "../../agent/part/job-storage.ts";
 import { systemPath } from "../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
 import { untar } from "../untar.ts";
+
+/* Daemons before format 3 send and take results as tar archives over gRPC. */
 
 const PACK = `find "$@" -print0 | tar -c --sparse --mode=a-s --format=posix --null --no-recursion -T - -f -`;
 /** Keeps permission bits. With `--ignore-zeros` tar reads until the stream ends, which may be with an error. */
@@ -71,11 +73,6 @@ export async function unpackFolder(
 /** The bytes in the messages of a call. */
 export async function* dataIn(
   messages: AsyncIterable<{ readonly data?: Buffer }>,
-  onBytes?: (bytes: number) => void,
 ): AsyncGenerator<Buffer, void> {
-  for await (const { data } of messages) {
-    if (data === undefined) continue;
-    onBytes?.(data.length);
-    yield data;
-  }
+  for await (const { data } of messages) if (data !== undefined) yield data;
 }

@@ -2,12 +2,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
-import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
-import { packFolder } from "./archive.ts";
+import type { Transfers } from "../transfer/transfers.ts";
 import { bringInput } from "./bring-input.ts";
 
 let root: string;
@@ -23,16 +22,19 @@ afterEach(() => {
   rmSync(root, { recursive: true });
 });
 
-/** The node serves the folder of its name, and ends the call with this status. */
-const serve = (name: string, code = status.OK): Promise<void> =>
-  mesh.start(name, {
-    ReadResults: (call) =>
-      void buffer(packFolder({ name: "code", path: join(root, name) }, undefined)).then((data) =>
-        call.write({ data }, () =>
-          code === status.OK ? call.end() : call.emit("error", { code, details: "broken" }),
-        ),
-      ),
-  });
+const faults = new Map<string, Error | null>();
+
+/** The node has the folder of its name. */
+function serve(name: string, fault: Error | null = null): Promise<void> {
+  faults.set(name, fault);
+  return mesh.start(name, {});
+}
+
+const copy: Transfers["copy"] = async (from, _, { folder }) => {
+  const fault = faults.get(from);
+  if (fault) throw fault;
+  sh(`mkdir -p ${folder}; cp -aT ${from} ${folder}/code`);
+};
 
 function bring(...nodes: readonly string[]) {
   const job = jobId(1);
@@ -44,7 +46,7 @@ function bring(...nodes: readonly string[]) {
     onBytes: () => undefined,
   };
   return bringInput(
-    { self: "n3", directory: mesh.directory, peers: mesh.peers },
+    { directory: mesh.directory, transfers: { copy }, drafts: root },
     wanted,
     new AbortController().signal,
   );
@@ -52,7 +54,7 @@ function bring(...nodes: readonly string[]) {
 
 it("takes the newest version of each file and link, also over newer code", async () => {
   sh(`for name in a b; do for folder in n1 n2 code; do echo $folder >$folder/$name; done; done
-    ln -s a n1/last; ln -s b n2/last; ln -s a n1/best; ln -s b n2/best; chmod 664 n1/a; chmod 4750 n2/b
+    ln -s a n1/last; ln -s b n2/last; ln -s a n1/best; ln -s b n2/best; chmod 664 n1/a; chmod 750 n2/b
     touch -hd 2020-01-01 n1/b n2/a n1/last n2/best; touch -hd 2021-01-01 n1/a n2/b n2/last n1/best`);
   await Promise.all([serve("n1"), serve("n2")]);
   expect(await bring("n1", "n2")).toEqual({ kind: "prepared" });
@@ -71,9 +73,9 @@ it("writes through no link of the working directory", async () => {
   expect(sh("ls elsewhere")).toBe("");
 });
 
-it("keeps nothing of a stream that broke off, and waits until another holder answers", async () => {
+it("waits after an interruption until another holder answers", async () => {
   sh("touch n1/half n2/whole");
-  await serve("n1", status.UNAVAILABLE);
+  await serve("n1", new Interrupted("broken"));
   expect(await bring("n1")).toMatchObject({ kind: "refused", outage: "code" });
   await serve("n2");
   expect(await bring("n1")).toEqual({ kind: "prepared" });

@@ -1,21 +1,33 @@
+import { hash } from "node:crypto";
+import { chown, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { ResultPart } from "../../../scheduler/model/job/results.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
 import type { WantedInput } from "../../agent/part/job-storage.ts";
 import { runScript } from "../../agent/part/steps/run-script.ts";
 import { ready, readyUnless, type Readiness } from "../../agent/part/steps/step.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
-import type { PeerLine } from "../../mesh/peers.ts";
+import { runAs } from "../../executor/run-as.ts";
+import type { Directory } from "../../mesh/directory.ts";
 import { resultSources } from "../../mesh/preferred.ts";
 import { messageOf } from "../bring-code.ts";
-import { dataIn, unpackFolder } from "./archive.ts";
-import type { Mesh } from "./send-results.ts";
+import { removeFolder } from "../remove-folder.ts";
+import type { Transfers } from "../transfer/transfers.ts";
+
+interface Mesh {
+  readonly directory: Directory;
+  readonly transfers: Pick<Transfers, "copy">;
+  /** A folder that all users can pass through, and whose old entries are removed. */
+  readonly drafts: string;
+}
 
 // $1 is the staging folder: one node's files arrive in `part`, and are merged into `all`. $2 is the working directory.
 // With these options cp makes hard links, and writes through no symbolic link.
 const OVERLAY = "cp -RPlT --remove-destination";
 const BEGIN = `rm -rf "$1" && mkdir -m 700 "$1" && mkdir "$1/all"`;
-const BEGIN_PART = `rm -rf "$1/part" && mkdir "$1/part"`;
+/** The daemon writes nothing inside a user's folder, so the user takes the download from $3. */
+const TAKE_PART = `rm -rf "$1/part" && mv -T "$3/code" "$1/part"`;
 /** The newest version wins: after a restore, each node also has old versions of the files that other nodes rewrite. */
 const MERGE_PART = `${OVERLAY} --update "$1/part" "$1/all"`;
 const HAS_FILES = `[ -n "$(ls -A "$1/all")" ]`;
@@ -29,19 +41,24 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
     user,
   } = wanted;
   const staging = `${folder}.staging`;
-  const run = async (script: string): Promise<void> => {
-    const fault = await runScript(script, [staging, folder], user, signal);
+  const run = async (script: string, draft = ""): Promise<void> => {
+    const fault = await runScript(script, [staging, folder, draft], user, signal);
     if (fault !== null) throw new Error(fault);
   };
   if (parts.length === 0) return gone(job, "they were removed");
   try {
     await run(BEGIN);
     for (const part of parts) {
-      const fetched = await fromAnyHolder(mesh, part, async (line) => {
-        await run(BEGIN_PART);
-        await download(line, part, { ...wanted, folder: join(staging, "part") }, signal);
-      });
-      if (fetched.kind === "refused") return fetched;
+      const draft = join(mesh.drafts, `${hash("sha256", `${folder} ${job} ${part.node}`)}.input`);
+      try {
+        const fetched = await fromAnyHolder(mesh, part, (source) =>
+          download(mesh, source, part, { ...wanted, folder: draft }, signal),
+        );
+        if (fetched.kind === "refused") return fetched;
+        await run(TAKE_PART, draft);
+      } finally {
+        await removeFolder(draft);
+      }
       await run(MERGE_PART);
     }
     if ((await runScript(HAS_FILES, [staging], user)) !== null)
@@ -61,20 +78,18 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
 
 /** Tries the nodes in turn. The job waits for a holder that is only unreachable, and fails if none is left. */
 async function fromAnyHolder(
-  { directory, peers }: Mesh,
+  { directory }: Mesh,
   part: ResultPart,
-  fetch: (line: PeerLine | null) => Promise<void>,
+  fetch: (source: string) => Promise<void>,
 ): Promise<Readiness> {
   const away: string[] = [];
   let fault = `no node has the files that it wrote on ${part.node}`;
   for (const source of resultSources(directory, part)) {
     try {
-      await fetch(peers.line(source));
+      await fetch(source);
       return ready;
     } catch (error) {
-      // An error without a status is this node's own, such as a full disk.
-      if (!(error instanceof Error && "details" in error)) throw error;
-      const { code, details } = callErrorOf(error);
+      const { code, details } = blameSource(error);
       if (code === status.FAILED_PRECONDITION) fault = `${source} cannot read them: ${details}`;
       else if (code !== status.NOT_FOUND && part.holders.some((name) => name === source)) away.push(source);
     }
@@ -84,17 +99,35 @@ async function fromAnyHolder(
   return { kind: "refused", outage: "code", reason: `${cause}; bring ${away[0]} back, or ${cure(part.job)}` };
 }
 
-/** Moves the bytes: one node's working directory, from a holder into an empty folder. */
+/** Throws an error that is this node's own, such as a full disk. */
+function blameSource(error: unknown): CallError {
+  if (error instanceof Interrupted) return new CallError(status.UNAVAILABLE, error.message);
+  if (!(error instanceof Error)) throw error;
+  if (error.name === "UnreadableResults") return new CallError(status.FAILED_PRECONDITION, error.message);
+  if ("details" in error) return callErrorOf(error);
+  throw error;
+}
+
+/** Copies one node's working directory to `FOLDER/code`, and then hands the folder to the user. */
 async function download(
-  line: PeerLine | null,
+  { transfers, drafts }: Mesh,
+  source: string,
   { job: jobId, attempt, node }: ResultPart,
-  { folder, user, onBytes }: WantedInput,
+  { folder, user: name, onBytes }: WantedInput,
   signal: AbortSignal,
 ): Promise<void> {
-  if (line === null) throw new CallError(status.UNAVAILABLE, "its address is not known");
-  // Cancelling emits an error, perhaps while nothing reads the call.
-  const call = line.peer.readResults({ jobId, attempt, node, name: "code" }).on("error", () => undefined);
-  await unpackFolder(dataIn(call, onBytes), folder, user, signal).finally(() => call.cancel());
+  const as = runAs(name);
+  const user = as.kind === "user" ? as.user : null;
+  await mkdir(drafts, { recursive: true, mode: 0o711 });
+  // An earlier daemon has handed it over already.
+  if (user !== null && (await stat(folder).catch(() => null))?.uid === user.uid) await removeFolder(folder);
+  await transfers.copy(
+    source,
+    { jobId, attempt, node },
+    { names: ["code"], folder, user },
+    { signal, onBytes },
+  );
+  if (user !== null) await chown(folder, user.uid, user.gid);
 }
 
 function gone(job: number, why: string): Readiness {

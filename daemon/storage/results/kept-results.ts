@@ -1,18 +1,22 @@
 import { constants, existsSync, lstatSync } from "node:fs";
-import { chown, mkdir, mkdtemp, readdir, rename, rm, statfs } from "node:fs/promises";
+import { chown, mkdir, mkdtemp, readdir, rename, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
+import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
-import { filesBelow } from "../../agent/output/job-files.ts";
+import { findFiles } from "../../agent/output/find-files.ts";
 import { openOutput, type CommandLog } from "../../agent/output/output-file.ts";
-import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
 import { resultsKey } from "../../mesh/preferred.ts";
+import { removeFolder } from "../remove-folder.ts";
+import type { Copy } from "../transfer/copy-results.ts";
+import type { Results } from "../transfer/serve-results.ts";
+import { isDiskFull } from "../transfer/transfers.ts";
 import { dataIn, unpackFolder } from "./archive.ts";
 
 const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
@@ -29,52 +33,74 @@ export interface PartOfJob {
 /** Copies of what jobs have written on other nodes. */
 export class KeptResults {
   readonly #folder: string;
+  readonly #drafts = new Set<string>();
 
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  /** Takes one folder. An interrupted call leaves nothing under its name. */
+  /** Has `copy` bring these folders. After an interruption, the next call finds the files that have come. */
+  async fetch(
+    { names, freeBytesMin, ...part }: FetchResultsRequest__Output,
+    copy: (wanted: Copy) => Promise<void>,
+  ): Promise<void> {
+    const missing = names.filter((name) => !existsSync(this.#placeOf({ ...part, name })));
+    if (missing.length === 0) return;
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const { bavail, bsize } = await statfs(this.#folder);
+    if (bavail * bsize < freeBytesMin)
+      throw new CallError(
+        status.RESOURCE_EXHAUSTED,
+        "the node that should take them has too little free disk space",
+      );
+    const draft = join(this.#folder, `${part.jobId}.new-${part.attempt}.${part.node}`);
+    if (this.#drafts.has(draft)) throw new CallError(status.UNAVAILABLE, "it is fetching them already");
+    this.#drafts.add(draft);
+    try {
+      await copy({ names: missing, folder: draft, user: keeper() });
+      for (const name of missing) await publish(join(draft, name), this.#placeOf({ ...part, name }));
+      await removeFolder(draft);
+    } catch (error) {
+      if (isDiskFull(error)) await removeFolder(draft);
+      throw error;
+    } finally {
+      this.#drafts.delete(draft);
+    }
+  }
+
+  /** Takes one folder from a daemon before format 3. An interrupted call leaves nothing under its name. */
   async take(messages: AsyncIterable<KeepResultsInput__Output>, signal: AbortSignal): Promise<void> {
     const input = messages[Symbol.asyncIterator]();
     const { value: first } = (await input.next()) as IteratorResult<KeepResultsInput__Output, undefined>;
     if (!first?.folder) throw new Error("the first message names no folder");
     const place = this.#placeOf(first.folder);
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    const { bavail, bsize } = await statfs(this.#folder);
-    if (bavail * bsize < first.folder.freeBytesMin)
-      throw new CallError(
-        status.RESOURCE_EXHAUSTED,
-        "the node that should take them has too little free disk space",
-      );
     const draft = await mkdtemp(join(this.#folder, `${first.folder.jobId}.new-`));
     try {
       const user = keeper();
       if (user !== null) await chown(draft, user.uid, user.gid);
       await unpackFolder(dataIn({ [Symbol.asyncIterator]: () => input }), draft, user?.name, signal);
-      await mkdir(dirname(place), { recursive: true, mode: 0o700 });
-      // Results never change, and another node may be reading the copy that is here.
-      if (!existsSync(place)) await rename(draft, place);
+      await publish(draft, place);
     } finally {
-      await rm(draft, { recursive: true, force: true });
+      await removeFolder(draft);
     }
   }
 
   /** The copied folders of this part, and the user who reads them; null if there are none. */
-  async written(part: PartOfJob): Promise<Pick<MadeResults, "folders" | "user"> | null> {
+  async written(part: PartOfJob): Promise<Results | null> {
     const root = this.#folderOf(part);
     const outputs = await readdir(join(root, "outputs")).catch(() => []);
     const names = [...(await readdir(root).catch(() => [])), ...outputs.map((id) => `outputs/${id}`)];
     const folders = names
       .filter((name) => FOLDER_NAME.test(name))
       .map((name) => ({ name, path: join(root, name) }));
-    return folders.length === 0 ? null : { folders, user: keeper()?.name };
+    return folders.length === 0 ? null : { folders, user: keeper()?.name, isCopy: true };
   }
 
   /** Null if nothing of this part is kept here. */
-  async list(part: PartOfJob): Promise<readonly JobFile[] | null> {
+  async list(part: PartOfJob): Promise<AsyncIterable<JobFile[]> | null> {
     const folder = this.#folderOf(part);
-    return (await files.look(folder)) === null ? null : filesBelow({ path: folder }, undefined);
+    return (await files.look(folder)) === null ? null : findFiles({ path: folder }, undefined);
   }
 
   /** One stream of a command, by the name of its file; null if the part's logs are not kept here. */
@@ -117,8 +143,7 @@ export class KeptResults {
 
   async remove(jobs: ReadonlySet<number>): Promise<void> {
     for (const name of await readdir(this.#folder).catch(() => []))
-      if (jobs.has(Number.parseInt(name, 10)))
-        await rm(join(this.#folder, name), { recursive: true, force: true });
+      if (jobs.has(Number.parseInt(name, 10))) await removeFolder(join(this.#folder, name));
   }
 
   #placeOf({ name, ...part }: ResultsFolder__Output): string {
@@ -132,6 +157,12 @@ export class KeptResults {
       throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(node)} is not the name of a node`);
     return join(this.#folder, resultsKey(jobId, attempt, node));
   }
+}
+
+async function publish(draft: string, place: string): Promise<void> {
+  await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+  // Results never change, and another node may be reading the copy that is here.
+  if (!existsSync(place)) await rename(draft, place);
 }
 
 /** The user who owns the copies: as root, nobody could tell a job's programs and devices from the node's own. */

@@ -3,14 +3,14 @@ import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { savedStep, type SavedStep } from "../../../scheduler/model/job/saved-step.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
-import { inMessages } from "../../agent/output/job-files.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
-import { roomIn } from "../../api/jobs/read-log.ts";
-import { peerIdentity } from "../../mesh/channels.ts";
+import { abortedBy, roomIn } from "../../api/jobs/read-log.ts";
+import { files as fileSystems } from "../../files/files.ts";
+import { peerKey, peerIdentity } from "../../mesh/channels.ts";
 import type { Checkpoints } from "../checkpoints/checkpoints.ts";
-import { packFolder } from "./archive.ts";
+import type { Transfers } from "../transfer/transfers.ts";
 import type { KeptResults, PartOfJob } from "./kept-results.ts";
 import { sendPart, spaceNeeded } from "./send-results.ts";
 
@@ -26,9 +26,9 @@ export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall
     },
     ListKeptFiles: (call) =>
       stream(call, async function* () {
-        const files = await results.list(call.request);
-        if (files === null) throw noCopy();
-        yield* inMessages(files);
+        const pages = await results.list(call.request);
+        if (pages === null) throw noCopy();
+        for await (const files of pages) yield { files };
       }),
     ReadKeptFile: (call) =>
       stream(call, () => results.read(call.request, call.request.path, call.request.offset)),
@@ -39,12 +39,13 @@ interface HolderOptions {
   readonly self: string;
   readonly context: ApiContext;
   readonly checkpoints: Checkpoints;
+  readonly transfers: Transfers;
   readonly jobFiles: JobFilesService;
   readonly contents: { readonly results: KeptResults };
 }
 
 /** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
-export function holderCalls({ self, context, jobFiles, contents, checkpoints }: HolderOptions) {
+export function holderCalls({ self, context, jobFiles, contents, checkpoints, transfers }: HolderOptions) {
   const held = async (part: PartOfJob) => {
     const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
     const written = own ?? (await contents.results.written(part));
@@ -63,7 +64,7 @@ export function holderCalls({ self, context, jobFiles, contents, checkpoints }: 
   return {
     ListHeldCheckpoint: (call) =>
       stream(call, async function* () {
-        yield* inMessages(await checkpoints.list(pin(call.request)));
+        for await (const files of checkpoints.list(pin(call.request))) yield { files };
       }),
     ReadHeldCheckpoint: (call) =>
       stream(call, async function* () {
@@ -75,12 +76,30 @@ export function holderCalls({ self, context, jobFiles, contents, checkpoints }: 
       }),
     LocateFiles: (call, callback) =>
       answer(call, callback, () => locateOnLeader(context, call.request.jobId)),
-    ReadResults: (call) =>
+    GrantFiles: (call) =>
       stream(call, async function* () {
-        const { folders, user } = await held(call.request);
-        const folder = folders.find(({ name }) => name === call.request.name);
-        if (folder === undefined) throw noCopy();
-        for await (const data of packFolder(folder, user)) yield { data };
+        const { checkpoint, names, publicKey } = call.request;
+        const key = publicKey.length > 0 ? publicKey : peerKey(call);
+        if (checkpoint !== null) {
+          const step = pin(checkpoint);
+          const { jobId, tree } = checkpoint;
+          yield await transfers.grantTreeFiles(tree, key, () => checkpoints.downloads.pin(jobId, tree, step));
+          return;
+        }
+        const written = await held(call.request);
+        const folders = written.folders.filter(({ name }) => names.length === 0 || names.includes(name));
+        if (folders.length < names.length) throw noCopy();
+        // Throws for a file system that hangs, which would hold up the transfer process.
+        for (const { path } of folders) await fileSystems.look(path);
+        yield await transfers.grantResults({ ...written, folders }, key);
+      }),
+    FetchResults: (call) =>
+      stream(call, async function* () {
+        const { request } = call;
+        const progress = { signal: abortedBy(call), onBytes: (bytes: number) => void call.write({ bytes }) };
+        const from = peerIdentity(call)?.name ?? "";
+        await contents.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
+        yield { bytes: 0 };
       }),
     CopyResults: (call, callback) =>
       answer(call, callback, async () => {
@@ -128,5 +147,8 @@ function noCopy(): CallError {
 
 function failed(error: unknown): CallError {
   if (error instanceof CallError || !(error instanceof Error)) return callErrorOf(error);
-  return new CallError(status.FAILED_PRECONDITION, error.message);
+  return new CallError(
+    error.name === "UnreadableResults" ? status.DATA_LOSS : status.FAILED_PRECONDITION,
+    error.message,
+  );
 }

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { callErrorOf } from "../../api/call-error.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
@@ -44,10 +45,10 @@ function send(names: readonly string[], user?: string): Promise<string | null> {
   return sendResults({ self: "n1", directory: mesh.directory, peers: mesh.peers }, made);
 }
 
-it("copies the usage log, which only jobs of more than 10 s have", async () => {
+it("sends a daemon before format 3 archives, without the usage log", async () => {
   expect(await send(["usage", "work"])).toBeNull();
   const copies = await kept.list({ jobId: 1, attempt: 1, node: "n1" });
-  expect(new Set(copies?.map(({ path }) => path))).toEqual(new Set(["usage/file", "work/file"]));
+  expect(await Readable.from(copies ?? []).toArray()).toMatchObject([[{ path: "work/file" }]]);
 });
 
 it("does not retry a refusal that cannot pass", async () => {

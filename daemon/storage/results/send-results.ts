@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { status } from "@grpc/grpc-js";
+import { type ServiceError, status } from "@grpc/grpc-js";
 import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
+import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/TransferProgress.ts";
+import { findFiles } from "../../agent/output/find-files.ts";
 import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import type { Directory } from "../../mesh/directory.ts";
@@ -9,17 +11,16 @@ import type { Peers, PeerLine } from "../../mesh/peers.ts";
 import { preferred, resultsKey } from "../../mesh/preferred.ts";
 import { messageOf } from "../bring-code.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
-import { filesBelow } from "../../agent/output/job-files.ts";
 
 const IDLE_MS_MAX = 60_000;
-/** For so long nodes are asked again, for example while all are restarted. */
+/** For so long nodes are asked again after the last progress, for example while all are restarted. */
 const TRY_MS_MAX = 600_000;
 const TRY_EVERY_MS = 5_000;
 const FAULTS_NAMED_MAX = 3;
 /** Copies that no job has asked for leave this much of a disk free. */
 const DISK_RESERVE_BYTES = 2e9;
 
-export interface Mesh {
+interface Mesh {
   readonly self: string;
   readonly directory: Directory;
   readonly peers: Peers;
@@ -33,7 +34,18 @@ export async function sendResults(
   { self, directory, peers }: Mesh,
   made: MadeResults,
 ): Promise<string | null> {
-  const until = performance.now() + TRY_MS_MAX;
+  let until = performance.now() + TRY_MS_MAX;
+  let furthest = 0;
+  /** A full node starts again each time, so only a try that gets further than all before it is progress. */
+  const send = (name: string): Promise<void> => {
+    let sent = 0;
+    const onBytes = (bytes: number): void => {
+      sent += bytes;
+      if (sent > furthest) [furthest, until] = [sent, performance.now() + TRY_MS_MAX];
+      made.onBytes(bytes);
+    };
+    return sendPart(peers.line(name), self, { ...made, onBytes });
+  };
   const holders = new Set([self]);
   const refusing = new Set<string>();
   const faults = new Map<string, string>();
@@ -42,7 +54,7 @@ export async function sendResults(
     const isCandidate = (name: string): boolean => !holders.has(name) && !refusing.has(name);
     for (const name of preferred(names.filter(isCandidate), resultsKey(made.job, made.attempt, self))) {
       try {
-        await sendPart(peers.line(name), self, made);
+        await send(name);
         faults.delete(name);
         if (holders.add(name).size >= made.keep) return null;
       } catch (error) {
@@ -69,19 +81,17 @@ export async function sendPart(
   freeBytesMin = 0,
 ): Promise<void> {
   if (line === null) throw new Error("its address is not known");
-  for (const folder of folders) {
-    const { name } = folder;
-    try {
-      await sendArchive(
-        line,
-        { jobId, attempt, node, name, freeBytesMin },
-        packFolder(folder, user),
-        onBytes,
-      );
-    } catch (error) {
-      // Daemons before format 3 refuse the usage log, and no job should fail for it.
-      if (name !== "usage") throw error;
-    }
+  const part = { jobId, attempt, node };
+  try {
+    const call = line.peer.fetchResults({ ...part, names: folders.map(({ name }) => name), freeBytesMin });
+    for await (const { bytes } of call as AsyncIterable<TransferProgress__Output>) onBytes(bytes);
+  } catch (error) {
+    const { code, details } = error as ServiceError;
+    if (code === status.DATA_LOSS) throw new UnreadableResults(details);
+    if (code !== status.UNIMPLEMENTED) throw new CallError(code, details);
+    // A daemon before format 3, which would refuse the usage log.
+    for (const folder of folders.filter(({ name }) => name !== "usage"))
+      await sendArchive(line, { ...part, name: folder.name }, packFolder(folder, user), onBytes);
   }
 }
 
@@ -92,7 +102,7 @@ export async function spaceNeeded(
 ): Promise<number> {
   let bytes = 0;
   for (const folder of folders.filter(({ name }) => name !== "logs"))
-    for (const { size } of await filesBelow(folder, user)) bytes += Number(size);
+    for await (const files of findFiles(folder, user)) for (const { size } of files) bytes += size;
   if (bytes <= bytesMax) return bytes + DISK_RESERVE_BYTES;
   const sizes = `they had ${Math.ceil(bytes / 1e8) / 10} GB, and at most ${bytesMax / 1e9} GB are moved`;
   throw new CallError(

@@ -1,12 +1,20 @@
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import type { Socket } from "node:net";
-import { createServer, type SecureContextOptions, type TLSSocket } from "node:tls";
+import { createServer, type SecureContextOptions } from "node:tls";
+import { storedPath } from "../../../transfer/manifest.ts";
+import { STALL_MS_MAX, TransferStream, type Grant } from "../../../transfer/stream.ts";
+import { Throttle, type Throttles } from "../../../transfer/throttle.ts";
 import { StoredTree } from "../trees/block-store.ts";
-import { BLOCK_BYTES, shownPath, type Entry } from "../trees/manifest.ts";
-import type { CallContext } from "../worker-calls.ts";
-import { BlockStream, sendBlocks, STALL_MS_MAX, type BlockSource } from "./block-stream.ts";
+import { TreeFiles } from "../trees/tree-files.ts";
+import { unpackTree, type Unpack } from "../trees/unpack-tree.ts";
+import { shareThread, type CallContext } from "../worker-calls.ts";
+import { copyResults, type Copy } from "./copy-results.ts";
 import { fetchTree, type Fetch } from "./fetch-tree.ts";
+import { Grants, type Offer, type Service } from "./grants.ts";
+import { serveResults, type Results } from "./serve-results.ts";
+import { serveBlocks, Upload } from "./tree-services.ts";
+
+const PIECE_BYTES = 262_144;
 
 /** A tree in this node's block store. */
 interface TreeName {
@@ -14,101 +22,113 @@ interface TreeName {
   readonly name: string;
 }
 
-/** Each is valid once, for a short time, and for the holder of one key. */
-const grants = new Map<string, TreeName & { readonly publicKey: Uint8Array }>();
-const accepted = new Map<string, Socket>();
-/** The tree that users have read last. They mostly read all of its files. */
-let listed: { readonly name: string; readonly entries: ReadonlyMap<string, Entry> } | null = null;
+/** Comes with each call that opens a stream, so that a new process needs no other call first. */
+export interface Network {
+  readonly credentials: SecureContextOptions;
+  /** For all streams together, in each direction; undefined for no cap. */
+  readonly bytesPerSecond: number | undefined;
+}
 
-/** The calls of the transfer process. */
+const grants = new Grants();
+const accepted = new Map<string, Socket>();
+const arriving = new Set<TreeName>();
+let throttles: Throttles | undefined;
+/** The tree that users have read last. They mostly read all of its files. */
+let lastRead: TreeFiles | undefined;
+
+/** The calls of the transfer process. An offer returns when its stream is over. */
 export const calls = {
-  grant: (granted: TreeName & { readonly publicKey: Uint8Array }): string => {
-    const grant = randomBytes(16).toString("hex");
-    grants.set(grant, granted);
-    setTimeout(() => grants.delete(grant), STALL_MS_MAX);
-    return grant;
+  /** Returns once the calls before it have begun. */
+  ping: (): void => undefined,
+
+  offerBlocks: ({ store, name, ...offer }: TreeName & Offer, context: CallContext) => {
+    const isArriving = (): boolean => arriving.values().some((tree) => tree.name === name);
+    return grants.offer(offer, serveBlocks(new StoredTree(store, name), isArriving), context);
+  },
+
+  offerTreeFiles: (input: TreeName & Offer, context: CallContext) => {
+    const files = openFiles(input);
+    const service: Service = (request) =>
+      request.verb === "read" ? files.read(request.path, request.offset, request.length).data : undefined;
+    return grants.offer(input, service, context);
+  },
+
+  offerResults: async (input: Results & Offer, context: CallContext) => {
+    await using service = serveResults(input);
+    await grants.offer(input, service, context);
+  },
+
+  offerUpload: async (
+    input: TreeName & Offer & { readonly owner: string | undefined },
+    context: CallContext,
+  ) => {
+    const upload = new Upload(input.store, input.name);
+    await grants.offer(input, upload.service, context);
+    return upload.complete(input.owner);
   },
 
   /** Takes a connection. `serve` follows once the daemon has closed its duplicate, which would take bytes away. */
   accept: (_: null, { socket }: CallContext): string => {
     const connection = randomBytes(16).toString("hex");
-    if (socket !== undefined)
-      accepted.set(
-        connection,
-        socket.on("error", () => undefined),
-      );
+    socket?.on("error", () => undefined);
+    if (socket !== undefined) accepted.set(connection, socket);
     return connection;
   },
 
   /** @param hello the bytes that the daemon has read */
-  serve: async (input: {
-    readonly connection: string;
-    readonly hello: Buffer;
-    readonly credentials: SecureContextOptions;
-  }): Promise<void> => {
+  serve: (input: Network & { readonly connection: string; readonly hello: Buffer }): void => {
     const raw = accepted.get(input.connection);
     accepted.delete(input.connection);
     if (raw === undefined || raw.destroyed) return;
     const server = createServer({ ...input.credentials, requestCert: true, handshakeTimeout: STALL_MS_MAX });
     server.on("tlsClientError", (_, socket) => socket.destroy());
-    server.on("secureConnection", (socket) => {
-      socket.on("error", () => undefined).setTimeout(STALL_MS_MAX, () => socket.destroy());
-      sendBlocks(socket, (grant) => redeem(grant, socket)).catch(() => socket.destroy());
-    });
+    server.on("secureConnection", (socket) => grants.serve(socket, shareThrottles(input)));
     raw.pause().unshift(input.hello);
     server.emit("connection", raw);
-    await once(raw, "close");
   },
 
   fetch: async (
-    input: TreeName &
-      Fetch & { readonly sources: readonly BlockSource[]; readonly credentials: SecureContextOptions },
+    input: TreeName & Fetch & Network & { readonly sources: readonly Grant[] },
     { signal, onBytes }: CallContext,
   ): Promise<void> => {
-    const streams = input.sources.map((source) => new BlockStream(source, input.credentials));
-    const close = (): void => streams.forEach((stream) => stream.close("the transfer was cancelled"));
-    signal.addEventListener("abort", close);
-    await fetchTree(new StoredTree(input.store, input.name).create(), input, streams, onBytes).finally(close);
+    const tree = new StoredTree(input.store, input.name).create();
+    const streams = input.sources.map((source) => dial(source, input, signal));
+    arriving.add(input);
+    await fetchTree(tree, input, streams, onBytes).finally(() => {
+      arriving.delete(input);
+      for (const stream of streams) stream.close();
+    });
   },
 
-  remove: ({ store, name }: TreeName): void => new StoredTree(store, name).remove(),
-
-  /** The files and links of a tree that is named by its id. */
-  list: (tree: TreeName) =>
-    [...entriesByPath(tree)].flatMap(([path, entry]) => {
-      if (entry.kind === "folder") return [];
-      return entry.kind === "link"
-        ? { path, size: 0, changedAtMs: 0, link: shownPath(entry.target), mode: 0 }
-        : { path, size: entry.size, changedAtMs: Math.floor(entry.mtimeMs), link: "", mode: entry.mode };
-    }),
-
-  /** Bytes of one of these files, up to the end of a block; none at the end of the file. */
-  read: (input: TreeName & { readonly path: string; readonly offset: number }) => {
-    const entry = entriesByPath(input).get(input.path);
-    if (entry?.kind !== "file") throw new Error(`there is no file ${input.path}`);
-    const { size, blocks, offset = 0 } = entry;
-    const digest = blocks[Math.floor(input.offset / BLOCK_BYTES)];
-    if (digest === undefined || input.offset >= size) return { size, data: Buffer.alloc(0) };
-    const start = offset + (input.offset % BLOCK_BYTES);
-    const block = new StoredTree(input.store, input.name).read(digest);
-    return { size, data: block.subarray(start, start + size - input.offset) };
+  copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {
+    const stream = dial(input.source, input, signal);
+    return copyResults(stream, input, onBytes).finally(() => stream.close());
   },
+
+  /** Blocks its process. */
+  unpack: (input: Unpack & { readonly store: string }, { onBytes }: CallContext) =>
+    unpackTree(input.store, input, onBytes),
+
+  remove: async ({ store, name }: TreeName): Promise<void> => {
+    const steps = new StoredTree(store, name).removeInSteps();
+    while (!steps.next().done) await shareThread();
+  },
+
+  list: (input: TreeName & { readonly page: number }) => openFiles(input).list(input.page),
+
+  read: (input: TreeName & { readonly path: string; readonly offset: number }) =>
+    openFiles(input).read(storedPath(input.path), input.offset, PIECE_BYTES),
 };
 
-function redeem(grant: string, socket: TLSSocket): StoredTree | null {
-  const granted = grants.get(grant);
-  if (granted === undefined || socket.getPeerCertificate().pubkey?.equals(granted.publicKey) !== true)
-    return null;
-  grants.delete(grant);
-  return new StoredTree(granted.store, granted.name);
+function dial(source: Grant, network: Network, signal: AbortSignal): TransferStream {
+  return new TransferStream(source, { ...network, signal, throttles: shareThrottles(network) });
 }
 
-/** Of several versions of a path, the first counts. */
-function entriesByPath({ store, name }: TreeName): ReadonlyMap<string, Entry> {
-  if (listed?.name === name) return listed.entries;
-  const entries = new Map<string, Entry>();
-  for (const entry of new StoredTree(store, name).entries(name))
-    if (!entries.has(shownPath(entry.path))) entries.set(shownPath(entry.path), entry);
-  listed = { name, entries };
-  return entries;
+function shareThrottles({ bytesPerSecond }: Network): Throttles | undefined {
+  if (bytesPerSecond === undefined) return undefined;
+  return (throttles ??= { sending: new Throttle(bytesPerSecond), receiving: new Throttle(bytesPerSecond) });
+}
+
+function openFiles({ store, name }: TreeName): TreeFiles {
+  return lastRead?.id === name ? lastRead : (lastRead = new TreeFiles(store, name));
 }

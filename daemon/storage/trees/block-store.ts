@@ -1,22 +1,28 @@
-import { hash } from "node:crypto";
+import { randomBytes, randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
+import { takeBuffer } from "../../../transfer/buffers.ts";
+import { readStart, readStartSync, writeAt, writeAtSync } from "../../../transfer/direct-io.ts";
 import { hasCode } from "../../executor/processes/processes.ts";
-import { BLOCK_BYTES, decodeManifest, encodeManifest, type Entry } from "./manifest.ts";
+import {
+  digestBlock,
+  type Root,
+  BLOCK_BYTES,
+  decodeManifest,
+  encodeManifest,
+  type Entry,
+} from "../../../transfer/manifest.ts";
 import { withDaemonRights } from "./rights.ts";
 
 /** The store leaves this much of its disk, or a twentieth of a small one, to jobs and the daemon. */
 const FREE_BYTES_MIN = 1024 ** 3;
 const SYNCS_AT_ONCE = 8;
+const DRAFT = "draft.";
 const ROOT_FILE = "root";
 
 export class DamagedBlock extends Error {
   override readonly name = "DamagedBlock";
-}
-
-export function digestBlock(data: Uint8Array): string {
-  return hash("sha256", data);
 }
 
 /**
@@ -51,6 +57,10 @@ export class StoredTree {
     return withDaemonRights(() => (fs.existsSync(path) ? fs.readFileSync(path, "latin1") || null : null));
   }
 
+  has(digest: string): boolean {
+    return hasBytes(this.#path(digest));
+  }
+
   /** Adds a block that this node already has. False if it has none with this digest. */
   adopt(digest: string): boolean {
     const own = this.#path(digest);
@@ -67,34 +77,34 @@ export class StoredTree {
   write(data: Uint8Array, digest = digestBlock(data)): string {
     withDaemonRights(() => {
       if (this.adopt(digest)) return;
-      const { bavail, blocks, bsize } = fs.statfsSync(this.#folder);
-      if (bavail * bsize - data.length < Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20))
-        throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
-      const draft = join(this.#folder, `draft.${process.pid}`);
-      fs.writeFileSync(draft, data, { mode: 0o600 });
-      fs.renameSync(draft, this.#path(digest));
-      fs.rmSync(join(this.#pool, digest), { force: true });
-      tryLink(this.#path(digest), join(this.#pool, digest));
+      const draft = this.#draft(data.length);
+      writeAtSync(draft, data, 0);
+      this.#publish(draft, digest);
     });
     return digest;
   }
 
-  /** A block as the disk has it, in the buffer; no bytes if it is absent. */
-  readUnchecked(digest: string, buffer: Buffer): Buffer {
-    return withDaemonRights(() => {
-      if (!hasBytes(this.#path(digest))) return buffer.subarray(0, 0);
-      const file = fs.openSync(this.#path(digest), "r");
-      try {
-        return buffer.subarray(0, fs.readSync(file, buffer));
-      } finally {
-        fs.closeSync(file);
-      }
-    });
+  /** Adds a block while the thread goes on. */
+  async receive(data: Uint8Array, digest: string): Promise<void> {
+    const draft = this.#draft(data.length);
+    await writeAt(draft, data, 0);
+    this.#publish(draft, digest);
+  }
+
+  /** A block as the disk has it, in a buffer from `takeBuffer`; no bytes if it is absent. */
+  async readUnchecked(digest: string): Promise<Buffer> {
+    const path = this.#path(digest);
+    const buffer = takeBuffer(storedBytes(path));
+    return buffer.length === 0 ? buffer : readStart(path, buffer);
   }
 
   /** @throws DamagedBlock if it is absent or has another digest; it is absent afterwards */
-  read(digest: string, buffer: Buffer = Buffer.allocUnsafe(BLOCK_BYTES)): Buffer {
-    const data = this.readUnchecked(digest, buffer);
+  read(digest: string, buffer?: Buffer): Buffer {
+    const data = withDaemonRights(() => {
+      const bytes = storedBytes(this.#path(digest));
+      if (bytes === 0) return Buffer.alloc(0);
+      return readStartSync(this.#path(digest), buffer?.subarray(0, bytes) ?? takeBuffer(bytes));
+    });
     if (digestBlock(data) === digest) return data;
     if (data.length > 0) withDaemonRights(() => fs.truncateSync(this.#path(digest)));
     throw new DamagedBlock(`block ${digest.slice(0, 12)} is damaged or missing`);
@@ -102,24 +112,31 @@ export class StoredTree {
 
   /** Stores the manifest, and returns the tree's id. */
   writeManifest(entries: Iterable<{ readonly path: string }>): string {
-    const manifest = Array.from(encodeManifest(entries), (block) => this.write(block));
-    const id = this.write(Buffer.from(JSON.stringify({ manifest })));
+    return this.writeRoot({ manifest: Array.from(encodeManifest(entries), (block) => this.write(block)) });
+  }
+
+  writeRoot(root: Root): string {
+    const id = this.write(Buffer.from(JSON.stringify(root)));
     withDaemonRights(() => fs.writeFileSync(join(this.#folder, ROOT_FILE), id));
     return id;
   }
 
-  manifestBlocks(id: string): readonly string[] {
-    return (JSON.parse(this.read(id).toString()) as { readonly manifest: readonly string[] }).manifest;
+  root(id: string): Root {
+    return JSON.parse(this.read(id).toString()) as Root;
   }
 
   entries<E extends { readonly path: string } = Entry>(id: string): Generator<E, void> {
-    const digests = this.manifestBlocks(id).values();
+    const digests = this.root(id).manifest.values();
     return decodeManifest(digests.map((digest) => this.read(digest)));
   }
 
   /** Resolves once the tree would outlast a power failure. */
   async sync(): Promise<void> {
-    const names = [".", "..", ...fs.readdirSync(this.#folder)].values();
+    const names = [
+      ".",
+      "..",
+      ...fs.readdirSync(this.#folder).filter((name) => !name.startsWith(DRAFT)),
+    ].values();
     const syncNext = async (): Promise<void> => {
       for (const name of names) {
         await using file = await open(join(this.#folder, name), "r");
@@ -131,16 +148,37 @@ export class StoredTree {
 
   /** Deletes the tree, and those of its blocks that no other tree has. */
   remove(): void {
-    withDaemonRights(() => {
-      if (!fs.existsSync(this.#folder)) return;
-      fs.rmSync(join(this.#folder, ROOT_FILE), { force: true });
-      for (const name of fs.readdirSync(this.#folder)) {
-        fs.rmSync(join(this.#folder, name), { force: true });
-        const pooled = join(this.#pool, name);
-        if (fs.statSync(pooled, { throwIfNoEntry: false })?.nlink === 1) fs.rmSync(pooled, { force: true });
-      }
-      fs.rmSync(this.#folder, { recursive: true, force: true });
-    });
+    withDaemonRights(() => Array.from(this.removeInSteps()));
+  }
+
+  /** Its name is free after the first step. */
+  *removeInSteps(): Generator<void, void> {
+    if (!fs.existsSync(this.#folder)) return;
+    const removed = join(this.#folder, `../removed.${randomBytes(8).toString("hex")}`);
+    fs.renameSync(this.#folder, removed);
+    for (const name of fs.readdirSync(removed)) {
+      fs.rmSync(join(removed, name), { force: true });
+      const pooled = join(this.#pool, name);
+      if (fs.statSync(pooled, { throwIfNoEntry: false })?.nlink === 1) fs.rmSync(pooled, { force: true });
+      yield;
+    }
+    fs.rmSync(removed, { recursive: true, force: true });
+  }
+
+  /** A new path, if the disk has space. */
+  #draft(bytes: number): string {
+    const { bavail, blocks, bsize } = fs.statfsSync(this.#folder);
+    if (bavail * bsize - bytes < Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20))
+      throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
+    return `${this.#folder}/${DRAFT}${randomUUID()}`;
+  }
+
+  #publish(draft: string, digest: string): void {
+    const [own, pooled] = [this.#path(digest), `${this.#pool}/${digest}`];
+    fs.renameSync(draft, own);
+    if (tryLink(own, pooled)) return;
+    fs.rmSync(pooled, { force: true });
+    tryLink(own, pooled);
   }
 
   #path(digest: string): string {
@@ -150,7 +188,11 @@ export class StoredTree {
 }
 
 function hasBytes(path: string): boolean {
-  return (fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
+  return storedBytes(path) > 0;
+}
+
+function storedBytes(path: string): number {
+  return Math.min(BLOCK_BYTES, fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0);
 }
 
 /** False if another process has come first, or the file has as many links as it may have. */

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { hasCode } from "../../executor/processes/processes.ts";
-import { pathOnDisk, TREE_FILES_MAX, type Entry } from "./manifest.ts";
+import { pathOnDisk, TREE_FILES_MAX, type Entry } from "../../../transfer/manifest.ts";
 
 /** An entry of a folder, as lstat(2) gives it. */
 export interface Scanned {

@@ -1,9 +1,9 @@
-import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
-import { BLOCK_BYTES, byPath, pathOnDisk, shownPath, type FileEntry } from "./manifest.ts";
+import { closeSync, constants, fstatSync, openSync } from "node:fs";
+import { BlockCutter, SHARED_BYTES_MAX, type Block } from "../../../transfer/block-cutter.ts";
+import { releaseBuffer } from "../../../transfer/buffers.ts";
+import { byPath, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { unlessGone, type Scanned } from "./scan-folder.ts";
 
-/** Smaller files share blocks, so that a million of them need not be a million blocks. */
-const SHARED_BYTES_MAX = 256 * 1024;
 /** Half of the lowest usual hard limit, to which Node raises its soft one. */
 const OPEN_FILES_MAX = 2_048;
 
@@ -18,8 +18,8 @@ export class FileChanged extends Error {
 }
 
 export interface StoreOptions {
-  /** Keeps a block and returns its digest. The bytes are valid only during the call. */
-  readonly write: (block: Buffer) => string;
+  /** Keeps a block. The bytes are valid only during the call. */
+  readonly write: (block: Buffer, digest: string) => void;
   /** Such a file may change meanwhile. It is stored up to its scanned length, or left out if it has gone. */
   readonly mayChange: (path: string) => boolean;
 }
@@ -38,13 +38,21 @@ export function openScanned(folder: string, path: string): number | null {
  */
 export function storeFiles(folder: string, files: readonly Scanned[], options: StoreOptions): FileEntry[] {
   const opened = new Map<Scanned, number | null>();
-  const writer = new BlockWriter(options.write);
+  const cutter = new BlockCutter();
+  const writeAll = <T>(blocks: Generator<Block, T>): T => {
+    for (;;) {
+      const next = blocks.next();
+      if (next.done === true) return next.value;
+      options.write(next.value.data, next.value.digest);
+      releaseBuffer(next.value.data);
+    }
+  };
   const store = (scanned: Scanned): FileEntry[] => {
     const { path, mode, mtimeMs } = scanned;
     const file = opened.get(scanned) ?? openScanned(folder, path);
     opened.delete(scanned);
     try {
-      const content = file === null ? null : writer.add(file, scanned.size);
+      const content = file === null ? null : writeAll(cutter.add(path, file, scanned.size));
       if (!options.mayChange(path) && (file === null || hasChanged(file, scanned)))
         throw new FileChanged(path);
       return content === null ? [] : [{ path, kind: "file", mode, mtimeMs, ...content }];
@@ -58,7 +66,7 @@ export function storeFiles(folder: string, files: readonly Scanned[], options: S
     // Small files first: most of them are not open yet.
     const isLarge = ({ size }: Scanned): number => Number(size > SHARED_BYTES_MAX);
     const entries = files.toSorted((a, b) => isLarge(a) - isLarge(b) || byPath(a, b)).flatMap(store);
-    writer.flush();
+    writeAll(cutter.flush());
     return entries;
   } finally {
     for (const file of opened.values()) if (file !== null) closeSync(file);
@@ -69,41 +77,4 @@ export function storeFiles(folder: string, files: readonly Scanned[], options: S
 function hasChanged(file: number, scanned: Scanned): boolean {
   const { ino, size, mtimeMs } = fstatSync(file);
   return ino !== scanned.ino || size !== scanned.size || mtimeMs !== scanned.mtimeMs;
-}
-
-class BlockWriter {
-  readonly #write: StoreOptions["write"];
-  readonly #buffer = Buffer.allocUnsafe(BLOCK_BYTES);
-  #used = 0;
-  /** The `blocks` of all files in the buffer. `flush` adds the digest. */
-  #shared: string[] = [];
-
-  constructor(write: StoreOptions["write"]) {
-    this.#write = write;
-  }
-
-  add(file: number, bytes: number): Pick<FileEntry, "size" | "blocks" | "offset"> {
-    if (bytes > SHARED_BYTES_MAX) return this.#addLarge(file, bytes);
-    if (this.#used + bytes > BLOCK_BYTES) this.flush();
-    const offset = this.#used;
-    const size = readSync(file, this.#buffer, offset, bytes, 0);
-    this.#used += size;
-    return size === 0 ? { size, blocks: [] } : { size, blocks: this.#shared, offset };
-  }
-
-  flush(): void {
-    if (this.#used > 0) this.#shared.push(this.#write(this.#buffer.subarray(0, this.#used)));
-    [this.#used, this.#shared] = [0, []];
-  }
-
-  #addLarge(file: number, bytes: number): Pick<FileEntry, "size" | "blocks"> {
-    this.flush();
-    const blocks: string[] = [];
-    let size = 0;
-    for (let read = BLOCK_BYTES; size < bytes && read === BLOCK_BYTES; size += read) {
-      read = readSync(file, this.#buffer, 0, Math.min(BLOCK_BYTES, bytes - size), size);
-      if (read > 0) blocks.push(this.#write(this.#buffer.subarray(0, read)));
-    }
-    return { size, blocks };
-  }
 }

@@ -1,5 +1,7 @@
 import * as fs from "node:fs";
-import { BLOCK_BYTES, parentPath, pathOnDisk, shownPath, type Entry, type FileEntry } from "./manifest.ts";
+import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
+import { isWholeBlock, writeAll, writeAtSync } from "../../../transfer/direct-io.ts";
+import { parentPath, pathOnDisk, shownPath, type Entry, type FileEntry } from "../../../transfer/manifest.ts";
 import { scanFolder, type Scanned } from "./scan-folder.ts";
 
 export interface WriteOptions<E> {
@@ -70,7 +72,7 @@ function writeFiles(
   files: readonly FileEntry[],
   { read, onBytes }: Pick<WriteOptions<Entry>, "read" | "onBytes">,
 ): void {
-  const buffer = Buffer.allocUnsafe(BLOCK_BYTES);
+  const buffer = takeBuffer();
   let last: { readonly digest: string; readonly data: Buffer } | null = null;
   const inOrder = [...Map.groupBy(files, ({ blocks }) => blocks[0]).values()].flat();
   for (const { path, mode, mtimeMs, size, blocks, offset = 0 } of inOrder) {
@@ -80,15 +82,17 @@ function writeFiles(
       for (const digest of blocks) {
         if (last === null || last.digest !== digest) last = { digest, data: read(digest, buffer) };
         const data = last.data.subarray(offset, offset + size - written);
-        fs.writeFileSync(file, data);
+        if (isWholeBlock(data)) writeAtSync(pathOnDisk(folder, path), data, written);
+        else writeAll(file, data, written);
         written += data.length;
         onBytes(data.length);
       }
       if (written !== size) throw new Error(`the manifest lacks blocks of ${shownPath(path)}`);
-      fs.fchmodSync(file, mode & 0o777);
       fs.futimesSync(file, mtimeMs / 1_000, mtimeMs / 1_000);
+      fs.fchmodSync(file, mode & 0o777);
     } finally {
       fs.closeSync(file);
     }
   }
+  releaseBuffer(buffer);
 }

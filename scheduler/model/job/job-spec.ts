@@ -143,16 +143,17 @@ const outputDirectory: z.ZodType<OutputDirectory> = z.object({
   createNew: z.literal(false).exactOptional(),
 });
 
-const code: z.ZodType<Code> = z.object({
+const stored = z.object({
   id: z.string().regex(/^[0-9a-f]{64}$/),
   bytes: count,
   nodes: z.array(name).min(1).max(listEntriesMax),
 });
+const code: z.ZodType<Code> = stored;
 
 const jobData: z.ZodType<JobData> = z.object({
   name,
   path: text.exactOptional(),
-  content: code.exactOptional(),
+  content: stored.extend({ tree: z.literal(true).exactOptional() }).exactOptional(),
 });
 
 /** The copy of a Python environment that travels with a job. */

@@ -208,6 +208,8 @@ export interface Code {
   readonly bytes: number;
   /** The names of the nodes that keep it for the job. */
   readonly nodes: readonly string[];
+  /** It is a tree of blocks, and `id` is the digest of its root. Only from format 3 on, and never for code. */
+  readonly tree?: true;
 }
 
 /** A data set that a job reads. */

@@ -34,8 +34,8 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
     if (found === undefined) return one;
     // A rerun comes with the version that the earlier job read.
     if (formatOf({ mesh }) >= 3 && one.content !== undefined && one.content.id !== found.id) return one;
-    const { id, bytes, nodes } = found;
-    return { ...one, content: { id, bytes, nodes } };
+    const { id, bytes, nodes, tree } = found;
+    return { ...one, content: { id, bytes, nodes, ...(tree && { tree }) } };
   });
   return { ...placed, data };
 }

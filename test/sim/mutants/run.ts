@@ -61,7 +61,15 @@ process.exitCode = survived === 0 ? 0 : 1;
 async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant): Promise<Result> {
   const copy = mkdtempSync(join(tmpdir(), "gpumesh-mutant-"));
   try {
-    for (const part of ["daemon", "scheduler", "proto", "test", "package.json", "vitest.config.ts"]) {
+    for (const part of [
+      "daemon",
+      "scheduler",
+      "proto",
+      "transfer",
+      "test",
+      "package.json",
+      "vitest.config.ts",
+    ]) {
       cpSync(join(root, part), join(copy, part), { recursive: true });
     }
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));

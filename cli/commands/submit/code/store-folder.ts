@@ -1,5 +1,7 @@
+import type { PutProgress } from "../../../client/calls/content-calls.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
+import { CliError, EXIT } from "../../../exit-code.ts";
 import { bytesText } from "../../../output/bytes.ts";
 import { Progress } from "../../../output/progress.ts";
 import type { Listing } from "./files-of-folder.ts";
@@ -14,35 +16,64 @@ interface StoredFolder {
   readonly sent: string | null;
 }
 
-/** Stores the listed files in the mesh. All sizes that users see are those of their files, without tar's headers. */
-export async function storeFolder(
+/** Stores the listed files in the mesh as a tar file. */
+export function storeFolder(
   cli: Cli,
   mesh: Pick<Mesh, "putContent">,
   folder: string,
-  { files, bytes, warnings }: Listing,
+  listing: Listing,
   options: PackOptions = {},
 ): Promise<StoredFolder> {
-  for (const warning of warnings) note(cli, `warning: ${warning}`);
+  const { files, bytes } = listing;
   const packedBytes = estimatePackedBytes(files);
+  // All sizes that users see are those of their files, without tar's headers.
   const unpacked = (packed: number): number => Math.ceil(bytes * Math.min(1, packed / packedBytes));
+  return upload(cli, folder, listing, (onProgress) =>
+    mesh.putContent(
+      () => packFolder(folder, files, options),
+      (now) => onProgress({ bytes: unpacked(now.bytes), sentBytes: unpacked(now.sentBytes) }),
+    ),
+  );
+}
+
+/** Stores the listed files in the mesh as a tree. */
+export async function storeTree(
+  cli: Cli,
+  mesh: Pick<Mesh, "putTree">,
+  folder: string,
+  listing: Listing,
+  { isPrivate = false } = {},
+): Promise<StoredFolder> {
+  try {
+    return await upload(cli, folder, listing, (onProgress) =>
+      mesh.putTree(folder, listing.files, { isPrivate, onProgress }),
+    );
+  } catch (error) {
+    if (!(error instanceof Error && error.name === "UnreadableFile")) throw error;
+    const cure = isPrivate ? "" : ", or put its name into .gpumeshignore";
+    throw new CliError(`${error.message}; try again${cure}`, EXIT.failed);
+  }
+}
+
+async function upload(
+  cli: Cli,
+  folder: string,
+  { files, bytes, warnings }: Listing,
+  put: (onProgress: (progress: PutProgress) => void) => Promise<StoredContent>,
+): Promise<StoredFolder> {
+  for (const warning of warnings) note(cli, `warning: ${warning}`);
   const progress = new Progress(cli, `uploading ${folder}`, bytes);
   let before = { bytes: 0, sentBytes: 0 };
-  const content = await mesh
-    .putContent(
-      () => packFolder(folder, files, options),
-      (now) => {
-        const step = unpacked(now.bytes) - unpacked(before.bytes);
-        if (now.sentBytes > before.sentBytes) progress.add(step);
-        else progress.skip(step);
-        before = now;
-      },
-    )
-    .finally(() => progress.end());
+  const content = await put((now) => {
+    if (now.sentBytes > before.sentBytes) progress.add(now.bytes - before.bytes);
+    else progress.skip(now.bytes - before.bytes);
+    before = now;
+  }).finally(() => progress.end());
   const fileCount = files.filter(({ type }) => type !== "directory").length;
   return {
     content,
     fileCount,
     amount: `${fileCount} ${fileCount === 1 ? "file" : "files"}, ${bytesText(bytes)}`,
-    sent: before.sentBytes === 0 ? null : `sent ${bytesText(unpacked(before.sentBytes))}`,
+    sent: before.sentBytes === 0 ? null : `sent ${bytesText(before.sentBytes)}`,
   };
 }

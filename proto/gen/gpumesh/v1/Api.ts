@@ -83,6 +83,8 @@ import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output 
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from '../../gpumesh/v1/PlanPoolRequest.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from '../../gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from '../../gpumesh/v1/PutContentOutput.ts';
+import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from '../../gpumesh/v1/PutTreeOutput.ts';
+import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Output as _gpumesh_v1_PutTreeRequest__Output } from '../../gpumesh/v1/PutTreeRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from '../../gpumesh/v1/ReadJobFileRequest.ts';
 import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from '../../gpumesh/v1/ReadLogRequest.ts';
 import type { ReleaseNodesRequest as _gpumesh_v1_ReleaseNodesRequest, ReleaseNodesRequest__Output as _gpumesh_v1_ReleaseNodesRequest__Output } from '../../gpumesh/v1/ReleaseNodesRequest.ts';
@@ -125,6 +127,7 @@ import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from '../../gpumesh/v1/SubmitJobsReply.ts';
 import type { SubmitJobsRequest as _gpumesh_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _gpumesh_v1_SubmitJobsRequest__Output } from '../../gpumesh/v1/SubmitJobsRequest.ts';
 import type { Sweep as _gpumesh_v1_Sweep, Sweep__Output as _gpumesh_v1_Sweep__Output } from '../../gpumesh/v1/Sweep.ts';
+import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from '../../gpumesh/v1/TransferGrant.ts';
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from '../../gpumesh/v1/TransferLeaderReply.ts';
 import type { TransferLeaderRequest as _gpumesh_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _gpumesh_v1_TransferLeaderRequest__Output } from '../../gpumesh/v1/TransferLeaderRequest.ts';
 import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gpumesh_v1_TunnelInput__Output } from '../../gpumesh/v1/TunnelInput.ts';
@@ -386,6 +389,17 @@ export interface ApiClient extends grpc.Client {
   getUsage(argument: _gpumesh_v1_GetUsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   getUsage(argument: _gpumesh_v1_GetUsageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   getUsage(argument: _gpumesh_v1_GetUsageRequest, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * One grant to read all files of that node or checkpoint straight from their holder. `path` and `offset` do not count.
+   */
+  GrantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  GrantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  /**
+   * One grant to read all files of that node or checkpoint straight from their holder. `path` and `offset` do not count.
+   */
+  grantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  grantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
   
   ListApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   ListApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
@@ -651,6 +665,17 @@ export interface ApiClient extends grpc.Client {
    */
   putContent(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput__Output>;
   putContent(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput__Output>;
+  
+  /**
+   * Stores a folder as a tree of blocks on this daemon and a second one. The blocks go over the granted stream.
+   */
+  PutTree(argument: _gpumesh_v1_PutTreeRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PutTreeOutput__Output>;
+  PutTree(argument: _gpumesh_v1_PutTreeRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PutTreeOutput__Output>;
+  /**
+   * Stores a folder as a tree of blocks on this daemon and a second one. The blocks go over the granted stream.
+   */
+  putTree(argument: _gpumesh_v1_PutTreeRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PutTreeOutput__Output>;
+  putTree(argument: _gpumesh_v1_PutTreeRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PutTreeOutput__Output>;
   
   /**
    * One of these files, from an offset to its present end.
@@ -1185,6 +1210,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   
   GetUsage: grpc.handleUnaryCall<_gpumesh_v1_GetUsageRequest__Output, _gpumesh_v1_GetUsageReply>;
   
+  /**
+   * One grant to read all files of that node or checkpoint straight from their holder. `path` and `offset` do not count.
+   */
+  GrantJobFiles: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_TransferGrant>;
+  
   ListApiTokens: grpc.handleUnaryCall<_gpumesh_v1_ListApiTokensRequest__Output, _gpumesh_v1_ListApiTokensReply>;
   
   /**
@@ -1263,6 +1293,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * Stores a folder that travels with a job, on two nodes if the mesh has two. Safe to repeat.
    */
   PutContent: grpc.handleBidiStreamingCall<_gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput>;
+  
+  /**
+   * Stores a folder as a tree of blocks on this daemon and a second one. The blocks go over the granted stream.
+   */
+  PutTree: grpc.handleServerStreamingCall<_gpumesh_v1_PutTreeRequest__Output, _gpumesh_v1_PutTreeOutput>;
   
   /**
    * One of these files, from an offset to its present end.
@@ -1444,6 +1479,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   GetMesh: MethodDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_Mesh, _gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh__Output>
   GetSweep: MethodDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   GetUsage: MethodDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageRequest__Output, _gpumesh_v1_GetUsageReply__Output>
+  GrantJobFiles: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_TransferGrant__Output>
   ListApiTokens: MethodDefinition<_gpumesh_v1_ListApiTokensRequest, _gpumesh_v1_ListApiTokensReply, _gpumesh_v1_ListApiTokensRequest__Output, _gpumesh_v1_ListApiTokensReply__Output>
   ListAudit: MethodDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply__Output>
   ListDataSets: MethodDefinition<_gpumesh_v1_ListDataSetsRequest, _gpumesh_v1_ListDataSetsReply, _gpumesh_v1_ListDataSetsRequest__Output, _gpumesh_v1_ListDataSetsReply__Output>
@@ -1467,6 +1503,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>
   PlanPool: MethodDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply__Output>
   PutContent: MethodDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput__Output>
+  PutTree: MethodDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeRequest__Output, _gpumesh_v1_PutTreeOutput__Output>
   ReadJobFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadLog: MethodDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_LogChunk, _gpumesh_v1_ReadLogRequest__Output, _gpumesh_v1_LogChunk__Output>
   ReleaseNodes: MethodDefinition<_gpumesh_v1_ReleaseNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ReleaseNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>

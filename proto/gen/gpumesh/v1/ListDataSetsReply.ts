@@ -7,6 +7,10 @@ export interface ListDataSetsReply {
    * Sorted by name.
    */
   'dataSets'?: (_gpumesh_v1_DataSet)[];
+  /**
+   * All nodes can read a data set from PutTree.
+   */
+  'takesTrees'?: (boolean);
 }
 
 export interface ListDataSetsReply__Output {
@@ -14,4 +18,8 @@ export interface ListDataSetsReply__Output {
    * Sorted by name.
    */
   'dataSets': (_gpumesh_v1_DataSet__Output)[];
+  /**
+   * All nodes can read a data set from PutTree.
+   */
+  'takesTrees': (boolean);
 }

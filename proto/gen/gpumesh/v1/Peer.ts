@@ -10,11 +10,12 @@ import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as 
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
+import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from '../../gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from '../../gpumesh/v1/FilePiece.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from '../../gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from '../../gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from '../../gpumesh/v1/FromLeader.ts';
-import type { GrantTransferReply as _gpumesh_v1_GrantTransferReply, GrantTransferReply__Output as _gpumesh_v1_GrantTransferReply__Output } from '../../gpumesh/v1/GrantTransferReply.ts';
+import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from '../../gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from '../../gpumesh/v1/GrantTransferRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from '../../gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from '../../gpumesh/v1/HeldJobsReply.ts';
@@ -49,7 +50,6 @@ import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileR
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from '../../gpumesh/v1/RelayBytes.ts';
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from '../../gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from '../../gpumesh/v1/ReportCheckpointRequest.ts';
-import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from '../../gpumesh/v1/ResultsFolder.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from '../../gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from '../../gpumesh/v1/ShareStepRequest.ts';
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from '../../gpumesh/v1/ShellInput.ts';
@@ -57,6 +57,8 @@ import type { ShellOutput as _gpumesh_v1_ShellOutput, ShellOutput__Output as _gp
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from '../../gpumesh/v1/SnapshotStatus.ts';
 import type { TestifyRequest as _gpumesh_v1_TestifyRequest, TestifyRequest__Output as _gpumesh_v1_TestifyRequest__Output } from '../../gpumesh/v1/TestifyRequest.ts';
 import type { Testimony as _gpumesh_v1_Testimony, Testimony__Output as _gpumesh_v1_Testimony__Output } from '../../gpumesh/v1/Testimony.ts';
+import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from '../../gpumesh/v1/TransferGrant.ts';
+import type { TransferProgress as _gpumesh_v1_TransferProgress, TransferProgress__Output as _gpumesh_v1_TransferProgress__Output } from '../../gpumesh/v1/TransferProgress.ts';
 import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from '../../gpumesh/v1/TreeReply.ts';
 import type { TreeRequest as _gpumesh_v1_TreeRequest, TreeRequest__Output as _gpumesh_v1_TreeRequest__Output } from '../../gpumesh/v1/TreeRequest.ts';
 import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gpumesh_v1_TunnelInput__Output } from '../../gpumesh/v1/TunnelInput.ts';
@@ -129,14 +131,14 @@ export interface PeerClient extends grpc.Client {
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The leader has such a node send all folders to another one, with KeepResults.
+   * The leader has such a node send all folders to another one, with FetchResults.
    */
   CopyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
   CopyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
   CopyResults(argument: _gpumesh_v1_CopyResultsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
   CopyResults(argument: _gpumesh_v1_CopyResultsRequest, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
   /**
-   * The leader has such a node send all folders to another one, with KeepResults.
+   * The leader has such a node send all folders to another one, with FetchResults.
    */
   copyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
   copyResults(argument: _gpumesh_v1_CopyResultsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientUnaryCall;
@@ -153,6 +155,17 @@ export interface PeerClient extends grpc.Client {
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
+   */
+  FetchResults(argument: _gpumesh_v1_FetchResultsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferProgress__Output>;
+  FetchResults(argument: _gpumesh_v1_FetchResultsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferProgress__Output>;
+  /**
+   * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
+   */
+  fetchResults(argument: _gpumesh_v1_FetchResultsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferProgress__Output>;
+  fetchResults(argument: _gpumesh_v1_FetchResultsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferProgress__Output>;
+  
+  /**
    * A node whose ranks have ended asks the first one.
    */
   GetSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
@@ -167,14 +180,25 @@ export interface PeerClient extends grpc.Client {
   getSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
   getSnapshotStatus(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_SnapshotStatus__Output>): grpc.ClientUnaryCall;
   
-  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
-  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_GrantTransferReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * One grant to read a job's files, from the node that wrote them or from one with a copy.
+   */
+  GrantFiles(argument: _gpumesh_v1_GrantFilesRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  GrantFiles(argument: _gpumesh_v1_GrantFilesRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  /**
+   * One grant to read a job's files, from the node that wrote them or from one with a copy.
+   */
+  grantFiles(argument: _gpumesh_v1_GrantFilesRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  grantFiles(argument: _gpumesh_v1_GrantFilesRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
+  
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  GrantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
   
   /**
    * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
@@ -196,10 +220,16 @@ export interface PeerClient extends grpc.Client {
   keepContent(argument: _gpumesh_v1_KeepContentRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepContentReply__Output>): grpc.ClientUnaryCall;
   keepContent(argument: _gpumesh_v1_KeepContentRequest, callback: grpc.requestCallback<_gpumesh_v1_KeepContentReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * In place of FetchResults, to and from daemons before format 3.
+   */
   KeepResults(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   KeepResults(metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   KeepResults(options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   KeepResults(callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
+  /**
+   * In place of FetchResults, to and from daemons before format 3.
+   */
   keepResults(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   keepResults(metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   keepResults(options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
@@ -364,17 +394,6 @@ export interface PeerClient extends grpc.Client {
   readKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   
   /**
-   * One folder of a job's results as a tar file, from the node that wrote it or from one with a copy.
-   */
-  ReadResults(argument: _gpumesh_v1_ResultsFolder, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
-  ReadResults(argument: _gpumesh_v1_ResultsFolder, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
-  /**
-   * One folder of a job's results as a tar file, from the node that wrote it or from one with a copy.
-   */
-  readResults(argument: _gpumesh_v1_ResultsFolder, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
-  readResults(argument: _gpumesh_v1_ResultsFolder, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
-  
-  /**
    * Carries bytes to and from the port of another member, for a daemon that cannot reach it directly. The bytes are TLS
    * between these two.
    */
@@ -511,18 +530,28 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ClearJobs: grpc.handleUnaryCall<_gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply>;
   
   /**
-   * The leader has such a node send all folders to another one, with KeepResults.
+   * The leader has such a node send all folders to another one, with FetchResults.
    */
   CopyResults: grpc.handleUnaryCall<_gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply>;
   
   CountLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
   /**
+   * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
+   */
+  FetchResults: grpc.handleServerStreamingCall<_gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress>;
+  
+  /**
    * A node whose ranks have ended asks the first one.
    */
   GetSnapshotStatus: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus>;
   
-  GrantTransfer: grpc.handleUnaryCall<_gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_GrantTransferReply>;
+  /**
+   * One grant to read a job's files, from the node that wrote them or from one with a copy.
+   */
+  GrantFiles: grpc.handleServerStreamingCall<_gpumesh_v1_GrantFilesRequest__Output, _gpumesh_v1_TransferGrant>;
+  
+  GrantTransfer: grpc.handleUnaryCall<_gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_TransferGrant>;
   
   /**
    * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
@@ -531,6 +560,9 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   
   KeepContent: grpc.handleUnaryCall<_gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply>;
   
+  /**
+   * In place of FetchResults, to and from daemons before format 3.
+   */
   KeepResults: grpc.handleClientStreamingCall<_gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply>;
   
   /**
@@ -596,11 +628,6 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ReadKeptFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
   
   /**
-   * One folder of a job's results as a tar file, from the node that wrote it or from one with a copy.
-   */
-  ReadResults: grpc.handleServerStreamingCall<_gpumesh_v1_ResultsFolder__Output, _gpumesh_v1_FilePiece>;
-  
-  /**
    * Carries bytes to and from the port of another member, for a daemon that cannot reach it directly. The bytes are TLS
    * between these two.
    */
@@ -653,8 +680,10 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ClearJobs: MethodDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
+  FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
   GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>
-  GrantTransfer: MethodDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferReply, _gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_GrantTransferReply__Output>
+  GrantFiles: MethodDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantFilesRequest__Output, _gpumesh_v1_TransferGrant__Output>
+  GrantTransfer: MethodDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_TransferGrant__Output>
   Hold: MethodDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer__Output>
   KeepContent: MethodDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply__Output>
   KeepResults: MethodDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply__Output>
@@ -672,7 +701,6 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldLog: MethodDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_HeldLogChunk, _gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk__Output>
   ReadKeptFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
-  ReadResults: MethodDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_FilePiece, _gpumesh_v1_ResultsFolder__Output, _gpumesh_v1_FilePiece__Output>
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>
   ReleaseTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ReportCheckpoint: MethodDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply__Output>

@@ -13,10 +13,6 @@ export interface ResultsFolder {
    * As the paths of its files begin, such as `outputs/MODEL`.
    */
   'name'?: (string);
-  /**
-   * Refuse the folder unless the disk has so much free.
-   */
-  'freeBytesMin'?: (number | string | Long);
 }
 
 export interface ResultsFolder__Output {
@@ -30,8 +26,4 @@ export interface ResultsFolder__Output {
    * As the paths of its files begin, such as `outputs/MODEL`.
    */
   'name': (string);
-  /**
-   * Refuse the folder unless the disk has so much free.
-   */
-  'freeBytesMin': (number);
 }

@@ -24,6 +24,10 @@ export interface SetDataSetRequest {
    * The size of those files together.
    */
   'fileBytes'?: (number | string | Long);
+  /**
+   * The content is from PutTree instead.
+   */
+  'tree'?: (boolean);
   '_fileBytes'?: "fileBytes";
 }
 
@@ -48,5 +52,9 @@ export interface SetDataSetRequest__Output {
    * The size of those files together.
    */
   'fileBytes'?: (number);
+  /**
+   * The content is from PutTree instead.
+   */
+  'tree': (boolean);
   '_fileBytes'?: "fileBytes";
 }

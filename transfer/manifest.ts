@@ -1,3 +1,6 @@
+import { hash } from "node:crypto";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+
 /*
  * A tree is a stored folder: a manifest of its entries, and the blocks that hold the files' bytes. Blocks are named by their
  * SHA-256. The manifest is stored as blocks too, so a tree of any size is named by the digest of one root block.
@@ -5,6 +8,19 @@
 
 export const BLOCK_BYTES = 4 * 1024 * 1024;
 export const TREE_FILES_MAX = 1_000_000;
+/** The text in one block of a manifest. It fits even if it does not compress. */
+const TEXT_BYTES = BLOCK_BYTES / 2;
+
+/** The root block, as JSON. */
+export interface Root {
+  readonly manifest: readonly string[];
+  /** The user whose jobs alone may use the tree; absent for all. */
+  readonly owner?: string | undefined;
+}
+
+export function digestBlock(data: Uint8Array): string {
+  return hash("sha256", data);
+}
 
 interface EntryBase {
   /** Relative, with one character for each byte (latin1), because a file's name need not be UTF-8. */
@@ -27,18 +43,19 @@ export type Entry =
   | (EntryBase & { readonly kind: "folder"; readonly mode: number; readonly mtimeMs: number })
   | (EntryBase & { readonly kind: "link"; readonly target: string });
 
-/** The blocks of a manifest: JSON lines, of which none spans two blocks unless it is longer than one. */
+/** The blocks of a manifest: deflated JSON lines, of which none spans two blocks unless it is longer than one. */
 export function* encodeManifest(entries: Iterable<EntryBase>): Generator<Buffer, void> {
   let lines: string[] = [];
   let length = 0;
   function* flush(): Generator<Buffer, void> {
     const bytes = Buffer.from(lines.join(""), "latin1");
-    for (let at = 0; at < bytes.length; at += BLOCK_BYTES) yield bytes.subarray(at, at + BLOCK_BYTES);
+    for (let at = 0; at < bytes.length; at += TEXT_BYTES)
+      yield deflateRawSync(bytes.subarray(at, at + TEXT_BYTES), { level: 1 });
     [lines, length] = [[], 0];
   }
   for (const entry of entries) {
     const line = `${JSON.stringify(entry)}\n`;
-    if (length + line.length > BLOCK_BYTES) yield* flush();
+    if (length + line.length > TEXT_BYTES) yield* flush();
     lines.push(line);
     length += line.length;
   }
@@ -49,15 +66,21 @@ export function* encodeManifest(entries: Iterable<EntryBase>): Generator<Buffer,
 export function* decodeManifest<E extends EntryBase>(blocks: Iterable<Buffer>): Generator<E, void> {
   let rest = "";
   for (const block of blocks) {
-    const lines = (rest + block.toString("latin1")).split("\n");
+    const text = inflateRawSync(block, { maxOutputLength: TEXT_BYTES }).toString("latin1");
+    const lines = (rest + text).split("\n");
     rest = lines.pop() ?? "";
     for (const line of lines) {
       const entry = JSON.parse(line) as E;
-      if (/(?:^|\/)\.{0,2}(?:\/|$)/.test(entry.path))
-        throw new Error(`the manifest names ${shownPath(entry.path)}, which is not a path inside its folder`);
+      checkPath(entry.path);
       yield entry;
     }
   }
+}
+
+/** Throws for a path that could lead out of its folder. A character above 255 could become a dot or a slash on the disk. */
+export function checkPath(path: unknown): void {
+  if (typeof path !== "string" || /(?:^|\/)\.{0,2}(?:\/|$)|[\u0100-\uFFFF]/.test(path))
+    throw new Error(`the manifest names ${shownPath(String(path))}, which is not a path inside its folder`);
 }
 
 /** Parents come before their children. */
@@ -73,6 +96,11 @@ export function parentPath(path: string): string {
 /** The path of an entry as text for users. */
 export function shownPath(path: string): string {
   return Buffer.from(path, "latin1").toString();
+}
+
+/** The reverse of `shownPath`. */
+export function storedPath(path: string): string {
+  return Buffer.from(path).toString("latin1");
 }
 
 /** The path of an entry for calls of the file system. */

@@ -1,0 +1,93 @@
+import type { PutTreeOutput__Output } from "../../../proto/gen/gpumesh/v1/PutTreeOutput.ts";
+import { downloadFiles } from "../../../transfer/download-files.ts";
+import { Interrupted, resuming, toFault } from "../../../transfer/faults.ts";
+import { storedPath, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
+import { TransferStream, type Grant } from "../../../transfer/stream.ts";
+import { uploadTree, type TreeFile } from "../../../transfer/upload-tree.ts";
+import { ApiError } from "../api-error.ts";
+import { BrokenCall } from "../broken-call.ts";
+import type { Connection } from "../connection.ts";
+import type { PutProgress, UploadedTree } from "./content-calls.ts";
+import type { DownloadOptions, JobDownload } from "./file-calls.ts";
+
+/* The calls that move bytes on a stream to a transfer process. They are loaded only when they are used. */
+
+/** One try, with the current daemon. Throws `BrokenCall` if another may succeed. */
+export async function putTree(
+  connection: Connection,
+  {
+    folder,
+    files,
+    isPrivate,
+  }: { readonly folder: string; readonly files: readonly TreeFile[]; readonly isPrivate: boolean },
+  onProgress: (progress: PutProgress) => void,
+): Promise<UploadedTree> {
+  if (files.filter(({ type }) => type !== "directory").length > TREE_FILES_MAX)
+    throw new ApiError(
+      "INVALID_ARGUMENT",
+      `${folder} has more than ${TREE_FILES_MAX} files: pack them into fewer`,
+    );
+  const { address, credentials } = connection;
+  const signal = connection.signalWith(undefined);
+  let [bytes, sentBytes] = [0, 0];
+  const onBlock = (more: number, wasSent: boolean): void => {
+    [bytes, sentBytes] = [bytes + more, sentBytes + (wasSent ? more : 0)];
+    onProgress({ bytes, sentBytes });
+  };
+  for await (const { grant, stored } of connection.stream<PutTreeOutput__Output>(
+    (api) => api.putTree({ isPrivate }),
+    signal,
+  )) {
+    if (stored) return { ...stored, tree: true };
+    if (!grant) continue;
+    // This client may know the daemon under another address than the mesh does.
+    const stream = new TransferStream({ ...grant, address }, { credentials, signal });
+    try {
+      await uploadTree(stream, folder, files, onBlock);
+    } catch (error) {
+      signal.throwIfAborted();
+      const { name, message } = toFault(error);
+      if (name === "UnreadableFile") throw error;
+      if (error instanceof Interrupted) throw new BrokenCall("UNAVAILABLE", message);
+      throw new ApiError(
+        name === "DiskFull" ? "RESOURCE_EXHAUSTED" : "INTERNAL",
+        `node ${grant.node}: ${message}`,
+      );
+    } finally {
+      stream.close();
+    }
+  }
+  throw new BrokenCall("UNAVAILABLE", "the daemon ended the stream");
+}
+
+/** See `FileCalls.downloadJobFiles`. */
+export async function downloadJobFiles<D extends JobDownload>(
+  connection: Connection,
+  jobId: number,
+  downloads: readonly D[],
+  { attempt = 0, signal: given, onBytes, onComplete }: DownloadOptions<D>,
+): Promise<readonly D[]> {
+  const { node = "", checkpoint = "" } = downloads[0]?.file ?? {};
+  const signal = connection.signalWith(given);
+  const left = new Set(
+    downloads.map((one) => ({ one, path: storedPath(one.file.path), size: one.file.size, to: one.to })),
+  );
+  try {
+    await resuming(async (moved) => {
+      const request = { jobId, attempt, node, checkpoint };
+      for await (const grant of connection.stream<Grant>((api) => api.grantJobFiles(request), signal)) {
+        const stream = new TransferStream(grant, { credentials: connection.credentials, signal });
+        await downloadFiles(stream, left, {
+          onBytes: (bytes) => (moved(), onBytes?.(bytes)),
+          onComplete: (download) => (left.delete(download), onComplete?.(download.one)),
+          onRefused: () => undefined,
+        }).finally(() => stream.close());
+      }
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof Interrupted || error instanceof BrokenCall || error instanceof ApiError))
+      throw error;
+  }
+  return Array.from(left, ({ one }) => one);
+}

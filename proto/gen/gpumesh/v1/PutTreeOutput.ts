@@ -1,0 +1,22 @@
+// Original file: proto/gpumesh/v1/content.proto
+
+import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from '../../gpumesh/v1/TransferGrant.ts';
+import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
+
+export interface PutTreeOutput {
+  'grant'?: (_gpumesh_v1_TransferGrant | null);
+  /**
+   * Follows when the stream has closed. Its id is the digest of the tree's root block.
+   */
+  'stored'?: (_gpumesh_v1_Content | null);
+  'output'?: "grant"|"stored";
+}
+
+export interface PutTreeOutput__Output {
+  'grant'?: (_gpumesh_v1_TransferGrant__Output | null);
+  /**
+   * Follows when the stream has closed. Its id is the digest of the tree's root block.
+   */
+  'stored'?: (_gpumesh_v1_Content__Output | null);
+  'output'?: "grant"|"stored";
+}

@@ -1,0 +1,60 @@
+import { readSync } from "node:fs";
+import { crc32 } from "node:zlib";
+import { takeBuffer } from "./buffers.ts";
+import { BLOCK_BYTES, digestBlock, type FileEntry } from "./manifest.ts";
+
+/** Smaller files share blocks, so that a million of them need not be a million blocks. */
+export const SHARED_BYTES_MAX = 256 * 1024;
+const SHARED_BLOCK_BYTES_MEAN = 1024 * 1024;
+
+export interface Block {
+  readonly digest: string;
+  /** From `takeBuffer`. */
+  readonly data: Buffer;
+}
+
+type FileContent = Pick<FileEntry, "size" | "blocks" | "offset">;
+
+/** Reads files, and yields their blocks. */
+export class BlockCutter {
+  #shared: { readonly buffer: Buffer; readonly blocks: string[]; used: number } | null = null;
+
+  /** Reads up to `bytes` of an open file. The `blocks` of a small one are known only after `flush`. */
+  *add(path: string, file: number, bytes: number): Generator<Block, FileContent> {
+    if (bytes > SHARED_BYTES_MAX) return yield* cutLarge(file, bytes);
+    // Names decide where a block ends, so one new file does not shift all later blocks.
+    const isBoundary = crc32(path) % SHARED_BLOCK_BYTES_MEAN < bytes;
+    if (isBoundary || (this.#shared?.used ?? 0) + bytes > BLOCK_BYTES) yield* this.flush();
+    const shared = (this.#shared ??= { buffer: takeBuffer(), blocks: [], used: 0 });
+    const { buffer, blocks, used: offset } = shared;
+    const size = readSync(file, buffer, offset, bytes, 0);
+    shared.used += size;
+    return size === 0 ? { size, blocks: [] } : { size, blocks, offset };
+  }
+
+  *flush(): Generator<Block, void> {
+    if (!this.#shared?.used) return;
+    const block = toBlock(this.#shared.buffer.subarray(0, this.#shared.used));
+    this.#shared.blocks.push(block.digest);
+    this.#shared = null;
+    yield block;
+  }
+}
+
+export function toBlock(data: Buffer): Block {
+  return { digest: digestBlock(data), data };
+}
+
+function* cutLarge(file: number, bytes: number): Generator<Block, FileContent> {
+  const blocks: string[] = [];
+  let size = 0;
+  for (let read = BLOCK_BYTES; size < bytes && read === BLOCK_BYTES; size += read) {
+    const buffer = takeBuffer();
+    read = readSync(file, buffer, 0, Math.min(BLOCK_BYTES, bytes - size), size);
+    if (read === 0) break;
+    const block = toBlock(buffer.subarray(0, read));
+    blocks.push(block.digest);
+    yield block;
+  }
+  return { size, blocks };
+}
