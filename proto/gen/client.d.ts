@@ -1,3 +1,15 @@
+import { Long } from "@grpc/proto-loader";
+interface Content {
+  /**
+   * SHA-256 of the digests of all chunks, in hexadecimal.
+   */
+  'id'?: (string);
+  'bytes'?: (number | string | Long);
+  /**
+   * The nodes that keep it until no job needs it.
+   */
+  'nodes'?: (string)[];
+}
 interface Content__Output {
   /**
    * SHA-256 of the digests of all chunks, in hexadecimal.
@@ -1298,6 +1310,30 @@ interface PlanPoolReply__Output {
   'faults': (Fault__Output)[];
   '_pricePerHour'?: "pricePerHour";
 }
+interface EnvironmentFolder {
+  /**
+   * The absolute path at which the job finds it.
+   */
+  'path'?: (string);
+  /**
+   * A private tree that the same user has stored.
+   */
+  'content'?: (Content | null);
+}
+interface UploadedEnvironment {
+  /**
+   * Of the machine that it comes from: x64 or arm64.
+   */
+  'architecture'?: (string);
+  /**
+   * The environment itself, a venv's base interpreter, and editable installs; at most 64.
+   */
+  'folders'?: (EnvironmentFolder)[];
+  /**
+   * The import roots of editable installs that are in the job's code, relative to it.
+   */
+  'importPaths'?: (string)[];
+}
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
   /**
@@ -1761,6 +1797,8 @@ interface SubmitOptions {
     readonly kind: "conda" | "venv";
     readonly prefix: string;
   };
+  /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
+  readonly uploadedEnvironment?: UploadedEnvironment;
 }
 interface RerunOptions {
   readonly requestId?: string;

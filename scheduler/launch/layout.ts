@@ -55,6 +55,9 @@ export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
 }
 
+/** In the folder of data sets: the uploaded environments. Only root can enter it, and mounts them for their jobs. */
+export const privateFolderName = "private";
+
 /** Where the node has its data sets. */
 export function dataFolderOf({ dataSets, attemptDir }: Pick<NodePaths, "dataSets" | "attemptDir">): string {
   return dataSets ?? `${attemptDir}/data-sets`;

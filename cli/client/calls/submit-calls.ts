@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { SubmitJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
+import type { UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Connection } from "../connection.ts";
 
@@ -28,6 +29,8 @@ export interface SubmitOptions {
   readonly git?: { readonly commit: string; readonly dirty?: boolean };
   /** The environment on its nodes in which the job runs, unless it has a container or `setup`. */
   readonly pythonEnvironment?: { readonly kind: "conda" | "venv"; readonly prefix: string };
+  /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
+  readonly uploadedEnvironment?: UploadedEnvironment;
 }
 
 export interface RerunOptions {

@@ -28,8 +28,9 @@ function describeDirectory({ command, workingDirectory, onCopy }: Invocation): s
     : `${shownPath(workingDirectory)}, in place`;
 }
 
-function describeEnvironment({ pythonEnvironment, image, setup }: Invocation): string {
-  if (pythonEnvironment !== null) return `${pythonEnvironment.kind} ${pythonEnvironment.prefix}`;
+function describeEnvironment({ pythonEnvironment, environmentUploaded, image, setup }: Invocation): string {
+  if (pythonEnvironment !== null)
+    return `${pythonEnvironment.kind} ${pythonEnvironment.prefix}${environmentUploaded ? ", uploaded" : ""}`;
   const base = image === "" ? "the programs installed on its nodes" : `image ${image}`;
   return setup === "" ? base : `${base}, with setup: ${setup}`;
 }

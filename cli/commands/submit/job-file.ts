@@ -16,7 +16,8 @@ import {
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jsonDocument } from "../../output/json.ts";
 import { visibleLines } from "../../output/visible.ts";
-import { noteEnvironment } from "./code/python-environment.ts";
+import { noteEnvironment } from "./environment/python-environment.ts";
+import { UPLOAD_ENV_HELP } from "./environment/upload-environment.ts";
 import {
   addCommonOptions,
   addResumeOptions,
@@ -65,6 +66,7 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
       "--no-upload",
       "never upload (default: as run does, if the file has command, setup, checkpoint or inputsFrom)",
     )
+    .option("--upload-env", UPLOAD_ENV_HELP)
     .option("--follow-links", FOLLOW_LINKS_HELP);
   bind<FileOption & SubmitFlags>(addResumeOptions(addCommonOptions(submit)), async (cli, options, words) => {
     const paths = options.file === undefined ? words : [options.file, ...words];

@@ -9,7 +9,8 @@ import { withJobNumbers } from "./after-names.ts";
 import { findFolderNeed } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import type { JobNodes } from "./code/node-folders.ts";
-import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./code/python-environment.ts";
+import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
+import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
 import { notePlace, startingPlace, type PlaceRequest } from "./code/starting-place.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { filePath } from "./file-path.ts";
@@ -19,6 +20,7 @@ import { ownSecrets } from "./own-secrets.ts";
 export interface UploadFlags {
   readonly workdir?: string;
   readonly upload?: boolean;
+  readonly uploadEnv?: true;
   readonly followLinks?: true;
 }
 
@@ -42,6 +44,7 @@ export function filePreparer(
   const environmentFor = memoize((nodes: JobNodes, isUsed: boolean) =>
     chooseEnvironment(cli, mesh, nodes, isUsed),
   );
+  const uploadFor = memoize(uploadEnvironment.bind(null, cli, mesh));
   const placeFor = memoize(async (request: PlaceRequest) => {
     const place = await startingPlace(cli, mesh, request);
     notePlace(cli, place);
@@ -61,17 +64,21 @@ export function filePreparer(
         "its command runs only on the first node; to run it on each, write launch: {everyNode: {commandLine: ...}}",
       );
     const request = placeRequest(cli, file, flags);
-    const place = await placeFor(request);
+    const isPlain = !request.inContainer && file?.job.setup === undefined;
+    const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
+    const place = await placeFor({ ...request, environment: toUpload?.prefix });
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
     const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
-    const takesEnvironment = file !== null && !request.inContainer && file.job.setup === undefined;
     return {
       jobFile,
       secrets: await ownSecrets(cli, jobFile),
       ...(place.kind === "copy" && { code: place.code }),
       ...(await gitFor(file?.job.workingDirectory ?? folder)),
-      ...(takesEnvironment &&
-        (await environmentFor(request.nodes, usesEnvironment(cli, commandLineIn(file))))),
+      ...(toUpload
+        ? await uploadFor(toUpload, findJobCode(cli, request, place))
+        : file !== null &&
+          isPlain &&
+          (await environmentFor(request.nodes, usesEnvironment(cli, commandLineIn(file))))),
     };
   };
 }

@@ -18,7 +18,13 @@ import { copyLogs } from "../job/copy-logs.ts";
 import { describeEnd } from "../job/describe-job.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { readGitCommit } from "./code/git-commit.ts";
-import { chooseEnvironment, noteEnvironment, usesEnvironment } from "./code/python-environment.ts";
+import { chooseEnvironment, noteEnvironment, usesEnvironment } from "./environment/python-environment.ts";
+import {
+  environmentToUpload,
+  findJobCode,
+  UPLOAD_ENV_HELP,
+  uploadEnvironment,
+} from "./environment/upload-environment.ts";
 import { notePlace, requestFromOptions, startingPlace } from "./code/starting-place.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { ARRAY_HELP, printFaults } from "./job-file.ts";
@@ -36,6 +42,7 @@ export interface RunFlags extends JobFlags, ResumeFlags {
   readonly everyNode?: true;
   readonly retries?: string;
   readonly array?: string;
+  readonly uploadEnv?: true;
   readonly detach?: true;
 }
 
@@ -58,6 +65,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
       "how often to try again after a failure; a lost node does not count (default: 0)",
     )
     .option("--array <indexes>", ARRAY_HELP)
+    .option("--upload-env", UPLOAD_ENV_HELP)
     .option("-d, --detach", "print the job's number, and leave it running");
   bind<RunFlags>(addResumeOptions(addJobOptions(command)), async (cli, options, words) => {
     const { workdir: _, ...others } = withCallerValues(cli, options);
@@ -65,13 +73,22 @@ export function addRunCommand(program: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const request = requestFromOptions(cli, options, commandLineOf(words));
       const isPlain = !request.inContainer && options.setup === undefined;
-      const place = await startingPlace(cli, mesh, { ...request, triesFolder: isPlain });
+      const toUpload = options.uploadEnv && environmentToUpload(cli, isPlain);
+      const place = await startingPlace(cli, mesh, {
+        ...request,
+        triesFolder: isPlain,
+        environment: toUpload?.prefix,
+      });
       const placed = withPlace(document, place);
-      const ownFile = place.kind === "anywhere" ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
+      // On the way to an uploaded environment, a job sees folders that its node lacks.
+      const triesFolder = place.kind === "anywhere" && toUpload === undefined;
+      const ownFile = triesFolder ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
       const jobFile = await withJobNumbers(mesh, ownFile);
-      const environment = isPlain
-        ? await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)))
-        : {};
+      const environment = toUpload
+        ? await uploadEnvironment(cli, mesh, toUpload, findJobCode(cli, request, place))
+        : isPlain
+          ? await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)))
+          : {};
       const submitted = await mesh.submit(jobFile, {
         secrets: await ownSecrets(cli, jobFile),
         ...(place.kind === "copy" && { code: place.code }),
@@ -83,7 +100,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         const output = options.detach === true ? options.output : "table";
         return printFaults(cli, { output }, { jobId: 0, faults });
       }
-      if (place.kind === "anywhere")
+      if (triesFolder)
         note(cli, `it runs in place, in ${cli.cwd} where a node has that folder, else in an empty one`);
       notePlace(cli, place);
       await noteEnvironment(cli, mesh, submitted.jobId, environment.pythonEnvironment);

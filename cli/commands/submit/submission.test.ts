@@ -119,9 +119,19 @@ describe("the active environment", () => {
     expect(sent.pythonEnvironment).toBeUndefined();
   });
 
+  it("is not uploaded beside an image, or if there is none", async () => {
+    expect((await bench.run("run --upload-env --image i python".split(" "))).stderr).toContain(
+      "has its own environment",
+    );
+    bench.environment = {};
+    expect((await bench.run("run --upload-env python".split(" "))).stderr).toContain(
+      "activate one, or use --setup",
+    );
+  });
+
   it("is missed only by its own programs", async () => {
     mesh.sees = (_, node) => node !== "n0";
-    expect(await run("A=1 python")).toMatch(/warning: .* n0 does not have .*\n.*--setup/);
+    expect(await run("A=1 python")).toMatch(/warning: .* n0 does not have .*\n.*--upload-env.*--setup/);
     expect(sent.pythonEnvironment).toBeUndefined();
     expect(await run("echo python")).not.toContain("warning");
   });

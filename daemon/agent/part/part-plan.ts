@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
-import { dataFolderOf, remoteFolderName } from "../../../scheduler/launch/layout.ts";
+import { dataFolderOf, privateFolderName, remoteFolderName } from "../../../scheduler/launch/layout.ts";
 import { isFolderOfFirstNode, sharedFolderName } from "../../../scheduler/launch/shared-folder.ts";
 import { placeOfData } from "../../../scheduler/model/data-set.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
@@ -81,6 +81,12 @@ export function planPart(
     limits: { memoryMiB, cpus, pids: processes },
     readable,
     view,
+    grafts: spec.uploadedEnvironment?.folders
+      .map(({ path, content }) => ({
+        source: join(dataFolderOf(paths), privateFolderName, content.id),
+        target: path,
+      }))
+      .toSorted((one, other) => one.target.length - other.target.length),
     container: spec.container && {
       ...(view && { view }),
       readable,

@@ -8,6 +8,7 @@ import type { PartSecrets } from "./part-secrets.ts";
 import { checkpointOf } from "./steps/checkpoint.ts";
 import { codeOf } from "./steps/code.ts";
 import { dataOf } from "./steps/data.ts";
+import { bringEnvironment } from "./steps/environment.ts";
 import { filesOf } from "./steps/files.ts";
 import { inputsOf } from "./steps/inputs.ts";
 import { JobCommands } from "./steps/job-commands.ts";
@@ -49,7 +50,7 @@ export class Preparation {
       // A container is made with them.
       [dataOf(context), linkFolder(context, plan)],
       [freeGpus, freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network],
-      [codeOf(context, plan), resultsOf(context)],
+      [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan)],
       [checkpointOf(context, plan)],
       [commands],

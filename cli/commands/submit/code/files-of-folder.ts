@@ -38,6 +38,8 @@ export interface ListOptions {
   readonly followLinks?: boolean;
   /** Existing paths that the command names. Each one that the copy will lack gets a warning. */
   readonly named?: readonly string[];
+  /** A resolved absolute path that is left out. */
+  readonly except?: string | undefined;
   /** The listing stops once it has more than this. */
   readonly bytesMax?: number;
 }
@@ -103,7 +105,7 @@ class FolderWalk {
     for (const entry of entries) {
       if (this.#bytes > (this.#options.bytesMax ?? Infinity)) return;
       const path = folder + entry.name.toString();
-      if (path.endsWith("/.git")) continue;
+      if (path.endsWith("/.git") || path === this.#options.except) continue;
       if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
         continue;
       if (!isUtf8(entry.name))

@@ -1,3 +1,4 @@
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
@@ -13,6 +14,8 @@ export interface CodeRequest {
   /** The directory of an automatic checkpoint. */
   readonly checkpoint: string | undefined;
   readonly followLinks: boolean;
+  /** The prefix of an environment that is uploaded by itself. */
+  readonly environment?: string | undefined;
   /** The paths that the job's commands name. */
   readonly named: readonly string[];
 }
@@ -22,12 +25,17 @@ export async function sendCode(
   cli: Cli,
   mesh: Mesh,
   folder: string,
-  { checkpoint, followLinks, named }: CodeRequest,
+  { checkpoint, followLinks, named, environment }: CodeRequest,
 ): Promise<StoredContent> {
   requireOwnProcess(cli);
   const { filesOfFolder } = await import("./files-of-folder.ts");
   const { storeFolder } = await import("./store-folder.ts");
-  const listing = filesOfFolder(folder, { followLinks, named, bytesMax: BYTES_MAX });
+  const listing = filesOfFolder(folder, {
+    followLinks,
+    named,
+    except: environment && realpathSync(environment),
+    bytesMax: BYTES_MAX,
+  });
   const { files, bytes } = listing;
   if (bytes > BYTES_MAX) throw tooLarge(folder, files);
   const { content, amount, sent } = await storeFolder(cli, mesh, folder, listing);

@@ -72,8 +72,8 @@ export type StartingPlace = Start & {
 };
 
 /**
- * Sends the folder to the mesh if the user says so, if the job needs it and a node may lack it, or if a checkpoint or
- * inputs would have to be restored into it.
+ * Sends the folder to the mesh if the user says so, if the job needs it and a node may lack it or its environment, or
+ * if a checkpoint or inputs would have to be restored into it.
  */
 export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<StartingPlace> {
   const { nodes, checkpoint, inContainer } = request;
@@ -120,6 +120,7 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   const inPlace: Start = { kind: "there", workdir, hasInputs: false };
   const withoutCopy: Start = isGuess ? { kind: "anywhere" } : inPlace;
   if (!mayCopy) return withoutCopy;
+  if (request.environment !== undefined) return copy();
   const { names, unknown } = await findCandidates(mesh, nodes);
   const missing = await whyMissing(mesh, names, nodes.runAs, folder);
   const isOnKnownNodes = missing === null && names.length > 0;

@@ -4,9 +4,9 @@ import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { programsIn } from "../folder-of-files.ts";
-import { findCandidates, whyMissing, type JobNodes } from "./node-folders.ts";
+import { findCandidates, whyMissing, type JobNodes } from "../code/node-folders.ts";
 
-type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
+export type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
 
 /** The caller's conda environment or venv. If one was activated on top of the other, the first in PATH counts. */
 export function activeEnvironment({
@@ -82,7 +82,7 @@ function warn(cli: Cli, environment: PythonEnvironment, why: string): void {
   note(cli, `warning: the job does not use ${describe(environment)}: ${why}`);
   note(
     cli,
-    "To install its packages on the nodes: --setup 'pip install -r requirements.txt', or setup in a job file",
+    "To send it along: --upload-env. To install its packages on the nodes: --setup 'pip install -r requirements.txt', or setup in a job file",
   );
 }
 

@@ -1,0 +1,93 @@
+import { existsSync, lstatSync, readdirSync, readlinkSync } from "node:fs";
+import { join } from "node:path";
+import type { Mesh, SubmitOptions } from "../../../client/client.ts";
+import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
+import { CliError, EXIT } from "../../../exit-code.ts";
+import type { FolderFile, Listing } from "../code/files-of-folder.ts";
+import type { PlaceRequest, StartingPlace } from "../code/starting-place.ts";
+import { shownPath } from "../file-path.ts";
+import { planUpload, type JobCode, type PlannedFolder } from "./plan-upload.ts";
+import { activeEnvironment, type PythonEnvironment } from "./python-environment.ts";
+
+export const UPLOAD_ENV_HELP = "give its nodes a copy of your active conda environment or venv";
+
+/**
+ * The environment that `--upload-env` sends. Throws a CliError if there is none that the job could use.
+ *
+ * @param takesEnvironment the job has neither an image nor a setup
+ */
+export function environmentToUpload(cli: Cli, takesEnvironment: boolean): PythonEnvironment {
+  const refusal = (why: string): CliError => new CliError(`--upload-env: ${why}`, EXIT.usage);
+  if (!takesEnvironment)
+    throw refusal("a job with --image or --setup has its own environment: give only one of them");
+  if (process.platform !== "linux")
+    throw refusal("the nodes run Linux, and this machine does not: use --setup");
+  const active = activeEnvironment(cli);
+  if (active === null || !existsSync(active.prefix))
+    throw refusal("no conda environment or venv is active: activate one, or use --setup");
+  requireOwnProcess(cli);
+  return active;
+}
+
+/** The caller's folder in which the job starts; null if it starts in none. */
+export function findJobCode(
+  { cwd }: Cli,
+  { workdir }: PlaceRequest,
+  { kind }: StartingPlace,
+): JobCode | null {
+  if (kind === "anywhere") return null;
+  return { folder: workdir === undefined ? cwd : shownPath(workdir), isCopy: kind === "copy" };
+}
+
+/** Stores the environment in the mesh, with the folders that it needs, and says what it sends. */
+export async function uploadEnvironment(
+  cli: Cli,
+  mesh: Mesh,
+  pythonEnvironment: PythonEnvironment,
+  code: JobCode | null,
+): Promise<Pick<SubmitOptions, "pythonEnvironment" | "uploadedEnvironment">> {
+  if (!(await mesh.takesTrees()))
+    throw new CliError(
+      "--upload-env: some nodes have an older gpumesh: run gpumesh mesh upgrade, or use --setup",
+      EXIT.failed,
+    );
+  const { storeTree } = await import("../code/store-folder.ts");
+  const plan = planUpload(pythonEnvironment, code);
+  const folders = [];
+  for (const planned of plan.folders) {
+    const { folder, paths } = planned;
+    const { content, amount, sent } = await storeTree(cli, mesh, folder, listFolder(planned), {
+      isPrivate: true,
+    });
+    note(cli, `its nodes get ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`);
+    folders.push(...paths.map((path) => ({ path, content })));
+  }
+  const importPaths = [...plan.importPaths];
+  return { pythonEnvironment, uploadedEnvironment: { architecture: process.arch, folders, importPaths } };
+}
+
+/** Unlike code, an environment has no ignore rules, and its links stay as they are. */
+function listFolder({ folder, except }: PlannedFolder): Listing {
+  function* walk(path: string): Generator<FolderFile> {
+    if (except.includes(path)) return;
+    const onDisk = join(folder, path);
+    const found = lstatSync(onDisk);
+    const entry = { path, mode: found.mode, size: 0 };
+    if (found.isFile()) yield { ...entry, type: "file", size: found.size };
+    else if (found.isSymbolicLink()) yield { ...entry, type: "symlink", target: readlinkSync(onDisk) };
+    else if (found.isDirectory()) {
+      const names = readdirSync(onDisk).toSorted();
+      if (names.length === 0 && path !== "") yield { ...entry, type: "directory" };
+      for (const name of names) yield* walk(join(path, name));
+    }
+  }
+  try {
+    const files = [...walk("")];
+    return { files, bytes: files.reduce((sum, { size }) => sum + size, 0), warnings: new Set() };
+  } catch (error) {
+    throw new CliError(
+      `--upload-env: the files of ${folder} cannot be listed: ${(error as Error).message}`,
+      EXIT.failed,
+    );
+  }
+}
