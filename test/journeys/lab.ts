@@ -20,11 +20,14 @@ const electionMsMax = 120_000;
 export class Lab {
   readonly #all: CleanMachines;
 
-  /** Leaves nothing behind if it rejects. */
-  static async start(): Promise<Lab> {
+  /** With `emptyNodes`, only the laptop has the environment. Leaves nothing behind if it rejects. */
+  static async start({ emptyNodes = false } = {}): Promise<Lab> {
     const count = [...voters, ...workers, laptop].length;
     const lab = new Lab(await CleanMachines.boot(count, "systemd", [frameworksPrefix]));
     try {
+      if (emptyNodes)
+        for (const name of [...voters, ...workers])
+          await lab.machine(name).does(`sudo umount ${frameworksPrefix} && sudo rmdir ${frameworksPrefix}`);
       lab.#copyArchive();
       await lab.#installMesh();
       await lab.#logIn();
@@ -42,6 +45,10 @@ export class Lab {
   /** The machine with the owner's credentials. */
   get owner(): CleanMachine {
     return this.machine(voters[0]);
+  }
+
+  get workers(): readonly CleanMachine[] {
+    return workers.map((name) => this.machine(name));
   }
 
   machine(name: string): CleanMachine {

@@ -27,6 +27,10 @@ export class Training {
     return this.#output;
   }
 
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
   /** Waits for the attempt, counted from 1, and returns the step at which it starts. */
   firstStep(attempt: number): Promise<number> {
     return this.#until(() => this.#attempts[attempt - 1]?.firstStep, `the start of attempt ${attempt}`);
