@@ -7,7 +7,8 @@ import { receive, send, type Outcome } from "./protocol.ts";
 const SERVED = /^(?:run|ps|why|cancel|status|node (?:list|show)|job (?:submit|list|show|why|wait|cancel)) /;
 /** These name another file in each process, as does the shell's `<(...)`. */
 const PROCESS_PATH = /^-$|\/dev\/(?:fd|std)|\/proc\//;
-const GREETING_MS_MAX = 5_000;
+/** Long, because fronts that give up on an overloaded machine each load the whole program, and so add to the load. */
+const GREETING_MS_MAX = 30_000;
 
 /** Whether an agent may run this command. In a job it may not, because it would be killed when the job ends. */
 export function suitsAgent(cli: Cli, argv: readonly string[]): boolean {

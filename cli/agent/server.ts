@@ -6,6 +6,7 @@ import { ConnectionPool } from "./connection-pool.ts";
 import { ContextCache } from "./context-cache.ts";
 import { send } from "./protocol.ts";
 import { serveFront } from "./session.ts";
+import { Throttle } from "./throttle.ts";
 
 const IDLE_MS_MAX = 60_000;
 const CHECK_EVERY_MS = 500;
@@ -18,7 +19,11 @@ export async function serveCommands(
   { socketPath, identity }: AgentAddress,
   isOutdated: () => boolean,
 ): Promise<() => void> {
-  const shared = { connections: new ConnectionPool(), contexts: new ContextCache() };
+  const shared = {
+    connections: new ConnectionPool(),
+    contexts: new ContextCache(),
+    throttle: new Throttle(),
+  };
   let lastCommandAt = performance.now();
   const server = createServer((socket) => {
     if (isOutdated()) return void socket.destroy();

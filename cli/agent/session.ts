@@ -5,6 +5,7 @@ import { runCli } from "../program.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import type { ContextCache } from "./context-cache.ts";
 import { receive, send, type CommandRequest, type Outcome } from "./protocol.ts";
+import type { Throttle } from "./throttle.ts";
 
 /** A hand-over comes before any output of a job, so the first writes to stderr hold all its notes. */
 const NOTES_KEPT_MAX = 64;
@@ -12,13 +13,15 @@ const NOTES_KEPT_MAX = 64;
 interface Shared {
   readonly connections: ConnectionPool;
   readonly contexts: ContextCache;
+  readonly throttle: Throttle;
 }
 
 /** Runs the command of one front. If the front goes away, its calls end and its job continues, as without an agent. */
-export function serveFront(socket: Socket, { connections, contexts }: Shared): void {
+export function serveFront(socket: Socket, { connections, contexts, throttle }: Shared): void {
   const gone = new AbortController();
   const interruptHandlers = new Set<() => void>();
   const shownNotes: string[] = [];
+  let endTurn: (() => void) | undefined;
   socket.once("close", () => gone.abort());
   receive(socket, (message) => {
     if (message.kind === "interrupt") for (const handler of interruptHandlers) handler();
@@ -30,6 +33,7 @@ export function serveFront(socket: Socket, { connections, contexts }: Shared): v
   });
 
   async function run({ argv, cwd, environment, columns }: CommandRequest): Promise<Outcome> {
+    endTurn = await throttle.enter();
     const cli: Cli = {
       cwd,
       environment,
@@ -53,6 +57,7 @@ export function serveFront(socket: Socket, { connections, contexts }: Shared): v
       if (error instanceof NeedsOwnProcess) return { kind: "handOver", shownNotes };
       throw error;
     } finally {
+      endTurn();
       await Promise.all(
         [cli.stdout, cli.stderr].map((stream) => new Promise((done) => stream.write("", done))),
       );
@@ -63,6 +68,8 @@ export function serveFront(socket: Socket, { connections, contexts }: Shared): v
     return new Writable({
       write(data: Buffer, _, done) {
         if (data.length === 0) return done();
+        // A command that prints has made its first calls.
+        endTurn?.();
         if (kind === "stderr" && shownNotes.length < NOTES_KEPT_MAX) shownNotes.push(data.toString());
         const message = { kind, base64: data.toString("base64") };
         if (socket.writableNeedDrain) return send(socket, message, done);

@@ -163,8 +163,9 @@ it("gives 200 commands at once the results that they have without it", { timeout
     writeFileSync(join(cwd, "bad.yaml"), `{field${nth}: 1}`);
     return async (setting: string) => {
       const variables = { GPUMESH_AGENT: setting, GPUMESH_CONTEXT: contextDir, A: `value-${nth}` };
+      // The daemons share this machine, and must not starve.
       const { code, stdout, stderr, alone } = await type(
-        `gpumesh ${lines[nth % lines.length]}`,
+        `nice -n ${setting === "off" ? 0 : 15} gpumesh ${lines[nth % lines.length]}`,
         variables,
         cwd,
       );
