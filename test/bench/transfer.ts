@@ -1,0 +1,245 @@
+import { execFileSync } from "node:child_process";
+import { randomBytes, randomFillSync } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import type { Cli } from "../../cli/cli.ts";
+import { makeTestMesh } from "../../cli/client/test-mesh.fixture.ts";
+import { saveFiles } from "../../cli/commands/job/save-files.ts";
+import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts";
+import { table } from "../../cli/output/table.ts";
+import { TestMesh } from "../cluster/test-mesh.ts";
+import type { BenchArguments, BenchResult } from "./bench.ts";
+import { ticksOf, ticksPerSecond } from "./process-use.ts";
+import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
+
+const VOTERS = 3;
+const LARGE_FILES = 4;
+const SMALL_BYTES = 20_000;
+const WAIT_MS_MAX = 1_800_000;
+
+interface Files {
+  readonly count: number;
+  readonly bytesEach: number;
+}
+
+interface Cost {
+  readonly transfer: string;
+  readonly ms: number;
+  /** Of the busier side: the client, or a daemon with its child processes. */
+  readonly cpuMs: number;
+  readonly side: string;
+}
+
+/**
+ * Moves large and small files on each way that they take through a mesh, and compares that with a plain TLS stream. n4 and n5
+ * have never voted. The job runs on n4, and the client uploads to n4. The mesh chooses the nodes for second copies.
+ *
+ *   --gb N      the size of the large files together (2); they are moved seven times
+ *   --files N   the number of files of 20 kB (50000)
+ */
+export async function run({ flags }: BenchArguments): Promise<BenchResult> {
+  const options = {
+    gb: { type: "string", default: "2" },
+    files: { type: "string", default: "50000" },
+  } as const;
+  const { values } = parseArgs({ args: [...flags], options });
+  const [gb, count] = [Number(values.gb), Number(values.files)];
+  if (!(gb > 0 && Number.isInteger(count) && count >= 100))
+    throw new Error("--gb wants a number above 0, and --files a whole number from 100 on");
+  const mesh = await TestMesh.start({
+    daemons: 5,
+    spot: (number) => number > VOTERS,
+    pool: (number) => `n${number}`,
+    environment: () => ({ NODE_OPTIONS: `--import=${import.meta.resolve("./transfer/loop-delay.ts")}` }),
+  });
+  try {
+    const largeFiles = { count: LARGE_FILES, bytesEach: Math.round((gb * 1e9) / LARGE_FILES) };
+    const plain = await measurePlain(mesh, largeFiles);
+    await takeLoopDelay(mesh);
+    const large = [...(await moveDataSet(mesh, largeFiles)), ...(await moveJobFiles(mesh, largeFiles)).costs];
+    const loopDelayMs = await takeLoopDelay(mesh);
+    const smallFiles = { count, bytesEach: SMALL_BYTES };
+    const ofData = await moveDataSet(mesh, smallFiles);
+    const { costs, resentPercent } = await moveJobFiles(mesh, smallFiles);
+    const small = [...ofData, ...costs];
+    const smallLoopDelayMs = await takeLoopDelay(mesh);
+    const rows = large.map(({ transfer, cpuMs, ms, side }, nth) => [
+      transfer,
+      `${(cpuMs / 1_000 / gb).toFixed(2)} (${side})`,
+      (cpuMs / plain.cpuMs).toFixed(2),
+      ((gb * 1e6) / ms).toFixed(0),
+      (plain.ms / ms).toFixed(2),
+      `${((small[nth]?.cpuMs ?? Number.NaN) / count).toFixed(2)} (${small[nth]?.side})`,
+    ]);
+    const lines = [
+      table(
+        ["transfer", "CPU s/GB", "to plain", "MB/s", "to plain", "CPU ms/small file"],
+        [...rows, ["goal", "", "2", "", "0.6", "0.4"]],
+        120,
+      ),
+      `plain stream: ${(plain.cpuMs / 1_000 / gb).toFixed(2)} CPU s/GB; ${((gb * 1e6) / plain.ms).toFixed(0)} MB/s into a file`,
+      `longest event loop delay of n4 and n5: ${loopDelayMs} ms while ${(gb * large.length).toFixed(1)} GB moved (goal 50), ${smallLoopDelayMs} ms with small files`,
+      `sent after 1 % of the files changed: ${resentPercent.toFixed(2)} % (goal 1.5)`,
+    ];
+    return {
+      table: lines.join("\n"),
+      result: { gb, count, plain, large, small, loopDelayMs, smallLoopDelayMs, resentPercent },
+    };
+  } finally {
+    await mesh.stop();
+  }
+}
+
+async function measurePlain(mesh: TestMesh, files: Files): Promise<Pick<Cost, "ms" | "cpuMs">> {
+  const { ca, daemon } = await makeTestMesh();
+  const credentials = { ca, cert: daemon.certificate, key: daemon.key };
+  const folder = makeFolder(mesh, files);
+  const { cpuMs } = await plainStream(credentials, folder, null);
+  const { ms } = await plainStream(credentials, folder, `${folder}.copy`);
+  for (const path of [folder, `${folder}.copy`]) fs.rmSync(path, { recursive: true });
+  return { cpuMs, ms };
+}
+
+async function moveDataSet(mesh: TestMesh, files: Files): Promise<readonly Cost[]> {
+  const folder = makeFolder(mesh, files);
+  const client = await mesh.clientOf(mesh.daemon("n4"));
+  const meter = new Meter(mesh);
+  const onProgress = ({ bytes }: { readonly bytes: number }): void => {
+    if (bytes === files.count * files.bytesEach) meter.lap("data put");
+  };
+  const tree = await client
+    .putTree(folder, filesOfFolder(folder, { isDataSet: true }).files, { onProgress })
+    .finally(() => client.close());
+  await mesh.client.setDataSet("bench", tree);
+  meter.lap("its second copy");
+  const pool = mesh.daemons.findLast(({ name }) => !tree.nodes.includes(name))?.name;
+  await succeed(
+    mesh,
+    await mesh.submit({ pool, data: [{ name: "bench" }], customToolkitSettings: { commandLine: "true" } }),
+  );
+  meter.lap("data set to a job");
+  fs.rmSync(folder, { recursive: true });
+  return meter.costs;
+}
+
+async function moveJobFiles(
+  mesh: TestMesh,
+  files: Files,
+): Promise<{ readonly costs: readonly Cost[]; readonly resentPercent: number }> {
+  const [first, changed] = [makeFolder(mesh, files), makeFolder(mesh, files, 100)];
+  const pipe = `${first}.pipe`;
+  execFileSync("mkfifo", [pipe]);
+  await using shell = await fs.promises.open(pipe, "r+");
+  const id = await mesh.submit({
+    pool: "n4",
+    checkpoint: "out",
+    outputs: { keep: 2 },
+    customToolkitSettings: { commandLine: `sh <${pipe}` },
+  });
+  await mesh.inState(id, "running");
+  const checkpoint = async () => (await mesh.client.job(id)).checkpoint;
+  const save = async (command: string): Promise<void> => {
+    const before = (await checkpoint())?.savedAtMs;
+    await shell.write(`${command}; touch "$GPUMESH_CHECKPOINT_MARK"\n`);
+    await mesh.until(
+      async () => (await sleep(100), (await checkpoint())?.savedAtMs !== before),
+      "a checkpoint",
+      WAIT_MS_MAX,
+    );
+  };
+  const meter = new Meter(mesh);
+  await save(`mv ${first} out/files`);
+  meter.lap("checkpoint");
+  for (const isCheckpoint of [true, false]) {
+    const listed = await mesh.client.jobFiles(id, { checkpoint: isCheckpoint });
+    const to = join(mesh.dir, "got");
+    const cli = { stderr: new PassThrough().resume() } as unknown as Cli;
+    const { missed } = await saveFiles(cli, mesh.client, id, listed.files, {
+      to,
+      force: false,
+      merge: false,
+      attempt: 0,
+    });
+    if (missed.length > 0) throw new Error(missed[0]);
+    meter.lap(`job files get${isCheckpoint ? " --checkpoint" : ""}`);
+    fs.renameSync(to, `${first}.got.${isCheckpoint}`);
+  }
+  // A holder stores each block that it is sent, and no other.
+  const blocks = (): Set<string> => new Set(fs.globSync(`${mesh.dir}/n[1235]/block-store/blocks/*`));
+  const before = blocks();
+  if (fs.readdirSync(changed).length > 0) await save(`mv ${changed}/* out/files`);
+  const resent = [...blocks().difference(before)].reduce((sum, path) => sum + fs.statSync(path).size, 0);
+  const last = new Meter(mesh);
+  await shell.write("exit\n");
+  await succeed(mesh, id);
+  last.lap("outputs.keep");
+  return {
+    costs: [...meter.costs, ...last.costs],
+    resentPercent: (100 * resent) / (files.count * files.bytesEach),
+  };
+}
+
+async function succeed(mesh: TestMesh, id: number): Promise<void> {
+  await mesh.client.wait(id, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
+  await mesh.succeeded(id);
+}
+
+/** Writes every `step`th file. No two blocks are equal. */
+function makeFolder(mesh: TestMesh, { count, bytesEach }: Files, step = 1): string {
+  const folder = fs.mkdtempSync(join(mesh.dir, "files-"));
+  const piece = randomBytes(Math.min(bytesEach, 1_000_000));
+  for (let file = step; file <= count; file += step)
+    for (let left = bytesEach; left > 0; left -= piece.length)
+      fs.appendFileSync(join(folder, `${file}.bin`), randomFillSync(piece, 0, 16).subarray(0, left));
+  execFileSync("sync", ["--file-system", folder]);
+  return folder;
+}
+
+/** The longest of the daemons that do not vote, since the last call. */
+async function takeLoopDelay(mesh: TestMesh): Promise<number> {
+  let longest = 0;
+  for (const { folder, pid } of mesh.daemons.slice(VOTERS)) {
+    const path = join(folder, "loop-delay");
+    fs.rmSync(path, { force: true });
+    process.kill(pid, "SIGUSR2");
+    await mesh.until(() => fs.existsSync(path), path);
+    longest = Math.max(longest, Math.round(Number(fs.readFileSync(path, "utf8"))));
+  }
+  return longest;
+}
+
+/** Measures transfers that follow each other. */
+class Meter {
+  readonly costs: Cost[] = [];
+  readonly #mesh: TestMesh;
+  #last;
+
+  constructor(mesh: TestMesh) {
+    this.#mesh = mesh;
+    this.#last = this.#read();
+  }
+
+  lap(transfer: string): void {
+    const now = this.#read();
+    const used = [...now.cpuMs].map(([side, ms]) => ({
+      side,
+      cpuMs: ms - (this.#last.cpuMs.get(side) ?? 0),
+    }));
+    this.costs.push({
+      transfer,
+      ms: now.at - this.#last.at,
+      ...used.reduce((a, b) => (b.cpuMs > a.cpuMs ? b : a)),
+    });
+    this.#last = now;
+  }
+
+  #read(): { readonly at: number; readonly cpuMs: ReadonlyMap<string, number> } {
+    const daemons = this.#mesh.daemons.map(
+      ({ name, pid }) => [name, (1_000 * ticksOf(pid)) / ticksPerSecond] as const,
+    );
+    return { at: performance.now(), cpuMs: new Map([...daemons, ["client", ownCpuMs()]]) };
+  }
+}
