@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { TestBench } from "../../cli.fixture.ts";
+import { deadAddress } from "../../client/test-mesh.fixture.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -159,6 +160,18 @@ it("--checkpoint reads every file from the checkpoint that was listed, and keeps
   });
   await get("--checkpoint");
   expect(text("code/last.pt")).toBe("1.5");
+});
+
+it("a daemon relays the files of a node that this machine cannot reach", async () => {
+  const files = Array.from({ length: 32 }, (_, nth) => ({ path: `code/${nth}`, size: 1 }));
+  const address = await deadAddress();
+  let grants = 0;
+  await bench.serve({
+    ListJobFiles: (call) => void call.write({ node: "n1", files }, () => call.end()),
+    GrantJobFiles: (call) => void call.write({ node: "n1", address, grant: `${++grants}` }, () => call.end()),
+    ReadJobFile: (call) => void call.write({ data: Buffer.from("x") }, () => call.end()),
+  });
+  expect([(await get()).exitCode, text("31"), grants]).toEqual([0, "x", 2]);
 });
 
 it("--checkpoint does not take an older daemon's other files for a checkpoint", async () => {

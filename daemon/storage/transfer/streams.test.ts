@@ -1,0 +1,286 @@
+import { execFileSync } from "node:child_process";
+import { randomBytes, randomUUID, X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import fs from "node:fs";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createServer, type Server } from "node:tls";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { resuming } from "../../../transfer/faults.ts";
+import { BLOCK_BYTES, decodeManifest, digestBlock, encodeManifest } from "../../../transfer/manifest.ts";
+import { TransferStream, WINDOW_BYTES, type StreamOptions } from "../../../transfer/stream.ts";
+import { Throttle } from "../../../transfer/throttle.ts";
+import { uploadTree } from "../../../transfer/upload-tree.ts";
+import { makeMesh } from "../../mesh/listener.fixture.ts";
+import { secureContextOptions } from "../../mesh/listener.ts";
+import type { Credentials } from "../../security/credentials-store.ts";
+import { StoredTree } from "../trees/block-store.ts";
+import { unpackTree } from "../trees/unpack-tree.ts";
+import { copyResults } from "./copy-results.ts";
+import { chooseUpstream } from "./fan-out.ts";
+import { fetchTree } from "./fetch-tree.ts";
+import { Grants, type Service } from "./grants.ts";
+import { serveResults } from "./serve-results.ts";
+import { serveBlocks, Upload } from "./tree-services.ts";
+
+const ignore = (): undefined => undefined;
+const grants = new Grants();
+const nodes = new Map<string, { readonly identity: Credentials; readonly server: Server }>();
+let root: string;
+let over: AbortController;
+
+beforeAll(async () => {
+  const mesh = await makeMesh("mesh");
+  for (const name of ["n1", "n2"]) {
+    const identity = await mesh.issue("daemon", name);
+    const server = createServer({ ...secureContextOptions(identity), requestCert: true }, (socket) =>
+      grants.serve(socket),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    nodes.set(name, { identity, server });
+  }
+});
+afterAll(() => nodes.forEach(({ server }) => server.close()));
+beforeEach(() => {
+  [root, over] = [fs.mkdtempSync(join(tmpdir(), "streams-")), new AbortController()];
+  sh("mkdir from");
+});
+afterEach(() => {
+  over.abort();
+  vi.restoreAllMocks();
+  sh("chmod -R u+w .");
+  fs.rmSync(root, { recursive: true });
+});
+
+const sh = (script: string): string => execFileSync("sh", ["-ec", script], { cwd: root, encoding: "latin1" });
+const write = (name: string, bytes: number): void =>
+  fs.writeFileSync(join(root, "from", name), randomBytes(bytes));
+const stored = (store: string, id: string): StoredTree => new StoredTree(join(root, store), id).create();
+const holder = (id: string): Service => serveBlocks(stored("a", id), () => false);
+
+/** A grant for n2. */
+function offer(service: Service): string {
+  const grant = randomUUID();
+  const publicKey = new X509Certificate(nodes.get("n2")!.identity.certificatePem).toLegacyObject().pubkey!;
+  void grants.offer({ grant, publicKey }, service, { signal: over.signal, onBytes: ignore });
+  return grant;
+}
+
+function dial(
+  grant: string,
+  { node = "n1", as = "n2", ...options }: Partial<StreamOptions> & { node?: string; as?: string } = {},
+): TransferStream {
+  const address = `127.0.0.1:${(nodes.get(node)!.server.address() as AddressInfo).port}`;
+  const credentials = secureContextOptions(nodes.get(as)!.identity);
+  return new TransferStream({ node, address, grant }, { credentials, signal: over.signal, ...options });
+}
+
+/** Uploads the folder `from` to the store `a`. */
+async function upload(owner?: string): Promise<{ readonly id: string; readonly sent: number }> {
+  const taker = new Upload(join(root, "a"), "upload");
+  const files = fs.readdirSync(join(root, "from")).map((path) => ({ type: "file" as const, path }));
+  let sent = 0;
+  await uploadTree(
+    dial(offer(taker.service)),
+    join(root, "from"),
+    files,
+    (bytes, wasSent) => (sent += wasSent ? bytes : 0),
+  );
+  const { id } = await taker.complete(owner);
+  await fetchTree(stored("a", id), { id }, [], ignore);
+  return { id, sent };
+}
+
+function expectInStore(store: string, id: string, owner?: string): void {
+  unpackTree(join(root, store), { id, owner, folder: join(root, "to") }, ignore);
+  expect(sh("diff -r from to || true")).toBe("");
+}
+
+describe("a grant", () => {
+  const hello: Service = () => Buffer.from("hello");
+
+  it("opens one stream", async () => {
+    const grant = offer(hello);
+    expect(String(await dial(grant).request({ verb: "list" }))).toBe("hello");
+    await expect(dial(grant).request({ verb: "list" })).rejects.toThrow("was used before");
+  });
+
+  it("is refused to another node, and stays valid", async () => {
+    const grant = offer(hello);
+    await expect(dial(grant, { as: "n1" }).request({ verb: "list" })).rejects.toThrow(
+      "is for another caller",
+    );
+    expect(String(await dial(grant).request({ verb: "list" }))).toBe("hello");
+  });
+
+  it("for an upload reads no block, and adopts no tree by its id", async () => {
+    write("secret", 10);
+    const { id } = await upload();
+    const stream = dial(offer(new Upload(join(root, "a"), "other").service));
+    await expect(stream.request({ verb: "get", digest: id })).rejects.toThrow("does not allow");
+    expect(await stream.request({ verb: "has", digest: id })).toHaveLength(0);
+  });
+});
+
+describe("an upload", () => {
+  it("sends little after a file was added before all others", async () => {
+    for (let file = 100; file < 200; file++) write(`f${file}`, 100_000);
+    expect((await upload()).sent).toBe(10_000_000);
+    write("a new one", 100_000);
+    const { id, sent } = await upload();
+    expect(sent).toBeLessThan(BLOCK_BYTES);
+    expectInStore("a", id);
+  });
+
+  it("refuses a block with a wrong hash", async () => {
+    const stream = dial(offer(new Upload(join(root, "a"), "upload").service));
+    const digest = digestBlock(Buffer.from("one"));
+    await expect(stream.request({ verb: "put", digest }, Buffer.from("two"))).rejects.toThrow("wrong hash");
+    expect(stored("a", "upload").has(digest)).toBe(false);
+  });
+
+  it("names a full disk, and later sends only the rest", async () => {
+    write("small", 10);
+    await upload();
+    write("large", BLOCK_BYTES);
+    vi.spyOn(fs.promises, "open").mockRejectedValueOnce(
+      Object.assign(new Error("no space"), { code: "ENOSPC" }),
+    );
+    await expect(upload()).rejects.toThrow("the disk is full");
+    expect((await upload()).sent).toBe(BLOCK_BYTES);
+  });
+
+  it("that is private is unpacked only for its owner", async () => {
+    write("python", 10);
+    const { id } = await upload("ada");
+    for (const other of ["bob", undefined])
+      expect(() => expectInStore("a", id, other)).toThrow("another user");
+    expectInStore("a", id, "ada");
+  });
+
+  it.each(["../a", "/a", "a//b", String.raw`\u012e\u012e/a`])("cannot have the path %s", (path) => {
+    const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => string };
+    expect(() => [...decodeManifest(encodeManifest([{ path: rawJSON(`"${path}"`) }]))]).toThrow(
+      "not a path inside",
+    );
+  });
+});
+
+describe("a fetch", () => {
+  const silent: Service = () => new Promise(ignore);
+  const garbling: Service = () => Buffer.from("garbage");
+
+  it.each([
+    ["stalls", silent, { stallMs: 100 }, "node n1: it sent nothing for 0.1 s"],
+    ["sends a wrong hash", garbling, {}, "is damaged or missing on n1"],
+  ])("names a holder that %s, or takes the other", async (_, service, options, cause) => {
+    write("model", 300_000);
+    const { id } = await upload();
+    const bad = (): TransferStream => dial(offer(service), options);
+    await expect(resuming(() => fetchTree(stored("b", id), { id }, [bad()], ignore))).rejects.toThrow(cause);
+    await fetchTree(stored("b", id), { id }, [bad(), dial(offer(holder(id)), { node: "n2" })], ignore);
+    expectInStore("b", id);
+  });
+
+  it("works on a file system without O_DIRECT", async () => {
+    const refuse = vi.fn((): never => {
+      throw Object.assign(new Error("invalid argument"), { code: "EINVAL" });
+    });
+    const check = <T>(flags: T): T => (Number(flags) & fs.constants.O_DIRECT ? refuse() : flags);
+    const [{ openSync }, { open }] = [fs, fs.promises];
+    vi.spyOn(fs, "openSync").mockImplementation((path, flags, mode) => openSync(path, check(flags), mode));
+    vi.spyOn(fs.promises, "open").mockImplementation(async (path, flags, mode) =>
+      open(path, check(flags), mode),
+    );
+    write("model", BLOCK_BYTES + 1);
+    const { id } = await upload();
+    await fetchTree(stored("b", id), { id }, [dial(offer(holder(id)))], ignore);
+    expectInStore("b", id);
+    expect(refuse).toHaveBeenCalledTimes(5);
+  });
+
+  it("takes blocks from the node before it as they arrive there", async () => {
+    for (const name of "abc") write(name, 300_000);
+    const { id } = await upload();
+    const spared = vi.fn(holder(id));
+    const before = dial(offer(serveBlocks(stored("b", id), () => true)), { node: "n2" });
+    await Promise.all([
+      fetchTree(stored("c", id), { id, upstream: "n2" }, [dial(offer(spared)), before], ignore),
+      fetchTree(stored("b", id), { id }, [dial(offer(holder(id)))], ignore),
+    ]);
+    expectInStore("c", id);
+    expect(spared).not.toHaveBeenCalled();
+  });
+
+  it("forms one chain for each holder", () => {
+    const gang = ["a", "h1", "b", "c", "d", "e"];
+    expect(gang.map((node) => chooseUpstream(node, gang, ["h1", "h2"]) ?? "-").join("")).toBe("---abc");
+  });
+});
+
+describe("a copy of results", () => {
+  const open = (): TransferStream =>
+    dial(
+      offer(
+        serveResults({
+          folders: [{ name: "code", path: join(root, "from"), except: ["hostfile"] }],
+          user: undefined,
+        }),
+      ),
+    );
+  const copy = (stream: TransferStream, onBytes: (bytes: number) => void = ignore): Promise<void> =>
+    copyResults(stream, { names: ["code"], folder: join(root, "to"), user: null }, onBytes);
+
+  it("keeps bytes, holes, modes, times, links and odd names, and no setuid bit", async () => {
+    sh(String.raw`cd from; mkdir d; echo 1 >"d/$(printf 'a\351\nb')"; : >empty; truncate -s 8M holes; ln -s /etc link
+      chmod 4750 empty; touch -d @1700000000.1235 empty`);
+    await copy(open());
+    expect(
+      sh("diff -r --no-dereference from to/code; cd to/code; stat -c '%a %.3Y' empty; stat -c %b holes"),
+    ).toBe("750 1700000000.123\n0\n");
+  });
+
+  it("resumes for as long as it makes progress, and writes no byte twice", async () => {
+    write("model", 3 * BLOCK_BYTES + 5);
+    let written = 0;
+    await resuming((moved) => {
+      const stream = open();
+      return copy(stream, (bytes) => ((written += bytes), moved(), stream.close()));
+    });
+    expect([written, sh("cmp from/model to/code/model")]).toEqual([3 * BLOCK_BYTES + 5, ""]);
+  });
+
+  it("asks for a whole window before the first answer, which fills a link with delay", async () => {
+    sh("truncate -s 1G from/model");
+    const stream = open();
+    const request = vi.spyOn(stream, "request");
+    await expect(copy(stream, () => expect.unreachable("answered"))).rejects.toThrow("answered");
+    expect(request.mock.calls.filter(([{ verb }]) => verb === "read")).toHaveLength(
+      WINDOW_BYTES / BLOCK_BYTES,
+    );
+  });
+
+  it("writes through no link of an earlier try", async () => {
+    sh(
+      "mkdir -p elsewhere from/d to/code; echo 1 >from/d/a; echo 2 >from/b; ln -s ../../elsewhere to/code/d; ln -s ../../elsewhere/b to/code/b",
+    );
+    await copy(open());
+    expect(sh("ls elsewhere; cat to/code/d/a to/code/b")).toBe("1\n2\n");
+  });
+
+  it.each(["code/../secret", "code/up/secret", "code/hostfile", "code/./hostfile", "logs/a"])(
+    "does not read %s",
+    async (path) => {
+      sh("echo 1 | tee secret >from/hostfile; ln -s .. from/up");
+      await expect(open().request({ verb: "read", path, offset: 0, length: 1 })).rejects.toThrow(
+        /has no file|Permission denied/,
+      );
+    },
+  );
+});
+
+it("a throttle spaces the bytes of all its streams, and saves up little while idle", () => {
+  const throttle = new Throttle(1e6);
+  expect([0, 0, 1_000, 60_000].map((now) => throttle.charge(1e6, now))).toEqual([950, 1_950, 1_950, 950]);
+});
