@@ -67,6 +67,7 @@ export class Connection {
   #addresses: readonly string[];
   #troubleToldAt = -Infinity;
   #current = 0;
+  #pinned: string | undefined;
 
   constructor(
     context: ClientContext,
@@ -112,6 +113,16 @@ export class Connection {
   /** A signal that is aborted when the caller's signal is, or when the connection closes. */
   signalWith(signal: AbortSignal | undefined): AbortSignal {
     return signal === undefined ? this.#stopped.signal : AbortSignal.any([signal, this.#stopped.signal]);
+  }
+
+  /**
+   * Makes the same daemon the current one in every command, even if another would connect sooner, because it has the
+   * blocks of earlier uploads. After a failure the next one takes over as usual.
+   */
+  pin(): void {
+    const [lowest = ""] = this.addresses.toSorted();
+    this.#pinned = lowest;
+    this.#current = this.addresses.indexOf(lowest);
   }
 
   /** Makes the next daemon the current one, unless `address` is no longer the current address. */
@@ -215,7 +226,7 @@ export class Connection {
     const begun = performance.now();
     // A daemon that is connected already has had its turn, and must not keep a slower one from getting its own.
     const rivals = this.addresses.filter(
-      (other) => other !== address && this.#lines.get(other)?.ready() !== true,
+      (other) => address !== this.#pinned && other !== address && this.#lines.get(other)?.ready() !== true,
     );
     let racing = 0;
     const timer = setInterval(() => {
