@@ -53,6 +53,10 @@ it("PyTorch travels to empty nodes once, and a checkpoint of 5 GB survives its n
   expect(await training.firstStep(2)).toBe(1);
   const [saved, ...restored] = (await training.ended).match(/weights \w{64}/g) ?? [];
   expect(restored).toEqual([saved]);
+  const peak = await peakBytes;
+  await annotate(`peak memory of a process: ${Math.round(peak / 1e6)} MB`);
+  expect(peak).toBeGreaterThan(0);
+  expect.soft(peak).toBeLessThan(checkpointBytes / 10);
 
   const second = await shell(
     "gpumesh run --upload-env -- python -c 'import torch; print(torch.ones(2).sum())'",
@@ -66,9 +70,4 @@ it("PyTorch travels to empty nodes once, and a checkpoint of 5 GB survives its n
       `${inVenv} && gpumesh run --upload-env -- python -c 'import sys, torch; print(sys.executable)'`,
     ),
   ).toContain("/.venv/bin/python\n");
-
-  const peak = await peakBytes;
-  await annotate(`peak memory of a process: ${Math.round(peak / 1e6)} MB`);
-  expect(peak).toBeGreaterThan(0);
-  expect(peak).toBeLessThan(checkpointBytes / 10);
 });
