@@ -1,13 +1,13 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { createWriteStream, openSync, readdirSync, readSync } from "node:fs";
+import { closeSync, fdatasyncSync, writeSync, openSync, readdirSync, readSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { finished, pipeline } from "node:stream/promises";
 import { connect, createServer, type TlsOptions, type TLSSocket } from "node:tls";
 
 /**
- * Has a child process send the files of a folder over one mutual TLS stream. `cpuMs` is that of the busier side.
+ * Sends the files of a folder to a child process over one mutual TLS stream, with the cipher and the fixed buffers of
+ * a transfer. `cpuMs` is that of the busier side.
  *
  * @param to a file that gets the bytes, and is synced; null drops them
  */
@@ -19,15 +19,21 @@ export async function plainStream(
   const server = createServer({ ...credentials, requestCert: true }).listen(0, "127.0.0.1");
   await once(server, "listening");
   const options = { ...credentials, host: "127.0.0.1", port: (server.address() as AddressInfo).port };
-  const reported = once(fork(import.meta.filename, [folder, JSON.stringify(options)]), "message");
+  const reported = once(fork(import.meta.filename, [to ?? "", JSON.stringify(options)]), "message");
   const [socket] = (await once(server, "secureConnection")) as [TLSSocket];
-  const [begunAt, before] = [performance.now(), ownCpuMs()];
-  await (to === null
-    ? finished(socket.resume())
-    : pipeline(socket, createWriteStream(to, { flush: true, highWaterMark: 1 << 22 })));
-  const [ms, receiverMs] = [performance.now() - begunAt, ownCpuMs() - before];
+  const [begunAt, before, buffer] = [performance.now(), ownCpuMs(), Buffer.alloc(262_144)];
+  for (const name of readdirSync(folder)) {
+    const file = openSync(join(folder, name), "r");
+    for (let bytes; (bytes = readSync(file, buffer)) > 0;) {
+      const piece = buffer.subarray(0, bytes);
+      await new Promise((resolve) => socket.write(piece, resolve));
+    }
+    closeSync(file);
+  }
+  socket.resume().end();
+  const [receiverMs] = (await reported) as [number];
   server.close();
-  return { ms, cpuMs: Math.max(receiverMs, (await reported)[0] as number) };
+  return { ms: performance.now() - begunAt, cpuMs: Math.max(receiverMs, ownCpuMs() - before) };
 }
 
 export function ownCpuMs(): number {
@@ -36,18 +42,17 @@ export function ownCpuMs(): number {
 }
 
 if (import.meta.main) {
-  const [folder = "", options = ""] = process.argv.slice(2);
+  const [to = "", given = ""] = process.argv.slice(2);
+  const [file, buffer] = [to === "" ? null : openSync(to, "w"), Buffer.alloc(65_536)];
+  const callback = (bytes: number): void => void (file !== null && writeSync(file, buffer, 0, bytes));
+  const options = { ...(JSON.parse(given) as object), onread: { buffer, callback } };
   const socket = connect({
-    ...(JSON.parse(options) as object),
+    ...options,
+    ciphers: "TLS_AES_128_GCM_SHA256",
     checkServerIdentity: () => undefined,
-  }).resume();
-  await once(socket, "secureConnect");
-  const [before, buffer] = [ownCpuMs(), Buffer.alloc(262_144)];
-  for (const name of readdirSync(folder))
-    for (let bytes, file = openSync(join(folder, name), "r"); (bytes = readSync(file, buffer)) > 0;) {
-      const piece = buffer.subarray(0, bytes);
-      await new Promise((resolve) => socket.write(piece, resolve));
-    }
-  socket.end();
+  });
+  const before = ownCpuMs();
+  await once(socket, "close");
+  if (file !== null) fdatasyncSync(file);
   process.send?.(ownCpuMs() - before);
 }
