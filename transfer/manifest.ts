@@ -104,6 +104,7 @@ export function storedPath(path: string): string {
 }
 
 /** The path of an entry for calls of the file system. */
-export function pathOnDisk(folder: string, path: string): Buffer {
+export function pathOnDisk(folder: string, path: string): string | Buffer {
+  if (!/[\u0080-\uFFFF]/.test(path)) return `${folder}/${path}`;
   return Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, "latin1")]);
 }

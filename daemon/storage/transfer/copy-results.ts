@@ -33,7 +33,7 @@ export async function copyResults(
     own(onDisk);
     made.add(path);
   };
-  const prepare = (path: string): Buffer => {
+  const prepare = (path: string): fs.PathLike => {
     checkPath(path);
     makeFolder(parentPath(path));
     const onDisk = pathOnDisk(folder, path);
