@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { privateFolderName } from "../../scheduler/launch/layout.ts";
 import type { WantedData } from "../agent/part/job-storage.ts";
 import { ready, type Readiness } from "../agent/part/steps/step.ts";
 import { runAs } from "../executor/run-as.ts";
@@ -10,8 +11,6 @@ import { removeFolder } from "./remove-folder.ts";
 import { fetchAndUse, isDiskFull, type Transfers } from "./transfer/transfers.ts";
 import { untar } from "./untar.ts";
 
-/** Holds the trees of single users. Only root can enter it, and mounts them for their jobs. */
-const PRIVATE = "private";
 const CLEAN_EVERY_MS = 3_600_000;
 const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
 
@@ -39,13 +38,13 @@ export class DataSets {
   }
 
   has(id: string): boolean {
-    return ["", PRIVATE].some((below) => existsSync(join(this.#folder, below, id)));
+    return ["", privateFolderName].some((below) => existsSync(join(this.#folder, below, id)));
   }
 
   /** Unpacks a data set unless it is here. Several callers share one download. */
   async bring(wanted: WantedData, signal: AbortSignal): Promise<Readiness> {
     const { content, owner, onBytes } = wanted;
-    const place = join(this.#folder, owner === undefined ? "" : PRIVATE, content.id);
+    const place = join(this.#folder, owner === undefined ? "" : privateFolderName, content.id);
     for (;;) {
       const coming = this.#coming.get(content.id);
       if (coming === undefined) break;
@@ -87,10 +86,10 @@ export class DataSets {
     now = Date.now(),
   ): Promise<void> {
     const old: string[] = [];
-    for (const folder of [this.#folder, join(this.#folder, PRIVATE)])
+    for (const folder of [this.#folder, join(this.#folder, privateFolderName)])
       for (const name of await readdir(folder).catch(() => [])) {
         const [id = ""] = name.split(".", 1);
-        const found = name === PRIVATE ? null : await stat(join(folder, name)).catch(() => null);
+        const found = name === privateFolderName ? null : await stat(join(folder, name)).catch(() => null);
         if (found !== null && found.mtimeMs < now - UNUSED_MS_MAX && !this.#coming.has(id))
           old.push(join(folder, name));
       }

@@ -77,6 +77,7 @@ const daemonRooms: readonly Room[] = [
     "daemon/files",
     "proto",
     "transfer",
+    "scheduler/launch",
     "scheduler/model",
   ]),
   room("daemon/security", []),
