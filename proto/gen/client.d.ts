@@ -1,15 +1,3 @@
-import { Long } from "@grpc/proto-loader";
-interface Content {
-  /**
-   * SHA-256 of the digests of all chunks, in hexadecimal.
-   */
-  'id'?: (string);
-  'bytes'?: (number | string | Long);
-  /**
-   * The nodes that keep it until no job needs it.
-   */
-  'nodes'?: (string)[];
-}
 interface Content__Output {
   /**
    * SHA-256 of the digests of all chunks, in hexadecimal.
@@ -1310,29 +1298,29 @@ interface PlanPoolReply__Output {
   'faults': (Fault__Output)[];
   '_pricePerHour'?: "pricePerHour";
 }
-interface EnvironmentFolder {
+interface EnvironmentFolder__Output {
   /**
    * The absolute path at which the job finds it.
    */
-  'path'?: (string);
+  'path': (string);
   /**
    * A private tree that the same user has stored.
    */
-  'content'?: (Content | null);
+  'content': (Content__Output | null);
 }
-interface UploadedEnvironment {
+interface UploadedEnvironment__Output {
   /**
    * Of the machine that it comes from: x64 or arm64.
    */
-  'architecture'?: (string);
+  'architecture': (string);
   /**
    * The environment itself, a venv's base interpreter, and editable installs; at most 64.
    */
-  'folders'?: (EnvironmentFolder)[];
+  'folders': (EnvironmentFolder__Output)[];
   /**
    * The import roots of editable installs that are in the job's code, relative to it.
    */
-  'importPaths'?: (string)[];
+  'importPaths': (string)[];
 }
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
@@ -1798,7 +1786,7 @@ interface SubmitOptions {
     readonly prefix: string;
   };
   /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
-  readonly uploadedEnvironment?: UploadedEnvironment;
+  readonly uploadedEnvironment?: UploadedEnvironment__Output;
 }
 interface RerunOptions {
   readonly requestId?: string;

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { SubmitJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
-import type { UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
+import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Connection } from "../connection.ts";
 
