@@ -28,11 +28,8 @@ export function storeFolder(
   const packedBytes = estimatePackedBytes(files);
   // All sizes that users see are those of their files, without tar's headers.
   const unpacked = (packed: number): number => Math.ceil(bytes * Math.min(1, packed / packedBytes));
-  return upload(cli, folder, listing, (onProgress) =>
-    mesh.putContent(
-      () => packFolder(folder, files, options),
-      (now) => onProgress({ bytes: unpacked(now.bytes), sentBytes: unpacked(now.sentBytes) }),
-    ),
+  return upload(cli, folder, listing, unpacked, (onProgress) =>
+    mesh.putContent(() => packFolder(folder, files, options), onProgress),
   );
 }
 
@@ -45,8 +42,12 @@ export async function storeTree(
   { isPrivate = false } = {},
 ): Promise<StoredFolder> {
   try {
-    return await upload(cli, folder, listing, (onProgress) =>
-      mesh.putTree(folder, listing.files, { isPrivate, onProgress }),
+    return await upload(
+      cli,
+      folder,
+      listing,
+      (bytes) => bytes,
+      (onProgress) => mesh.putTree(folder, listing.files, { isPrivate, onProgress }),
     );
   } catch (error) {
     if (!(error instanceof Error && error.name === "UnreadableFile")) throw error;
@@ -59,14 +60,16 @@ async function upload(
   cli: Cli,
   folder: string,
   { files, bytes, warnings }: Listing,
+  toFileBytes: (uploaded: number) => number,
   put: (onProgress: (progress: PutProgress) => void) => Promise<StoredContent>,
 ): Promise<StoredFolder> {
   for (const warning of warnings) note(cli, `warning: ${warning}`);
   const progress = new Progress(cli, `uploading ${folder}`, bytes);
   let before = { bytes: 0, sentBytes: 0 };
   const content = await put((now) => {
-    if (now.sentBytes > before.sentBytes) progress.add(now.bytes - before.bytes);
-    else progress.skip(now.bytes - before.bytes);
+    const step = toFileBytes(now.bytes) - toFileBytes(before.bytes);
+    if (now.sentBytes > before.sentBytes) progress.add(step);
+    else progress.skip(step);
     before = now;
   }).finally(() => progress.end());
   const fileCount = files.filter(({ type }) => type !== "directory").length;
@@ -74,6 +77,6 @@ async function upload(
     content,
     fileCount,
     amount: `${fileCount} ${fileCount === 1 ? "file" : "files"}, ${bytesText(bytes)}`,
-    sent: before.sentBytes === 0 ? null : `sent ${bytesText(before.sentBytes)}`,
+    sent: before.sentBytes === 0 ? null : `sent ${bytesText(toFileBytes(before.sentBytes))}`,
   };
 }
