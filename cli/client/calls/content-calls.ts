@@ -79,6 +79,7 @@ export function contentCalls(connection: Connection): ContentCalls {
   };
   return {
     async putTree(folder, files, { isPrivate = false, onProgress } = {}) {
+      connection.pin();
       const { putTree } = await import("./transfer-calls.ts");
       return upload((report) => putTree(connection, { folder, files, isPrivate }, report), onProgress);
     },
