@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { preferAddresses } from "../../cli/client/context.ts";
 import { repositoryRoot, systemPython, whyNot } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
@@ -40,7 +41,7 @@ beforeAll(async () => {
     "import sys, installed, own, forked; print(sys.prefix, installed.a, own.b, forked.c)",
   );
   const hide = 'mount -t tmpfs -o mode=755 none "$0" && echo kept >"$0/note" && exec "$@"';
-  mesh = await TestMesh.start({ daemons: 2, wrap: () => ["unshare", "--mount", "sh", "-c", hide, home] });
+  mesh = await TestMesh.start({ daemons: 3, wrap: () => ["unshare", "--mount", "sh", "-c", hide, home] });
   chmodSync(mesh.dir, 0o755);
 });
 
@@ -53,11 +54,16 @@ afterAll(async () => {
 });
 
 it("a venv and its editable installs work on nodes that lack them, and are sent once", async () => {
-  const line = ["run", "--upload-env", "--nodes", "2", "--every-node", "python train.py"];
+  const line = ["run", "--upload-env", "python train.py"];
   const { stdout, stderr } = await gpumesh(...line);
-  expect(stdout.split(`${venv} 1 2 3\n`)).toHaveLength(3);
+  expect(stdout).toBe(`${venv} 1 2 3\n`);
   expect(stderr).toMatch(/my env .*: sent /);
-  expect((await gpumesh(...line)).stderr).toMatch(/my env .*: nothing has changed/);
+  // Only two of the three daemons keep it.
+  for (const { address } of mesh.daemons) {
+    await preferAddresses(mesh.contextDir, [address]);
+    const again = await gpumesh("run", "--upload-env", "--detach", "python train.py");
+    expect(again.stderr).toMatch(/my env .*: nothing has changed/);
+  }
 
   const other = await mesh.submit({ command: `ls -A ${home}` });
   await mesh.succeeded(other);
