@@ -1,6 +1,6 @@
 import { defineConfig, type OxlintOverride } from "oxlint";
 import { filesOf, importPatterns } from "./test/tidy/room-lint.ts";
-import { impureGlobals, impureMethods, rooms, type Room } from "./test/tidy/rooms.ts";
+import { impureGlobals, impureMethods, layers, type Layer } from "./test/tidy/rooms.ts";
 
 export default defineConfig({
   options: { typeAware: true, denyWarnings: true, reportUnusedDisableDirectives: "error" },
@@ -41,8 +41,8 @@ export default defineConfig({
     "unicorn/consistent-function-scoping": "off",
   },
   overrides: [
-    ...rooms.map(roomRules),
-    ...rooms.filter(({ pure }) => pure).map(purityRules),
+    ...layers.map(layerRules),
+    ...layers.filter(({ pure }) => pure).map(purityRules),
     { files: ["cli/**", "test/**", "examples/**"], rules: { "no-console": "off" } },
     {
       files: ["cli/commands/**", "cli/output/**"],
@@ -73,20 +73,20 @@ export default defineConfig({
   ],
 });
 
-function roomRules(room: Room): OxlintOverride {
+function layerRules(layer: Layer): OxlintOverride {
   return {
-    files: filesOf(room),
-    rules: { "no-restricted-imports": ["error", { patterns: [...importPatterns(room, rooms)] }] },
+    files: filesOf(layer),
+    rules: { "no-restricted-imports": ["error", { patterns: [...importPatterns(layer, layers)] }] },
   };
 }
 
-function purityRules(room: Room): OxlintOverride {
+function purityRules(layer: Layer): OxlintOverride {
   const builtins = { regex: "^node:", message: "Pure code takes what it would read as an argument." };
   return {
-    files: filesOf(room),
+    files: filesOf(layer),
     excludeFiles: ["**/*.{test,fixture}.ts"],
     rules: {
-      "no-restricted-imports": ["error", { patterns: [builtins, ...importPatterns(room, rooms)] }],
+      "no-restricted-imports": ["error", { patterns: [builtins, ...importPatterns(layer, layers)] }],
       "no-restricted-globals": ["error", ...impureGlobals],
       "no-restricted-properties": [
         "error",

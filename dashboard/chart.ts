@@ -1,6 +1,6 @@
 import { Component, h, type ComponentChild } from "preact";
 
-export interface Line {
+export interface Series {
   readonly name: string;
   /** By rising x. */
   readonly points: readonly (readonly [x: number, y: number])[];
@@ -8,7 +8,7 @@ export interface Line {
 
 interface Axes {
   readonly title: string;
-  readonly lines: readonly Line[];
+  readonly lines: readonly Series[];
   readonly xText: (x: number) => string;
   readonly yText: (y: number) => string;
   /** The y axis has room for 0 and this. */
@@ -75,7 +75,7 @@ export class Chart extends Component<Axes, { at: number | null }> {
 }
 
 /** The newest value up to this x. */
-export function valueAt(points: Line["points"], x: number): number | null {
+export function valueAt(points: Series["points"], x: number): number | null {
   return points.findLast(([each]) => each <= x)?.[1] ?? null;
 }
 

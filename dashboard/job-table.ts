@@ -16,7 +16,7 @@ export function jobTable(title: string, { jobs, more }: JobList, nowMs: number):
     { title: "Job", of: (job) => linkTo("job", job.id, jobNumber(job)) },
     { title: "Name", of: ({ name }) => name, look: "name" },
     { title: "User", of: ({ submittedBy }) => submittedBy },
-    { title: "Size", of: sizeOf },
+    { title: "Size", of: describeSize },
     { title: "Time", of: (job) => timeOf(job, nowMs) },
     { title: "State", of: (job) => [stateMark(job), withLinks(job.reason)], look: "reason" },
   ];
@@ -33,7 +33,7 @@ export function stateMark({ state }: Pick<Job, "state">): ComponentChild {
   return h("span", { class: `state ${state}` }, state);
 }
 
-function sizeOf({ attempts, nodeCount }: Job): string {
+function describeSize({ attempts, nodeCount }: Job): string {
   const gpus = attempts.at(-1)?.parts.reduce((sum, part) => sum + part.gpus.length, 0) ?? 0;
   return gpus === 0 ? count(nodeCount, "node") : count(gpus, "GPU");
 }

@@ -1,7 +1,7 @@
 import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { bytesOf, messagesOf, Refusal } from "./calls.ts";
-import { Chart, type Line } from "./chart.ts";
+import { Chart, type Series } from "./chart.ts";
 import { size } from "./words.ts";
 
 /** The nodes write a line into their file each 10 s. */
@@ -44,7 +44,7 @@ export class JobUsage {
   }
 
   /** A line for each GPU of a single node; the mean of each node's GPUs where there are several. */
-  #lines(columns: RegExp): readonly Line[] {
+  #lines(columns: RegExp): readonly Series[] {
     const nodes = [...this.#rows].filter(([, rows]) => rows.length > 0);
     return nodes.flatMap(([node, rows]) => {
       const names = [...(rows[0]?.keys() ?? [])].filter((name) => columns.test(name));

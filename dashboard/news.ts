@@ -3,7 +3,7 @@ import { listen } from "./calls.ts";
 const retryMs = 2_000;
 
 /** The one stream by which the mesh says that something has changed. */
-export class News {
+export class MeshWatch {
   /** While it is not, the page has to ask. */
   isLive = false;
   readonly #changed: () => void;

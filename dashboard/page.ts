@@ -5,7 +5,7 @@ import { JobPage } from "./job-page.ts";
 import type { Kind } from "./links.ts";
 import { keepToken, logInView, logOutButton } from "./log-in.ts";
 import { MeshPage } from "./mesh-page.ts";
-import { News } from "./news.ts";
+import { MeshWatch } from "./news.ts";
 import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";
@@ -46,7 +46,7 @@ let wake = (): void => undefined;
 let hasNews = false;
 /** Until when (`performance.now`) the page would have to rest for all that it has read. */
 let paidUntilMs = 0;
-const news = new News(() => {
+const news = new MeshWatch(() => {
   if (!hasNews) setTimeout(() => hasNews && wake(), debtMs());
   hasNews = true;
 });

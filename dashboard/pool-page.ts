@@ -21,7 +21,7 @@ export class PoolPage {
   #pool: Pool | null = null;
   #nodes: readonly Node[] = [];
   /** Null for a pool for which the mesh makes no machines. */
-  #outlook: Outlook | null = null;
+  #scalingPlan: Outlook | null = null;
 
   constructor(name: string, changed: () => void) {
     this.title = `Pool ${name}`;
@@ -34,7 +34,7 @@ export class PoolPage {
     const [{ pools }, nodes] = await Promise.all([call<PoolList>("ListPools"), readNodes(name)]);
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined) throw new Refusal({ code: "not_found", message: `there is no pool ${name}` });
-    this.#outlook = pool.plan === null ? null : await call<Outlook>("PlanPool", { pool: name });
+    this.#scalingPlan = pool.plan === null ? null : await call<Outlook>("PlanPool", { pool: name });
     this.#pool = pool;
     this.#nodes = nodes;
   }
@@ -49,12 +49,13 @@ export class PoolPage {
       h("h1", { tabIndex: -1 }, this.title),
       h("p", { class: "lead" }, withLinks(leadOf(pool))),
       actionButton(isDrained ? resume(pool) : drain(pool), this.#changed),
-      factsView(pool, this.#outlook),
+      factsView(pool, this.#scalingPlan),
       h("h2", null, "Nodes ", h("small", null, pool.nodes)),
       nodeList(this.#nodes),
       pool.gpus > 0 && gpuLegend,
       tableSection("Machines", machineColumns, pool.machines),
-      this.#outlook !== null && tableSection("What the mesh does next", nextColumns, this.#outlook.machines),
+      this.#scalingPlan !== null &&
+        tableSection("What the mesh does next", nextColumns, this.#scalingPlan.machines),
     );
   }
 }
@@ -79,9 +80,9 @@ function resume({ name }: Pool): Action {
   return { title: "Let it take jobs again", needs: "operator", call: "ResumeNodes", request };
 }
 
-function factsView(pool: Pool, outlook: Outlook | null): ComponentChild {
+function factsView(pool: Pool, scalingPlan: Outlook | null): ComponentChild {
   const { plan, machines } = pool;
-  const price = outlook?.pricePerHour ?? plan?.pricePerHour ?? 0;
+  const price = scalingPlan?.pricePerHour ?? plan?.pricePerHour ?? 0;
   const paid = machines.filter(({ state }) => state !== "asked").length;
   const limits = (least = 0, most = 0): string => (most === 0 ? "" : `${least} to ${most}`);
   return facts([
@@ -96,7 +97,7 @@ function factsView(pool: Pool, outlook: Outlook | null): ComponentChild {
     ["Spot", limits(plan?.spotLeast, plan?.spotMost)],
     ["Price of a machine", price === 0 ? "" : `${price.toFixed(2)} an hour`],
     ["Cost now", price === 0 ? "" : `${(price * paid).toFixed(2)} an hour`],
-    ["Jobs that get no machine", outlook === null ? "" : linksTo("job", outlook.unserved)],
+    ["Jobs that get no machine", scalingPlan === null ? "" : linksTo("job", scalingPlan.unserved)],
   ]);
 }
 

@@ -7,7 +7,7 @@ import { explainWait } from "./explain/wait.ts";
 import { withAlternatives } from "./model/job/alternatives.ts";
 import { DEFAULT_POOL } from "./model/ids.ts";
 import { activeAttempt, type JobSpec } from "./model/job/job.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
 
 const on = (name: string, more: Partial<JobSpec>): Partial<JobSpec> => ({
@@ -102,7 +102,7 @@ describe("a job with alternatives", () => {
     const job = cluster.submit(either);
     const never = on("H100", gpus(4));
     const other = cluster.submit(withAlternatives(testSpec(never), [testSpec(eight)]));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual([`job ${job} takes the place of nobody on a1`]);
     cluster.cancel(job);
     expect(step(cluster)).toEqual([`job ${other} takes the place of nobody on v1, v2`]);
@@ -124,7 +124,7 @@ describe("a job with alternatives", () => {
     cluster.must({ kind: "setQuota", at: cluster.now, requestId: "quota", quota });
     runFor(cluster, 1_000, on("A100", gpus(2)), "a1");
     const job = cluster.submit(withAlternatives(testSpec(on("H100", gpus(1))), [testSpec(eight)]));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     const small = cluster.submit(on("A100", gpus(1)));
     expect(step(cluster)).toEqual([]);
     expect(explainWait(cluster.state, small, cluster.now)?.summary).toMatch(/ is kept for job 2$/);

@@ -7,7 +7,7 @@ import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
 import { DEFAULT_POOL } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import { testSpec, TestCluster } from "./state/testing/cluster.fixture.ts";
 
 /** Nodes `n1`, `n2`, ... with the given labels, one text for each node. */
@@ -151,7 +151,7 @@ describe("a gang", () => {
     ] as const)
       cluster.run(cluster.submit({ shape: whole, maxRunSeconds: hours * 3_600 }), node);
     cluster.submit(gang(2, { sameLabel: "rack" }));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["n2 n4 after "]);
     // The nodes of its kept place are no longer in one rack.
     cluster.register("n4", { labels: ["rack=a"] });

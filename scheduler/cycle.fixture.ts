@@ -3,7 +3,7 @@ import type { Command } from "./model/command.ts";
 import type { JobId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { bringUp, commandOf, type Step } from "./state/testing/history.fixture.ts";
+import { bringUp, commandOf, type HistoryAction } from "./state/testing/history.fixture.ts";
 
 export function secrets(): CycleOptions {
   let made = 0;
@@ -16,7 +16,7 @@ export function plan(cluster: TestCluster): readonly Command[] {
 }
 
 /** Carries out a history in which the cycle, not chance, places and starts jobs. */
-export function after(steps: readonly Step[]): TestCluster {
+export function after(steps: readonly HistoryAction[]): TestCluster {
   const cluster = new TestCluster();
   bringUp(cluster);
   for (const step of steps) {

@@ -15,14 +15,14 @@ import {
   type JobSpec,
   type NodeShape,
 } from "./model/job/job.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import { apply } from "./state/apply.ts";
-import { memoryAskedBy } from "./state/capacity.ts";
+import { memoryRequestedBy } from "./state/capacity.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { charge } from "./state/fair-share.ts";
 import { histories, specOf } from "./state/testing/history.fixture.ts";
 import { lostWork } from "./state/stake.ts";
-import { restsUntil } from "./state/interruption.ts";
+import { backoffUntil } from "./state/interruption.ts";
 import { newJob, submissionOf } from "./state/nodes/newcomer.ts";
 import { recordsOf, restoreState } from "./state/records.ts";
 import type { State } from "./state/state.ts";
@@ -141,7 +141,7 @@ function smaller(
     case "slotsPerNode":
       return shape.kind === "share" ? below(shape.slots) : [];
     case "memoryGiB":
-      return below(memoryAskedBy(shape) / 1_024);
+      return below(memoryRequestedBy(shape) / 1_024);
     case "maxRunSeconds":
       return [1, 60, 600, 3_600]
         .map((seconds) => (found?.kind === kind ? found.to : 0) + seconds)
@@ -157,9 +157,9 @@ function smaller(
     }
     case "end": {
       const { state, now } = cluster;
-      const stake = found?.kind === "end" ? state.stakes.get(found.job) : undefined;
+      const stake = found?.kind === "end" ? state.preemptionCosts.get(found.job) : undefined;
       const price = stake === undefined ? Infinity : lostWork(stake, now);
-      return [...state.stakes.values()]
+      return [...state.preemptionCosts.values()]
         .filter((other) => lostWork(other, now) < price)
         .map((other) => ({ kind, job: other.job.id }));
     }
@@ -203,7 +203,7 @@ describe("the changes that would start a job", () => {
         const cluster = after(steps.filter(({ verb }) => verb !== "makeRoom" && verb !== "quota"));
         cluster.skip(wait);
         settled(cluster);
-        const jobs = [...cluster.state.queuedJobs()].filter((job) => restsUntil(job, cluster.now) === null);
+        const jobs = [...cluster.state.queuedJobs()].filter((job) => backoffUntil(job, cluster.now) === null);
         for (const job of jobs.slice(0, 3)) {
           const forecast = new Forecast(cluster.state, cluster.now, decide);
           const changes = changesThatStart(forecast, job);
@@ -242,7 +242,7 @@ describe("a place that is kept for another job", () => {
     const holder = cluster.submit(six);
     cluster.run(holder, "dev1");
     cluster.submit({ shape: { kind: "share", gpus: 8, slots: 1 } });
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     settled(cluster);
     const job = cluster.job(cluster.submit());
     const { now } = cluster;

@@ -4,8 +4,8 @@ import { nextDue } from "./cycle.ts";
 import { describeTurn } from "./explain/turn.ts";
 import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
-import { lendingPatience } from "./model/need.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { LENDING_FACTOR } from "./model/need.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import { preemptionsMax } from "./state/preemption.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
@@ -109,11 +109,11 @@ describe("a job without a time limit", () => {
     const holder = on.submit({ name: "holder", ...sized(1) }, undefined, "alice");
     settle(on);
     on.submit({ name: "wide", ...sized(4) }, undefined, "alice");
-    on.skip(patienceMs);
+    on.skip(STARVATION_LIMIT_MS);
     settle(on);
     const own = on.submit({ name: "own", ...sized(1) }, undefined, "alice");
     expect(settle(on)).toEqual([holder, own]);
-    on.skip(lendingPatience * 4 * 1.01 * hourMs);
+    on.skip(LENDING_FACTOR * 4 * 1.01 * hourMs);
     on.submit({ name: "late", ...sized(1) }, undefined, "alice");
     expect(settle(on)).toEqual([holder, own]);
   });

@@ -6,7 +6,7 @@ import { Forecast } from "./explain/decision.ts";
 import { explainWait } from "./explain/wait.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { memoryForJobs } from "./model/node/node.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 function memory(gibibytes: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {
@@ -83,7 +83,7 @@ describe("memory that jobs ask for", () => {
     const cluster = clusterOf("dev1");
     const first = runFor(cluster, 0, memory(30), "dev1");
     const large = cluster.submit(memory(60));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["job 2 takes the place of nobody on dev1"]);
     cluster.submit(memory(10));
     cluster.submit();

@@ -167,7 +167,7 @@ describe("a job that moves up", () => {
       cluster.stop(holder);
       cluster.skip(hourMs);
       step(cluster);
-      const looks = vi.spyOn(cluster.state, "queueLines");
+      const looks = vi.spyOn(cluster.state, "jobClasses");
       expect(plan(cluster)).toEqual([]);
       return looks.mock.calls.length;
     };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { clusterOf, gpus, runFor, step } from "./cycle.fixture.ts";
 import { jobId, type JobId } from "./model/ids.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import { preemptionsMax } from "./state/preemption.ts";
 
 const MINUTE = 60_000;
@@ -124,7 +124,7 @@ describe("a job that does not fit", () => {
     expect(step(cluster)).toEqual(["placeGang 4"]);
     cluster.cancel(jobId(4));
     cluster.stop(jobId(4));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["job 3 takes the place of nobody on dev2"]);
 
     // Only jobs that end before the kept place is needed may run there.
@@ -169,7 +169,7 @@ describe("a job that does not fit", () => {
     // Jobs that came before it start first, and then no others.
     const longestRun = 27 * MINUTE;
     while (!minute().includes(`placeGang ${wide}`)) {
-      expect(cluster.now - submitted).toBeLessThan(patienceMs + 2 * longestRun);
+      expect(cluster.now - submitted).toBeLessThan(STARVATION_LIMIT_MS + 2 * longestRun);
     }
   });
 

@@ -3,7 +3,7 @@ import { clusterOf, gpus, runFor, step } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import { DEFAULT_POOL, jobId } from "./model/ids.ts";
-import { patienceMs } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
 import type { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 const MINUTE = 60_000;
@@ -24,12 +24,12 @@ describe("a place that a job waits for", () => {
     const cluster = clusterOf("dev1");
     runFor(cluster, 0, gpus(6), "dev1");
     cluster.submit(gpus(8));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     const revised = "job 2 takes the place of nobody on dev1";
     expect(step(cluster)).toEqual([revised]);
     expect(step(cluster)).toEqual([]);
 
-    cluster.skip(2 * patienceMs);
+    cluster.skip(2 * STARVATION_LIMIT_MS);
     cluster.submit(gpus(1, { maxRunSeconds: 300 }));
     expect(step(cluster)).toEqual([revised, "placeGang 3"]);
     expect(nextDue(cluster.state, cluster.now)).toBeGreaterThan(cluster.now);
@@ -48,7 +48,7 @@ describe("a place that a job waits for", () => {
       runFor(cluster, 0, gpus(8, { maxRunSeconds: hours * 3_600 }), `dev${i + 1}`),
     );
     cluster.submit(gpus(8, { nodeCount: 2 }));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["job 4 takes the place of nobody on dev1, dev2"]);
     end(cluster, last);
     expect(step(cluster)).toEqual(["job 4 takes the place of nobody on dev1, dev3"]);
@@ -61,7 +61,7 @@ describe("a place that a job waits for", () => {
     runFor(cluster, 0, gpus(8), "dev1");
     runFor(cluster, 0, gpus(7, { priority: "low" }), "dev2");
     cluster.submit(gpus(8));
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["job 3 takes the place of nobody on dev1"]);
     cluster.register("dev2");
     expect(step(cluster)).toEqual(["job 3 takes the place of 2 on dev2"]);
@@ -92,7 +92,7 @@ describe("what is kept for a job", () => {
     const next = cluster.submit(small);
     end(cluster, first);
     expect(step(cluster)).toEqual([`placeGang ${next}`]);
-    cluster.skip(patienceMs);
+    cluster.skip(STARVATION_LIMIT_MS);
     const waits = cluster.submit(small);
     end(cluster, second);
     const other = cluster.submit(gpus(4));

@@ -11,7 +11,7 @@ import { activeAttempt, PRIORITIES, priorityPoints, type JobRecord, type JobSpec
 import type { NodeRecord } from "./model/node/node.ts";
 import type { Quota } from "./model/quota.ts";
 import { apply } from "./state/apply.ts";
-import { memoryAskedBy } from "./state/capacity.ts";
+import { memoryRequestedBy } from "./state/capacity.ts";
 import { lagsAt } from "./state/fair-share.ts";
 import { recordsOf, restoreState } from "./state/records.ts";
 import type { StateView } from "./state/state-view.ts";
@@ -316,10 +316,10 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
   const free = whole.filter((gpu) => heldOf(gpu.uuid) === 0);
   const slots = inventory.slots - here.reduce((sum, { part }) => sum + part.slots, 0);
   const memory = here.reduce(
-    (left, { job }) => left - memoryAskedBy(job.spec.shape),
+    (left, { job }) => left - memoryRequestedBy(job.spec.shape),
     inventory.memoryMiB - 1_024,
   );
-  if (memory < memoryAskedBy(shape)) return false;
+  if (memory < memoryRequestedBy(shape)) return false;
   const part = gpuPartOf(shape);
   if (part !== null && shape.kind === "share") {
     const devices = healthy.flatMap(({ uuid, mig = [] }) => (heldOf(uuid) === 0 ? mig : []));

@@ -1,29 +1,29 @@
 import { autoscale, autoscaleDue } from "./autoscale/autoscale.ts";
 import { alternativesOf, choiceOf, specBy } from "./model/job/alternatives.ts";
-import type { Command, EndOverdue, MakeRoom, MoveGang, PlaceGang, StartGang } from "./model/command.ts";
+import type { Command, EndOverdue, Preempt, MoveGang, PlaceGang, StartGang } from "./model/command.ts";
 import type { JobId, NodeId } from "./model/ids.ts";
 import type { JobRecord } from "./model/job/job.ts";
-import { gpusAskedBy } from "./model/quota.ts";
+import { gpusRequestedBy } from "./model/quota.ts";
 import { movesUpFrom, runsUntil, startsBefore, stopLeadMsMax, stopsAt } from "./model/job/time-limits.ts";
 import { Draft } from "./placement/draft.ts";
-import { findPlacement, placeInRoom, type Placement } from "./placement/gang.ts";
-import { jobsTiredOfWaiting, jobsToSecure, leavingSpotDue } from "./placement/leave-spot.ts";
-import { giveWay, yielders } from "./preempt/give-way.ts";
+import { findPlacement, placeInReservation, type Placement } from "./placement/gang.ts";
+import { spotFallbackAfterWait, spotFallbackAfterLosses, leavingSpotDue } from "./placement/leave-spot.ts";
+import { preemptLongRunner, yielders } from "./preempt/give-way.ts";
 import { ascentOf, keepForMoving, movingJobs } from "./preempt/move-up.ts";
-import { isOutOfPatience, KeptPlaces } from "./preempt/kept-places.ts";
-import { Allowances, gpusOf } from "./queue/allowances.ts";
+import { isStarving, JobReservations } from "./preempt/kept-places.ts";
+import { QuotaHeadroom, gpusOf } from "./queue/allowances.ts";
 import { Queue } from "./queue/order.ts";
 import { nodeToLeave } from "./state/nodes/drain.ts";
 import { lagsAt } from "./state/fair-share.ts";
 import { formatOf } from "./state/format.ts";
-import { restsUntil } from "./state/interruption.ts";
-import { requestOf, type QueueLine } from "./state/indexes/job-index.ts";
+import { backoffUntil } from "./state/interruption.ts";
+import { requestOf, type JobClass } from "./state/indexes/job-index.ts";
 import { allBranches, representatives } from "./state/indexes/order-index.ts";
-import { costOfLeaving, type Stake } from "./state/stake.ts";
+import { costOfLeaving, type PreemptionCost } from "./state/stake.ts";
 import { nextAttempt } from "./state/numbering.ts";
 import { accessIn, turnsAt, turnsDue } from "./state/reservation.ts";
 import type { StateView } from "./state/state-view.ts";
-import { suppose, type PlanView } from "./state/supposition.ts";
+import { overlay, type PlanView } from "./state/supposition.ts";
 import { refusingNodes } from "./state/nodes/suspicion.ts";
 
 /** The caller provides the randomness, so that the cycle returns the same commands for the same arguments. */
@@ -31,9 +31,9 @@ export interface CycleOptions {
   /** A new secret for one attempt. */
   readonly token: () => string;
   /** What it costs to end a job at `now` (Unix ms). The cheapest jobs are preempted first. Default: `costOfLeaving`. */
-  readonly price?: (stake: Stake, now: number) => number;
+  readonly price?: (stake: PreemptionCost, now: number) => number;
   /** For how long a job lets smaller ones go first, as a multiple of its need. Default: `patienceDefault`. */
-  readonly patience?: number;
+  readonly ageingFactor?: number;
 }
 
 /**
@@ -51,7 +51,7 @@ export interface CycleOptions {
 export function cycle(view: PlanView, now: number, options: CycleOptions): readonly Command[] {
   const turns = turnsDue(view, now);
   if (turns.length > 0) return turns;
-  const secured = jobsToSecure(view, now);
+  const secured = spotFallbackAfterLosses(view, now);
   if (secured.length > 0) return secured;
   const overdue = new Set(overdueJobs(view, now));
   const moving = jobsToMove(view, now).difference(overdue);
@@ -75,9 +75,9 @@ export function cycle(view: PlanView, now: number, options: CycleOptions): reado
   if (commands.length > 0) return commands;
   const rising = moveUp(view, now, { ...options, leaving });
   if (rising.length > 0) return rising;
-  const room = giveWay(view, now, (supposed) => placeQueue(supposed, now, { ...options, leaving }));
+  const room = preemptLongRunner(view, now, (supposed) => placeQueue(supposed, now, { ...options, leaving }));
   if (room.length > 0) return room;
-  const tired = jobsTiredOfWaiting(view, now);
+  const tired = spotFallbackAfterWait(view, now);
   return tired.length > 0 ? tired : autoscale(view, now);
 }
 
@@ -100,8 +100,8 @@ function moveUp(view: PlanView, now: number, options: QueueOptions): readonly Mo
   for (let job = queue.next(); job !== null; job = queue.next()) {
     const state = { kind: "queued", since: now, notBefore: null, because: null } as const;
     const queued = { ...job, spec: specBy(job.spec), state };
-    const ended = suppose(view, { kind: "ended", job, at: now });
-    const placed = placeQueue(suppose(ended, { kind: "queued", jobs: [queued] }), now, options)
+    const ended = overlay(view, { kind: "ended", job, at: now });
+    const placed = placeQueue(overlay(ended, { kind: "queued", jobs: [queued] }), now, options)
       .filter((command) => command.kind === "placeGang")
       .find((command) => command.job === queued.id);
     const isHigher = placed !== undefined && (placed.alternative ?? 0) < (job.spec.alternative ?? 0);
@@ -122,7 +122,7 @@ export function nextDue(view: StateView, now: number): number | null {
   const consider = (instant: number | null): void => {
     if (instant !== null && instant > now && instant < next) next = instant;
   };
-  for (const job of view.restingJobs()) consider(restsUntil(job, now));
+  for (const job of view.jobsInBackoff()) consider(backoffUntil(job, now));
   for (const job of view.risingJobs()) consider(movesUpFrom(job));
   for (const { from } of yielders(view)) consider(from);
   for (const { drain } of view.drainedNodes()) consider(drain?.deadline ?? null);
@@ -184,7 +184,7 @@ function firstPlaced(...ways: readonly (() => Placement)[]): Placement {
   return last;
 }
 
-function lineOfOne(job: JobRecord, request: string): QueueLine {
+function lineOfOne(job: JobRecord, request: string): JobClass {
   return { priority: job.spec.priority, request, jobs: () => [job] };
 }
 
@@ -212,24 +212,24 @@ interface QueueOptions extends CycleOptions {
 function placeQueue(
   view: PlanView,
   now: number,
-  { token, price = costOfLeaving, patience, leaving }: QueueOptions,
-): (PlaceGang | MakeRoom)[] {
+  { token, price = costOfLeaving, ageingFactor, leaving }: QueueOptions,
+): (PlaceGang | Preempt)[] {
   const draft = new Draft(view);
-  const allowances = new Allowances(view);
-  const places = new KeptPlaces({ view, draft, now, price, allowances }, leaving);
+  const quotaHeadroom = new QuotaHeadroom(view);
+  const places = new JobReservations({ view, draft, now, price, quotaHeadroom }, leaving);
   const moving = [...movingJobs(view)].map((job) => lineOfOne(job, `moving job ${job.id}`));
   const branches = [...allBranches(view.indexedQueue()), ...moving];
-  const queue = new Queue(branches, lagsAt(view, now, patience), accessIn(view));
-  const commands: (PlaceGang | MakeRoom)[] = [];
+  const queue = new Queue(branches, lagsAt(view, now, ageingFactor), accessIn(view));
+  const commands: (PlaceGang | Preempt)[] = [];
 
   const place = (by: JobRecord, avoided: ReadonlySet<NodeId>): Refusal | null => {
     const { id: job, spec } = by;
-    if (!allowances.permits(by)) return { by, denied: gpusAskedBy(spec) };
+    if (!quotaHeadroom.permits(by)) return { by, denied: gpusRequestedBy(spec) };
     const attempt = nextAttempt(view, by);
     const checkpoint = draft.checkpoint();
     const placement = firstPlaced(
-      () => placeInRoom(draft, by, attempt),
-      () => findPlacement(draft, by, attempt, allowances.forPlacing(by)),
+      () => placeInReservation(draft, by, attempt),
+      () => findPlacement(draft, by, attempt, quotaHeadroom.forPlacing(by)),
       () => places.backfill(by, attempt),
     );
     if (placement.kind === "waits") return { by, denied: null };
@@ -240,11 +240,11 @@ function placeQueue(
     }
     // Whole nodes may have more GPUs than the job asks for.
     const gpus = gpusOf(parts);
-    if (!allowances.permits(by, gpus)) {
+    if (!quotaHeadroom.permits(by, gpus)) {
       draft.rollback(checkpoint);
       return { by, denied: gpus };
     }
-    allowances.take(by, gpus);
+    quotaHeadroom.take(by, gpus);
     const launch = { rendezvousPort, token: token() };
     commands.push({ kind: "placeGang", at: now, job, attempt, ...choiceOf(spec), parts, launch });
     return null;
@@ -269,8 +269,8 @@ function placeQueue(
     if (denied !== null) {
       // After a while, the rest of the quota is kept for the job. Otherwise smaller jobs of its workspace would go
       // ahead of it for ever.
-      if (!isOutOfPatience(by, now) || !allowances.couldPermit(by, denied)) return false;
-      allowances.keepFor(by, denied);
+      if (!isStarving(by, now) || !quotaHeadroom.couldPermit(by, denied)) return false;
+      quotaHeadroom.keepFor(by, denied);
       queue.pass();
       return true;
     }
@@ -284,7 +284,7 @@ function placeQueue(
   };
 
   for (let job = queue.next(); job !== null; job = queue.next()) {
-    if (restsUntil(job, now) !== null) continue;
+    if (backoffUntil(job, now) !== null) continue;
     if (job.state.kind === "terminating") {
       keepForMoving(draft, job);
       continue;
@@ -295,7 +295,7 @@ function placeQueue(
     const refusals = refusalsOf(job);
     if (refusals === null || refusals.some(keep)) continue;
     // Another workspace or person may have a quota that allows what this one does not.
-    if (refusals.some(({ by }) => allowances.isLimited(by))) queue.pass();
+    if (refusals.some(({ by }) => quotaHeadroom.isLimited(by))) queue.pass();
     else queue.refuse();
   }
   return commands;

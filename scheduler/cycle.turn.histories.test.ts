@@ -4,7 +4,7 @@ import { plan } from "./cycle.fixture.ts";
 import type { ApplyResult, Command } from "./model/command.ts";
 import { DEFAULT_POOL } from "./model/ids.ts";
 import { activeAttempt, PRIORITIES, type JobSpec } from "./model/job/job.ts";
-import { needOf, patienceOf, queueOrders, type QueueOrder } from "./model/need.ts";
+import { needOf, ageingLimitMs, queueOrders, type QueueOrder } from "./model/need.ts";
 import { stepMs } from "./model/queue-place.ts";
 import { apply } from "./state/apply.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
@@ -96,7 +96,7 @@ it("no job waits for ever, whoever comes after it", () => {
           const id = on.submit(spec, undefined, by);
           // Jobs like it run for a day at most.
           const need = needOf(on.job(id), dayMs);
-          const latest = on.now + (need === null ? 0 : patienceOf(need));
+          const latest = on.now + (need === null ? 0 : ageingLimitMs(need));
           // Two steps of priority, and less than one for fair share. The rest is for the jobs that came before.
           return [id, latest + 3 * stepMs + (given.reservedDays + 10) * dayMs];
         }),

@@ -22,11 +22,11 @@ const files = readProject(root);
 const modules = files.filter(({ path }) => isModule(path));
 
 describe("the project", () => {
-  it("keeps every import within the rooms that may know each other", () => {
+  it("keeps every import within the layers that may know each other", () => {
     expectNone(modules.flatMap((file) => importComplaints(file)));
   });
 
-  it("keeps the pure rooms pure", () => {
+  it("keeps the pure layers pure", () => {
     expectNone(modules.flatMap((file) => purityComplaints(file)));
   });
 

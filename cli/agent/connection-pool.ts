@@ -1,5 +1,5 @@
 import type { ClientContext } from "../client/context.ts";
-import { openLine, type Line } from "../client/line.ts";
+import { openDaemonChannel, type DaemonChannel } from "../client/line.ts";
 
 /** Short, because an idle connection does not notice that its daemon has vanished. */
 const IDLE_MS_MAX = 5_000;
@@ -7,7 +7,7 @@ const IDLE_CONNECTIONS_MAX = 64;
 
 interface Idle {
   readonly key: string;
-  readonly line: Line;
+  readonly line: DaemonChannel;
   readonly expiry: NodeJS.Timeout;
 }
 
@@ -16,10 +16,10 @@ export class ConnectionPool {
   readonly #idle = new Set<Idle>();
 
   /** As `openLine`, but `close` returns a working connection to the pool. */
-  borrow(address: string, context: ClientContext): Line {
+  borrow(address: string, context: ClientContext): DaemonChannel {
     const key = [address, context.ca, context.certificate].join("\n");
     const idle = this.#idle.values().find((each) => each.key === key && each.line.ready());
-    const line = idle === undefined ? openLine(address, context) : this.#take(idle);
+    const line = idle === undefined ? openDaemonChannel(address, context) : this.#take(idle);
     return { ...line, close: () => this.#keep(key, line) };
   }
 
@@ -27,13 +27,13 @@ export class ConnectionPool {
     for (const idle of this.#idle) this.#take(idle).close();
   }
 
-  #keep(key: string, line: Line): void {
+  #keep(key: string, line: DaemonChannel): void {
     if (!line.ready() || this.#idle.size >= IDLE_CONNECTIONS_MAX) return line.close();
     const idle: Idle = { key, line, expiry: setTimeout(() => this.#take(idle).close(), IDLE_MS_MAX).unref() };
     this.#idle.add(idle);
   }
 
-  #take(idle: Idle): Line {
+  #take(idle: Idle): DaemonChannel {
     clearTimeout(idle.expiry);
     this.#idle.delete(idle);
     return idle.line;

@@ -9,7 +9,7 @@ import { addressesIn } from "../../proto/address-header.ts";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { BrokenCall, callErrorOf } from "./broken-call.ts";
 import { usableAddresses, type ClientContext } from "./context.ts";
-import { openLine, type Line } from "./line.ts";
+import { openDaemonChannel, type DaemonChannel } from "./line.ts";
 import { abortReason } from "./pause.ts";
 import { Retrying } from "./retrying.ts";
 
@@ -25,7 +25,7 @@ export type Open<Message> = (api: ApiClient, options: CallOptions) => ClientRead
 /** See `ConnectOptions`. */
 export interface ConnectionOptions {
   /** Lets the CLI agent lend its connections. It is no part of the public `ConnectOptions`. */
-  readonly openLine?: typeof openLine;
+  readonly openLine?: typeof openDaemonChannel;
   readonly retryForMs: number;
   readonly unansweredForMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -58,8 +58,8 @@ export class Connection {
   readonly retryForMs: number;
   readonly unansweredForMs: number;
   readonly #context: ClientContext;
-  readonly #lines = new Map<string, Line>();
-  readonly #openLine: typeof openLine;
+  readonly #lines = new Map<string, DaemonChannel>();
+  readonly #openLine: typeof openDaemonChannel;
   readonly #stopped = new AbortController();
   readonly #unlink: () => void;
   readonly #onTrouble: ((remainingMs: number) => void) | undefined;
@@ -77,7 +77,7 @@ export class Connection {
       signal,
       onTrouble,
       onAddresses,
-      openLine: open = openLine,
+      openLine: open = openDaemonChannel,
     }: ConnectionOptions,
   ) {
     this.#openLine = open;
@@ -131,7 +131,7 @@ export class Connection {
   }
 
   /** Reports trouble once for calls that fail at the same time, because they fail for the same reason. */
-  tellTrouble(remainingMs: number): void {
+  reportTrouble(remainingMs: number): void {
     const now = performance.now();
     if (now - this.#troubleToldAt < this.retryForMs) return;
     this.#troubleToldAt = now;
@@ -267,7 +267,7 @@ export class Connection {
     return new BrokenCall("UNAVAILABLE", error, { error, answered: false, permanent: false });
   }
 
-  #line(address: string): Line {
+  #line(address: string): DaemonChannel {
     const known = this.#lines.get(address);
     if (known !== undefined) return known;
     const line = this.#openLine(address, this.#context);

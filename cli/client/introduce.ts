@@ -1,7 +1,7 @@
 import { loadMesh } from "../../proto/load.ts";
 import { callErrorOf, BrokenCall } from "./broken-call.ts";
 import type { ClientContext } from "./context.ts";
-import { openLine } from "./line.ts";
+import { openDaemonChannel } from "./line.ts";
 
 /** Busy machines take seconds for a handshake. */
 const timeoutMs = 15_000;
@@ -15,11 +15,11 @@ export async function introduce(
   others: readonly string[],
   context: ClientContext,
 ): Promise<string | null> {
-  const line = openLine(address, context);
-  const acquaintance = line.of(loadMesh().Acquaintance);
+  const line = openDaemonChannel(address, context);
+  const peerDiscovery = line.of(loadMesh().Acquaintance);
   const deadline = Date.now() + timeoutMs;
   const error = await new Promise<unknown>((resolve) => {
-    acquaintance.meet({ address: "", others: [...others] }, { deadline }, (failure) => resolve(failure));
+    peerDiscovery.meet({ address: "", others: [...others] }, { deadline }, (failure) => resolve(failure));
   });
   line.close();
   const failure = callErrorOf(error, "unary");

@@ -8,7 +8,7 @@ import type { ClientContext } from "./context.ts";
 import { abortableDns } from "./abortable-dns.ts";
 
 /** A channel to one daemon. It connects on first use and again after a loss. */
-export interface Line {
+export interface DaemonChannel {
   readonly api: ApiClient;
   /** A client of another service, over the same connection. */
   of<Client>(service: ServiceConstructor<Client>): Client;
@@ -54,7 +54,7 @@ const channelOptions: grpc.ClientOptions = {
  * Opens a channel over mutual TLS 1.3. Any daemon of the mesh may answer: each one's certificate carries the name
  * `daemon.gpumesh`.
  */
-export function openLine(address: string, context: ClientContext): Line {
+export function openDaemonChannel(address: string, context: ClientContext): DaemonChannel {
   const { ca, certificate, key } = context;
   const secure = createSecureContext({ ca, cert: certificate, key, minVersion: "TLSv1.3" });
   const credentials = grpc.ChannelCredentials.createFromSecureContext(secure);

@@ -25,7 +25,7 @@ const longestMs = 1_000;
 /**
  * 50 ms, doubled with each failure up to 1 s, less a random part of up to half. So clients do not all retry at once.
  */
-export function backoffMs(failures: number): number {
+export function retryDelayMs(failures: number): number {
   const full = Math.min(longestMs, firstMs * 2 ** Math.min(failures, 10));
   return full * (1 - Math.random() / 2);
 }

@@ -3,7 +3,7 @@ import type { LogChunk__Output as LogChunk } from "../../proto/gen/gpumesh/v1/Lo
 import { ApiError } from "./api-error.ts";
 import { BrokenCall } from "./broken-call.ts";
 import type { LogPiece, LogStreamName } from "./log-piece.ts";
-import { backoffMs, pause } from "./pause.ts";
+import { retryDelayMs, pause } from "./pause.ts";
 import { tailStart } from "./tail-start.ts";
 import { hasEnded } from "./watch-job.ts";
 
@@ -90,7 +90,7 @@ export async function* readLog(
     if (trouble.kind === "broken" && trouble.defect !== null && failingMs >= source.retryForMs)
       throw trouble.defect;
     over = isOver(await source.job(), target.attempt);
-    await pause(backoffMs(failures++), options.signal);
+    await pause(retryDelayMs(failures++), options.signal);
   }
 }
 

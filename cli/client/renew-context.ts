@@ -6,7 +6,7 @@ import type { RenewCertificateReply__Output } from "../../proto/gen/gpumesh/v1/R
 import { loadMesh } from "../../proto/load.ts";
 import { lifeOf } from "../../proto/renewal-due.ts";
 import { replaceFile, type ClientContext } from "./context.ts";
-import { openLine } from "./line.ts";
+import { openDaemonChannel } from "./line.ts";
 
 /** A command that has done its work ends this long after it began at the latest. */
 const timeoutMs = 2_000;
@@ -35,7 +35,7 @@ export async function renewContext(folder: string, context: ClientContext, now =
 }
 
 function ask(address: string, context: ClientContext, deadline: number): Promise<string | null> {
-  const line = openLine(address, context);
+  const line = openDaemonChannel(address, context);
   const certificates = line.of(loadMesh().Certificates);
   return new Promise<string | null>((resolve, reject) => {
     certificates.renew(

@@ -15,10 +15,10 @@ afterEach(() => {
 
 function retrying(
   addresses: readonly string[],
-  tellTrouble: (remainingMs: number) => void = () => undefined,
+  reportTrouble: (remainingMs: number) => void = () => undefined,
 ): Retrying {
   const patience = { retryForMs: 30_000, unansweredForMs: 1_000 };
-  const rotation = { meshId: "mesh-1", addresses, ...patience, moveOnFrom: () => {}, tellTrouble };
+  const rotation = { meshId: "mesh-1", addresses, ...patience, moveOnFrom: () => {}, reportTrouble };
   return new Retrying(rotation, signal);
 }
 

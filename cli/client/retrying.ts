@@ -1,7 +1,7 @@
 import type { BrokenCall } from "./broken-call.ts";
 import type { CallFault } from "./connect-fault.ts";
 import { MeshUnreachable } from "./mesh-unreachable.ts";
-import { backoffMs, pause } from "./pause.ts";
+import { retryDelayMs, pause } from "./pause.ts";
 
 /** What `Retrying` needs from the connection. */
 export interface Rotation {
@@ -12,7 +12,7 @@ export interface Rotation {
   readonly unansweredForMs: number;
   moveOnFrom(address: string): void;
   /** Called when the call has failed for so long that the user should know. */
-  tellTrouble(remainingMs: number): void;
+  reportTrouble(remainingMs: number): void;
 }
 
 /** A change of leader takes less time. */
@@ -56,13 +56,13 @@ export class Retrying {
     const nobodyThere = addresses.every((known) => this.#faults.get(known)?.answered === false);
     const isOver = nobodyThere && this.#elapsedMs >= this.#rotation.unansweredForMs;
     if (hopeless || isOver || this.remainingMs <= 0) throw this.#unreachable();
-    if (this.#elapsedMs >= troubleAfterMs) this.#rotation.tellTrouble(this.remainingMs);
+    if (this.#elapsedMs >= troubleAfterMs) this.#rotation.reportTrouble(this.remainingMs);
     this.#rotation.moveOnFrom(address);
     // The first failure may mean that the leader has died. The next daemon holds the call until there is a new leader,
     // so ask it at once.
     if (this.#failures === 1 && addresses.length > 1) return;
     const rounds = Math.floor((this.#failures - 1) / addresses.length);
-    await pause(Math.min(backoffMs(rounds), Math.max(0, this.remainingMs)), this.#signal);
+    await pause(Math.min(retryDelayMs(rounds), Math.max(0, this.remainingMs)), this.#signal);
   }
 
   #unreachable(): MeshUnreachable {

@@ -30,7 +30,7 @@ export interface ExecOptions extends CommandOptions {
 }
 
 /** A place in a job, or a node. */
-type Place = Pick<TunnelOpen, "jobId" | "rank" | "partNode" | "node">;
+type CommandTarget = Pick<TunnelOpen, "jobId" | "rank" | "partNode" | "node">;
 
 interface Piece {
   readonly offset: number;
@@ -63,7 +63,7 @@ export interface UserCommand {
 export class StreamedCommand implements UserCommand {
   readonly exit: Promise<CommandEnd>;
   readonly #connection: Connection;
-  readonly #place: Place;
+  readonly #place: CommandTarget;
   readonly #options: CommandOptions;
   readonly #id = randomBytes(8).toString("hex");
   readonly #offsets = { stdout: 0, stderr: 0 };
@@ -82,7 +82,7 @@ export class StreamedCommand implements UserCommand {
   #call: ClientDuplexStream<TunnelInput, TunnelOutput> | null = null;
   #room = Promise.withResolvers<void>();
 
-  constructor(connection: Connection, place: Place, options: CommandOptions) {
+  constructor(connection: Connection, place: CommandTarget, options: CommandOptions) {
     this.#connection = connection;
     this.#place = place;
     this.#options = options;

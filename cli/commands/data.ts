@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { Command } from "commander";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
-import { bytesText } from "../output/bytes.ts";
+import { formatBytes } from "../output/bytes.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
 import { namePattern, nameAllowed } from "../../scheduler/model/text/resource-name.ts";
@@ -54,7 +54,7 @@ export function addDataCommands(program: Command, bind: Bind): void {
         const rows = dataSets.map(({ name, files, bytes, putBy, putAtMs, nodes, jobs }) => [
           name,
           String(files),
-          bytesText(bytes),
+          formatBytes(bytes),
           putBy,
           instant(putAtMs),
           nodes.join(", "),

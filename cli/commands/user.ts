@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { Person__Output } from "../../proto/gen/gpumesh/v1/Person.ts";
-import { personRoles } from "../../scheduler/model/person.ts";
+import { USER_ROLES } from "../../scheduler/model/person.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import type { PersonOptions } from "../client/calls/people-calls.ts";
 import { CliError, EXIT } from "../exit-code.ts";
@@ -113,7 +113,7 @@ function accessOf(flags: UserFlags): Pick<PersonOptions, "role" | "workspace"> {
 
 export function roleOf({ role }: Pick<UserFlags, "role">): { readonly role?: string } {
   if (role === undefined) return {};
-  const known = personRoles.find((one) => one === role.toLowerCase());
+  const known = USER_ROLES.find((one) => one === role.toLowerCase());
   if (known !== undefined) return { role: known };
-  throw new CliError(`--role ${JSON.stringify(role)}: give ${personRoles.join(", ")}`, EXIT.usage);
+  throw new CliError(`--role ${JSON.stringify(role)}: give ${USER_ROLES.join(", ")}`, EXIT.usage);
 }

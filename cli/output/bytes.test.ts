@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesText } from "./bytes.ts";
+import { formatBytes } from "./bytes.ts";
 
 it.each([
   [0, "0 bytes"],
@@ -9,5 +9,5 @@ it.each([
   [200e6, "200 MB"],
   [5e15, "5000 TB"],
 ])("%i bytes are %s", (bytes, text) => {
-  expect(bytesText(bytes)).toBe(text);
+  expect(formatBytes(bytes)).toBe(text);
 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { LinePrefixer, LineRoom } from "./line-prefixer.ts";
+import { LinePrefixer, LineBudget } from "./line-prefixer.ts";
 
 function prefixed(pieces: readonly Uint8Array[]): string {
   const lines = new LinePrefixer("[t] ");
@@ -35,7 +35,7 @@ describe("a line prefixer", () => {
   });
 
   it("cuts a line that exceeds the shared memory, and frees the memory", () => {
-    const room = new LineRoom(10);
+    const room = new LineBudget(10);
     const [a, b] = [new LinePrefixer("a ", room), new LinePrefixer("b ", room)];
     const added = (lines: LinePrefixer, text: string): string => lines.add(Buffer.from(text)).toString();
     expect(added(a, "123456")).toBe("");

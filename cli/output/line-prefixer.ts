@@ -4,7 +4,7 @@ const LINE_FEED = 0x0a;
 const NEW_LINE = Buffer.from("\n");
 
 /** The memory that several prefixers share for lines that have not ended yet. */
-export class LineRoom {
+export class LineBudget {
   #freeBytes: number;
 
   constructor(bytes = heldBytesMax) {
@@ -29,7 +29,7 @@ export class LineRoom {
  */
 export class LinePrefixer {
   readonly #prefix: Buffer;
-  readonly #room: LineRoom;
+  readonly #room: LineBudget;
   /**
    * The beginning of a line, in the first `#length` bytes. The buffer doubles when it is full, so bytes are seldom
    * copied.
@@ -37,7 +37,7 @@ export class LinePrefixer {
   #held: Buffer = Buffer.alloc(0);
   #length = 0;
 
-  constructor(prefix: string, room = new LineRoom()) {
+  constructor(prefix: string, room = new LineBudget()) {
     this.#prefix = Buffer.from(prefix);
     this.#room = room;
   }

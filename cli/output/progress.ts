@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 import type { Cli } from "../cli.ts";
-import { bytesText } from "./bytes.ts";
+import { formatBytes } from "./bytes.ts";
 import { visible } from "./visible.ts";
 
 const DRAW_EVERY_MS = 100;
@@ -67,12 +67,12 @@ export class Progress {
 
   #text(passedMs: number): string {
     const share = this.#bytes === 0 ? 100 : Math.min(100, Math.floor((this.#done / this.#bytes) * 100));
-    const amount = `${share}%, ${bytesText(this.#done)} of ${bytesText(this.#bytes)}`;
+    const amount = `${share}%, ${formatBytes(this.#done)} of ${formatBytes(this.#bytes)}`;
     const moved = this.#done - this.#skipped;
     if (passedMs < RATE_AFTER_MS || moved === 0) return amount;
     const rate = moved / (passedMs / 1_000);
     const seconds = Math.ceil(Math.max(0, this.#bytes - this.#done) / rate);
     const left = seconds < 60 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`;
-    return `${amount}, ${bytesText(rate)}/s, ${left} left`;
+    return `${amount}, ${formatBytes(rate)}/s, ${left} left`;
   }
 }

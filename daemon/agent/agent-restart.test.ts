@@ -44,7 +44,7 @@ describe("a restarted daemon", () => {
     await machine.clock.advance(1_000);
     leader.acceptsRenewals = false;
     await daemonOn(machine, leader.member(1));
-    const next = await leader.line(2);
+    const next = await leader.connection(2);
     await until(() => [...(next.hello?.parts ?? []), ...next.reports].map(kindOf).includes("exited"));
   });
 
@@ -57,7 +57,7 @@ describe("a restarted daemon", () => {
     agent.stop();
     await machine.executor.endPart(handleIn(machine), 0);
     await daemonOn(machine, leader.member(1));
-    const next = await leader.line(2);
+    const next = await leader.connection(2);
     await until(() => [...(next.hello?.parts ?? []), ...next.reports].map(kindOf).includes("stopped"));
     expect(next.reports.map(kindOf)).not.toContain("exited");
   });
@@ -77,7 +77,7 @@ describe("a restarted daemon", () => {
       await expect.poll(async () => (await machine.executor.list())[0]?.ended).toBe(true);
       agent.stop();
       await daemonOn(machine, leader.member(1));
-      await leader.line(2);
+      await leader.connection(2);
       await machine.clock.advance(4_000);
       const [found] = await machine.executor.list();
       expect(found?.commands[0]?.state.kind).toBe("running");
@@ -98,7 +98,7 @@ describe("a restarted daemon", () => {
     const leader = await ScriptedLeader.start();
     leader.acceptsRenewals = false;
     await daemonOn(machine, leader.member(1));
-    const line = await leader.line();
+    const line = await leader.connection();
     await until(() => machine.log.join().includes("no deadline ahead"));
     leader.acceptsRenewals = true;
     await commandStarts(machine, "7.1");
@@ -129,7 +129,7 @@ describe("a restarted daemon", () => {
     await leftInLedger(machine, await assignedEntry({ kind: "started" }));
     const leader = await ScriptedLeader.start();
     await daemonOn(machine, leader.member(1));
-    const line = await leader.line();
+    const line = await leader.connection();
     await until(() => [...(line.hello?.parts ?? []), ...line.reports].map(kindOf).includes("stopped"));
     expect(await machine.executor.list()).toEqual([]);
   });
@@ -145,7 +145,7 @@ describe("a restarted daemon", () => {
       line.stop(attempt, 9);
     };
     await daemonOn(machine, leader.member(1));
-    await (await leader.line()).reported("stopped");
+    await (await leader.connection()).reported("stopped");
     expect(await commandsOf(machine.executor, "7.1")).toEqual([]);
   });
 
@@ -196,7 +196,7 @@ describe("a restarted daemon", () => {
     await ledger.write(await assignedEntry({ attempt: { ...attempt, number: 6 } }));
     const leader = await ScriptedLeader.start();
     await daemonOn(machine, leader.member(1));
-    const parts = (await leader.line()).hello?.parts ?? [];
+    const parts = (await leader.connection()).hello?.parts ?? [];
     expect(parts.map((part) => part.attempt)).toEqual([6, 5, 4, 3]);
   });
 });

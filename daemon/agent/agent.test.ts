@@ -118,7 +118,7 @@ describe("a daemon with a leader", () => {
     await until(() => machine.log.some((text) => text.includes("refused an order of term 4")));
     agent.stop();
     await daemonOn(machine, leader.member(1));
-    const next = await leader.line(2);
+    const next = await leader.connection(2);
     next.stop(attempt, 4);
     next.start(attempt, 5);
     await commandStarts(machine, "7.1");
@@ -162,7 +162,7 @@ describe("a daemon with a leader", () => {
     machine.gpus = [gpu(0)];
     const leader = await ScriptedLeader.start();
     await daemonOn(machine, leader.member(1));
-    const line = await leader.line();
+    const line = await leader.connection();
     const attempt = await attemptOf({ gpus: ["GPU-0"] });
     line.prepare(attempt, jobSpec(1));
     await line.reported("prepared");
@@ -181,7 +181,7 @@ describe("a daemon with a leader", () => {
     machine.gpus = [gpu(0)];
     const leader = await ScriptedLeader.start();
     await daemonOn(machine, leader.member(1));
-    const line = await leader.line();
+    const line = await leader.connection();
     machine.gpuUsers = { kind: "known", users: [{ gpuUuid: "GPU-0", kind: "other", who: "bob" }] };
     line.prepare(await attemptOf({ gpus: ["GPU-0"] }), jobSpec(1));
     await line.reported("refused");
@@ -194,7 +194,7 @@ describe("a daemon with a leader", () => {
     const leader = await ScriptedLeader.start();
     leader.acceptsRenewals = false;
     const agent = await daemonOn(machine, leader.member(1));
-    const line = await leader.line();
+    const line = await leader.connection();
     const attempt = await attemptOf();
     line.prepare(attempt, jobSpec(1));
     line.start(attempt);
@@ -218,7 +218,7 @@ describe("a daemon with a leader", () => {
       await line.reported("prepared", 2);
     });
     await daemonOn(machine, leader.member(1));
-    const line = await leader.line();
+    const line = await leader.connection();
     line.prepare(await attemptOf(), { ...jobSpec(1), preparation: "make ready" });
     await commandStarts(machine, "7.1");
     expect(line.kinds()).toEqual([]);

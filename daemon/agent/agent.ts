@@ -71,7 +71,7 @@ export class Agent {
       facts: options.facts,
       ...options.gpus,
       holders: () => this.parts(),
-      onChange: () => this.#link.tellFacts(),
+      onChange: () => this.#link.sendFacts(),
     });
     const logs = () => this.parts().flatMap((part) => part.openLogs());
     this.outputTimes = new OutputTimes(options.dataDir);
@@ -124,7 +124,7 @@ export class Agent {
 
   /** Tells the leader that this node's facts have changed. */
   factsChanged(): void {
-    this.#link.tellFacts();
+    this.#link.sendFacts();
   }
 
   leader(): KnownLeader | null {

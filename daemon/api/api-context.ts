@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import { nameAllowed, namePattern } from "../../scheduler/model/text/resource-name.ts";
-import type { InstallerPlace } from "../http/join-line.ts";
+import type { InstallerEndpoint } from "../http/join-line.ts";
 import type { Directory } from "../mesh/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
@@ -28,7 +28,7 @@ export interface ApiContext {
   /** The join token with this id and secret, in the form that users get. */
   readonly joinToken: (parts: { readonly id: string; readonly secret: string }) => string;
   /** Where new machines get the installer from this daemon; null if it serves none. */
-  readonly installer: () => InstallerPlace | null;
+  readonly installer: () => InstallerEndpoint | null;
   /** Where scripts call this daemon with a token; null if it has no HTTPS port that they can trust. */
   readonly httpUrl: () => Promise<string | null>;
   /** The providers of machines that need no programs. */

@@ -13,7 +13,7 @@ import type { Done } from "./forward.ts";
 import { Forwarder, forwardedUser } from "./forward.ts";
 import type { HeldLogs } from "./jobs/read-log.ts";
 import { readLog } from "./jobs/read-log.ts";
-import { askedTunnel, memberNamed, mustBeConfined, openTunnel, placeOf } from "./tunnel.ts";
+import { readTunnelRequest, memberNamed, mustBeConfined, openTunnel, placeOf } from "./tunnel.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
@@ -25,7 +25,7 @@ import {
   needRole,
   withRoles,
 } from "./people/needed-role.ts";
-import { mustReach } from "./people/reach.ts";
+import { authorizeRequest } from "./people/reach.ts";
 import { addressHeader } from "../../proto/address-header.ts";
 import { entryAddresses } from "../mesh/entry-addresses.ts";
 
@@ -206,7 +206,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
         await leaderWait.settled(null, heldUntil(call));
         const calls = ownCalls();
         if (calls !== null) {
-          await mustReach(options, user, call.request);
+          await authorizeRequest(options, user, call.request);
           return calls.watchJob(options, call);
         }
         return forwarder.stream(call, user, (api, metadata) => api.watchJob(call.request, metadata));
@@ -249,7 +249,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
     Tunnel: (call) =>
       answerStream(call, async () => {
         const user = userOf(call, options.store);
-        const open = await askedTunnel(call);
+        const open = await readTunnelRequest(call);
         if (open.node !== "") needRole(options.directory, call, commandOnNode);
         const job = open.node === "" ? await findJob(call, { jobId: open.jobId }) : null;
         if (job !== null && open.command && isConfinedCaller(options.directory, call)) mustBeConfined(job);

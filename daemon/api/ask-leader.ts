@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { CallOptions, requestCallback } from "@grpc/grpc-js";
-import type { PeerLine } from "../mesh/peers.ts";
+import type { PeerConnection } from "../mesh/peers.ts";
 import type { ApiContext } from "./api-context.ts";
 import { callErrorOf, CallError } from "./call-error.ts";
 
@@ -10,9 +10,9 @@ const TIMEOUT_MS = 10_000;
 export function askLeader<Reply>(
   { peers }: Pick<ApiContext, "peers">,
   name: string | null,
-  send: (leader: PeerLine, options: CallOptions, done: requestCallback<Reply>) => void,
+  send: (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void,
 ): Promise<Reply> {
-  const leader = name === null ? null : peers.line(name);
+  const leader = name === null ? null : peers.connection(name);
   return new Promise((resolve, reject) => {
     if (leader === null)
       return reject(

@@ -6,7 +6,7 @@ import { Forwarder } from "./forward.ts";
 
 /** Forwards a call that the leader refuses with these words. */
 function refusedWith(details: string): Promise<unknown> {
-  const peers = { line: () => ({ api: {} }) } as unknown as Peers;
+  const peers = { connection: () => ({ api: {} }) } as unknown as Peers;
   const metadata = new Metadata();
   const error: ServiceError = Object.assign(new Error(details), {
     code: status.PERMISSION_DENIED,

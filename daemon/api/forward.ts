@@ -54,7 +54,7 @@ export class Forwarder {
 
   #leaderApi(metadata: Metadata): ApiClient {
     const name = metadata.get(FORWARDED_KEY).length > 0 ? null : this.#leader();
-    const line = name === null ? null : this.#peers.line(name);
+    const line = name === null ? null : this.#peers.connection(name);
     if (line === null) {
       const why =
         "this daemon does not lead and knows no leader at the moment; try again shortly, or another daemon";

@@ -35,7 +35,7 @@ export async function join(
 ): Promise<JoinReply> {
   const store = context.store();
   if (store?.leadership().leads === true) return admit(context, request);
-  const line = leaderName === null ? null : context.peers.line(leaderName);
+  const line = leaderName === null ? null : context.peers.connection(leaderName);
   if (line === null)
     throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
   const deadline = new Date(Date.now() + FORWARD_TIMEOUT_MS);

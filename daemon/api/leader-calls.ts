@@ -1,4 +1,4 @@
-import type { Decide, Foresee } from "../../scheduler/explain/decision.ts";
+import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { EventTrail } from "../store/event-trail.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { confirmDead } from "./nodes/confirm-dead.ts";
@@ -14,7 +14,7 @@ import { changePool, createPool, deletePool } from "./plan-calls.ts";
 import { planPoolBy } from "./outlook-calls.ts";
 import { createApiToken, listApiTokens, openLink, revokeApiToken } from "./people/api-token-calls.ts";
 import { listPeople, removePerson, setPerson } from "./people/people-calls.ts";
-import { mustReach } from "./people/reach.ts";
+import { authorizeRequest } from "./people/reach.ts";
 import { listPools, setPool } from "./pool-calls.ts";
 import { listProviders, setProvider } from "./provider-calls.ts";
 import { releaseNodes, reserveNodes } from "./nodes/reservation-calls.ts";
@@ -36,11 +36,11 @@ import { watchJob } from "./jobs/watch-job.ts";
  * The users' calls that the leader carries out. A daemon that cannot lead never loads this module and its imports.
  *
  * @param decide the scheduler, asked what it would do
- * @param outlook the same for the machines of a pool
+ * @param scalingPlan the same for the machines of a pool
  * @param events what has happened
  */
-export const leaderCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "all">) => ({
-  ...withinReach(unaryCalls(decide, outlook, events)),
+export const leaderCalls = (decide: Decide, scalingPlan: PlanScaling, events: Pick<EventTrail, "all">) => ({
+  ...withAuthorization(unaryCalls(decide, scalingPlan, events)),
   watchJob,
   watchMesh,
 });
@@ -59,18 +59,18 @@ type Guarded<Calls extends Readonly<Record<string, Unary>>> = {
 };
 
 /** The same calls, refused to people with a role for one workspace if the request names a thing of another one. */
-function withinReach<Calls extends Readonly<Record<string, Unary>>>(calls: Calls): Guarded<Calls> {
+function withAuthorization<Calls extends Readonly<Record<string, Unary>>>(calls: Calls): Guarded<Calls> {
   const guarded = Object.entries(calls).map(([name, answer]): [string, Unary] => [
     name,
     async (context, request, user, call) => {
-      await mustReach(context, user, request);
+      await authorizeRequest(context, user, request);
       return answer(context, request, user, call);
     },
   ]);
   return Object.fromEntries(guarded) as Guarded<Calls>;
 }
 
-const unaryCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "all">) => ({
+const unaryCalls = (decide: Decide, scalingPlan: PlanScaling, events: Pick<EventTrail, "all">) => ({
   ...explainCalls(decide),
   submitJob,
   submitJobs,
@@ -116,7 +116,7 @@ const unaryCalls = (decide: Decide, outlook: Foresee, events: Pick<EventTrail, "
   createPool,
   changePool,
   deletePool,
-  planPool: planPoolBy(outlook),
+  planPool: planPoolBy(scalingPlan),
   setProvider,
   listProviders,
   setSecret,

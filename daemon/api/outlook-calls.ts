@@ -1,27 +1,27 @@
 import { status } from "@grpc/grpc-js";
-import { asSubmitted, type Foresee } from "../../scheduler/explain/decision.ts";
+import { asSubmitted, type PlanScaling } from "../../scheduler/explain/decision.ts";
 import { describeTrouble } from "../../scheduler/explain/supply.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
-import { sizeOf } from "../../scheduler/model/index-set.ts";
+import { countIndexes } from "../../scheduler/model/index-set.ts";
 import { alternativesOf } from "../../scheduler/model/job/alternatives.ts";
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import type { PlanPoolReply } from "../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PlanPoolRequest__Output } from "../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
 import type { ApiContext } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
-import { judgedJob } from "./jobs/submit-calls.ts";
+import { validateJob } from "./jobs/submit-calls.ts";
 import { planNamed, storeWithPlans } from "./plan-calls.ts";
 
 /** Of a longer array, only the first jobs count. */
 const membersMax = 1_000;
 
 export const planPoolBy =
-  (foresee: Foresee) =>
+  (planScaling: PlanScaling) =>
   async (context: ApiContext, request: PlanPoolRequest__Output, user: string): Promise<PlanPoolReply> => {
     const store = await storeWithPlans(context);
     const plan = planNamed(store, request.pool);
     const now = context.now();
-    const judged = request.job === null ? null : await judgedJob(context, request.job, user);
+    const judged = request.job === null ? null : await validateJob(context, request.job, user);
     if (judged?.kind === "faults") return { faults: [...judged.faults] };
     const view = store.view();
     const supposed: JobRecord[] = [];
@@ -34,10 +34,10 @@ export const planPoolBy =
           `the job runs in pool ${spec.pool}: write pool: ${plan.pool} into its file, or run gpumesh pool plan ${spec.pool}`,
         );
       const count =
-        array === null ? 1 : Math.min(sizeOf(array.indexes), array.atOnce ?? Infinity, membersMax);
+        array === null ? 1 : Math.min(countIndexes(array.indexes), array.atOnce ?? Infinity, membersMax);
       for (let nth = 0; nth < count; nth += 1) supposed.push({ ...first, id: jobId(first.id + nth) });
     }
-    const { machines = [], unserved = [] } = foresee(view, plan.pool, now, supposed) ?? {};
+    const { machines = [], unserved = [] } = planScaling(view, plan.pool, now, supposed) ?? {};
     const { pricePerHour } = plan.machine;
     return {
       machines: machines.map(({ name, at, ...rest }) => ({ ...rest, name: name ?? "", atMs: at ?? 0 })),

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from "vitest";
 import type { PoolPlan__Output } from "../../proto/gen/gpumesh/v1/PoolPlan.ts";
-import type { Foresee } from "../../scheduler/explain/decision.ts";
+import type { PlanScaling } from "../../scheduler/explain/decision.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { MemoryStore } from "../store/memory-store.ts";
 import type { ApiContext } from "./api-context.ts";
@@ -67,7 +67,7 @@ it("asks what the pool would make for a job file, and whether the job runs there
   await useFormat(2);
   await create({ ...shape, pricePerHour: 2 });
   // The first job of each request gets no machine.
-  const foresee: Foresee = (_view, _pool, _now, supposed) => ({
+  const planScaling: PlanScaling = (_view, _pool, _now, supposed) => ({
     machines: supposed.map(() => ({ name: null, spot: true, action: "order", at: null, reason: "needed" })),
     unserved: [jobId(999), ...supposed.slice(0, 1).map(({ id }) => id)],
   });
@@ -80,7 +80,7 @@ it("asks what the pool would make for a job file, and whether the job runs there
       azure: null,
       code: null,
     };
-    return planPoolBy(foresee)(context, { pool: "cloud", job: job === null ? null : request }, "alice");
+    return planPoolBy(planScaling)(context, { pool: "cloud", job: job === null ? null : request }, "alice");
   };
   const job = { nodeCount: 1, customToolkitSettings: { commandLine: "hostname" } };
   const order = { name: "", spot: true, action: "order", atMs: 0, reason: "needed" };

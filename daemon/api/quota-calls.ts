@@ -12,7 +12,7 @@ import type { SetQuotaRequest__Output } from "../../proto/gen/gpumesh/v1/SetQuot
 import type { ApiContext } from "./api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
-import { mustKnowPeople } from "./people/people-calls.ts";
+import { requireUserSupport } from "./people/people-calls.ts";
 import { seenBy } from "./people/reach.ts";
 import { presentSlots } from "./present-slots.ts";
 
@@ -28,7 +28,7 @@ export async function setQuota(
       "a quota is for a workspace or for a user; give one of them",
     );
   checkName(user || workspace);
-  if (user !== "") mustKnowPeople(storeOf(context));
+  if (user !== "") requireUserSupport(storeOf(context));
   checkName(pool);
   if (gpus === undefined && jobs === undefined)
     throw new CallError(status.INVALID_ARGUMENT, "the call names no limit; give gpus, jobs or both");

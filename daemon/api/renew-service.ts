@@ -52,7 +52,7 @@ async function renew(
     const store = await freshStore(context);
     return { certificate: await renewFrom(store.view(), request.certificate, context.now()) };
   }
-  const line = leaderName === null ? null : context.peers.line(leaderName);
+  const line = leaderName === null ? null : context.peers.connection(leaderName);
   if (line === null)
     throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
   const deadline = Date.now() + FORWARD_TIMEOUT_MS;

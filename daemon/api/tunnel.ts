@@ -18,14 +18,14 @@ import { forwardedFor, relayBoth } from "./forward.ts";
 type TunnelCall = ServerDuplexStream<TunnelInput__Output, TunnelOutput>;
 
 /** Reads the first message, which says what the caller wants. The call is then paused, so later messages are not lost. */
-export async function askedTunnel(call: TunnelCall): Promise<TunnelOpen__Output> {
+export async function readTunnelRequest(call: TunnelCall): Promise<TunnelOpen__Output> {
   const [first] = (await once(call, "data")) as [TunnelInput__Output];
   call.pause();
   if (first.open) return first.open;
   throw new CallError(status.INVALID_ARGUMENT, "the first message of a tunnel must be `open`");
 }
 
-interface Place {
+interface TunnelTarget {
   readonly node: string;
   readonly attempt: number;
 }
@@ -33,14 +33,14 @@ interface Place {
 /** Carries bytes between the caller and the attempt on that node. Throws a CallError. */
 export function openTunnel(
   peers: Peers,
-  { node, attempt }: Place,
+  { node, attempt }: TunnelTarget,
   open: TunnelOpen__Output,
   user: string,
   call: TunnelCall,
 ): void {
   if (open.port !== undefined && (open.port < 1 || open.port > 65_535))
     throw new CallError(status.INVALID_ARGUMENT, `port is ${open.port}; give one from 1 to 65535`);
-  const line = peers.line(node);
+  const line = peers.connection(node);
   if (line === null) throw new CallError(status.UNAVAILABLE, `the address of node ${node} is not known here`);
   const far = line.peer.tunnel(forwardedFor(user));
   far.write({ open: { ...open, attempt } });
@@ -73,7 +73,7 @@ export function mustBeConfined({ id, specJson = "", submittedBy }: Job): void {
 export function placeOf(
   job: Job,
   { jobId, attempt, rank, partNode }: Pick<TunnelOpen__Output, "jobId" | "attempt" | "rank" | "partNode">,
-): Place {
+): TunnelTarget {
   if (job.array) {
     const example = `${jobId}_${Number.parseInt(job.array.indexes ?? "", 10)}`;
     throw new CallError(

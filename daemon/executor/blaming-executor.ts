@@ -1,7 +1,7 @@
 import type { CommandExit, PartHandle } from "./executor.ts";
 import { tokenEntry } from "./part-folder.ts";
 import { ProcessExecutor } from "./process-executor.ts";
-import { environmentCarriers } from "./processes/carriers.ts";
+import { findTaggedProcesses } from "./processes/carriers.ts";
 import { sendSignal } from "./processes/processes.ts";
 
 /** The exit code that shells give for a command that TERM has ended. */
@@ -13,7 +13,7 @@ export class BlamingExecutor extends ProcessExecutor {
 
   /** The live processes of the part. */
   processesOf(part: PartHandle): Promise<readonly number[]> {
-    return environmentCarriers(tokenEntry(part));
+    return findTaggedProcesses(tokenEntry(part));
   }
 
   /**

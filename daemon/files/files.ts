@@ -1,7 +1,7 @@
 import { constants, realpathSync } from "node:fs";
 import { FileChild, FileSystemHangs } from "./file-child.ts";
 import { LocalFiles, type FileFacts } from "./local-files.ts";
-import { findPlace, mountOf, readMounts, type Mounts, type Place } from "./place.ts";
+import { findMountLocation, mountOf, readMounts, type Mounts, type MountLocation } from "./place.ts";
 import { perform, type Method, type Outcome, type Request, type Value, type Words } from "./protocol.ts";
 
 const ANSWER_MS_MAX = 10_000;
@@ -140,11 +140,11 @@ export class Files {
     return mounts;
   }
 
-  #find(path: string): { readonly isOwn: boolean; readonly place: Place } {
+  #find(path: string): { readonly isOwn: boolean; readonly place: MountLocation } {
     const mounts = readMounts();
     const isOwn = (mount: string): boolean =>
       mounts.get(mount)?.isInMemory === true || this.#own.some((folder) => mountOf(folder, mounts) === mount);
-    const place = findPlace(path, mounts, isOwn);
+    const place = findMountLocation(path, mounts, isOwn);
     return { isOwn: isOwn(place.mount), place };
   }
 }

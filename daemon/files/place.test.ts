@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findPlace, mountOf, parseMounts, type Mounts } from "./place.ts";
+import { findMountLocation, mountOf, parseMounts, type Mounts } from "./place.ts";
 
 describe("the mounts of a process", () => {
   const mounts = parseMounts(`22 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw
@@ -52,11 +52,11 @@ describe("where a path leads", () => {
     ["here/deep/far/c", "other", "other/inner/c"],
     ["other", "other", "other"],
   ])("%s: on %s, at %s", (path, mount, found) => {
-    const place = findPlace(join(root, path), mounts, (each) => each === "/");
+    const place = findMountLocation(join(root, path), mounts, (each) => each === "/");
     expect(place).toEqual({ mount: mount === "/" ? "/" : join(root, mount), path: join(root, found) });
   });
 
   it("is an error if the links form a loop", () => {
-    expect(() => findPlace(join(root, "here/loop"), mounts, () => true)).toThrow("ELOOP");
+    expect(() => findMountLocation(join(root, "here/loop"), mounts, () => true)).toThrow("ELOOP");
   });
 });

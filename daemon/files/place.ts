@@ -17,7 +17,7 @@ export interface Mount {
 /** The mounts of this process by their folders. If two are on one folder, it is the upper one, which is visible. */
 export type Mounts = ReadonlyMap<string, Mount>;
 
-export interface Place {
+export interface MountLocation {
   /** The folder where the file system is mounted. */
   readonly mount: string;
   /** The path with its links resolved, as far as they are known. */
@@ -65,7 +65,11 @@ export function mountOf(path: string, mounts: Mounts): string {
  * Follows the links of a path. It asks only file systems that are `trusted`, and stops at the first other one. A
  * process that may block on that file system must follow the rest.
  */
-export function findPlace(path: string, mounts: Mounts, trusted: (mount: string) => boolean): Place {
+export function findMountLocation(
+  path: string,
+  mounts: Mounts,
+  trusted: (mount: string) => boolean,
+): MountLocation {
   let way = resolve(path);
   for (let links = 0; links <= LINKS_MAX; links++) {
     const step = followTo(way, mounts, trusted);
@@ -76,7 +80,7 @@ export function findPlace(path: string, mounts: Mounts, trusted: (mount: string)
 }
 
 /** The path after its first link is followed, or the path's place if it has no link. */
-function followTo(path: string, mounts: Mounts, trusted: (mount: string) => boolean): string | Place {
+function followTo(path: string, mounts: Mounts, trusted: (mount: string) => boolean): string | MountLocation {
   const mount = mountOf(path, mounts);
   if (!trusted(mount)) return { mount, path };
   let folder = mount;

@@ -1,5 +1,5 @@
 import { LocalFiles } from "./local-files.ts";
-import { findPlace, readMounts } from "./place.ts";
+import { findMountLocation, readMounts } from "./place.ts";
 import { perform, type Answer, type Request } from "./protocol.ts";
 
 /*
@@ -20,7 +20,7 @@ async function answer({ id, method, words }: Request): Promise<Answer> {
     const [path, ...rest] = words;
     // A request with a file number has no path to resolve: the file is already open.
     if (typeof path !== "string") return { id, value: await perform(files, { method, words }) };
-    const place = findPlace(path, readMounts(), (other) => other === mount);
+    const place = findMountLocation(path, readMounts(), (other) => other === mount);
     if (place.mount !== mount) return { id, moved: place.path };
     return { id, value: await perform(files, { method, words: [place.path, ...rest] }) };
   } catch (error) {

@@ -1,5 +1,5 @@
 import { gpusIn, listIn, topologyIn } from "./nvidia-smi-output.ts";
-import { gpuLinksOf, type GpuLinks, type GpuPlace } from "./nvidia-smi-parser/gpu-links.ts";
+import { gpuLinksOf, type GpuLinks, type GpuLocation } from "./nvidia-smi-parser/gpu-links.ts";
 import { joinMigUuids, type ListedGpu, migDeviceOf } from "./nvidia-smi-parser/list.ts";
 import type { GpuHealth, MigDevice, ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import { type CommandEnd, type CommandOptions, runCommand } from "./run-command.ts";
@@ -26,7 +26,7 @@ export interface GpuModel {
 }
 
 /** The facts that any of the answers can give, and further ones that depend on which answers there were. */
-export interface ModelledGpu extends Partial<GpuDetail>, Partial<GpuPlace> {
+export interface ModelledGpu extends Partial<GpuDetail>, Partial<GpuLocation> {
   /** Rank in PCI bus order, from 0. */
   readonly index: number;
   readonly uuid: string | null;

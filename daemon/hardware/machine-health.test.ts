@@ -3,7 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { NodeFault } from "../../scheduler/model/node/node.ts";
-import { type Disk, hasNvidiaGpu, judgeMachine, type MachineReadings, readDisk } from "./machine-health.ts";
+import {
+  type Disk,
+  hasNvidiaGpu,
+  checkMachineHealth,
+  type MachineReadings,
+  readDisk,
+} from "./machine-health.ts";
 
 const now = Date.UTC(2026, 11, 1);
 const disk: Disk = {
@@ -23,7 +29,7 @@ const well: MachineReadings = {
   clockAheadMs: 900,
 };
 
-describe("judgeMachine", () => {
+describe("checkMachineHealth", () => {
   it.each([
     ["a healthy machine", well],
     ["a machine whose disk cannot be read", { ...well, disk: null }],
@@ -34,7 +40,7 @@ describe("judgeMachine", () => {
       { ...well, disk: { ...disk, freeFiles: 0, totalFiles: 0 } },
     ],
   ])("finds nothing wrong with %s", (_, readings) => {
-    expect(judgeMachine(readings, [], now)).toEqual([]);
+    expect(checkMachineHealth(readings, [], now)).toEqual([]);
   });
 
   it.each([
@@ -66,12 +72,14 @@ describe("judgeMachine", () => {
     ],
   ])("%j", (change, reason) => {
     const stopsJobs = !("clockAheadMs" in change || "hanging" in change);
-    expect(judgeMachine({ ...well, ...change }, [], now)).toMatchObject([{ reason, stopsJobs, since: now }]);
+    expect(checkMachineHealth({ ...well, ...change }, [], now)).toMatchObject([
+      { reason, stopsJobs, since: now },
+    ]);
   });
 
   it("calls a disk full until it has clearly more room, with an unchanged text", () => {
     const judge = (freeMiB: number, known: readonly NodeFault[]): readonly NodeFault[] =>
-      judgeMachine({ ...well, disk: { ...disk, freeMiB } }, known, now + freeMiB);
+      checkMachineHealth({ ...well, disk: { ...disk, freeMiB } }, known, now + freeMiB);
     const full = judge(700, []);
     expect(judge(1_200, full)).toEqual(full);
     expect(judge(2_000, full)).toEqual([]);

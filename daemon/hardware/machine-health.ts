@@ -44,7 +44,7 @@ const clockOffMaxMs = 30_000;
  * @param known the faults found before: a fault that persists keeps its text and its time
  * @param now Unix ms
  */
-export function judgeMachine(
+export function checkMachineHealth(
   { disk, diskFilledBy, folderProblem, hanging, gpuProblem, clockAheadMs }: MachineReadings,
   known: readonly NodeFault[],
   now: number,

@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { headersPassed, lineAnswer, type HttpAnswer, type HttpQuestion } from "./http-question.ts";
+import { headersPassed, textResponse, type PortResponse, type PortRequest } from "./http-question.ts";
 import { RequestRate } from "./request-rate.ts";
 
 /** Asks the leader, wherever it is. */
-export type AskLeader = (question: HttpQuestion, signal: AbortSignal) => Promise<HttpAnswer>;
+export type AskLeader = (question: PortRequest, signal: AbortSignal) => Promise<PortResponse>;
 
 const bodyBytesMax = 1024 * 1024;
 /** Of all requests that are being read or answered. */
@@ -14,7 +14,7 @@ const allBytesMax = 64 * 1024 * 1024;
 const answerMsMax = 60_000;
 
 /** Takes people's requests, each within its limits, and hands the answers out at the pace of their readers. */
-export class FrontDesk {
+export class RequestLimiter {
   readonly #ask: AskLeader;
   readonly #log: (line: string) => void;
   readonly #rate = new RequestRate(() => performance.now());
@@ -37,7 +37,7 @@ export class FrontDesk {
       const why = error instanceof Error ? error.message : String(error);
       this.#log(`${request.method} ${(request.url ?? "").split("?")[0]?.slice(0, 200)} failed: ${why}`);
       if (response.headersSent) response.destroy();
-      else await hand(lineAnswer(500, "this daemon cannot answer; its log says why"), response);
+      else await hand(textResponse(500, "this daemon cannot answer; its log says why"), response);
     } finally {
       this.#bytes -= held.bytes;
       // A caller who still sends sees the answer only when the rest of the body is taken, too.
@@ -50,18 +50,18 @@ export class FrontDesk {
     origin: string,
     gone: AbortSignal,
     held: { bytes: number },
-  ): Promise<HttpAnswer> {
+  ): Promise<PortResponse> {
     if (!this.#rate.permits(request.socket.remoteAddress ?? ""))
-      return lineAnswer(429, "too many requests; wait some seconds");
+      return textResponse(429, "too many requests; wait some seconds");
     const parts: Buffer[] = [];
-    const tooLong = lineAnswer(413, `a body may have at most ${bodyBytesMax} bytes`);
+    const tooLong = textResponse(413, `a body may have at most ${bodyBytesMax} bytes`);
     if (Number(request.headers["content-length"] ?? 0) > bodyBytesMax) return tooLong;
     for await (const part of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
       held.bytes += part.length;
       this.#bytes += part.length;
       if (held.bytes > bodyBytesMax) return tooLong;
       if (this.#bytes > allBytesMax)
-        return lineAnswer(429, "this daemon has too many requests at a time; try again");
+        return textResponse(429, "this daemon has too many requests at a time; try again");
       parts.push(part);
     }
     const { method = "GET", url: path = "/", headers } = request;
@@ -83,7 +83,7 @@ export class FrontDesk {
   }
 }
 
-async function hand({ status, headers, body }: HttpAnswer, response: ServerResponse): Promise<void> {
+async function hand({ status, headers, body }: PortResponse, response: ServerResponse): Promise<void> {
   if (!(body instanceof Uint8Array)) {
     response.writeHead(status, headers);
     return pipeline(Readable.from(body, { objectMode: false }), response);

@@ -8,15 +8,15 @@ import { promisify } from "node:util";
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { certifyServer, createAuthority, type Authority } from "../security/ca.ts";
 import { HttpPort, type HttpPortOptions } from "./http-port.ts";
-import { lineAnswer, type HttpQuestion } from "./http-question.ts";
-import { joinLine, type InstallerPlace } from "./join-line.ts";
+import { textResponse, type PortRequest } from "./http-question.ts";
+import { joinLine, type InstallerEndpoint } from "./join-line.ts";
 
 const run = promisify(execFile);
 let dir: string;
 let installed: string;
 let opened: HttpPort[];
 let logged: string[];
-let asked: HttpQuestion[];
+let asked: PortRequest[];
 let authority: Authority;
 
 beforeAll(async () => {
@@ -42,7 +42,7 @@ afterEach(() => {
 
 async function open(
   changes: Partial<HttpPortOptions> = {},
-): Promise<{ readonly port: HttpPort; readonly place: InstallerPlace | null }> {
+): Promise<{ readonly port: HttpPort; readonly place: InstallerEndpoint | null }> {
   const port = await HttpPort.open({
     host: "127.0.0.1",
     port: changes.port ?? (await freePort()),
@@ -56,7 +56,7 @@ async function open(
     },
     ask: (question) => {
       asked.push(question);
-      return Promise.resolve(lineAnswer(200, "answered"));
+      return Promise.resolve(textResponse(200, "answered"));
     },
     now: () => Date.now(),
     log: (line) => logged.push(line),
@@ -66,7 +66,7 @@ async function open(
   return { port, place: port.installer() };
 }
 
-async function served(): Promise<InstallerPlace> {
+async function served(): Promise<InstallerEndpoint> {
   const { place } = await open();
   if (place === null) throw new Error("the port serves nothing");
   return place;

@@ -6,8 +6,8 @@ import type { Duplex } from "node:stream";
 import { pageFile, pageHeaders } from "../../package/page-files.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
-import { FrontDesk, type AskLeader } from "./front-desk.ts";
-import { urlOf, type InstallerPlace } from "./join-line.ts";
+import { RequestLimiter, type AskLeader } from "./front-desk.ts";
+import { urlOf, type InstallerEndpoint } from "./join-line.ts";
 import {
   readOperatorCertificate,
   type CertificateFiles,
@@ -50,11 +50,11 @@ const minVersion = "TLSv1.2";
 /** The daemon's HTTPS port. Callers show a token, except for the installer and the files of the dashboard, which anybody may have. */
 export class HttpPort {
   readonly #options: HttpPortOptions;
-  readonly #place: InstallerPlace;
+  readonly #place: InstallerEndpoint;
   readonly #keyPem: string;
   readonly #server: Server;
   readonly #renewal: NodeJS.Timeout;
-  readonly #desk: FrontDesk;
+  readonly #desk: RequestLimiter;
   #retry: NodeJS.Timeout | null = null;
   #isClosed = false;
   #operators: OperatorCertificate | null = null;
@@ -81,7 +81,7 @@ export class HttpPort {
     this.#options = options;
     this.#place = { url: urlOf(options.host, options.port), pin };
     this.#keyPem = identity.key;
-    this.#desk = new FrontDesk(options.ask, options.log);
+    this.#desk = new RequestLimiter(options.ask, options.log);
     const routes = new Map([
       ...installerRoutes(options.installedFolder, this.#place, options.log),
       ["/gpumesh.py", sendPythonClient] as const,
@@ -111,7 +111,7 @@ export class HttpPort {
   }
 
   /** Where new machines get the installer; null while they cannot. */
-  installer(): InstallerPlace | null {
+  installer(): InstallerEndpoint | null {
     return this.#server.listening && this.#options.installedFolder !== null ? this.#place : null;
   }
 

@@ -5,7 +5,7 @@ export const callsPath = "/gpumesh.v1.Api/";
 export const metricsPath = "/metrics";
 
 /** A request of the HTTPS port, as the leader answers it. */
-export interface HttpQuestion {
+export interface PortRequest {
   readonly method: string;
   /** Path and query, as sent. */
   readonly path: string;
@@ -18,7 +18,7 @@ export interface HttpQuestion {
   readonly from: string;
 }
 
-export interface HttpAnswer {
+export interface PortResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
@@ -27,7 +27,7 @@ export interface HttpAnswer {
 export const headersPassed = ["authorization", "range", "x-ms-client-request-id"] as const;
 
 /** The answer for people: one line of text. */
-export function lineAnswer(status: number, line: string): HttpAnswer {
+export function textResponse(status: number, line: string): PortResponse {
   const headers = { "content-type": "text/plain; charset=utf-8" };
   return { status, headers, body: Buffer.from(`${line}\n`) };
 }

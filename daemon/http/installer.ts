@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { basename, join } from "node:path";
 import { ArchiveSender } from "./archive-sender.ts";
-import type { InstallerPlace } from "./join-line.ts";
+import type { InstallerEndpoint } from "./join-line.ts";
 
 export type Answer = (response: ServerResponse, query: URLSearchParams) => Promise<void> | void;
 
@@ -13,7 +13,7 @@ export type Answer = (response: ServerResponse, query: URLSearchParams) => Promi
  */
 export function installerRoutes(
   folder: string | null,
-  place: InstallerPlace,
+  place: InstallerEndpoint,
   log: (line: string) => void,
 ): ReadonlyMap<string, Answer> {
   if (folder === null) {
@@ -52,7 +52,7 @@ export function installerRoutes(
 }
 
 /** Puts the variables after the script's first line, by which the system finds its shell. */
-function withHead(script: string, { url, pin }: InstallerPlace, build: string): string {
+function withHead(script: string, { url, pin }: InstallerEndpoint, build: string): string {
   const [first = "", ...rest] = script.split("\n");
   return [first, `GPUMESH_FROM='${url}'`, `GPUMESH_PIN='${pin}'`, `GPUMESH_BUILD='${build}'`, ...rest].join(
     "\n",

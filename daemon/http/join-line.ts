@@ -1,12 +1,12 @@
 /** Where a new machine gets the installer, and the key that the port must show. */
-export type InstallerPlace = {
+export type InstallerEndpoint = {
   /** E.g. `https://10.0.0.4:7481`. */
   readonly url: string;
   readonly pin: string;
 };
 
 /** The one line that sets up an empty machine and lets it join. */
-export function joinLine({ url, pin }: InstallerPlace, token: string): string {
+export function joinLine({ url, pin }: InstallerEndpoint, token: string): string {
   return `curl -fsSk --pinnedpubkey '${pin}' ${url}/install | sudo sh -s -- join ${token}`;
 }
 

@@ -11,7 +11,7 @@ const COPIES_AT_ONCE = 8;
 
 interface RepairOptions {
   readonly store: Store;
-  readonly peers: Pick<Peers, "line">;
+  readonly peers: Pick<Peers, "connection">;
   readonly now: () => number;
   readonly log: (line: string) => void;
 }

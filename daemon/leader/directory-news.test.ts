@@ -4,7 +4,7 @@ import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { loadMesh } from "../../proto/load.ts";
 import { Directory, type Member } from "../mesh/directory.ts";
 import { membersOf } from "../mesh/directory-wire.ts";
-import { DirectoryNews } from "./directory-news.ts";
+import { DirectoryDeltas } from "./directory-news.ts";
 import { member } from "./leader.fixture.ts";
 
 const { Session } = loadMesh().Peer.service;
@@ -28,8 +28,8 @@ class Daemon {
 const upTo = (count: number): readonly Member[] =>
   Array.from({ length: count }, (_, at) => member(`n${at + 1}`, at + 1));
 
-function leaderOf(directory: Directory): DirectoryNews<Daemon> {
-  const news = new DirectoryNews<Daemon>(directory, (daemon, message) => daemon.take(message));
+function leaderOf(directory: Directory): DirectoryDeltas<Daemon> {
+  const news = new DirectoryDeltas<Daemon>(directory, (daemon, message) => daemon.take(message));
   news.start();
   return news;
 }
@@ -64,7 +64,7 @@ it("gathers changes in a large mesh, except for a daemon that needs them now", (
   for (const daemon of [waits, hurries, ...Array.from({ length: 198 }, () => new Daemon())])
     news.add(daemon, daemon);
   for (let count = 2; count <= 20; count++) directory.replace(upTo(count));
-  news.tell(hurries);
+  news.deliver(hurries);
   expect([waits.named, hurries.named]).toEqual([
     [1, 1],
     [1, 1, 18],

@@ -25,7 +25,7 @@ interface Reader {
  * Keeps the directories of all daemons like the leader's. Each gets only the members that have changed, and a large mesh
  * gathers changes. So however many machines join, the leader sends at most 500 short messages a second.
  */
-export class DirectoryNews<Line> {
+export class DirectoryDeltas<Line> {
   readonly #directory: Directory;
   readonly #send: (line: Line, message: FromLeader) => void;
   readonly #readers = new Map<Line, Reader>();
@@ -66,7 +66,7 @@ export class DirectoryNews<Line> {
   }
 
   /** Sends a daemon what it lacks, without the pause. Returns whether there was anything. */
-  tell(line: Line): boolean {
+  deliver(line: Line): boolean {
     const reader = this.#readers.get(line);
     const newest = this.#newest();
     if (reader === undefined || reader.has === newest) return false;
@@ -76,7 +76,7 @@ export class DirectoryNews<Line> {
   }
 
   #tellAll(): void {
-    const told = [...this.#readers.keys()].filter((line) => this.tell(line)).length;
+    const told = [...this.#readers.keys()].filter((line) => this.deliver(line)).length;
     const pauseMs = Math.floor(told / 100) * PAUSE_MS_A_HUNDRED;
     this.#pause = pauseMs === 0 ? null : setTimeout(() => this.#tellAll(), pauseMs);
   }

@@ -7,7 +7,10 @@ const drainOf = (cluster: TestCluster): ReturnType<typeof drainFor> =>
   drainFor(cluster.state, cluster.node("n1"), cluster.now);
 
 /** The node's daemon tells of these notices, and of no others. */
-function tell(cluster: TestCluster, ...notices: readonly (readonly [kind: string, endsAt: number])[]): void {
+function deliver(
+  cluster: TestCluster,
+  ...notices: readonly (readonly [kind: string, endsAt: number])[]
+): void {
   const faults = notices.map(([kind, endsAt]): NodeFault => {
     const notice = { id: kind, endsAt };
     return { kind, reason: `its ${kind}`, since: cluster.now, stopsJobs: true, notice };
@@ -26,24 +29,24 @@ it("a node is drained while its cloud is about to end it, and then takes jobs ag
   const cluster = withJob();
   expect(drainOf(cluster)).toBeNull();
   const endsAt = cluster.now + 900_000;
-  tell(cluster, ["reboot", endsAt]);
+  deliver(cluster, ["reboot", endsAt]);
   const drain = drainOf(cluster);
   expect(drain).toEqual({ by: "gpumesh", reason: "its reboot", deadline: endsAt - 36_000 });
   const drained = { kind: "drainNodes", nodes: [cluster.node("n1").id] } as const;
   if (drain === null || drain === "resume") throw new Error("it is not drained");
   cluster.must({ ...drained, at: cluster.now, requestId: "1", ...drain });
   expect(drainOf(cluster)).toBeNull();
-  tell(cluster, ["reboot", endsAt], ["eviction", cluster.now + 30_000]);
+  deliver(cluster, ["reboot", endsAt], ["eviction", cluster.now + 30_000]);
   expect(drainOf(cluster)).toMatchObject({ reason: "its eviction", deadline: cluster.now });
-  tell(cluster);
+  deliver(cluster);
   expect(drainOf(cluster)).toBe("resume");
 });
 
 it("a node that people have drained is theirs, but its jobs leave in time", () => {
   const cluster = withJob();
   cluster.drain(["n1"], { reason: "new disk" });
-  tell(cluster, ["eviction", cluster.now + 30_000]);
+  deliver(cluster, ["eviction", cluster.now + 30_000]);
   expect(drainOf(cluster)).toEqual({ by: "alice", reason: "new disk", deadline: cluster.now });
-  tell(cluster);
+  deliver(cluster);
   expect(drainOf(cluster)).toBeNull();
 });

@@ -1,5 +1,5 @@
 import type { DrainNodes } from "../../scheduler/model/drain-command.ts";
-import { departureOf } from "../../scheduler/model/node/notice.ts";
+import { evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../store/store.ts";
@@ -54,7 +54,7 @@ export function drainFor(
   now: number,
 ): Pick<DrainNodes, "by" | "reason" | "deadline"> | "resume" | null {
   const jobs = view.allocationsOf(node.id).flatMap(({ job }) => view.jobs.get(job)?.spec ?? []);
-  const departure = departureOf(node, jobs, now);
+  const departure = evictionDeadlineOf(node, jobs, now);
   const { drain, leaving } = node;
   if (departure === null) return drain?.by === drainer && leaving === undefined ? "resume" : null;
   const deadline = Math.max(now, departure.at);

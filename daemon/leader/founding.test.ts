@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import { nodeId } from "../../scheduler/model/ids.ts";
 import { MemoryStore } from "../store/memory-store.ts";
-import { startFounding } from "./founding.ts";
+import { startBootstrap } from "./founding.ts";
 import { NOW, propose } from "./leader.fixture.ts";
 
 const initialise: InitialiseMesh = {
@@ -24,7 +24,7 @@ let stop: () => void = () => {};
 
 function found(store: MemoryStore): void {
   vi.useFakeTimers();
-  stop = startFounding({ store, commands: [initialise, token], log: () => {} });
+  stop = startBootstrap({ store, commands: [initialise, token], log: () => {} });
 }
 
 afterEach(() => {

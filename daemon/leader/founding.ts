@@ -4,7 +4,7 @@ import type { Store } from "../store/store.ts";
 
 const RETRY_DELAY_MS = 500;
 
-export interface FoundingOptions {
+export interface BootstrapOptions {
   readonly store: Store;
   /** The first commands of a mesh, in order; empty on every daemon except its founder. */
   readonly commands: readonly (InitialiseMesh | AddJoinToken)[];
@@ -15,7 +15,7 @@ export interface FoundingOptions {
  * Proposes the first commands of a mesh, except those that an earlier run has committed. Tries again until all are
  * committed. Returns the stop function.
  */
-export function startFounding({ store, commands, log }: FoundingOptions): () => void {
+export function startBootstrap({ store, commands, log }: BootstrapOptions): () => void {
   let stopped = false;
   let retry: NodeJS.Timeout | undefined;
   const found = async (): Promise<void> => {

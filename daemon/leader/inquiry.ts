@@ -47,7 +47,7 @@ export async function inquire(
 
 function testimonyOf(peers: Peers, witness: NodeId, nodes: readonly NodeId[]): Promise<readonly number[]> {
   return new Promise((resolve, reject) => {
-    const line = peers.line(witness);
+    const line = peers.connection(witness);
     if (line === null) return reject(new Error(`the address of ${witness} is not known`));
     const options = { deadline: Date.now() + ANSWER_TIMEOUT_MS };
     const done = (error: Error | null, testimony?: Testimony__Output): void => {

@@ -26,7 +26,7 @@ async function led(store: MemoryStore): Promise<{
     directory,
     inquire: async () => new Map(),
     now: () => NOW,
-    founding: null,
+    meshBootstrap: null,
     log: () => {},
   });
   const server = new SessionServer();

@@ -4,7 +4,7 @@ import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Directory } from "../mesh/directory.ts";
 import type { Leadership, Store } from "../store/store.ts";
 import { startEvictions } from "./evictions.ts";
-import { startFounding } from "./founding.ts";
+import { startBootstrap } from "./founding.ts";
 import type { Answers } from "./inquiry.ts";
 import { Leases } from "./leases.ts";
 import { startMachines, type MachineMaker } from "./machines.ts";
@@ -14,7 +14,7 @@ import { startScheduling } from "./scheduling.ts";
 import type { SessionStream } from "./sessions.ts";
 import { Sessions } from "./sessions.ts";
 import { startSweeping } from "./sweeping.ts";
-import { startTelling, type TellingOptions } from "./telling/telling.ts";
+import { startNotifier, type NotifierOptions } from "./telling/telling.ts";
 import { startVoters } from "./voters.ts";
 import { startWitnesses } from "./witnesses.ts";
 import type { Peers } from "../mesh/peers.ts";
@@ -29,14 +29,14 @@ export interface LeaderOptions {
   /** Asks all these witnesses at the same time about all these nodes. */
   readonly inquire: (witnesses: readonly NodeId[], nodes: readonly NodeId[]) => Promise<Answers>;
   /** Tells people of events; absent where nobody does. */
-  readonly telling?: Pick<TellingOptions, "events" | "tell">;
+  readonly notifier?: Pick<NotifierOptions, "events" | "deliver">;
   /** Makes machines for pools; absent where nobody does. */
   readonly maker?: MachineMaker;
   /** Reaches the nodes that copy results; absent where none does. */
   readonly peers?: Peers;
   readonly now: () => number;
   /** The first commands of a new mesh; null on every daemon except its founder. */
-  readonly founding: readonly (InitialiseMesh | AddJoinToken)[] | null;
+  readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
   readonly log: (line: string) => void;
 }
 
@@ -90,7 +90,7 @@ export class Leader {
   }
 
   #begin(term: number): void {
-    const { store, directory, inquire, telling, maker, peers, now, founding, log } = this.#options;
+    const { store, directory, inquire, notifier, maker, peers, now, meshBootstrap, log } = this.#options;
     log(`leading in term ${term}`);
     const leases = new Leases({ store, inquire, now, log });
     const sessions = new Sessions({ store, directory, leases, term, now, log });
@@ -106,12 +106,12 @@ export class Leader {
       startVoters({ store, now, log }),
       startRemovals({ store, now, log }),
       startEvictions({ store, now, log }),
-      ...(telling === undefined ? [] : [startTelling({ store, ...telling, now, log })]),
+      ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),
       ...(peers === undefined ? [] : [startResultCopies({ store, directory, peers, now, log })]),
       ...(peers === undefined ? [] : [startCheckpointRepair({ store, peers, now, log })]),
       startWitnesses({ store, leases, now, log }),
-      startFounding({ store, commands: founding ?? [], log }),
+      startBootstrap({ store, commands: meshBootstrap ?? [], log }),
     ];
     this.#term = { number: term, sessions, leases, stops };
   }

@@ -4,7 +4,7 @@ import { standing } from "../../scheduler/model/node/witnesses.ts";
 import type { Store } from "../store/store.ts";
 import { StoreError } from "../store/store.ts";
 import type { Answers } from "./inquiry.ts";
-import { judge } from "./testimony.ts";
+import { evaluateTestimony } from "./testimony.ts";
 import type { Verdict } from "./testimony.ts";
 import { byAnyClock, KILL_MS, SILENCE_MS } from "./timing.ts";
 
@@ -134,7 +134,7 @@ export class Leases {
       }
       if (this.#expiring.has(node.session)) continue;
       const silence = this.#grown(node, passedMs);
-      if (silence.ms === 0 && node.state.silence !== null) this.#tell(node, null);
+      if (silence.ms === 0 && node.state.silence !== null) this.#deliver(node, null);
       if (silence.ms < SILENCE_MS) continue;
       if (silence.leaselessSinceMs === null) silent.push(node.id);
       else if (nowMs - silence.leaselessSinceMs >= KILL_MS) void this.#expire(node);
@@ -179,14 +179,15 @@ export class Leases {
         [...this.#deadSinceMs].map(([witness, since]) => [witness, byAnyClock(askedMs - since)]),
       );
       for (const [witness, said] of answers) silentMs.set(witness, said.get(id) ?? 0);
-      const verdict = judge(id, store.view().mesh?.witnesses ?? witnesses, silentMs);
+      const verdict = evaluateTestimony(id, store.view().mesh?.witnesses ?? witnesses, silentMs);
       if (silence !== undefined && verdict.silent) silence.leaselessSinceMs = askedMs;
-      else if ((silence?.ms ?? 0) >= SILENCE_MS + TOLD_AFTER_MS) this.#tell(node, whyNotLost(node, verdict));
+      else if ((silence?.ms ?? 0) >= SILENCE_MS + TOLD_AFTER_MS)
+        this.#deliver(node, whyNotLost(node, verdict));
     }
   }
 
   /** Records in the state why a silent node is not lost yet, so that those who wait for the node can see it. */
-  #tell({ id, session, state }: NodeRecord, reason: string | null): void {
+  #deliver({ id, session, state }: NodeRecord, reason: string | null): void {
     if (state.kind !== "ready" || (state.silence?.reason ?? null) === reason) return;
     const { store, now, log } = this.#options;
     log(reason === null ? `node ${id} is heard again` : `node ${id}: ${reason}`);

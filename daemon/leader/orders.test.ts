@@ -3,7 +3,7 @@ import { noticeMs, type JobState, type PartProgress } from "../../scheduler/mode
 import { jobId, nodeId, session, type JobId, type NodeId } from "../../scheduler/model/ids.ts";
 import { parseInterfaces, parseJobSpec } from "../../scheduler/model/schemas.ts";
 import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { isNews, ordersFor, startsWithReport } from "./orders.ts";
+import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 
 const node = nodeId("n1");
@@ -220,7 +220,9 @@ describe("a report is new", () => {
         { kind: "exited", exits },
         { kind: "stopped", exits },
       ] as const;
-      expect(reports.filter((report) => isNews(progress, report)).map(({ kind }) => kind)).toEqual(news);
+      expect(reports.filter((report) => advancesPart(progress, report)).map(({ kind }) => kind)).toEqual(
+        news,
+      );
     });
   }
 
@@ -233,7 +235,7 @@ describe("a report is new", () => {
     const saved = { kind: "saved", at: cluster.now } as const;
     cluster.must(cluster.report(id, "dev1", { ...saved, tookMs: 7 }));
     const news = [{}, { tookMs: 7 }, { tookMs: 8 }].map((took) =>
-      isNews({ kind: "started" }, { ...saved, ...took }, cluster.job(id)),
+      advancesPart({ kind: "started" }, { ...saved, ...took }, cluster.job(id)),
     );
     expect(news).toEqual([false, false, true]);
   });
@@ -241,8 +243,8 @@ describe("a report is new", () => {
   it("to a part that has exited with success: a later failure, once", () => {
     const failed = [{ command: "task-2", code: 5, endedBy: "itself", reason: null }] as const;
     const report = { kind: "exited", exits: failed } as const;
-    expect(isNews({ kind: "exited", exits }, report)).toBe(true);
-    expect(isNews({ kind: "exited", exits: failed }, report)).toBe(false);
+    expect(advancesPart({ kind: "exited", exits }, report)).toBe(true);
+    expect(advancesPart({ kind: "exited", exits: failed }, report)).toBe(false);
   });
 });
 

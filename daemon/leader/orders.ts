@@ -165,7 +165,7 @@ const PROGRESS_ORDER = ["assigned", "prepared", "started", "exited", "stopped", 
 const REPORT_RANK = { prepared: 1, refused: 4, exited: 3, stopped: 4 } as const;
 
 /** Whether the report would move the part forward. Reports that the state already contains need no entry in the log. */
-export function isNews(
+export function advancesPart(
   progress: PartProgress,
   report: PartReport,
   job?: Pick<JobRecord, "state" | "saveMs">,

@@ -114,7 +114,7 @@ async function copy(
 ): Promise<NodeId | null> {
   let fault: ServiceError | null = null;
   for (const source of sources) {
-    const line = peers.line(source);
+    const line = peers.connection(source);
     if (line === null) continue;
     const error = await new Promise<ServiceError | null>((resolve) => {
       line.peer.copyResults(request, { deadline: Date.now() + COPY_MS_MAX }, resolve);

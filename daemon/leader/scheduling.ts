@@ -1,14 +1,14 @@
-import { outlookOf } from "../../scheduler/autoscale/outlook.ts";
+import { scalingPlanOf } from "../../scheduler/autoscale/outlook.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
-import type { Decide, Foresee } from "../../scheduler/explain/decision.ts";
+import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { Store } from "../store/store.ts";
 
 /** What the scheduler would do now, for callers that only want to know. */
 export const decide: Decide = (view, now) => cycle(view, now, { token: () => "" });
 
 /** The same for the machines of one pool. */
-export const foresee: Foresee = outlookOf;
+export const planScaling: PlanScaling = scalingPlanOf;
 
 export interface SchedulingOptions {
   readonly store: Store;

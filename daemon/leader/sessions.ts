@@ -10,9 +10,9 @@ import type { PartActivity__Output } from "../../proto/gen/gpumesh/v1/PartActivi
 import type { PartStatus__Output } from "../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { Directory } from "../mesh/directory.ts";
 import type { Store } from "../store/store.ts";
-import { DirectoryNews } from "./directory-news.ts";
+import { DirectoryDeltas } from "./directory-news.ts";
 import type { Leases } from "./leases.ts";
-import { isNews, ordersFor, startsWithReport } from "./orders.ts";
+import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { LeftBehind, Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 
@@ -30,7 +30,7 @@ export interface SessionsOptions {
   readonly log: (line: string) => void;
 }
 
-interface Line {
+interface NodeConnection {
   readonly node: NodeId;
   readonly stream: SessionStream;
   readonly session: Session;
@@ -48,8 +48,8 @@ export class Sessions {
   /** Every open call, with or without a hello. */
   readonly #streams = new Set<SessionStream>();
   /** The newest connection of each daemon. Messages of older ones are ignored, and nothing is sent to them. */
-  readonly #lines = new Map<NodeId, Line>();
-  readonly #news: DirectoryNews<Line>;
+  readonly #lines = new Map<NodeId, NodeConnection>();
+  readonly #news: DirectoryDeltas<NodeConnection>;
   readonly #registrations: Registrations;
   readonly #stops: (() => void)[] = [];
   #stopped = false;
@@ -57,7 +57,7 @@ export class Sessions {
   constructor(options: SessionsOptions) {
     this.#options = options;
     this.#registrations = new Registrations(options.store, options.now);
-    this.#news = new DirectoryNews(options.directory, (line, message) => this.#send(line, message));
+    this.#news = new DirectoryDeltas(options.directory, (line, message) => this.#send(line, message));
   }
 
   start(): void {
@@ -74,7 +74,7 @@ export class Sessions {
 
   /** Accepts a daemon's call. `name` is the name in its certificate. */
   accept(stream: SessionStream, name: string): void {
-    let line: Line | null = null;
+    let line: NodeConnection | null = null;
     let greeted = false;
     this.#streams.add(stream);
     const impatience = setTimeout(() => {
@@ -113,7 +113,7 @@ export class Sessions {
     return this.#lines.get(node)?.activities[`${job}.${attempt}`] ?? null;
   }
 
-  #hear(line: Line, message: FromAgent__Output): void {
+  #hear(line: NodeConnection, message: FromAgent__Output): void {
     if (!this.#isOpen(line)) return;
     if (message.hello) return this.#hearFacts(line, message.hello);
     if (message.report && line.registering !== null) {
@@ -134,13 +134,13 @@ export class Sessions {
     this.#options.leases.renewed(line.node, line.session, witnessGeneration, acknowledge);
   }
 
-  async #greet(stream: SessionStream, name: string, hello: Hello__Output): Promise<Line> {
+  async #greet(stream: SessionStream, name: string, hello: Hello__Output): Promise<NodeConnection> {
     const { store, term } = this.#options;
     const session = await this.#registrations.open(name, hello.factsJson);
     if (this.#stopped) throw new Error("the leadership ended");
     if (!this.#streams.has(stream)) throw new Error("it closed the connection");
     const quiet = { registering: null, activities: {} };
-    const line: Line = { node: nodeId(name), stream, session, sent: new Set(), ...quiet };
+    const line: NodeConnection = { node: nodeId(name), stream, session, sent: new Set(), ...quiet };
     const earlier = this.#lines.get(line.node);
     if (earlier !== undefined) this.#close(earlier);
     this.#lines.set(line.node, line);
@@ -158,7 +158,7 @@ export class Sessions {
    * The node's facts have changed. Its later reports may depend on them: the leader must know that a GPU is not free
    * before it knows that the GPU's job has ended. So if the new facts are not accepted, the connection is ended.
    */
-  #hearFacts(line: Line, hello: Hello__Output): void {
+  #hearFacts(line: NodeConnection, hello: Hello__Output): void {
     const registering = this.#registrations.change(line.node, hello.factsJson).then(
       () => {
         if (line.registering === registering) line.registering = null;
@@ -177,7 +177,7 @@ export class Sessions {
    * Stops parts that had begun but are missing from the daemon's ledger: the data folder is not the one that the node
    * had.
    */
-  #stopForgotten(line: Line, hello: Hello__Output): void {
+  #stopForgotten(line: NodeConnection, hello: Hello__Output): void {
     const held = new Set(hello.parts.map((part) => `${part.jobId}.${part.attempt}`));
     for (const allocation of this.#options.store.view().allocationsOf(line.node)) {
       const job = this.#options.store.view().jobs.get(allocation.job);
@@ -189,7 +189,7 @@ export class Sessions {
     }
   }
 
-  #report(line: Line, status: PartStatus__Output): void {
+  #report(line: NodeConnection, status: PartStatus__Output): void {
     const { store } = this.#options;
     const job = jobId(status.jobId);
     const { fence } = status;
@@ -217,7 +217,8 @@ export class Sessions {
         if (report !== null) this.#settle(line, status, report.value.kind);
       }
     } else if (report !== null && part !== undefined) {
-      if (!isNews(part.progress, report.value, record)) return this.#settle(line, status, report.value.kind);
+      if (!advancesPart(part.progress, report.value, record))
+        return this.#settle(line, status, report.value.kind);
       const command = {
         kind: "reportPart",
         at: this.#options.now(),
@@ -239,12 +240,17 @@ export class Sessions {
     }
   }
 
-  #settle(line: Line, status: PartStatus__Output, kind: string): void {
+  #settle(line: NodeConnection, status: PartStatus__Output, kind: string): void {
     const { jobId: job, attempt, fence } = status;
     this.#send(line, { settled: { jobId: job, attempt, fence, kind } });
   }
 
-  #sendStop(line: Line, job: number, attempt: number, fence: { epoch: number; index: number }): void {
+  #sendStop(
+    line: NodeConnection,
+    job: number,
+    attempt: number,
+    fence: { epoch: number; index: number },
+  ): void {
     const { term } = this.#options;
     this.#send(line, { stop: { term, jobId: job, attempt, fence, graceMs: STOP_GRACE_MS } });
   }
@@ -257,7 +263,7 @@ export class Sessions {
     }
   }
 
-  #dispatch(line: Line): void {
+  #dispatch(line: NodeConnection): void {
     const { store, term, now } = this.#options;
     const wanted = ordersFor(store.view(), line.node, line.session, {
       term,
@@ -268,7 +274,7 @@ export class Sessions {
       if (line.sent.has(order.key)) continue;
       line.sent.add(order.key);
       // The order may name a node that has just joined.
-      this.#news.tell(line);
+      this.#news.deliver(line);
       this.#send(line, order.message());
     }
     if (line.sent.size === wanted.length) return;
@@ -277,21 +283,21 @@ export class Sessions {
     for (const key of line.sent) if (!keys.has(key)) line.sent.delete(key);
   }
 
-  #isOpen(line: Line): boolean {
+  #isOpen(line: NodeConnection): boolean {
     return this.#lines.get(line.node) === line;
   }
 
-  #send(line: Line, message: FromLeader): void {
+  #send(line: NodeConnection, message: FromLeader): void {
     if (this.#isOpen(line)) line.stream.write(message);
   }
 
   /** Called when the session has ended. The daemon then registers again and gets a new session. */
-  #close(line: Line): void {
+  #close(line: NodeConnection): void {
     this.#forget(line);
     line.stream.end();
   }
 
-  #forget(line: Line): void {
+  #forget(line: NodeConnection): void {
     if (this.#isOpen(line)) this.#lines.delete(line.node);
     this.#news.remove(line);
   }

@@ -32,7 +32,11 @@ export interface Verdict {
  * values are counted back from the one time at which all witnesses were asked. Witnesses that did not answer are
  * missing.
  */
-export function judge(node: NodeId, sets: WitnessSets, silentMs: ReadonlyMap<NodeId, number>): Verdict {
+export function evaluateTestimony(
+  node: NodeId,
+  sets: WitnessSets,
+  silentMs: ReadonlyMap<NodeId, number>,
+): Verdict {
   const verdicts = standing(sets).map(({ members }) => {
     // A witness does not ping itself, so its own silence proves nothing.
     const others = members.filter((member) => member !== node);

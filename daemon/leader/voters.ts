@@ -19,7 +19,7 @@ export function startVoters(options: VotersOptions): () => void {
   const { store, now, log } = options;
   let busy = false;
   let told = "";
-  const tell = (line: string): void => {
+  const deliver = (line: string): void => {
     if (line !== told && line !== "") log(line);
     told = line;
   };
@@ -29,7 +29,7 @@ export function startVoters(options: VotersOptions): () => void {
     const [view, members] = [store.view(), store.members()];
     const at = { view, members, leader, progress: store.memberProgress(), lastIndex: store.lastIndex() };
     const step = nextStep(at, wantedVoters({ view, members, leader, now: now() }));
-    tell(describeStep(step));
+    deliver(describeStep(step));
     if (step.kind === "change") await store.changeMembers(step.changes);
     else if (step.kind === "transferLeader") await store.transferLeader(step.to);
   };
@@ -37,7 +37,7 @@ export function startVoters(options: VotersOptions): () => void {
     if (busy) return;
     busy = true;
     check()
-      .catch((error: unknown) => tell(`the voters did not change: ${String(error)}`))
+      .catch((error: unknown) => deliver(`the voters did not change: ${String(error)}`))
       .finally(() => (busy = false));
   }, CHECK_INTERVAL_MS);
   return () => clearInterval(timer);

@@ -88,7 +88,7 @@ describe("a daemon", () => {
   it("founds its mesh, locks its folder, and releases everything when it stops", async () => {
     const daemon = await start();
     expect(existsSync(folder.readyFile)).toBe(true);
-    await until(() => folder.readFounding() === null);
+    await until(() => folder.readBootstrap() === null);
     await expect(start()).rejects.toThrow(`in use by the daemon with pid ${process.pid}`);
     await daemon.stop();
     await daemon.stop();
@@ -109,7 +109,7 @@ describe("a daemon", () => {
     await release(other);
     // Otherwise the raft log would still be open, and could not be opened a second time.
     await start();
-    await until(() => folder.readFounding() === null);
+    await until(() => folder.readBootstrap() === null);
   });
 
   it("does not start in a folder that was never set up", async () => {
@@ -122,7 +122,7 @@ describe("a daemon", () => {
 
   it("does not start as a voter if its raft log is gone", async () => {
     const daemon = await start();
-    await until(() => folder.readFounding() === null);
+    await until(() => folder.readBootstrap() === null);
     await daemon.stop();
     rmSync(folder.raft, { recursive: true });
     await expect(start()).rejects.toThrow(`${folder.raft} is gone, and this daemon cannot vote without it`);

@@ -8,7 +8,7 @@ import type { Lease } from "../agent/link/lease.ts";
 import { findNetwork } from "../agent/network/find-network.ts";
 import { JobFilesService } from "../agent/output/job-files-service.ts";
 import { ShellRequests } from "../agent/remote-shell/shell-requests.ts";
-import { AttendedCommands } from "../agent/tunnel/attended-commands.ts";
+import { ExecSessions } from "../agent/tunnel/attended-commands.ts";
 import { NodeCommands } from "../agent/tunnel/node-commands.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import { BlamingExecutor } from "../executor/blaming-executor.ts";
@@ -19,11 +19,11 @@ import { files } from "../files/files.ts";
 import { computeProcesses } from "../hardware/compute-processes.ts";
 import { deviceHolders } from "../hardware/device-holders.ts";
 import type { HttpPort } from "../http/http-port.ts";
-import { Acquaintance } from "../mesh/acquaintance.ts";
+import { PeerDiscovery } from "../mesh/acquaintance.ts";
 import { Directory, type RaftRole } from "../mesh/directory.ts";
 import { createListener, type Listener } from "../mesh/listener.ts";
 import { Peers } from "../mesh/peers.ts";
-import { whyBarred } from "../mesh/barred.ts";
+import { whyRevoked } from "../mesh/barred.ts";
 import { Witness } from "../mesh/witness.ts";
 import { LogSuperseded } from "../raft/log/raft-log.ts";
 import type { Credentials } from "../security/credentials-store.ts";
@@ -38,11 +38,11 @@ import { followAddress } from "../setup/present-address.ts";
 import { openStorage } from "../storage/open-storage.ts";
 import { diskUsers, type DiskUser } from "./disk-users.ts";
 import { DiskWatch } from "./disk-watch.ts";
-import { firstCommands } from "./first-commands.ts";
+import { bootstrapCommands } from "./first-commands.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { AuditTrail } from "../api/audit/audit-trail.ts";
 import { HttpService, openHttp } from "./http-service.ts";
-import { openJobRoom } from "./open-job-room.ts";
+import { openRetention } from "./open-job-room.ts";
 import { OwnCertificate, renewalBy } from "./own-certificate.ts";
 import { OwnFacts } from "./own-facts.ts";
 import { machineMaker, ownProviders } from "./machine-maker.ts";
@@ -70,7 +70,7 @@ export class Daemon {
   readonly #directory: Directory;
   readonly #kept: KeptDirectory;
   readonly #peers: Peers;
-  readonly #acquaintance: Acquaintance;
+  readonly #peerDiscovery: PeerDiscovery;
   readonly #witness = new Witness();
   readonly #facts: OwnFacts;
   readonly #trail: AuditTrail;
@@ -107,7 +107,7 @@ export class Daemon {
       log: options.log,
     });
     this.#peers = new Peers(this.#directory, this.#certificate.openChannel);
-    this.#acquaintance = new Acquaintance({
+    this.#peerDiscovery = new PeerDiscovery({
       self: config.name,
       address: config.advertise,
       directory: this.#directory,
@@ -169,7 +169,7 @@ export class Daemon {
     rmSync(this.#options.folder.readyFile, { force: true });
     this.#facts.stop();
     this.#certificate.stop();
-    this.#acquaintance.stop();
+    this.#peerDiscovery.stop();
     this.#http?.close();
     this.#agent?.stop();
     this.#shell?.stop();
@@ -189,7 +189,7 @@ export class Daemon {
     const { folder, log } = this.#options;
     if (folder.readWelcomedBoot() === readBootId()) this.#witness.open();
     this.#directory.onChange(() => {
-      this.#listener?.cutBarred();
+      this.#listener?.disconnectRevoked();
       if (this.#kept.follow()) this.#followRole();
     });
     // Only root can run jobs as others.
@@ -259,16 +259,16 @@ export class Daemon {
       context,
       http,
       agent,
-      commands: new AttendedCommands(agent, nodeCommands),
+      commands: new ExecSessions(agent, nodeCommands),
       ...stores,
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
       jobsDir: jobs.jobsDir,
-      jobRoom: openJobRoom(folder.path, this.#config, agent, asking, this.#ending.signal),
+      retention: openRetention(folder.path, this.#config, agent, asking, this.#ending.signal),
       runAs: this.#config.runAs,
       replica: () => this.#replica,
       witness: this.#witness,
-      acquaintance: this.#acquaintance,
+      peerDiscovery: this.#peerDiscovery,
       ...asking,
     });
     const address = parseAddress(this.#config.advertise);
@@ -282,7 +282,7 @@ export class Daemon {
       onTransfer: (socket) => stores.transfers.accept(socket),
       onEndedByPeer: connectionEnded,
       onRefused: (refusal, from) => this.#trail.noteConnection(refusal, from),
-      whyBarred: (identity) => whyBarred(this.#directory, identity),
+      whyRevoked: (identity) => whyRevoked(this.#directory, identity),
     });
     await this.#listener.start().catch((error: unknown) => {
       this.#listener = null;
@@ -290,7 +290,7 @@ export class Daemon {
       throw new SetupError(`cannot listen on ${this.#config.advertise}: ${why}`);
     });
     this.#certificate.start();
-    this.#acquaintance.start();
+    this.#peerDiscovery.start();
     agent.start();
     await this.#facts.watch(() => agent.factsChanged());
     const { authorityPem } = this.#certificate.credentials;
@@ -359,9 +359,9 @@ export class Daemon {
       renameSync(folder.raft, aside);
       this.#isLogSuperseded = false;
     }
-    const founding = folder.readFounding();
+    const meshBootstrap = folder.readBootstrap();
     // With an empty log, this voter could vote against entries that it has acknowledged.
-    if (role === "voter" && founding === null && !existsSync(folder.raft))
+    if (role === "voter" && meshBootstrap === null && !existsSync(folder.raft))
       throw new SetupError(
         `${folder.raft} is gone, and this daemon cannot vote without it. ` +
           `Restore it, or remove ${folder.path} and join again under another name`,
@@ -377,17 +377,17 @@ export class Daemon {
       openChannel: this.#certificate.openChannel,
       maker: machineMaker(folder, this.#config, this.#apiContext()),
       inquiry: { self: this.#config.name, peers: this.#peers, witness: this.#witness, bootClockMs },
-      founding: founding === null ? null : firstCommands(founding, this.#config),
+      meshBootstrap: meshBootstrap === null ? null : bootstrapCommands(meshBootstrap, this.#config),
       now: () => Date.now(),
       log,
       onFatal: (error) => this.#replicaFailed(error),
     });
     const { store } = this.#replica;
-    if (founding === null) return;
+    if (meshBootstrap === null) return;
     const unwatch = store.watch(() => {
-      if (!store.view().tokens.has(founding.token.id)) return;
+      if (!store.view().tokens.has(meshBootstrap.token.id)) return;
       unwatch();
-      folder.removeFounding().catch((error: unknown) => log(String(error)));
+      folder.removeBootstrap().catch((error: unknown) => log(String(error)));
     });
   }
 

@@ -44,7 +44,7 @@ export class DiskReserve {
   }
 
   /** Whether the disk has space left. If much is free, this also starts to refill the reserve. */
-  hasRoom(): boolean {
+  hasSpace(): boolean {
     const { freeBytes, freeFiles, wantedBytes } = this.#look();
     const hasMuch = freeBytes > 4 * wantedBytes && freeFiles > 4 * FILES;
     if (hasMuch && !this.#cannotBeMade && this.#heldBytes < wantedBytes)

@@ -45,7 +45,7 @@ export class DiskWatch {
 
   /** First frees some space, if needed, for what a starting daemon writes. */
   start(): void {
-    if (!this.#reserve.hasRoom()) this.#reserve.giveUp(true);
+    if (!this.#reserve.hasSpace()) this.#reserve.giveUp(true);
     this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
   }
 
@@ -77,8 +77,8 @@ export class DiskWatch {
 
   /** Ends the job that filled the disk, then uses the reserve. In the other order, the job could fill the reserve too. */
   async #makeRoom(): Promise<void> {
-    const hasRoom = this.#reserve.hasRoom();
-    if (hasRoom && !this.#isExplained) return;
+    const hasSpace = this.#reserve.hasSpace();
+    if (hasSpace && !this.#isExplained) return;
     const disk = await readDisk(this.#options.folder);
     if (disk === null) return;
     const missing = missingOn(disk, true);
@@ -86,7 +86,7 @@ export class DiskWatch {
       this.#isExplained = false;
       this.#options.onChange(null);
     } else if (!this.#isExplained && bootClockMs() >= this.#searchAgainMs) await this.#endWhoFilledIt(disk);
-    if (!hasRoom) this.#reserve.giveUp();
+    if (!hasSpace) this.#reserve.giveUp();
   }
 
   async #endWhoFilledIt(disk: Disk): Promise<void> {

@@ -13,10 +13,10 @@ import type { LeaderCalls } from "../api/leader-calls.ts";
 import { installedFolder } from "../http/installed-folder.ts";
 import {
   callsPath,
-  lineAnswer,
+  textResponse,
   metricsPath,
-  type HttpAnswer,
-  type HttpQuestion,
+  type PortResponse,
+  type PortRequest,
 } from "../http/http-question.ts";
 import type { HttpPort } from "../http/http-port.ts";
 import { certifyServer } from "../security/ca.ts";
@@ -47,7 +47,7 @@ export class HttpService {
   }
 
   /** Repeats the request until a leader has taken it, which is safe: see `x-ms-client-request-id` in the answers. */
-  async ask(question: HttpQuestion, signal: AbortSignal): Promise<HttpAnswer> {
+  async ask(question: PortRequest, signal: AbortSignal): Promise<PortResponse> {
     const until = performance.now() + leaderMsMax;
     for (;;) {
       try {
@@ -59,7 +59,7 @@ export class HttpService {
       }
       signal.throwIfAborted();
       if (performance.now() > until)
-        return lineAnswer(503, "the mesh has no leader at the moment; try again shortly");
+        return textResponse(503, "the mesh has no leader at the moment; try again shortly");
       await sleep(askAgainMs);
     }
   }
@@ -125,10 +125,10 @@ export class HttpService {
     const name = this.#options.leaderName();
     return name === null || name === this.#options.self
       ? null
-      : (this.#options.context.peers.line(name)?.peer ?? null);
+      : (this.#options.context.peers.connection(name)?.peer ?? null);
   }
 
-  async #answer(question: HttpQuestion, signal: AbortSignal): Promise<HttpAnswer> {
+  async #answer(question: PortRequest, signal: AbortSignal): Promise<PortResponse> {
     // Most daemons never lead while somebody calls.
     if (question.path.startsWith(callsPath)) {
       const { answerCall } = await import("../http/connect/answer-call.ts");
@@ -143,7 +143,11 @@ export class HttpService {
   }
 }
 
-async function forwarded(peer: PeerClient, question: HttpQuestion, signal: AbortSignal): Promise<HttpAnswer> {
+async function forwarded(
+  peer: PeerClient,
+  question: PortRequest,
+  signal: AbortSignal,
+): Promise<PortResponse> {
   const call = peer.answerHttp({
     ...question,
     headers: { ...question.headers },
@@ -160,7 +164,7 @@ async function forwarded(peer: PeerClient, question: HttpQuestion, signal: Abort
   return { status: first.value.status, headers: first.value.headers, body: rest() };
 }
 
-async function* piecesOf(body: HttpAnswer["body"]): AsyncGenerator<Uint8Array> {
+async function* piecesOf(body: PortResponse["body"]): AsyncGenerator<Uint8Array> {
   if (!(body instanceof Uint8Array)) {
     for await (const piece of body) yield piece;
     return;

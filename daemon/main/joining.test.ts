@@ -48,12 +48,12 @@ beforeEach(async () => {
   meshId = made.meshId;
   token = made.token ?? "";
   store = new MemoryStore();
-  const founding = folder.readFounding();
+  const meshBootstrap = folder.readBootstrap();
   const credentials = await readDaemonCredentials(folder.identity);
-  if (founding === null || credentials.kind !== "found") throw new Error("init left something out");
+  if (meshBootstrap === null || credentials.kind !== "found") throw new Error("init left something out");
   const founder = nodeId("founder");
-  await propose({ kind: "initialiseMesh", at: now(), meshId, authority: founding.authority, founder });
-  await propose({ kind: "addJoinToken", at: now(), ...founding.token });
+  await propose({ kind: "initialiseMesh", at: now(), meshId, authority: meshBootstrap.authority, founder });
+  await propose({ kind: "addJoinToken", at: now(), ...meshBootstrap.token });
 
   directory = folder.readDirectory() ?? new Directory(meshId, []);
   const peers = new Peers(directory, () => {

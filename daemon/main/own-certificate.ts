@@ -120,7 +120,7 @@ export class OwnCertificate {
     this.#credentials = credentials;
     this.#life = lifeOf(credentials.certificatePem);
     onRenewed(credentials);
-    this.#tell(`this daemon has a new certificate, valid until ${this.#end}`);
+    this.#deliver(`this daemon has a new certificate, valid until ${this.#end}`);
     await this.#keep();
     // If the new certificate is due at once, this machine's clock is wrong.
     return this.#isDue ? RETRY_MS : 0;
@@ -131,7 +131,7 @@ export class OwnCertificate {
     try {
       await writeDaemonCredentials(this.#options.folder, this.#credentials);
     } catch (error) {
-      this.#tell(`the new certificate could not be written to disk: ${String(error)}`);
+      this.#deliver(`the new certificate could not be written to disk: ${String(error)}`);
     }
   }
 
@@ -139,7 +139,7 @@ export class OwnCertificate {
     const verb = this.#options.now() < this.#life.endsAt ? "ends" : "ended";
     const what = `this daemon's certificate ${verb} at ${this.#end}`;
     const why = reasons.length === 0 ? "no other daemon is known" : reasons.join("; ");
-    this.#tell(`${what}, and nobody has renewed it yet: ${why}`);
+    this.#deliver(`${what}, and nobody has renewed it yet: ${why}`);
   }
 
   get #end(): string {
@@ -147,7 +147,7 @@ export class OwnCertificate {
   }
 
   /** The same line is not repeated. */
-  #tell(line: string): void {
+  #deliver(line: string): void {
     if (line === this.#told) return;
     this.#told = line;
     this.#options.log(line);

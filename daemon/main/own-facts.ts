@@ -15,7 +15,7 @@ import type { GpuSample } from "../hardware/nvidia-smi-parser/samples.ts";
 import type { InventoryWatch } from "../hardware/inventory-watch.ts";
 import { interfaceOfAddress } from "../hardware/interfaces.ts";
 import { readInventory } from "../hardware/inventory.ts";
-import { hasNvidiaGpu, judgeMachine, readDisk } from "../hardware/machine-health.ts";
+import { hasNvidiaGpu, checkMachineHealth, readDisk } from "../hardware/machine-health.ts";
 import { KernelLog } from "../hardware/kernel-log.ts";
 import { XidLog } from "../hardware/xid-log.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
@@ -127,7 +127,7 @@ export class OwnFacts {
     this.#poolTasks ??= new PoolTasks({
       folder: join(dataDir, "pool"),
       bootId: this.#facts.bootId,
-      onChange: () => this.#tell(),
+      onChange: () => this.#deliver(),
       now: () => Date.now(),
       log,
     });
@@ -165,7 +165,7 @@ export class OwnFacts {
     const { NoticeWatch } = await import("../cloud/notices/notice-watch.ts");
     if (this.#stopped) return;
     const hasGpus = this.#gpus.state !== "absent";
-    this.#notices = new NoticeWatch({ cloud, url, hasGpus, log, onChange: () => this.#tell() });
+    this.#notices = new NoticeWatch({ cloud, url, hasGpus, log, onChange: () => this.#deliver() });
   }
 
   /** Reads the health of the GPUs again. Resolves when it is known. */
@@ -199,17 +199,17 @@ export class OwnFacts {
       clockAheadMs: this.#clockAheadMs,
     };
     const known = this.#machineFaults;
-    const faults = judgeMachine(readings, known, Date.now());
+    const faults = checkMachineHealth(readings, known, Date.now());
     const areSameVolumes = isDeepStrictEqual(mountableKinds(), this.#facts.volumes);
     if (areSameVolumes && faults.length === known.length && faults.every((fault) => known.includes(fault)))
       return;
     for (const { reason } of faults) log(`this machine: ${reason}`);
     this.#machineFaults = faults;
-    this.#tell();
+    this.#deliver();
   }
 
   /** Updates the facts after the faults or the set-up of the machine have changed. */
-  #tell(): void {
+  #deliver(): void {
     const { faults: _faults, setup: _setup, ...facts } = this.#facts;
     const faults = [
       ...(this.#notices?.faults() ?? []),

@@ -7,7 +7,7 @@ import type { InquiryOptions } from "../leader/inquiry.ts";
 import { inquire } from "../leader/inquiry.ts";
 import { Leader } from "../leader/leader.ts";
 import type { MachineMaker } from "../leader/machines.ts";
-import { decide, foresee } from "../leader/scheduling.ts";
+import { decide, planScaling } from "../leader/scheduling.ts";
 import type { Directory } from "../mesh/directory.ts";
 import type { Message } from "../raft/core/core.ts";
 import { GrpcTransport } from "../raft/transport/grpc-transport.ts";
@@ -17,7 +17,7 @@ import type { SnapshotTransfer } from "../raft/transport/transport.ts";
 import { EventTrail } from "../store/event-trail.ts";
 import { RaftStore } from "../store/raft-store.ts";
 import type { Store } from "../store/store.ts";
-import { tell } from "./telling/tell.ts";
+import { deliver } from "./telling/tell.ts";
 import { collectRarely, optimize } from "./optimizer.ts";
 
 export interface ReplicaOptions {
@@ -28,7 +28,7 @@ export interface ReplicaOptions {
   readonly openChannel: OpenChannel;
   readonly inquiry: InquiryOptions;
   /** The first commands of a mesh that this daemon founds; null if it joined an existing mesh. */
-  readonly founding: readonly (InitialiseMesh | AddJoinToken)[] | null;
+  readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
   readonly maker: MachineMaker;
   readonly now: () => number;
   readonly log: (line: string) => void;
@@ -54,8 +54,8 @@ export class Replica {
     store: RaftStore,
     events: EventTrail,
   ) {
-    const { directory, inquiry, maker, now, founding, log } = options;
-    this.calls = leaderCalls(decide, foresee, events);
+    const { directory, inquiry, maker, now, meshBootstrap, log } = options;
+    this.calls = leaderCalls(decide, planScaling, events);
     this.#events = events;
     this.store = store;
     this.#raftStore = store;
@@ -78,11 +78,11 @@ export class Replica {
       store,
       directory,
       inquire: (witnesses, nodes) => inquire(inquiry, witnesses, nodes),
-      telling: { events, tell },
+      notifier: { events, deliver },
       maker,
       peers: inquiry.peers,
       now,
-      founding,
+      meshBootstrap,
       log,
     });
   }
@@ -98,7 +98,7 @@ export class Replica {
       meshId: options.meshId,
       folder: options.folder,
       transport,
-      bootstrap: options.founding === null ? null : { voters: [options.number] },
+      bootstrap: options.meshBootstrap === null ? null : { voters: [options.number] },
       onFatal: options.onFatal,
       report: (level: string, line: string) => (level === "info" ? undefined : options.log(`raft: ${line}`)),
     };

@@ -7,10 +7,10 @@ import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogR
 import type { Agent } from "../agent/agent.ts";
 import { readHeldLog } from "../agent/output/held-log.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
-import type { JobRoom } from "../agent/room/job-room.ts";
+import type { Retention } from "../agent/room/job-room.ts";
 import { serveProbe } from "../agent/network/remote-prober.ts";
 import { serveShell } from "../agent/remote-shell/shell-service.ts";
-import type { AttendedCommands } from "../agent/tunnel/attended-commands.ts";
+import type { ExecSessions } from "../agent/tunnel/attended-commands.ts";
 import { serveTunnel } from "../agent/tunnel/tunnel-service.ts";
 import { Turns } from "../executor/turns.ts";
 import { FileSystemHangs } from "../files/file-child.ts";
@@ -23,7 +23,7 @@ import { userCertificates } from "../api/user-certificates.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { abortedBy, writeChunks } from "../api/jobs/read-log.ts";
-import type { Acquaintance } from "../mesh/acquaintance.ts";
+import type { PeerDiscovery } from "../mesh/acquaintance.ts";
 import { peerIdentity, serverOptions } from "../mesh/channels.ts";
 import { serveRelay } from "../mesh/relay.ts";
 import { answerPings } from "../mesh/witness.ts";
@@ -34,10 +34,10 @@ import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import { audited } from "../api/audit/audited.ts";
 import { contentCalls, contentPeerCalls } from "../storage/content-service.ts";
-import type { Contents } from "../storage/contents.ts";
+import type { BlobStore } from "../storage/contents.ts";
 import { serveFolder } from "../storage/serve-folder.ts";
 import type { HttpService } from "./http-service.ts";
-import type { Steps } from "../storage/steps/steps.ts";
+import type { LegacyCheckpoints } from "../storage/steps/steps.ts";
 import type { Replica } from "./replica.ts";
 import { holderCalls } from "../storage/results/result-calls.ts";
 import { checkpointPeerCalls } from "../storage/checkpoints/checkpoint-calls.ts";
@@ -49,13 +49,13 @@ export interface ServersOptions {
   readonly context: ApiContext;
   readonly http: HttpService;
   readonly agent: Agent;
-  readonly commands: AttendedCommands;
-  readonly contents: Contents;
-  readonly steps: Steps;
+  readonly commands: ExecSessions;
+  readonly blobStore: BlobStore;
+  readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
   readonly jobFiles: JobFilesService;
-  readonly jobRoom: JobRoom;
+  readonly retention: Retention;
   readonly trail: AuditTrail;
   /** The folder that has a folder for each attempt. */
   readonly jobsDir: string;
@@ -63,7 +63,7 @@ export interface ServersOptions {
   readonly runAs: string | undefined;
   readonly replica: () => Replica | null;
   readonly witness: Witness;
-  readonly acquaintance: Acquaintance;
+  readonly peerDiscovery: PeerDiscovery;
   readonly leaderName: () => string | null;
   readonly log: (line: string) => void;
 }
@@ -115,14 +115,14 @@ export function createServers(options: ServersOptions): {
   const certificates = certificatesService(context, leaderName);
   for (const server of [mutual, joining]) server.addService(mesh.Certificates.service, certificates);
   mutual.addService(mesh.UserCertificates.service, userCertificates(context, leaderName));
-  mutual.addService(mesh.Acquaintance.service, options.acquaintance.handlers);
+  mutual.addService(mesh.Acquaintance.service, options.peerDiscovery.handlers);
   return { mutual, joining, connectionEnded: raft.connectionEnded };
 }
 
 function peerService(options: ServersOptions): PeerHandlers {
   const { context, leaderName } = options;
   const admit = inTurn(joinHandler(context, () => null));
-  const isDaemon = (call: unknown): boolean => daemonName(call as Asked) !== null;
+  const isDaemon = (call: unknown): boolean => daemonName(call as IncomingCall) !== null;
   return {
     Session: (call) => {
       const name = daemonName(call);
@@ -172,7 +172,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ...options.http.handlers(isDaemon),
     ...heldAuditCalls(options, isDaemon),
     ShareFolder: (call) => serveFolder(call, options.jobsDir, options.runAs),
-    ...contentPeerCalls(options.contents, options.steps, options.runAs),
+    ...contentPeerCalls(options.blobStore, options.steps, options.runAs),
     ...checkpointPeerCalls(options),
     ListHeldFiles: (call) => {
       if (daemonName(call) === null) call.emit("error", onlyDaemons());
@@ -185,7 +185,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ...holderCalls(options),
     ClearJobs: (call, callback) => {
       if (daemonName(call) === null) return callback(onlyDaemons());
-      return void options.jobRoom.clear(call.request).then(
+      return void options.retention.clear(call.request).then(
         (reply) => callback(null, reply),
         (error: unknown) => {
           options.log(`the files of removed jobs are still here: ${String(error)}`);
@@ -195,7 +195,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     },
     CountLeftovers: (call, callback) => {
       if (daemonName(call) === null) return callback(onlyDaemons());
-      return void options.jobRoom.leftovers().then(
+      return void options.retention.leftovers().then(
         (reply) => callback(null, reply),
         (error: unknown) => callback(callErrorOf(error)),
       );
@@ -222,7 +222,7 @@ function outputIsGone(where: string): CallError {
 }
 
 async function* heldLog(
-  { agent, jobRoom, contents }: Pick<ServersOptions, "agent" | "jobRoom" | "contents">,
+  { agent, retention, blobStore }: Pick<ServersOptions, "agent" | "retention" | "blobStore">,
   request: ReadHeldLogRequest,
   signal: AbortSignal,
 ): AsyncGenerator<HeldLogChunk, void> {
@@ -231,7 +231,7 @@ async function* heldLog(
   const { command = "", copyOf = "", fileName = "" } = request;
   const part = copyOf === "" ? agent.part(job, attempt) : undefined;
   const copy =
-    copyOf === "" ? null : contents.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
+    copyOf === "" ? null : blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
   const current = () => part?.log(command) ?? copy;
   const log = current();
   if (log === null) {
@@ -239,7 +239,7 @@ async function* heldLog(
     if (request.isOver === true) throw outputIsGone(where);
     throw new CallError(grpc.status.NOT_FOUND, `this node has no log of ${command} of ${where}`);
   }
-  if (part && jobRoom.isGone(part.name, log.stdoutPath)) throw outputIsGone(`attempt ${part.name}`);
+  if (part && retention.isGone(part.name, log.stdoutPath)) throw outputIsGone(`attempt ${part.name}`);
   let offset = Number(request.offset ?? 0);
   const stream = request.stream === "stderr" ? "stderr" : "stdout";
   const sinceMs = Number(request.sinceMs ?? 0);
@@ -262,9 +262,9 @@ async function* heldLog(
   yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true };
 }
 
-type Asked = Parameters<typeof peerIdentity>[0];
+type IncomingCall = Parameters<typeof peerIdentity>[0];
 
-function daemonName(call: Asked): string | null {
+function daemonName(call: IncomingCall): string | null {
   const identity = peerIdentity(call);
   return identity?.role === "daemon" ? identity.name : null;
 }

@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { loadMesh } from "../../proto/load.ts";
-import { Acquaintance } from "./acquaintance.ts";
+import { PeerDiscovery } from "./acquaintance.ts";
 import { openChannel, serverOptions, unusedCredentials } from "./channels.ts";
 import { Directory } from "./directory.ts";
 import { createListener } from "./listener.ts";
@@ -15,7 +15,7 @@ type Running = {
   readonly name: string;
   readonly address: string;
   readonly directory: Directory;
-  readonly acquaintance: Acquaintance;
+  readonly peerDiscovery: PeerDiscovery;
   stop(): Promise<void>;
 };
 
@@ -41,9 +41,9 @@ async function run(name: string): Promise<Running> {
   const directory = new Directory("mesh", members);
   const mutual = new grpc.Server(serverOptions);
   // The port is known only once the listener runs.
-  let acquaintance: Acquaintance | null = null;
+  let peerDiscovery: PeerDiscovery | null = null;
   mutual.addService(loadMesh().Acquaintance.service, {
-    Meet: (...call: Parameters<Acquaintance["handlers"]["Meet"]>) => acquaintance?.handlers.Meet(...call),
+    Meet: (...call: Parameters<PeerDiscovery["handlers"]["Meet"]>) => peerDiscovery?.handlers.Meet(...call),
   });
   const joining = new grpc.Server(serverOptions);
   const limits = { drainMs: 0 };
@@ -59,7 +59,7 @@ async function run(name: string): Promise<Running> {
   });
   await listener.start();
   const address = `127.0.0.1:${listener.port}`;
-  acquaintance = new Acquaintance({
+  peerDiscovery = new PeerDiscovery({
     self: name,
     address,
     directory,
@@ -67,14 +67,14 @@ async function run(name: string): Promise<Running> {
     hasLeader: () => false,
     log: () => undefined,
   });
-  const made = acquaintance;
+  const made = peerDiscovery;
   const stop = async (): Promise<void> => {
     made.stop();
     await listener.stop();
     mutual.forceShutdown();
     joining.forceShutdown();
   };
-  return { name, address, directory, acquaintance: made, stop };
+  return { name, address, directory, peerDiscovery: made, stop };
 }
 
 /** What a user does with `gpumesh mesh find`. */
@@ -112,7 +112,7 @@ it("takes nobody for the daemon that had an address before", async () => {
   const members = one.directory.members();
   const swapped = { one: one.address, two: three.address, three: two.address };
   one.directory.replace(members.map((it) => ({ ...it, address: swapped[it.name as keyof typeof swapped] })));
-  one.acquaintance.start();
+  one.peerDiscovery.start();
   vi.advanceTimersByTime(10_000);
   await expect.poll(() => knownBy(one)).toEqual(trueOthers(one));
 });

@@ -15,7 +15,7 @@ const CALL_TIMEOUT_MS = 10_000;
 const CALLS_AT_ONCE_MAX = 16;
 const SUSPECTED_MAX = 256;
 
-export interface AcquaintanceOptions {
+export interface PeerDiscoveryOptions {
   readonly self: string;
   /** This daemon's own `host:port`. */
   readonly address: string;
@@ -31,8 +31,8 @@ export interface AcquaintanceOptions {
  * knows or was told of, and learns from the certificate who is there now. So nobody is taken for the daemon that had an
  * address before. Two daemons that meet also tell each other where else to look.
  */
-export class Acquaintance {
-  readonly #options: AcquaintanceOptions;
+export class PeerDiscovery {
+  readonly #options: PeerDiscoveryOptions;
   /** Addresses of which others have told. */
   readonly #suspected = new Set<string>();
   /** The addresses that have not answered yet. */
@@ -44,7 +44,7 @@ export class Acquaintance {
   #turn = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(options: AcquaintanceOptions) {
+  constructor(options: PeerDiscoveryOptions) {
     this.#options = options;
     const { directory, self, address } = options;
     const own = directory.byName(self);

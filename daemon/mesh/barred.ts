@@ -4,6 +4,6 @@ import { whyNoAccess } from "./people.ts";
 import { whyRemoved } from "./removed.ts";
 
 /** Why the mesh refuses a certificate that is valid in itself, as text for its owner; null if it does not. */
-export function whyBarred(directory: Directory, identity: Identity): string | null {
+export function whyRevoked(directory: Directory, identity: Identity): string | null {
   return whyRemoved(directory.removed(), identity) ?? whyNoAccess(directory.people(), identity);
 }

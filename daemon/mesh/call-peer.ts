@@ -1,5 +1,5 @@
 import type { ClientUnaryCall, requestCallback } from "@grpc/grpc-js";
-import type { PeerLine, Peers } from "./peers.ts";
+import type { PeerConnection, Peers } from "./peers.ts";
 
 /**
  * Makes one unary call to a daemon, and cancels it when the signal aborts. The message of an error names the node.
@@ -7,15 +7,15 @@ import type { PeerLine, Peers } from "./peers.ts";
  * @param node null for a leader that is not known
  */
 export function callPeer<Reply>(
-  peers: Pick<Peers, "line">,
+  peers: Pick<Peers, "connection">,
   node: string | null,
   signal: AbortSignal,
-  begin: (clients: PeerLine, done: requestCallback<Reply>) => ClientUnaryCall,
+  begin: (clients: PeerConnection, done: requestCallback<Reply>) => ClientUnaryCall,
 ): Promise<Reply> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     if (node === null) throw new Error("no leader is known");
-    const clients = peers.line(node);
+    const clients = peers.connection(node);
     if (clients === null) throw new Error(`the address of node ${node} is not known`);
     const cancel = (): void => call.cancel();
     const call = begin(clients, (error, reply) => {

@@ -1,4 +1,4 @@
-import { personRoles, type PersonRole } from "../../scheduler/model/person.ts";
+import { USER_ROLES, type UserRole } from "../../scheduler/model/person.ts";
 import type { Directory as DirectoryMessage } from "../../proto/gen/gpumesh/v1/Directory.ts";
 import type { Directory__Output } from "../../proto/gen/gpumesh/v1/Directory.ts";
 import type { Directory, Member, RaftRole, WitnessSet } from "./directory.ts";
@@ -34,7 +34,7 @@ export function removedOf({ removed }: Directory__Output): Removed | undefined {
 }
 
 /** The people in a directory message; undefined if it comes from an older version. */
-export function peopleOf({ people }: Directory__Output): readonly PersonOfMesh[] | undefined {
+export function usersOf({ people }: Directory__Output): readonly PersonOfMesh[] | undefined {
   return people?.people.map(({ name, number, role, workspace }) => ({
     name,
     number,
@@ -55,8 +55,8 @@ export function directoryMessage(directory: Directory, members = directory.membe
   };
 }
 
-function isPersonRole(role: string): role is PersonRole {
-  return personRoles.some((known) => known === role);
+function isPersonRole(role: string): role is UserRole {
+  return USER_ROLES.some((known) => known === role);
 }
 
 function isRaftRole(role: string): role is RaftRole {

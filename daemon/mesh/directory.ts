@@ -1,5 +1,5 @@
 import { FoundAddresses } from "./found-addresses.ts";
-import { unknownPeople, type PersonOfMesh } from "./people.ts";
+import { unknownUsers, type PersonOfMesh } from "./people.ts";
 import { NOBODY, type Removed } from "./removed.ts";
 
 /** A member's role in raft. Most daemons of a large mesh are clients. */
@@ -60,7 +60,7 @@ export class Directory {
     members: readonly Member[],
     witnesses: WitnessSet = NO_WITNESSES,
     removed: Removed = NOBODY,
-    people = unknownPeople,
+    people = unknownUsers,
   ) {
     this.meshId = meshId;
     this.#members = members;

@@ -21,7 +21,7 @@ const FRESH_LEASE_MS = 2_000;
 export interface HoldsOptions {
   readonly self: string;
   readonly directory: Directory;
-  readonly peers: Pick<Peers, "line" | "drop">;
+  readonly peers: Pick<Peers, "connection" | "drop">;
   /** Includes the time that the machine sleeps, so that a suspended machine gains no time. */
   readonly bootClockMs: () => number;
   /** When the lease ends. Without it, pings never pause. */
@@ -192,7 +192,7 @@ class HoldLine {
   }
 
   #open(): grpc.ClientDuplexStream<HoldPing, HoldAnswer__Output> | null {
-    const stream = this.#peers.line(this.#name)?.peer.hold() ?? null;
+    const stream = this.#peers.connection(this.#name)?.peer.hold() ?? null;
     this.#pings = [];
     this.hasFailed ||= stream === null;
     const over = (): void => {

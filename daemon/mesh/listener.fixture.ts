@@ -57,7 +57,7 @@ export async function runDaemon(
   identity: Credentials,
   limits: Partial<ListenerLimits> = {},
   port = 0,
-  whyBarred?: (identity: Identity) => string | null,
+  whyRevoked?: (identity: Identity) => string | null,
 ): Promise<RunningDaemon> {
   const mutual = new grpc.Server(serverOptions);
   mutual.addService(definition(methods.whoAmI), {
@@ -78,7 +78,7 @@ export async function runDaemon(
     const line = `${remoteAddress}: ${reason}`;
     waiting.get(refusals.push(line))?.(line);
   };
-  const doors = { mutual, joining, limits, onRefused, ...(whyBarred && { whyBarred }) };
+  const doors = { mutual, joining, limits, onRefused, ...(whyRevoked && { whyRevoked }) };
   const listener = createListener({ host: "127.0.0.1", port, identity, ...doors });
   await listener.start();
   return {

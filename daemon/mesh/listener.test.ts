@@ -297,7 +297,7 @@ describe("a member that was removed", () => {
     await call(open, "whoAmI");
     const waiting = call(open, "whoAmI", "4000");
     removed = { numbers: [], names: ["beta"] };
-    started.listener.cutBarred();
+    started.listener.disconnectRevoked();
     await expect(waiting).rejects.toMatchObject({ code: status.UNAVAILABLE });
     open.close();
     await expect(whoAmI(started, beta)).rejects.toMatchObject({

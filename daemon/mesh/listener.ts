@@ -34,7 +34,7 @@ export type ListenerOptions = {
   /** Called for each refused connection, with the reason and its `address:port`. */
   readonly onRefused: (reason: string, remoteAddress: string) => void;
   /** Why a member's valid certificate opens nothing; null if it does. All calls of such a member get this answer. */
-  readonly whyBarred?: (identity: Identity) => string | null;
+  readonly whyRevoked?: (identity: Identity) => string | null;
   /**
    * Called with the `address:port` of a member when the member's side closes an open connection, by FIN or RST. This
    * happens before the streams on the connection end for that reason. Not called for connections that this side closes,
@@ -60,8 +60,8 @@ export type Listener = {
    * servers, which belong to the caller.
    */
   stop(): Promise<void>;
-  /** Cuts the open connections of members that `whyBarred` names by now. */
-  cutBarred(): void;
+  /** Cuts the open connections of members that `whyRevoked` names by now. */
+  disconnectRevoked(): void;
   /** Uses renewed credentials for new connections. Open connections keep the old ones. */
   renew(identity: Credentials): void;
   /** How many connections were refused since the start. */
@@ -159,15 +159,15 @@ class TwoDoorListener implements Listener {
     clearTimeout(cut);
   }
 
-  cutBarred(): void {
+  disconnectRevoked(): void {
     for (const connection of this.#connections.values()) {
-      const why = connection.stage === "open" ? this.#whyBarred(connection) : null;
+      const why = connection.stage === "open" ? this.#whyRevoked(connection) : null;
       if (why !== null) this.#refuse(connection, why);
     }
   }
 
-  #whyBarred({ identity }: Connection): string | null {
-    return identity ? (this.#options.whyBarred?.(identity) ?? null) : null;
+  #whyRevoked({ identity }: Connection): string | null {
+    return identity ? (this.#options.whyRevoked?.(identity) ?? null) : null;
   }
 
   renew(identity: Credentials): void {
@@ -250,7 +250,7 @@ class TwoDoorListener implements Listener {
     if (refusal !== null) return this.#refuse(connection, refusal);
     const certificate = kind === "mutual" ? socket.getPeerX509Certificate() : undefined;
     connection.identity = certificate === undefined ? null : identityOf(certificate);
-    const barred = this.#whyBarred(connection);
+    const barred = this.#whyRevoked(connection);
     if (barred !== null) {
       connection.stage = "closing";
       this.#handshaking.delete(connection);

@@ -36,30 +36,30 @@ function isOpen(nth: number): boolean {
 describe("peers", () => {
   it("keep one connection to each member, and open it on first use", () => {
     expect(opened).toEqual([]);
-    const line = peers.line("two");
+    const line = peers.connection("two");
     expect(line).not.toBeNull();
-    expect(peers.line("two")).toBe(line);
+    expect(peers.connection("two")).toBe(line);
     expect(opened.map(({ address }) => address)).toEqual(["127.0.0.1:9"]);
   });
 
   it("have no connection to a member without an address, or to a stranger", () => {
-    expect([peers.line("three"), peers.line("stranger")]).toEqual([null, null]);
+    expect([peers.connection("three"), peers.connection("stranger")]).toEqual([null, null]);
     expect(opened).toEqual([]);
   });
 
   it("open a new connection when the address changes, and close the old one", () => {
-    const before = peers.line("two");
+    const before = peers.connection("two");
     directory.replace([member("two", "127.0.0.1:10")]);
-    expect(peers.line("two")).not.toBe(before);
+    expect(peers.connection("two")).not.toBe(before);
     expect(opened.map(({ address }) => address)).toEqual(["127.0.0.1:9", "127.0.0.1:10"]);
     expect([isOpen(0), isOpen(1)]).toEqual([false, true]);
     directory.replace([]);
-    expect(peers.line("two")).toBeNull();
+    expect(peers.connection("two")).toBeNull();
     expect(isOpen(1)).toBe(false);
   });
 
   it("close all connections when they stop", () => {
-    peers.line("two");
+    peers.connection("two");
     peers.stop();
     expect(isOpen(0)).toBe(false);
   });

@@ -16,7 +16,7 @@ const CONNECT_TIMEOUT_MS = 2_000;
 export type OpenPeerChannel = (peer: { readonly name: string; readonly address: string }) => grpc.Channel;
 
 /** The clients for one daemon, over one channel. */
-export interface PeerLine {
+export interface PeerConnection {
   readonly peer: PeerClient;
   readonly api: ApiClient;
   readonly certificates: CertificatesClient;
@@ -24,11 +24,11 @@ export interface PeerLine {
 }
 
 /** A separate connection that the caller must close. */
-export interface OwnLine extends PeerLine {
+export interface OwnedConnection extends PeerConnection {
   readonly close: () => void;
 }
 
-interface OpenLine extends OwnLine {
+interface OpenConnection extends OwnedConnection {
   readonly address: string;
   readonly channel: grpc.Channel;
   /** Its channel would present a certificate that has been replaced when it connects again. */
@@ -42,7 +42,7 @@ interface OpenLine extends OwnLine {
 export class Peers {
   readonly #directory: Directory;
   readonly #openChannel: OpenPeerChannel;
-  readonly #lines = new Map<string, OpenLine>();
+  readonly #connections = new Map<string, OpenConnection>();
   readonly #mesh = loadMesh();
   readonly #api = loadApi();
 
@@ -52,16 +52,16 @@ export class Peers {
   }
 
   /** The connection to a member; null while its address is not known. */
-  line(name: string): PeerLine | null {
+  connection(name: string): PeerConnection | null {
     const address = this.#directory.byName(name)?.address ?? "";
-    const known = this.#lines.get(name);
+    const known = this.#connections.get(name);
     if (known !== undefined && known.address === address && !isSpent(known)) return known;
     known?.close();
-    this.#lines.delete(name);
+    this.#connections.delete(name);
     if (address === "") return null;
-    const line = this.#open(name, address);
-    this.#lines.set(name, line);
-    return line;
+    const connection = this.#open(name, address);
+    this.#connections.set(name, connection);
+    return connection;
   }
 
   /**
@@ -76,9 +76,9 @@ export class Peers {
    * Connects to a member that this daemon cannot reach itself, through the member `through`. Null while the address of
    * `through` is not known.
    */
-  async lineThrough(through: string, name: string): Promise<OwnLine | null> {
-    if (this.line(through) === null) return null;
-    const relay = await openRelay(() => this.line(through)?.peer, name);
+  async connectionThrough(through: string, name: string): Promise<OwnedConnection | null> {
+    if (this.connection(through) === null) return null;
+    const relay = await openRelay(() => this.connection(through)?.peer, name);
     const channel = this.#openChannel({ name, address: relay.address });
     const close = (): void => {
       watch.stop();
@@ -91,24 +91,24 @@ export class Peers {
 
   /** Closes the connection to a silent member; the next call connects again. Calls in progress on it fail. */
   drop(name: string): void {
-    this.#lines.get(name)?.close();
-    this.#lines.delete(name);
+    this.#connections.get(name)?.close();
+    this.#connections.delete(name);
   }
 
   /**
-   * This daemon has a new certificate. Connections that are open now stay, with all their streams. A line that loses its
-   * connection is replaced by one with the new certificate.
+   * This daemon has a new certificate. Connections that are open now stay, with all their streams. One that breaks
+   * is replaced by one with the new certificate.
    */
   credentialsChanged(): void {
-    for (const line of this.#lines.values()) line.isOutdated = true;
+    for (const connection of this.#connections.values()) connection.isOutdated = true;
   }
 
   stop(): void {
-    for (const line of this.#lines.values()) line.close();
-    this.#lines.clear();
+    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.clear();
   }
 
-  #open(name: string, address: string): OpenLine {
+  #open(name: string, address: string): OpenConnection {
     const channel = this.#openChannel({ name, address });
     const close = (): void => {
       watch.stop();
@@ -116,12 +116,12 @@ export class Peers {
     };
     const watch = watchConnecting(channel, CONNECT_TIMEOUT_MS, () => {
       close();
-      if (this.#lines.get(name)?.close === close) this.#lines.delete(name);
+      if (this.#connections.get(name)?.close === close) this.#connections.delete(name);
     });
     return { address, channel, isOutdated: false, close, ...this.#clients(address, channel) };
   }
 
-  #clients(address: string, channel: grpc.Channel): PeerLine {
+  #clients(address: string, channel: grpc.Channel): PeerConnection {
     const options: grpc.ClientOptions = { channelOverride: channel };
     return {
       peer: new this.#mesh.Peer(address, unusedCredentials, options),
@@ -132,6 +132,6 @@ export class Peers {
   }
 }
 
-function isSpent({ isOutdated, channel }: OpenLine): boolean {
+function isSpent({ isOutdated, channel }: OpenConnection): boolean {
   return isOutdated && channel.getConnectivityState(false) !== grpc.connectivityState.READY;
 }

@@ -1,9 +1,9 @@
-import type { PersonRole } from "../../scheduler/model/person.ts";
+import type { UserRole } from "../../scheduler/model/person.ts";
 import type { Identity } from "../security/identity.ts";
 
 /** What somebody may do. */
 export interface Access {
-  readonly role: PersonRole;
+  readonly role: UserRole;
   /** The only workspace that the role is for; absent for all. */
   readonly workspace?: string;
 }
@@ -13,10 +13,10 @@ export interface PersonOfMesh extends Pick<Access, "workspace"> {
   readonly name: string;
   readonly number: number;
   /** Null once the access has ended. */
-  readonly role: PersonRole | null;
+  readonly role: UserRole | null;
 }
 
-export const unknownPeople: readonly PersonOfMesh[] = [];
+export const unknownUsers: readonly PersonOfMesh[] = [];
 
 /** The caller's name, and the number of the person if the certificate has one. */
 export type Caller = Pick<Identity, "name" | "person">;

@@ -27,7 +27,7 @@ afterEach(() => {
 });
 
 async function dial(member: string): Promise<Socket> {
-  relay = await openRelay(() => servers.peers.line("between")?.peer, member);
+  relay = await openRelay(() => servers.peers.connection("between")?.peer, member);
   return connect(Number(relay.address.split(":")[1]), "127.0.0.1");
 }
 
@@ -63,7 +63,7 @@ it("ends a connection to a member that the relay does not know or cannot reach",
 
 it("carries a call although the connection to the daemon between was dropped meanwhile", async () => {
   await servers.start("leader", { Admit: (_, answer) => answer(null, { meshId: "reached" }) });
-  const line = await servers.peers.lineThrough("between", "leader");
+  const line = await servers.peers.connectionThrough("between", "leader");
   onTestFinished(() => line?.close());
   servers.peers.drop("between");
   const answered = new Promise((resolve) => line?.peer.admit({}, (error, reply) => resolve(error ?? reply)));

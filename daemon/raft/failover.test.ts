@@ -66,7 +66,7 @@ it("a false hint of one follower changes no leader, and the next message of the 
     // The leader's messages are dropped until the follower has asked.
     return asked.length === 0 && (type === "MsgHeartbeat" || type === "MsgApp") ? "drop" : { delayMs: 0 };
   });
-  group.network.tellGone(wrong!.id, old.id);
+  group.network.reportGone(wrong!.id, old.id);
   await proposeSurely(group, "after");
   await group.converge();
   expect(asked).toContain(`MsgPreVote of ${wrong!.id}`);

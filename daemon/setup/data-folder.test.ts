@@ -16,7 +16,7 @@ const config: DaemonConfig = {
   slots: null,
 };
 const members: readonly Member[] = [{ name: "node-1", number: 1, address: "a:1", raftRole: "voter" }];
-const founding = {
+const meshBootstrap = {
   authority: { certificatePem: "certificate", privateKeyPem: "key" },
   token: { id: "t1", secretHash: "hash", expiresAt: 1 },
 };
@@ -33,23 +33,23 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 describe("a data folder", () => {
   it("is empty before it is set up", () => {
-    expect([folder.readConfig(), folder.readDirectory(), folder.readFounding()]).toEqual([null, null, null]);
+    expect([folder.readConfig(), folder.readDirectory(), folder.readBootstrap()]).toEqual([null, null, null]);
   });
 
   it("returns what was written, and hides it from other users", async () => {
     await folder.writeConfig(config);
     const directory = new Directory("m1", members, { generation: 2, members: ["x"], leaseMs: 6_000 });
     await folder.writeDirectory(directory);
-    await folder.writeFounding(founding);
+    await folder.writeBootstrap(meshBootstrap);
     expect(folder.readConfig()).toEqual(config);
     expect(folder.readDirectory()).toEqual(directory);
-    expect(folder.readFounding()).toEqual(founding);
+    expect(folder.readBootstrap()).toEqual(meshBootstrap);
     expect(statSync(folder.path).mode & 0o777).toBe(0o700);
     for (const file of readdirSync(folder.path))
       expect(statSync(join(folder.path, file)).mode & 0o777, file).toBe(0o600);
-    await folder.removeFounding();
-    await folder.removeFounding();
-    expect(folder.readFounding()).toBeNull();
+    await folder.removeBootstrap();
+    await folder.removeBootstrap();
+    expect(folder.readBootstrap()).toBeNull();
   });
 
   it("lets jobs of other users reach their folders, whatever the daemon's umask", async () => {
@@ -80,7 +80,7 @@ describe("a data folder", () => {
     it(`whose ${file} is ${JSON.stringify(text.slice(0, 30))} is reported in one line, with the file and the next step`, async () => {
       await folder.create();
       writeFileSync(join(folder.path, file), text);
-      const read = (): unknown => [folder.readConfig(), folder.readDirectory(), folder.readFounding()];
+      const read = (): unknown => [folder.readConfig(), folder.readDirectory(), folder.readBootstrap()];
       expect(read).toThrow(SetupError);
       expect(read).toThrow(join(folder.path, file));
       expect(read).toThrow(said);

@@ -14,7 +14,7 @@ import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { areLabels, labelAllowed, labelsMax } from "../../scheduler/model/node/node-label.ts";
-import { personRoles } from "../../scheduler/model/person.ts";
+import { USER_ROLES } from "../../scheduler/model/person.ts";
 import { nameAllowed, namePattern } from "../../scheduler/model/text/resource-name.ts";
 import { Directory, RAFT_ROLES } from "../mesh/directory.ts";
 import { nodeNameSchema } from "../security/ca.ts";
@@ -132,7 +132,7 @@ const directorySchema = z.object({
       z.object({
         name: z.string(),
         number: z.int(),
-        role: z.enum(personRoles).nullable(),
+        role: z.enum(USER_ROLES).nullable(),
         workspace: z.string().exactOptional(),
       }),
     )
@@ -140,12 +140,12 @@ const directorySchema = z.object({
 });
 
 /** The first state of a mesh. `init` stores it in `<data>/founding.json` until it is committed. */
-export interface Founding {
+export interface Bootstrap {
   readonly authority: { readonly certificatePem: string; readonly privateKeyPem: string };
   readonly token: { readonly id: string; readonly secretHash: string; readonly expiresAt: number };
 }
 
-const foundingSchema = z.object({
+const bootstrapSchema = z.object({
   authority: z.object({ certificatePem: z.string(), privateKeyPem: z.string() }),
   token: z.object({ id: z.string(), secretHash: z.string(), expiresAt: z.number() }),
 });
@@ -274,19 +274,19 @@ export class DataFolder {
     return this.#read("daemon.json", configSchema);
   }
 
-  async writeFounding(founding: Founding): Promise<void> {
-    await this.#write("founding.json", founding);
+  async writeBootstrap(meshBootstrap: Bootstrap): Promise<void> {
+    await this.#write("founding.json", meshBootstrap);
   }
 
-  readFounding(): Founding | null {
-    return this.#read("founding.json", foundingSchema);
+  readBootstrap(): Bootstrap | null {
+    return this.#read("founding.json", bootstrapSchema);
   }
 
   /**
    * To be called once the mesh's first commands are committed. The key of its authority is then only in the replicated
    * state.
    */
-  async removeFounding(): Promise<void> {
+  async removeBootstrap(): Promise<void> {
     await rm(join(this.path, "founding.json"), { force: true });
   }
 

@@ -1,5 +1,5 @@
 import type { Directory } from "../mesh/directory.ts";
-import { DataFolder, type DaemonConfig, type Founding, type JoinAttempt } from "./data-folder.ts";
+import { DataFolder, type DaemonConfig, type Bootstrap, type JoinAttempt } from "./data-folder.ts";
 
 /** A data folder that accepts a given number of documents, and then fails like a full disk. */
 export class FullFolder extends DataFolder {
@@ -15,9 +15,9 @@ export class FullFolder extends DataFolder {
     await super.writeConfig(config);
   }
 
-  override async writeFounding(founding: Founding): Promise<void> {
+  override async writeBootstrap(meshBootstrap: Bootstrap): Promise<void> {
     this.#take();
-    await super.writeFounding(founding);
+    await super.writeBootstrap(meshBootstrap);
   }
 
   override async writeJoinAttempt(attempt: JoinAttempt): Promise<void> {

@@ -37,9 +37,14 @@ describe("init", () => {
     const made = await initMesh(options);
     const daemon = await readDaemonCredentials(folder.identity);
     const client = await readClientContext(contextDir);
-    const founding = folder.readFounding();
+    const meshBootstrap = folder.readBootstrap();
     const parsed = parseJoinToken(made.token ?? "");
-    if (daemon.kind !== "found" || client.kind !== "found" || parsed.kind !== "token" || founding === null)
+    if (
+      daemon.kind !== "found" ||
+      client.kind !== "found" ||
+      parsed.kind !== "token" ||
+      meshBootstrap === null
+    )
       throw new Error("something is missing");
     const { meshId } = made;
     expect(daemon.identity).toEqual({ meshId, role: "daemon", name: "node-1" });
@@ -49,17 +54,17 @@ describe("init", () => {
     expect(folder.readDirectory()?.members()).toMatchObject([
       { name: "node-1", number: 1, raftRole: "voter" },
     ]);
-    expect(founding.token).toMatchObject({
+    expect(meshBootstrap.token).toMatchObject({
       id: parsed.token.id,
       secretHash: hashSecret(parsed.token.secret),
     });
     expect(parsed.token.digest).toBe(spkiDigestOf(new X509Certificate(daemon.credentials.authorityPem)));
-    expect(founding.authority.certificatePem).toBe(daemon.credentials.authorityPem);
+    expect(meshBootstrap.authority.certificatePem).toBe(daemon.credentials.authorityPem);
   });
 
   it("does not change an existing mesh, and says so if it is called again", async () => {
     const { meshId } = await initMesh(options);
-    await options.folder.removeFounding();
+    await options.folder.removeBootstrap();
     expect(await initMesh(options)).toEqual({ meshId, token: null });
     await expect(initMesh({ ...options, pool: "other" })).rejects.toThrow(
       `already belongs to node-1 of mesh ${meshId}`,

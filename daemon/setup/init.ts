@@ -45,7 +45,7 @@ export async function initMesh(options: InitOptions): Promise<MadeMesh> {
   const rest = { ...settingsDefault, ...settings };
   checkConfig(rest);
   const existing = folder.readConfig();
-  if (existing !== null && (folder.readFounding() === null || daemonOf(folder) !== null)) {
+  if (existing !== null && (folder.readBootstrap() === null || daemonOf(folder) !== null)) {
     const { meshId, ...made } = existing;
     if (isDeepStrictEqual(made, rest)) return { meshId, token: null };
     throw alreadyOf(folder, existing);
@@ -63,7 +63,7 @@ export async function initMesh(options: InitOptions): Promise<MadeMesh> {
   // The mesh's id and authority are written first, because everything after them can be made again.
   await folder.writeDirectory(new Directory(meshId, [self]));
   const { certificatePem, privateKeyPem, spkiDigest: digest } = authority;
-  await folder.writeFounding({
+  await folder.writeBootstrap({
     authority: { certificatePem, privateKeyPem },
     token: { ...token, expiresAt: now() + TOKEN_VALID_MS },
   });
@@ -92,11 +92,11 @@ export function alreadyOf(folder: DataFolder, { name, meshId }: DaemonConfig): S
 async function authorityOf(
   folder: DataFolder,
 ): Promise<{ readonly meshId: string; readonly authority: Authority } | null> {
-  const founding = folder.readFounding();
+  const meshBootstrap = folder.readBootstrap();
   const directory = folder.readDirectory();
-  if (founding === null || directory === null) return null;
-  const spkiDigest = spkiDigestOf(new X509Certificate(founding.authority.certificatePem));
-  return { meshId: directory.meshId, authority: { ...founding.authority, spkiDigest } };
+  if (meshBootstrap === null || directory === null) return null;
+  const spkiDigest = spkiDigestOf(new X509Certificate(meshBootstrap.authority.certificatePem));
+  return { meshId: directory.meshId, authority: { ...meshBootstrap.authority, spkiDigest } };
 }
 
 async function issue(

@@ -1,6 +1,6 @@
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { installedFolder } from "../http/installed-folder.ts";
-import { joinLine, urlOf, type InstallerPlace } from "../http/join-line.ts";
+import { joinLine, urlOf, type InstallerEndpoint } from "../http/join-line.ts";
 import { portIdentity } from "../http/port-identity.ts";
 import type { DaemonConfig, DataFolder } from "./data-folder.ts";
 
@@ -23,7 +23,7 @@ export async function adviceToJoin(folder: DataFolder, token: string): Promise<s
 }
 
 /** Where the daemon of this folder serves the archive from which this process runs; null if it serves none. */
-export async function installerOf(folder: DataFolder, config: Served): Promise<InstallerPlace | null> {
+export async function installerOf(folder: DataFolder, config: Served): Promise<InstallerEndpoint | null> {
   if (config.httpPort === undefined || installedFolder() === null) return null;
   const host = hostOf(config);
   const { pin } = await portIdentity(folder.http, host, Date.now());

@@ -65,7 +65,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   );
   const { meshId } = reply;
   // An interrupted init may have left this file.
-  await folder.removeFounding();
+  await folder.removeBootstrap();
   await writeDaemonCredentials(folder.identity, {
     authorityPem,
     certificatePem: reply.certificate,

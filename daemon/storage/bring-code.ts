@@ -1,11 +1,11 @@
 import type { WantedCode } from "../agent/part/job-storage.ts";
 import { ready, type Readiness } from "../agent/part/steps/step.ts";
-import type { Contents } from "./contents.ts";
+import type { BlobStore } from "./contents.ts";
 import { unpackCode } from "./unpack-code.ts";
 
 /** Gets the folder that travels with a job, and unpacks it for the job's user. */
 export async function bringCode(
-  contents: Contents,
+  contents: BlobStore,
   { code, gang, folder, user, onBytes }: WantedCode,
   signal: AbortSignal,
 ): Promise<Readiness> {

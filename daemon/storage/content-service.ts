@@ -4,15 +4,15 @@ import type { LookForFolderRequest } from "../../proto/gen/gpumesh/v1/LookForFol
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { Interrupted } from "../../transfer/faults.ts";
 import { CallError, callErrorOf } from "../api/call-error.ts";
-import { abortedBy, roomIn } from "../api/jobs/read-log.ts";
+import { abortedBy, waitForDrain } from "../api/jobs/read-log.ts";
 import { userOfJob } from "../executor/run-as.ts";
 import { peerKey, peerIdentity } from "../mesh/channels.ts";
 import type { Peers } from "../mesh/peers.ts";
-import { WrongContent, type Contents } from "./contents.ts";
+import { WrongContent, type BlobStore } from "./contents.ts";
 import { digestsIn } from "./content-store.ts";
 import { resultCalls, type ResultCall } from "./results/result-calls.ts";
 import { mayEnter } from "./may-enter.ts";
-import type { Steps } from "./steps/steps.ts";
+import type { LegacyCheckpoints } from "./steps/steps.ts";
 import { isDiskFull, type Transfers } from "./transfer/transfers.ts";
 
 /** A node that takes longer counts as one without the folder. */
@@ -23,10 +23,10 @@ const NODES_ASKED_MAX = 64;
 /** The users' calls about folders that travel with jobs. Any daemon carries them out. */
 export function contentCalls(
   {
-    contents,
+    blobStore,
     transfers,
     self,
-  }: { readonly contents: Contents; readonly transfers: Transfers; readonly self: string },
+  }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly self: string },
   peers: Peers,
   isConfined: (call: Parameters<ApiHandlers["FindFolder"]>[0]) => boolean,
 ): Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder"> {
@@ -40,14 +40,16 @@ export function contentCalls(
           (grant) => call.write({ grant }),
           abortedBy(call),
         );
-        const nodes = await contents.replicate(id, (peer, done) => peer.keepTree({ id, from: [self] }, done));
+        const nodes = await blobStore.replicate(id, (peer, done) =>
+          peer.keepTree({ id, from: [self] }, done),
+        );
         call.write({ stored: { id, bytes, nodes } });
         call.end();
       });
     },
     PutContent: (call) => {
       answer(call, async () => {
-        for await (const message of contents.take(call)) call.write(message);
+        for await (const message of blobStore.take(call)) call.write(message);
         call.end();
       });
     },
@@ -69,18 +71,18 @@ export function contentCalls(
 
 /** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
 export function contentPeerCalls(
-  contents: Contents,
-  steps: Steps,
+  blobStore: BlobStore,
+  steps: LegacyCheckpoints,
   runAs: string | undefined,
 ): Pick<PeerHandlers, "ReadContent" | "KeepContent" | "ShareStep" | "LookForFolder" | ResultCall> {
   return {
-    ...resultCalls(contents.results),
+    ...resultCalls(blobStore.results),
     ReadContent: (call) => {
       answer(call, async () => {
         if (!isDaemon(call)) throw onlyDaemons();
         const { id, digests } = call.request;
-        for await (const data of contents.read(id, digestsIn(digests), abortedBy(call))) {
-          if (!call.write({ data })) await roomIn(call);
+        for await (const data of blobStore.read(id, digestsIn(digests), abortedBy(call))) {
+          if (!call.write({ data })) await waitForDrain(call);
           if (call.cancelled) return;
         }
         call.end();
@@ -94,7 +96,7 @@ export function contentPeerCalls(
       const gone = new AbortController();
       call.on("cancelled", () => gone.abort());
       const { id, from, isOver } = call.request;
-      (isOver ? contents.drop(id) : contents.keep(id, from, gone.signal)).then(
+      (isOver ? blobStore.drop(id) : blobStore.keep(id, from, gone.signal)).then(
         () => callback(null, {}),
         (error: unknown) => callback(faultOf(error)),
       );
@@ -116,7 +118,7 @@ export function contentPeerCalls(
 }
 
 function isThere(peers: Peers, name: string, request: LookForFolderRequest): Promise<boolean> {
-  const line = peers.line(name);
+  const line = peers.connection(name);
   if (line === null) return Promise.resolve(false);
   const deadline = Date.now() + LOOK_MS_MAX;
   return new Promise((resolve) => {

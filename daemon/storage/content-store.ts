@@ -33,7 +33,7 @@ export class ContentStore {
   }
 
   async has(digest: Uint8Array): Promise<boolean> {
-    return (await sizeOf(this.#chunk(digest))) !== null;
+    return (await fileSizeOrNull(this.#chunk(digest))) !== null;
   }
 
   /** Null if the chunk is not here. One that a crash of the machine has damaged is removed. */
@@ -150,7 +150,7 @@ export class ContentStore {
   async bytes(digests: readonly Uint8Array[]): Promise<number | null> {
     let sum = 0;
     for (const digest of digests) {
-      const size = await sizeOf(this.#chunk(digest));
+      const size = await fileSizeOrNull(this.#chunk(digest));
       if (size === null) return null;
       sum += size;
     }
@@ -205,7 +205,7 @@ function sha256(data: Uint8Array): Buffer {
 
 /** Returns false if the file was there before. */
 async function write(path: string, data: Uint8Array): Promise<boolean> {
-  if ((await sizeOf(path)) !== null) return false;
+  if ((await fileSizeOrNull(path)) !== null) return false;
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   // Two callers may write the same chunk.
   const draft = `${path}.${process.pid}.${(drafts += 1)}`;
@@ -221,7 +221,7 @@ async function write(path: string, data: Uint8Array): Promise<boolean> {
 
 let drafts = 0;
 
-async function sizeOf(path: string): Promise<number | null> {
+async function fileSizeOrNull(path: string): Promise<number | null> {
   return stat(path).then(({ size }) => size, nullIfAbsent);
 }
 

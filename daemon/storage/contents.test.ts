@@ -8,7 +8,7 @@ import type { PutContentInput__Output } from "../../proto/gen/gpumesh/v1/PutCont
 import { Directory } from "../mesh/directory.ts";
 import { Peers } from "../mesh/peers.ts";
 import { contentId } from "./content-store.ts";
-import { Contents } from "./contents.ts";
+import { BlobStore } from "./contents.ts";
 
 const WEEK_MS = 7 * 24 * 3_600_000;
 const digestOf = (data: string): Buffer => createHash("sha256").update(data).digest();
@@ -17,20 +17,20 @@ const send = (data: string): PutContentInput__Output => ({ input: "data", data: 
 const complete: PutContentInput__Output = { input: "complete", complete: true };
 
 let folder: string;
-let contents: Contents;
+let contents: BlobStore;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "gpumesh-contents-"));
   contents = opened();
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function opened(): Contents {
+function opened(): BlobStore {
   const directory = new Directory("mesh-1", []);
   const peers = new Peers(directory, () => {
     throw new Error("there is nobody else in this mesh");
   });
   const others = { directory, peers, leaderName: () => null, log: () => undefined };
-  return new Contents({ self: "n1", folder, ...others });
+  return new BlobStore({ self: "n1", folder, ...others });
 }
 
 async function take(...messages: readonly PutContentInput__Output[]): Promise<readonly unknown[]> {

@@ -23,7 +23,7 @@ const ASK_MS_MAX = 15_000;
 const DIGESTS_A_PIECE = 8_192;
 const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
 
-export interface ContentsOptions {
+export interface BlobStoreOptions {
   readonly self: string;
   readonly folder: string;
   readonly directory: Directory;
@@ -39,14 +39,14 @@ type StoredContent = Code & { readonly nodes: string[] } & Content;
 export class WrongContent extends Error {}
 
 /** The folders that travel with jobs: takes them in, hands them on, and gets those that this node needs. */
-export class Contents {
-  readonly #options: ContentsOptions;
+export class BlobStore {
+  readonly #options: BlobStoreOptions;
   readonly #store: ContentStore;
   readonly results: KeptResults;
   /** Those that this node is getting. */
   readonly #coming = new Map<string, number>();
 
-  constructor(options: ContentsOptions) {
+  constructor(options: BlobStoreOptions) {
     this.#options = options;
     this.#store = new ContentStore(options.folder);
     this.results = new KeptResults(join(options.folder, "results"));
@@ -107,7 +107,7 @@ export class Contents {
       for (const name of nodes.filter((node) => node !== self)) {
         const deadline = Date.now() + ASK_MS_MAX;
         // A node that cannot be reached removes it when nobody has asked for it in a week.
-        peers.line(name)?.peer.keepContent({ id, isOver: true }, { deadline }, () => undefined);
+        peers.connection(name)?.peer.keepContent({ id, isOver: true }, { deadline }, () => undefined);
       }
   }
 
@@ -206,7 +206,7 @@ export class Contents {
   /** Removes the copies of what removed jobs have written on other nodes. */
   async #cleanResults(): Promise<void> {
     const jobIds = [...(await this.results.jobs())];
-    const line = this.#options.peers.line(this.#options.leaderName() ?? "");
+    const line = this.#options.peers.connection(this.#options.leaderName() ?? "");
     if (jobIds.length === 0 || line === null) return;
     const deadline = Date.now() + ASK_MS_MAX;
     const removed = await new Promise<readonly number[]>((resolve, reject) => {
@@ -225,7 +225,7 @@ export class Contents {
 
   /** @param keeper the data sets that this node keeps count too */
   #usedOf(ids: readonly string[], keeper: string): Promise<readonly string[]> {
-    const line = this.#options.peers.line(this.#options.leaderName() ?? "");
+    const line = this.#options.peers.connection(this.#options.leaderName() ?? "");
     if (line === null) return Promise.reject(new Error("no leader is known"));
     const deadline = Date.now() + ASK_MS_MAX;
     return new Promise((resolve, reject) => {
@@ -260,7 +260,7 @@ export class Contents {
     const first = Number.parseInt(id.slice(0, 8), 16) % others.length;
     for (let nth = 0; nth < Math.min(others.length, KEEPERS_TRIED_MAX); nth++) {
       const name = others[(first + nth) % others.length]?.name ?? "";
-      const line = peers.line(name);
+      const line = peers.connection(name);
       if (line === null) continue;
       const fault = await new Promise<string | null>((resolve) => {
         ask(line.peer, (error) => resolve(error?.details ?? null));

@@ -6,7 +6,7 @@ import type { WantedData } from "../agent/part/job-storage.ts";
 import { ready, type Readiness } from "../agent/part/steps/step.ts";
 import { runAs } from "../executor/run-as.ts";
 import { messageOf } from "./bring-code.ts";
-import type { Contents } from "./contents.ts";
+import type { BlobStore } from "./contents.ts";
 import { removeFolder } from "./remove-folder.ts";
 import { fetchAndUse, isDiskFull, type Transfers } from "./transfer/transfers.ts";
 import { untar } from "./untar.ts";
@@ -25,13 +25,13 @@ interface Coming {
 /** The data sets and environments that jobs of this node read. Each version is unpacked once, for all of them. */
 export class DataSets {
   readonly #folder: string;
-  readonly #contents: Contents;
+  readonly #contents: BlobStore;
   readonly #transfers: Transfers;
   /** Of the private trees that were checked since the daemon started. */
   readonly #owners = new Map<string, string>();
   readonly #coming = new Map<string, Coming>();
 
-  constructor(folder: string, contents: Contents, transfers: Transfers) {
+  constructor(folder: string, contents: BlobStore, transfers: Transfers) {
     this.#folder = folder;
     this.#contents = contents;
     this.#transfers = transfers;

@@ -119,7 +119,7 @@ async function firstOf(
   let taken = 0;
   for (const name of names) {
     if (taken > 0 && taken === digests.length) return;
-    const line = peers.line(name);
+    const line = peers.connection(name);
     if (line === null) {
       faults.push(`the address of ${name} is not known`);
       continue;

@@ -2,17 +2,17 @@ import { join } from "node:path";
 import type { JobStorage } from "../agent/part/job-storage.ts";
 import { cleanSetupsUntil } from "../agent/part/code-setup/clean-setups.ts";
 import { bringCode } from "./bring-code.ts";
-import { Contents, type ContentsOptions } from "./contents.ts";
+import { BlobStore, type BlobStoreOptions } from "./contents.ts";
 import { bringInput } from "./results/bring-input.ts";
 import { sendResults } from "./results/send-results.ts";
 import { DataSets } from "./data-sets.ts";
 import { openVolumes } from "./volumes/open-volumes.ts";
-import { Steps } from "./steps/steps.ts";
+import { LegacyCheckpoints } from "./steps/steps.ts";
 import { Checkpoints } from "./checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "./transfer/transfers.ts";
 
 interface StorageOptions
-  extends Omit<ContentsOptions, "folder">, Pick<TransfersOptions, "credentials" | "transferLimit"> {
+  extends Omit<BlobStoreOptions, "folder">, Pick<TransfersOptions, "credentials" | "transferLimit"> {
   readonly folders: {
     /** The whole data folder. */
     readonly path: string;
@@ -27,29 +27,29 @@ interface StorageOptions
 
 /** What this node keeps for jobs, and what its parts use of that. It removes what is old until the daemon ends. */
 export function openStorage({ folders, cgroupBaseName, ending, ...options }: StorageOptions): {
-  readonly contents: Contents;
-  readonly steps: Steps;
+  readonly blobStore: BlobStore;
+  readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
   readonly storage: JobStorage;
 } {
-  const contents = new Contents({ ...options, folder: folders.contents });
-  contents.cleanUntil(ending);
+  const blobStore = new BlobStore({ ...options, folder: folders.contents });
+  blobStore.cleanUntil(ending);
   cleanSetupsUntil(ending, folders.path, options.log);
-  const steps = new Steps({ contents, ...options });
+  const steps = new LegacyCheckpoints({ blobStore, ...options });
   const transfers = new Transfers({ ...options, store: join(folders.path, "block-store") });
   ending.addEventListener("abort", () => transfers.stop());
-  const dataSets = new DataSets(folders.dataSets, contents, transfers);
+  const dataSets = new DataSets(folders.dataSets, blobStore, transfers);
   dataSets.cleanUntil(ending, options.log);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree);
   const checkpoints = new Checkpoints({ ...options, isUnpacked, transfers, steps, ending });
   return {
-    contents,
+    blobStore,
     steps,
     transfers,
     checkpoints,
     storage: {
-      bringCode: (wanted, signal) => bringCode(contents, wanted, signal),
+      bringCode: (wanted, signal) => bringCode(blobStore, wanted, signal),
       bringInput: (wanted, signal) =>
         bringInput({ ...options, transfers, drafts: folders.dataSets }, wanted, signal),
       keepResults: (made) => sendResults(options, made),

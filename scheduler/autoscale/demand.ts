@@ -1,17 +1,17 @@
 import { alternativesOf } from "../model/job/alternatives.ts";
 import { backOffUntil, type PoolPlan } from "../model/cloud/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
-import type { JobRecord, JobSpec, KeptPart } from "../model/job/job.ts";
+import type { JobRecord, JobSpec, ReservedPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/kept-room.ts";
-import { Allowances, gpusOf } from "../queue/allowances.ts";
+import { QuotaHeadroom, gpusOf } from "../queue/allowances.ts";
 import { Queue } from "../queue/order.ts";
-import { expectedNode, isOnItsWay, roomIn } from "../state/cloud/expected-node.ts";
+import { expectedNode, isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import { lagsAt } from "../state/fair-share.ts";
 import { allBranches } from "../state/indexes/order-index.ts";
-import { restsUntil } from "../state/interruption.ts";
+import { backoffUntil } from "../state/interruption.ts";
 import { nextAttempt } from "../state/numbering.ts";
 import { accessIn } from "../state/reservation.ts";
 import type { PlanView } from "../state/supposition.ts";
@@ -38,29 +38,29 @@ export function demandOf(view: PlanView, now: number): Demand {
       draft.add(expectedNode(plan, machine.name, machine.spot));
   }
   const growth = new Growth(view, draft, now);
-  const allowances = new Allowances(view);
+  const quotaHeadroom = new QuotaHeadroom(view);
   const needed = new Map<NodeId, JobId>();
 
   const place = (job: JobRecord): boolean => {
     const { spec } = job;
-    if (!allowances.permits(job)) return false;
+    if (!quotaHeadroom.permits(job)) return false;
     const checkpoint = draft.checkpoint();
     const attempt = nextAttempt(view, job);
-    const placement = findPlacement(draft, job, attempt, allowances.forPlacing(job));
+    const placement = findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job));
     if (placement.kind === "waits") return growth.by(spec.nodeCount - placement.fits, spec, () => place(job));
     const gpus = gpusOf(placement.parts);
-    if (!allowances.permits(job, gpus)) {
+    if (!quotaHeadroom.permits(job, gpus)) {
       draft.rollback(checkpoint);
       return false;
     }
-    allowances.take(job, gpus);
+    quotaHeadroom.take(job, gpus);
     for (const { node } of placement.parts) needed.set(node, job.id);
     return true;
   };
 
   const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
-    if (restsUntil(job, now) !== null) continue;
+    if (backoffUntil(job, now) !== null) continue;
     const room = roomBeingLeft(view, draft, job);
     if (room !== null) {
       keepFree(draft, job, room);
@@ -75,14 +75,14 @@ export function demandOf(view: PlanView, now: number): Demand {
 }
 
 /** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */
-function roomBeingLeft(view: PlanView, draft: Draft, job: JobRecord): readonly KeptPart[] | null {
+function roomBeingLeft(view: PlanView, draft: Draft, job: JobRecord): readonly ReservedPart[] | null {
   const { state } = job;
   if (state.kind !== "queued" || state.room === undefined || state.roomFreeAt !== undefined) return null;
-  const isThere = ({ node }: KeptPart): boolean => {
+  const isThere = ({ node }: ReservedPart): boolean => {
     const traits = draft.node(node)?.traits;
     return traits !== undefined && isOpenTo(traits, job);
   };
-  const isBeingLeft = ({ node }: KeptPart): boolean =>
+  const isBeingLeft = ({ node }: ReservedPart): boolean =>
     view.allocationsOf(node).some((held) => view.jobs.get(held.job)?.state.kind === "terminating");
   return state.room.every(isThere) && state.room.some(isBeingLeft) ? state.room : null;
 }
@@ -114,7 +114,7 @@ class Growth {
   by(count: number, { pool, spot }: JobSpec, helps: () => boolean): boolean {
     const plan = this.#view.cloud.plans.get(pool);
     if (this.#isGrowing || plan === undefined || count < 1) return false;
-    const room = this.#rooms.get(pool) ?? roomIn(plan, this.#view);
+    const room = this.#rooms.get(pool) ?? machineHeadroom(plan, this.#view);
     const spots = spot === "never" || !isOpen(plan, true, this.#now) ? 0 : Math.min(count, room.spot);
     const dedicated = spot === "only" || !isOpen(plan, false, this.#now) ? 0 : room.dedicated;
     if (count - spots > dedicated) return false;

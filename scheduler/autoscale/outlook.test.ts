@@ -1,11 +1,11 @@
 import { beforeEach, expect, it } from "vitest";
-import type { Outlook } from "../model/cloud/outlook.ts";
+import type { ScalingPlan } from "../model/cloud/outlook.ts";
 import { jobId, nodeId, poolId, type JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { newJob, submissionOf } from "../state/nodes/newcomer.ts";
 import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 import { autoscale } from "./autoscale.ts";
-import { outlookOf } from "./outlook.ts";
+import { scalingPlanOf } from "./outlook.ts";
 
 const pool = poolId("cloud");
 let cluster: TestCluster;
@@ -36,14 +36,14 @@ function settle(): void {
 }
 
 const gang: Partial<JobSpec> = { pool, nodeCount: 2, shape: { kind: "wholeNode", gpusAtLeast: 0 } };
-const outlook = (...supposed: readonly JobId[]): Outlook => {
+const scalingPlan = (...supposed: readonly JobId[]): ScalingPlan => {
   const asked = { at: cluster.now, requestId: "", submittedBy: "alice", spec: testSpec(gang) };
   const job = newJob(submissionOf(cluster.state, asked));
   const jobs = supposed.map((id) => ({ ...job, id }));
-  return outlookOf(cluster.state, pool, cluster.now, jobs) ?? { machines: [], unserved: [] };
+  return scalingPlanOf(cluster.state, pool, cluster.now, jobs) ?? { machines: [], unserved: [] };
 };
 const plans = (...supposed: readonly JobId[]): readonly string[] => {
-  const { machines } = outlook(...supposed);
+  const { machines } = scalingPlan(...supposed);
   return machines.map(({ spot, action, reason }) => `${action} ${spot ? "spot" : "dedicated"}: ${reason}`);
 };
 
@@ -57,7 +57,7 @@ it("a pool's plan is what the scheduler then does, with the reasons", () => {
   expect(plans()).toEqual([`wait dedicated: job ${job} needs it`, `wait spot: job ${job} needs it`]);
   cluster.cancel(job);
   settle();
-  const { machines } = outlook();
+  const { machines } = scalingPlan();
   expect(machines.map(({ action, reason }) => `${action}: ${reason}`)).toEqual([
     "wait: the pool keeps at least 1",
     "delete: no job needs it",
@@ -71,7 +71,7 @@ it("jobs that nobody has submitted get machines in a plan, and change nothing", 
   const [first, second, third] = [jobId(7), jobId(8), jobId(9)];
   expect(plans(first)).toEqual([`order spot: this job needs it`, `order dedicated: this job needs it`]);
   expect(plans(first, second)).toHaveLength(4);
-  expect(outlook(first, second, third).unserved).toEqual([third]);
+  expect(scalingPlan(first, second, third).unserved).toEqual([third]);
   expect(JSON.stringify([...cluster.state.cloud.machines])).toBe(before);
 });
 
@@ -89,7 +89,7 @@ it("a drained pool gets no machines and loses those that no job uses, until it i
   });
   const job = cluster.submit(gang);
   expect(plans()).toEqual(["delete dedicated: its pool is drained"]);
-  expect(outlook().unserved).toEqual([job]);
+  expect(scalingPlan().unserved).toEqual([job]);
   settle();
   expect(cluster.state.cloud.machines.get(name)?.state.kind).toBe("unwanted");
   cluster.must({ kind: "resumeNodes", ...request, requestId: "resume-cloud" });

@@ -1,10 +1,10 @@
 import type { Machine } from "../model/cloud/machine.ts";
-import { unservedMax, type Outlook, type PlannedMachine } from "../model/cloud/outlook.ts";
+import { unservedMax, type ScalingPlan, type PlannedMachine } from "../model/cloud/outlook.ts";
 import type { PoolPlan } from "../model/cloud/pool-plan.ts";
 import type { JobId, PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { lastHolders } from "../state/files/copies.ts";
-import { suppose, type PlanView } from "../state/supposition.ts";
+import { overlay, type PlanView } from "../state/supposition.ts";
 import { autoscale } from "./autoscale.ts";
 import { demandOf, type Demand } from "./demand.ts";
 
@@ -15,15 +15,15 @@ import { demandOf, type Demand } from "./demand.ts";
  * @param now Unix ms
  * @param supposed jobs that are queued too. Nobody has submitted them, so people do not know their numbers.
  */
-export function outlookOf(
+export function scalingPlanOf(
   present: PlanView,
   pool: PoolId,
   now: number,
   supposed: readonly JobRecord[] = [],
-): Outlook | null {
+): ScalingPlan | null {
   const plan = present.cloud.plans.get(pool);
   if (plan === undefined) return null;
-  const view = supposed.length === 0 ? present : suppose(present, { kind: "queued", jobs: supposed });
+  const view = supposed.length === 0 ? present : overlay(present, { kind: "queued", jobs: supposed });
   const demand = demandOf(view, now);
   const ids = new Set(supposed.map(({ id }) => id));
   const neededBy = (job: JobId): string => `${ids.has(job) ? "this job" : `job ${job}`} needs it`;
@@ -83,7 +83,7 @@ const keepsAtLeast = (plan: PoolPlan, spot: boolean): string =>
 
 function unservedIn(view: PlanView, pool: PoolId, { needed }: Demand): readonly JobId[] {
   const served = new Set(needed.values());
-  return Iterator.from(view.queueLines())
+  return Iterator.from(view.jobClasses())
     .flatMap((line) => line.jobs())
     .filter(({ id, spec }) => spec.pool === pool && !served.has(id))
     .map(({ id }) => id)

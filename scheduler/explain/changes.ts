@@ -2,17 +2,17 @@ import { preferredWay, specBy } from "../model/job/alternatives.ts";
 import { wholeGpu } from "../model/job/gpu-part.ts";
 import { poolId, type JobId, type PoolId } from "../model/ids.ts";
 import { priorityPoints, priorityPointsMax, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { pointsToPass, queuePlaceOf } from "../model/queue-place.ts";
+import { pointsToPass, queuePositionOf } from "../model/queue-place.ts";
 import { memoryHeldBy, type NodeRecord } from "../model/node/node.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { shape as shapeFilter } from "../placement/filters/shape.ts";
-import { isEnoughFor, isLargeEnough, memoryAskedBy, type Allocation } from "../state/capacity.ts";
+import { isEnoughFor, isLargeEnough, memoryRequestedBy, type Allocation } from "../state/capacity.ts";
 import { isHeldBack } from "../state/array-limit.ts";
-import { restsUntil } from "../state/interruption.ts";
+import { backoffUntil } from "../state/interruption.ts";
 import { lagsAt, shareLagsAt } from "../state/fair-share.ts";
-import { lostWork, type Stake } from "../state/stake.ts";
+import { lostWork, type PreemptionCost } from "../state/stake.ts";
 import type { PlanView } from "../state/supposition.ts";
-import type { Vacancy } from "../state/vacancy.ts";
+import type { FreeCapacity } from "../state/vacancy.ts";
 import { respecified, type Forecast } from "./decision.ts";
 
 /** One change that by itself would start the job now. */
@@ -48,7 +48,7 @@ export function changesThatStart(forecast: Forecast, job: JobRecord): readonly C
   const { state } = job;
   if (
     isHeldBack(forecast.view, job) ||
-    restsUntil(job, forecast.now) !== null ||
+    backoffUntil(job, forecast.now) !== null ||
     (state.kind === "queued" && state.waitsFor !== undefined)
   )
     return [];
@@ -94,7 +94,7 @@ function smallerRequests(forecast: Forecast, job: JobRecord): readonly Change[] 
     } else search("gpusPerNode", [1, shape.gpus], (gpus) => ({ shape: { ...shape, gpus } }));
     search("slotsPerNode", [1, Math.ceil(shape.slots)], (slots) => ({ shape: { ...shape, slots } }));
   }
-  const memoryGiB = Math.ceil(memoryAskedBy(shape) / 1_024);
+  const memoryGiB = Math.ceil(memoryRequestedBy(shape) / 1_024);
   search("memoryGiB", [1, memoryGiB], (amount) => ({ shape: { ...shape, memoryMiB: amount * 1_024 } }));
   return found;
 }
@@ -112,7 +112,7 @@ function anyKind(forecast: Forecast, job: JobRecord): readonly Change[] {
 function shorterLimit(forecast: Forecast, job: JobRecord): readonly Change[] {
   const { pool, maxRunSeconds = Infinity } = job.spec;
   const limits = new Set<number>();
-  for (const line of forecast.view.queueLines()) {
+  for (const line of forecast.view.jobClasses()) {
     const [first] = line.jobs();
     // A job for which a place is kept has a line of its own.
     if (first?.spec.pool !== pool || first.state.kind !== "queued") continue;
@@ -128,7 +128,7 @@ function shorterLimit(forecast: Forecast, job: JobRecord): readonly Change[] {
 
 function otherPools(forecast: Forecast, job: JobRecord): readonly Change[] {
   const pools = new Set<string>();
-  for (const { traits } of forecast.view.vacancies().groups())
+  for (const { traits } of forecast.view.freeCapacities().groups())
     if (traits.pool !== null) pools.add(traits.pool);
   pools.delete(job.spec.pool);
   return [...pools]
@@ -144,12 +144,12 @@ function higherPriority(forecast: Forecast, job: JobRecord): readonly Change[] {
   const now = priorityPoints(job.spec.priority);
   // Only these priorities can change the result: at each of them the job passes a running job or a waiting one.
   const steps = new Set<number>();
-  for (const stake of view.stakes.values()) steps.add(pointsToReplace(job, stake));
-  for (const line of view.queueLines()) {
+  for (const stake of view.preemptionCosts.values()) steps.add(pointsToReplace(job, stake));
+  for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     if (first === undefined) continue;
     // With another priority, other jobs of its owner go first.
-    steps.add(pointsToPass(job, queuePlaceOf(first, lagOf(first)), shareLagOf(job)));
+    steps.add(pointsToPass(job, queuePositionOf(first, lagOf(first)), shareLagOf(job)));
     // Where a waiting job was refused, one of higher priority may still preempt others.
     steps.add(priorityPoints(first.spec.priority) + 1);
   }
@@ -176,7 +176,7 @@ function higherPriority(forecast: Forecast, job: JobRecord): readonly Change[] {
 /** The lowest priority, in points, at which the job may preempt the running job. */
 function pointsToReplace(
   job: JobRecord,
-  other: Stake,
+  other: PreemptionCost,
   points = priorityPoints(other.job.spec.priority),
 ): number {
   return Math.max(points + 1, pointsToPass(job, other));
@@ -185,14 +185,18 @@ function pointsToReplace(
 /** The lowest priority, in points, at which the job could clear enough nodes if nothing were promised to others. */
 function pointsToClear(view: PlanView, job: JobRecord): number {
   const nodes: number[] = [];
-  for (const group of view.vacancies().groups()) {
+  for (const group of view.freeCapacities().groups()) {
     if (!isOpenTo(group.traits, job)) continue;
     for (const node of group.nodes()) nodes.push(pointsToClearNodes(view, job, node));
   }
   return nodes.toSorted((a, b) => a - b)[job.spec.nodeCount - 1] ?? Infinity;
 }
 
-function pointsToClearNodes(view: PlanView, job: JobRecord, { record, holders, traits }: Vacancy): number {
+function pointsToClearNodes(
+  view: PlanView,
+  job: JobRecord,
+  { record, holders, traits }: FreeCapacity,
+): number {
   const { shape } = job.spec;
   let [gpus, slots, memoryMiB] = [traits.freeGpus, traits.freeSlots, traits.freeMemoryMiB];
   let left = holders.length;
@@ -203,7 +207,7 @@ function pointsToClearNodes(view: PlanView, job: JobRecord, { record, holders, t
   if (fits()) return -Infinity;
   const victims: { readonly holder: Allocation; readonly points: number }[] = [];
   for (const holder of holders) {
-    const stake = view.stakes.get(holder.job);
+    const stake = view.preemptionCosts.get(holder.job);
     if (stake?.isPreemptible === true)
       victims.push({ holder, points: pointsToReplace(job, stake, holder.points) });
   }
@@ -224,9 +228,10 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
   const others: { readonly job: JobRecord; readonly price: number }[] = [];
   // When a job leaves, another waiting job may take its nodes and give up the place that is kept for it. Only a trial
   // shows that.
-  const candidates = view.stakes.size <= triesMax ? view.stakes.keys() : thoseInTheWay(view, job);
+  const candidates =
+    view.preemptionCosts.size <= triesMax ? view.preemptionCosts.keys() : thoseInTheWay(view, job);
   for (const id of candidates) {
-    const stake = view.stakes.get(id);
+    const stake = view.preemptionCosts.get(id);
     if (stake === undefined) continue;
     const price = lostWork(stake, now);
     const at =
@@ -244,7 +249,7 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
 /** Jobs without which there would be enough nodes. A job may come more than once. */
 function* thoseInTheWay(view: PlanView, job: JobRecord): Generator<JobId> {
   const { spec } = job;
-  const groups = [...view.vacancies().groups()].filter(({ traits }) => isOpenTo(traits, job));
+  const groups = [...view.freeCapacities().groups()].filter(({ traits }) => isOpenTo(traits, job));
   const fitting = groups.filter(({ traits }) => shapeFilter.check(traits, job));
   const missing = spec.nodeCount - fitting.reduce((sum, { size }) => sum + size, 0);
   /** For each job, how many more nodes would have room without it. */
@@ -263,7 +268,7 @@ function* thoseInTheWay(view: PlanView, job: JobRecord): Generator<JobId> {
 }
 
 /** Whether the node would have room for one part of the job without what `gone` holds there. */
-function wouldFit({ record, holders, traits }: Vacancy, gone: Allocation, { shape }: JobSpec): boolean {
+function wouldFit({ record, holders, traits }: FreeCapacity, gone: Allocation, { shape }: JobSpec): boolean {
   if (shape.kind === "wholeNode") return holders.length === 1 && isLargeEnough(record, shape);
   const [gpus, slots] = [traits.freeGpus + gone.gpus.length, traits.freeSlots + gone.slots];
   return isEnoughFor(shape, gpus, slots, traits.freeMemoryMiB + memoryHeldBy(record, gone));

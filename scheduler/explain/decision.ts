@@ -1,12 +1,12 @@
 import { choiceOf } from "../model/job/alternatives.ts";
 import type { Command, PlannedPart } from "../model/command.ts";
-import type { Outlook } from "../model/cloud/outlook.ts";
+import type { ScalingPlan } from "../model/cloud/outlook.ts";
 import type { JobId, NodeId, PoolId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import { openDependencies } from "../state/dependencies.ts";
 import { newJob, submissionOf } from "../state/nodes/newcomer.ts";
 import type { StateView } from "../state/state-view.ts";
-import { suppose, type PlanView, type Supposition } from "../state/supposition.ts";
+import { overlay, type PlanView, type WhatIf } from "../state/supposition.ts";
 
 /**
  * The scheduler's cycle. It is the function that the mesh runs, so its result for a supposed state is what the mesh
@@ -15,12 +15,12 @@ import { suppose, type PlanView, type Supposition } from "../state/supposition.t
 export type Decide = (view: PlanView, now: number) => readonly Command[];
 
 /** What the mesh would do for the machines of a pool at `now` if these jobs were queued too. */
-export type Foresee = (
+export type PlanScaling = (
   view: PlanView,
   pool: PoolId,
   now: number,
   supposed: readonly JobRecord[],
-) => Outlook | null;
+) => ScalingPlan | null;
 
 /** What the next cycle does with a queued job. */
 export type Decision =
@@ -50,12 +50,12 @@ export class Forecast {
 
   /** What the scheduler would do with this job if it were queued. */
   ofJob(job: JobRecord): Decision {
-    return this.#outcome(suppose(this.view, { kind: "queued", jobs: [job] }), job.id);
+    return this.#outcome(overlay(this.view, { kind: "queued", jobs: [job] }), job.id);
   }
 
   /** The same, with one more thing supposed. */
-  given(supposition: Supposition, job: JobRecord): Decision {
-    return this.#outcome(suppose(suppose(this.view, { kind: "queued", jobs: [job] }), supposition), job.id);
+  given(whatIf: WhatIf, job: JobRecord): Decision {
+    return this.#outcome(overlay(overlay(this.view, { kind: "queued", jobs: [job] }), whatIf), job.id);
   }
 
   #outcome(view: PlanView, id: JobId): Decision {

@@ -1,8 +1,8 @@
 import { gpuPartOf, wholeGpu } from "../model/job/gpu-part.ts";
 import { describeMemory } from "../model/node/inventory.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { memoryAskedBy } from "../state/capacity.ts";
-import { describeAsked } from "../state/nodes/node-kind.ts";
+import { memoryRequestedBy } from "../state/capacity.ts";
+import { describeRequestedKind } from "../state/nodes/node-kind.ts";
 
 /** `3 GPUs`, `1 GPU`. `word` is the singular. */
 export function count(amount: number, word: string): string {
@@ -21,12 +21,12 @@ export function describeShape(spec: Pick<JobSpec, "shape" | "gpu">, quality = ""
       : { gpus: shape.gpus, slots: shape.slots };
   const part = gpuPartOf(shape);
   const amount = part?.kind === "fraction" ? part.thousandths / wholeGpu : wanted.gpus;
-  const asked = describeAsked(spec);
+  const asked = describeRequestedKind(spec);
   const words = [...(asked === "" ? [] : [asked]), part?.kind === "mig" ? "MIG device" : "GPU"];
   const parts: string[] = [];
   if (wanted.gpus > 0) parts.push(count(amount, `${quality}${words.join(" ")}`));
   if (wanted.slots > 0) parts.push(count(wanted.slots, `${quality}CPU slot`));
-  const memory = memoryAskedBy(shape);
+  const memory = memoryRequestedBy(shape);
   if (memory > 0)
     parts.push(`${describeMemory(memory)} of ${shape.kind === "wholeNode" ? "" : quality}memory`);
   const last = parts.pop() ?? "";

@@ -1,4 +1,4 @@
-import { sizeOf } from "../model/index-set.ts";
+import { countIndexes } from "../model/index-set.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import type { Past } from "../model/job/save-interval.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -28,7 +28,7 @@ export function pastOfPool(
   if (!isAtRisk && (job.lostRunMs ?? 0) === 0) return { evictions: 0, ranMs: 0 };
   let [evictions, nodeMs, seen] = [0, 0, 0];
   for (const id of view.jobNumbers()) {
-    seen += 1 + sizeOf(view.array(id)?.together ?? []);
+    seen += 1 + countIndexes(view.array(id)?.together ?? []);
     if (seen > recentMax) break;
     const other = view.jobs.get(id);
     if (other?.spec.pool !== job.spec.pool || other.id === job.id) continue;

@@ -5,18 +5,18 @@ import { gpuPartOf, thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
 import { describeMemory } from "../model/node/inventory.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { describeHolder, gpusAskedBy, quotasOf, type Asker } from "../model/quota.ts";
+import { describeHolder, gpusRequestedBy, quotasOf, type Asker } from "../model/quota.ts";
 import { emptyNode } from "../placement/draft.ts";
 import { kind } from "../placement/filters/kind.ts";
 import { shape } from "../placement/filters/shape.ts";
-import { memoryAskedBy } from "../state/capacity.ts";
+import { memoryRequestedBy } from "../state/capacity.ts";
 import { possibleNodes } from "../state/cloud/expected-node.ts";
 import { brokenDependency } from "../state/dependencies.ts";
 import { formatOf } from "../state/format.ts";
 import { byDomain } from "../state/nodes/domains.ts";
-import { describeAsked, hasKind } from "../state/nodes/node-kind.ts";
+import { describeRequestedKind, hasKind } from "../state/nodes/node-kind.ts";
 import type { StateView } from "../state/state-view.ts";
-import type { Traits, Vacancy } from "../state/vacancy.ts";
+import type { Traits, FreeCapacity } from "../state/vacancy.ts";
 import { count, describeShape } from "./demand.ts";
 
 /** A fault names at most this many pools; the rest are left out. */
@@ -55,11 +55,11 @@ export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): F
 }
 
 /** The faults of the alternative that the spec goes by. */
-function faultsOf(view: StateView, job: Asker, registered: readonly Vacancy[]): Fault[] {
+function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity[]): Fault[] {
   const { spec } = job;
   if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && formatOf(view) < 2)
     return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${untilUpgraded}` }];
-  const asked = gpusAskedBy(spec);
+  const asked = gpusRequestedBy(spec);
   const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => asked > (gpus ?? Infinity));
   if (exceeded !== undefined) {
     const allowed = `at most ${exceeded.gpus}: the quota of ${describeHolder(exceeded)} in pool ${spec.pool}`;
@@ -93,7 +93,12 @@ export function deadlineFaults({ deadline, maxRunSeconds = 0 }: JobSpec, now: nu
 }
 
 /** @param has describes the nodes that were counted, for example ` with 8 GPUs` */
-function countFaults({ cloud }: StateView, nodes: readonly Vacancy[], spec: JobSpec, has: string): Fault[] {
+function countFaults(
+  { cloud }: StateView,
+  nodes: readonly FreeCapacity[],
+  spec: JobSpec,
+  has: string,
+): Fault[] {
   const { nodeCount, pool, sameLabel } = spec;
   const most = Math.max(...byDomain(nodes, sameLabel).map(({ length }) => length));
   if (nodeCount <= most) return [];
@@ -104,16 +109,16 @@ function countFaults({ cloud }: StateView, nodes: readonly Vacancy[], spec: JobS
 
 /** `such node` where the job asks for a kind of node, because only nodes of that kind are counted. */
 function nodeOf(spec: JobSpec): string {
-  return describeAsked(spec) === "" && spec.nodeLabels === undefined ? "node" : "such node";
+  return describeRequestedKind(spec) === "" && spec.nodeLabels === undefined ? "node" : "such node";
 }
 
 /**
  * The faults where no node is of the kind that the job asks for. They name what no node has. Where each label exists
  * but no node has all of them, the fault names all labels.
  */
-function kindFaults(nodes: readonly Vacancy[], spec: JobSpec): Fault[] {
+function kindFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
   const { nodeLabels = [], sameLabel, pool } = spec;
-  const asked = describeAsked(spec);
+  const asked = describeRequestedKind(spec);
   const kinds = nodes.flatMap(({ traits }) => traits.kind ?? []);
   const listed = (all: readonly string[]): string =>
     `${[...new Set(all)].toSorted().slice(0, kindsListedMax).join("; ") || "none"}: what pool ${pool} has`;
@@ -144,7 +149,7 @@ function kindFaults(nodes: readonly Vacancy[], spec: JobSpec): Fault[] {
   return [{ path, found: labelled.join(", "), allowed }];
 }
 
-function noPool({ cloud }: StateView, spec: JobSpec, registered: readonly Vacancy[]): Fault {
+function noPool({ cloud }: StateView, spec: JobSpec, registered: readonly FreeCapacity[]): Fault {
   const all = [...registered.map((node) => node.record.facts?.pool ?? ""), ...cloud.plans.keys()];
   const pools = [...new Set(all)].toSorted();
   const allowed =
@@ -158,7 +163,7 @@ function noPool({ cloud }: StateView, spec: JobSpec, registered: readonly Vacanc
  * The faults where no node is large enough. They name each quantity of which no node has enough. If there is none,
  * they name the first quantity that no node has together with the ones before it.
  */
-function shapeFaults(nodes: readonly Vacancy[], spec: JobSpec): Fault[] {
+function shapeFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
   const { shape: wanted, pool } = spec;
   const none = `no ${nodeOf(spec)} of pool ${pool}`;
   const [gpus, slots] = wanted.kind === "wholeNode" ? [wanted.gpusAtLeast, 0] : [wanted.gpus, wanted.slots];
@@ -167,7 +172,7 @@ function shapeFaults(nodes: readonly Vacancy[], spec: JobSpec): Fault[] {
   const asked: readonly (readonly [Quantity, number])[] = [
     [GPUS, ofGpus],
     [SLOTS, slots],
-    [MEMORY, memoryAskedBy(wanted)],
+    [MEMORY, memoryRequestedBy(wanted)],
   ];
   const fault = ({ path, write }: Quantity, found: number, most: number, why: string): Fault => {
     return { path, found: write(found), allowed: `at most ${write(most)}: ${why}` };

@@ -4,7 +4,7 @@ import type { PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { waitsForSpotUntil } from "../placement/leave-spot.ts";
-import { isOnItsWay, roomIn } from "../state/cloud/expected-node.ts";
+import { isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import type { StateView } from "../state/state-view.ts";
 import { count } from "./demand.ts";
 
@@ -28,7 +28,7 @@ function partsOf(view: StateView, pool: PoolId, now: number): readonly string[] 
   const way = `${count(number, "machine")} ${number === 1 ? "is on its" : "are on their"} way`;
   const parts = number === 0 ? [] : [way + describePace(plan, coming, now)];
   const trouble = describeTrouble(plan, now);
-  const { dedicated, spot } = roomIn(plan, view);
+  const { dedicated, spot } = machineHeadroom(plan, view);
   if (trouble !== "") parts.push(trouble);
   else if (dedicated + spot === 0 && number === 0)
     parts.push(

@@ -8,11 +8,11 @@ import type {
   JobRecord,
   JobSpec,
   JobState,
-  KeptPart,
+  ReservedPart,
   PartProgress,
 } from "../model/job/job.ts";
 import { startsBefore } from "../model/job/time-limits.ts";
-import { describeHolder, gpusAskedBy, permits, quotaKey, quotasOf, type Quota } from "../model/quota.ts";
+import { describeHolder, gpusRequestedBy, permits, quotaKey, quotasOf, type Quota } from "../model/quota.ts";
 import { standsSince } from "../model/queue-place.ts";
 import { Draft } from "../placement/draft.ts";
 import type { Filter } from "../placement/filter.ts";
@@ -23,10 +23,10 @@ import { keepFree } from "../placement/kept-room.ts";
 import { isHeldBack } from "../state/array-limit.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import { awaited } from "./awaited.ts";
-import { outageOf, restsUntil } from "../state/interruption.ts";
+import { outageOf, backoffUntil } from "../state/interruption.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import type { StateView } from "../state/state-view.ts";
-import type { Traits, Vacancy } from "../state/vacancy.ts";
+import type { Traits, FreeCapacity } from "../state/vacancy.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeSupply } from "./supply.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
@@ -107,7 +107,7 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   const quota = quotaInTheWay(view, job);
   if (quota !== null) return quota;
   if (isHeldBack(view, job)) return waitsForSiblings(view, job);
-  const until = restsUntil(job, now);
+  const until = backoffUntil(job, now);
   if (until === null && state.room !== undefined) return waitsForRoom(view, state.room, state.roomFreeAt);
   if (until === null) return waitsForPlace(view, job, state.because);
   const next = `next attempt at ${formatInstant(until)}`;
@@ -153,7 +153,7 @@ function lackOf(view: StateView, job: JobRecord, quota: Quota): WaitReason | nul
   const placement =
     job.spec.shape.kind === "share" ? null : findPlacement(draftBeside(view), job, undefined, mayTake);
   const parts = placement?.kind === "placed" ? placement.parts : [];
-  const asked = Math.max(gpusAskedBy(job.spec), parts.flatMap((part) => part.gpus).length);
+  const asked = Math.max(gpusRequestedBy(job.spec), parts.flatMap((part) => part.gpus).length);
   if (mayTake(job.spec, asked)) return null;
   const gpus = quota.gpus === null ? [] : [`${usage.gpuThousandths / wholeGpu} of ${quota.gpus} GPUs`];
   const jobs = quota.jobs === null ? [] : [`${usage.jobs} of ${quota.jobs} running jobs`];
@@ -167,7 +167,7 @@ function lackOf(view: StateView, job: JobRecord, quota: Quota): WaitReason | nul
 /** Says so where the rest of a quota is kept for another job, which is served first. */
 function quotaKept(view: StateView, job: JobRecord): WaitReason | null {
   for (const quota of quotasOf(view.quotas, job)) {
-    const [first] = [...view.queueLines()]
+    const [first] = [...view.jobClasses()]
       .flatMap((line) => [...Iterator.from(line.jobs()).take(1)])
       .filter((other) => other.id !== job.id)
       .flatMap(alternativesOf)
@@ -191,7 +191,7 @@ function waitsForSiblings(view: StateView, { spec: { member } }: JobRecord): Wai
 }
 
 /** Names the jobs that still hold a part of the place. */
-function waitsForRoom(view: StateView, room: readonly KeptPart[], freeAt?: number): WaitReason {
+function waitsForRoom(view: StateView, room: readonly ReservedPart[], freeAt?: number): WaitReason {
   const nodes = room.map(({ node }) => node);
   const leaving = new Set(
     nodes.flatMap((node) => view.allocationsOf(node)).filter(({ job }) => isEnding(view.jobs.get(job))),
@@ -210,7 +210,7 @@ function isEnding(job: JobRecord | undefined): boolean {
 /** The nodes as other jobs see them: without the places that are kept for waiting jobs. */
 function draftBeside(view: StateView): Draft {
   const draft = new Draft(view);
-  for (const line of view.queueLines()) {
+  for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     // A job for which a place is kept has a line of its own.
     if (first?.state.kind === "queued" && first.state.room !== undefined)
@@ -236,7 +236,7 @@ function waitsForResources(
     all.filter((group) => group.isInPool),
     spec,
   );
-  const known = sizeOf(all);
+  const known = countNodes(all);
   const available = fittingOf(inPool);
   const domain = inPool[0]?.traits.kind?.domains.get(spec.sameLabel ?? "");
   const nodes = new Set([...inPool, ...all])
@@ -248,7 +248,7 @@ function waitsForResources(
     .toArray();
   return {
     kind: "resources",
-    summary: summarise(spec, { inPool: sizeOf(inPool), available, known }, nodes, domain),
+    summary: summarise(spec, { inPool: countNodes(inPool), available, known }, nodes, domain),
     needed: demandOf(spec),
     available,
     nodes,
@@ -257,7 +257,7 @@ function waitsForResources(
 }
 
 /** A group of equal nodes, and what keeps this job off them. */
-interface JudgedGroup {
+interface FilteredGroup {
   readonly group: NodeGroup;
   readonly traits: Traits;
   readonly objection: Filter | null;
@@ -266,7 +266,7 @@ interface JudgedGroup {
   readonly isOpen: boolean;
 }
 
-function judge(group: NodeGroup, job: JobRecord): JudgedGroup {
+function judge(group: NodeGroup, job: JobRecord): FilteredGroup {
   const { traits } = group;
   const objection = firstObjection(traits, job);
   return { group, traits, objection, isInPool: pool.check(traits, job), isOpen: isOpenTo(traits, job) };
@@ -274,11 +274,11 @@ function judge(group: NodeGroup, job: JobRecord): JudgedGroup {
 
 /** If the job's nodes have to share a label: the domain that is large enough, and where most nodes fit now. */
 function nearestToFit(
-  groups: readonly JudgedGroup[],
+  groups: readonly FilteredGroup[],
   { nodeCount, sameLabel }: JobSpec,
-): readonly JudgedGroup[] {
-  const isLarge = (domain: readonly JudgedGroup[]): boolean =>
-    sizeOf(domain.filter(({ isOpen }) => isOpen)) >= nodeCount;
+): readonly FilteredGroup[] {
+  const isLarge = (domain: readonly FilteredGroup[]): boolean =>
+    countNodes(domain.filter(({ isOpen }) => isOpen)) >= nodeCount;
   const [first = groups] = byDomain(groups, sameLabel).toSorted(
     (a, b) => Number(isLarge(b)) - Number(isLarge(a)) || fittingOf(b) - fittingOf(a),
   );
@@ -286,7 +286,7 @@ function nearestToFit(
 }
 
 /** The order of nodes: first the job's pool, then nodes that do not fit, then those with the most free. */
-function byUse(a: JudgedGroup, b: JudgedGroup): number {
+function byUse(a: FilteredGroup, b: FilteredGroup): number {
   const [free, otherFree] = [a.group.traits, b.group.traits];
   return (
     Number(b.isInPool) - Number(a.isInPool) ||
@@ -298,17 +298,17 @@ function byUse(a: JudgedGroup, b: JudgedGroup): number {
   );
 }
 
-function fitOf(view: StateView, node: Vacancy, job: JobRecord, objection: Filter | null): NodeFit {
+function fitOf(view: StateView, node: FreeCapacity, job: JobRecord, objection: Filter | null): NodeFit {
   const reason = objection === null ? "fits" : objection.explain(node, job, view);
   return { node: node.record.id, fits: objection === null, reason };
 }
 
-function sizeOf(groups: readonly JudgedGroup[]): number {
+function countNodes(groups: readonly FilteredGroup[]): number {
   return groups.reduce((sum, { group }) => sum + group.size, 0);
 }
 
-function fittingOf(groups: readonly JudgedGroup[]): number {
-  return sizeOf(groups.filter(({ objection }) => objection === null));
+function fittingOf(groups: readonly FilteredGroup[]): number {
+  return countNodes(groups.filter(({ objection }) => objection === null));
 }
 
 function summarise(

@@ -15,7 +15,7 @@ export const gpuPattern = new RegExp(
 export const gpuAllowed =
   'a name such as "A100", several such as "A100|H100", or memory such as "80GB", "40GB.." or "24GB..80GB", and ":4" after it for 4 GPUs of each node, ":0.5" for half of one; or a MIG device such as "1g.10gb"';
 
-export interface AskedGpus {
+export interface RequestedGpus {
   /** Absent for `any`. */
   readonly kind?: GpuKind;
   readonly perNode?: number;
@@ -24,7 +24,7 @@ export interface AskedGpus {
 }
 
 /** The meaning of a text that fits `gpuPattern`. */
-export function parseGpus(text: string): AskedGpus {
+export function parseGpus(text: string): RequestedGpus {
   if (/^[\dc.]*\dg\./.test(text)) return { mig: text, perNode: 1 };
   const [kind = "", perNode] = text.split(":");
   return {

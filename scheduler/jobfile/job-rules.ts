@@ -4,7 +4,7 @@ import type { Fault } from "../model/fault.ts";
 import { nameAllowed, namePattern } from "../model/text/resource-name.ts";
 import { PROCESS_COUNTS } from "./alternatives.ts";
 import { parseArray } from "./array-syntax.ts";
-import { gpuPattern, parseGpus, type AskedGpus } from "./gpu-syntax.ts";
+import { gpuPattern, parseGpus, type RequestedGpus } from "./gpu-syntax.ts";
 import { alternativesMax, timeLimitSecondsMax, wallClockSecondsMax } from "./limits.ts";
 import { poolOfCluster } from "./normalise.ts";
 import { resumeRules } from "./resume-rules.ts";
@@ -223,7 +223,8 @@ function gpus(job: DocumentView, report: Report): void {
 /** A gang cannot run on parts of GPUs, because NCCL does not work between them. */
 function partOfGpu(job: DocumentView, report: Report): void {
   const text = job.text("gpu");
-  const { mig, perNode = 0 }: AskedGpus = text === undefined || !gpuPattern.test(text) ? {} : parseGpus(text);
+  const { mig, perNode = 0 }: RequestedGpus =
+    text === undefined || !gpuPattern.test(text) ? {} : parseGpus(text);
   const amount = job.number("gpusPerNode") ?? perNode;
   if (mig === undefined && (amount <= 0 || amount >= 1)) return;
   const because = "for a job with a part of a GPU";

@@ -4,7 +4,7 @@ import { describeGpuKind } from "../model/job/gpu-kind.ts";
 import { formatInstant, parseInstant } from "../model/text/instant.ts";
 import type { NamedValue } from "../model/job/job.ts";
 import { fullDependency } from "./dependency.ts";
-import { parseGpus, type AskedGpus } from "./gpu-syntax.ts";
+import { parseGpus, type RequestedGpus } from "./gpu-syntax.ts";
 import type { BatchAiJobFile, NativeProperties } from "./schema/job-file-schema.ts";
 import { expectsGpuNumbers, normaliseToolkit } from "./normalise-toolkit.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
@@ -102,7 +102,7 @@ export function poolOfCluster(id: string): string {
 function shapeOf(
   file: NativeProperties,
 ): Pick<NormalisedJob, "wholeNodes" | "gpusPerNode" | "slotsPerNode" | "gpu"> {
-  const { kind, perNode, mig }: AskedGpus = file.gpu === undefined ? {} : parseGpus(file.gpu);
+  const { kind, perNode, mig }: RequestedGpus = file.gpu === undefined ? {} : parseGpus(file.gpu);
   const asked = file.gpusPerNode ?? perNode;
   const share = asked !== undefined || file.slotsPerNode !== undefined;
   const gpusPerNode = asked ?? (file.gpu === undefined ? 0 : 1);

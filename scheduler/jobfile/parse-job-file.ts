@@ -17,7 +17,7 @@ import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
 import { secretValuesOf } from "./secrets.ts";
 import { expandShorthands, type LongForm } from "./shorthands.ts";
 import { faultsOfVolumes } from "./volumes/volumes.ts";
-import { atOnce, type Steps } from "./text/steps.ts";
+import { atOnce, type Pausable } from "./text/steps.ts";
 
 export type ParsedJob =
   | {
@@ -38,7 +38,7 @@ export function parseJobFile(text: string): ParsedJob {
   return atOnce(parseJobFileInSteps(text));
 }
 
-export function* parseJobFileInSteps(text: string): Steps<ParsedJob> {
+export function* parseJobFileInSteps(text: string): Pausable<ParsedJob> {
   const read = yield* readDocumentInSteps(text);
   if (read.kind === "faults") return refused(read.faults);
   const other = faultOfKind(read.value, "job");
@@ -61,7 +61,7 @@ export function parseJobDocument(document: unknown): ParsedJob {
   return atOnce(parseTyped(asMeant(document, meantByJobFile)));
 }
 
-function* parseTyped(document: unknown): Steps<ParsedJob> {
+function* parseTyped(document: unknown): Pausable<ParsedJob> {
   yield;
   const batchAi = batchAiDocument(document);
   if (batchAi !== null) {
@@ -92,7 +92,7 @@ function checkNative({ document, faults, asWritten }: LongForm): ParsedJob {
 }
 
 /** The job with its alternatives, or the faults of all. A fault of the job itself is not repeated for its alternatives. */
-function* joined(job: ParsedJob, others: readonly ParsedJob[]): Steps<ParsedJob> {
+function* joined(job: ParsedJob, others: readonly ParsedJob[]): Pausable<ParsedJob> {
   const own = job.kind === "faults" ? job.faults : [];
   const known = new Set(own.map((fault) => JSON.stringify(fault)));
   const more = others.flatMap((other, nth) =>

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { JobSpec } from "../model/job/job.ts";
-import { STEP_SAVERS } from "../model/job/saved-step.ts";
+import { CHECKPOINT_SAVERS } from "../model/job/saved-step.ts";
 import { launchInput } from "./launch-scenario.ts";
 import { launchPart, type LaunchResult } from "./launch.ts";
 
-const marked = (path: string) => ({ checkpoint: { path, savedBy: STEP_SAVERS[0] } });
+const marked = (path: string) => ({ checkpoint: { path, savedBy: CHECKPOINT_SAVERS[0] } });
 const automatic = (path: string) => ({
   checkpoint: { ...marked(path).checkpoint, automatic: true as const },
 });

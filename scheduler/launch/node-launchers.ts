@@ -7,7 +7,7 @@ import { rayResources } from "./ray.ts";
 import { quoteWord, withArguments } from "./shell.ts";
 
 /** What the launchers of all frameworks need to know about one node. */
-interface Place {
+interface LauncherNode {
   readonly nodes: number;
   readonly node: number;
   /** The number of processes on this node. */
@@ -45,7 +45,7 @@ export function launcherTask(
   };
 }
 
-function placeOf(input: LaunchInput, launcher: NodeLauncher): Place {
+function placeOf(input: LaunchInput, launcher: NodeLauncher): LauncherNode {
   const { attempt, partIndex } = input;
   return {
     nodes: attempt.parts.length,
@@ -68,7 +68,7 @@ function processesOn({ attempt }: LaunchInput, { processesPerNode }: NodeLaunche
 const torchrunDefaults = { PET_REDIRECTS: "9:0", PET_TEE: "9:0" };
 
 /** torchrun reads its settings from `PET_*`, and jax.distributed the coordinator's address from `JAX_*`. */
-function placeEnvironment(place: Place): Readonly<Record<string, string>> {
+function placeEnvironment(place: LauncherNode): Readonly<Record<string, string>> {
   const { nodes, node, processes, headHost, port } = place;
   return {
     PET_NNODES: String(nodes),

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Attempt } from "../model/job/job.ts";
-import type { SavedStep } from "../model/job/saved-step.ts";
+import type { CheckpointRecord } from "../model/job/saved-step.ts";
 import { FRAMEWORK_LAUNCHERS, type Toolkit } from "../model/job/toolkit.ts";
 import { launchInput } from "./launch-scenario.ts";
 import { launchPart } from "./launch.ts";
@@ -26,5 +26,5 @@ it.each<Toolkit>([
     return new Set(tasks.map(({ argv }) => argv.join(" ").includes("-x --ckpt last")));
   };
   expect(areTold({ format: 3 })).toEqual(new Set([false]));
-  expect(areTold({ format: 3, from: {} as SavedStep })).toEqual(new Set([true]));
+  expect(areTold({ format: 3, from: {} as CheckpointRecord })).toEqual(new Set([true]));
 });

@@ -1,4 +1,4 @@
-import type { PersonRole } from "./person.ts";
+import type { UserRole } from "./person.ts";
 
 /** With this a script may call the HTTPS port. The mesh keeps only the hash of its secret. */
 export interface ApiToken {
@@ -7,7 +7,7 @@ export interface ApiToken {
   readonly name: string;
   /** SHA-256, base64url. */
   readonly secretHash: string;
-  readonly role: PersonRole;
+  readonly role: UserRole;
   /** As of a person. */
   readonly workspace?: string;
   /** Unix ms, as `expiresAt`. */

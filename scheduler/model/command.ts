@@ -1,7 +1,7 @@
 import type { ApiTokenCommand } from "./api-token.ts";
 import type { QueueOrder } from "./need.ts";
 import type { CloudCommand } from "./cloud/cloud-command.ts";
-import type { ArrayShape, Fence, JobSpec, KeptPart, LaunchChoice } from "./job/job.ts";
+import type { ArrayShape, Fence, JobSpec, ReservedPart, LaunchChoice } from "./job/job.ts";
 import type { JobId, NodeId, PoolId, Session } from "./ids.ts";
 import type { JoinTerms } from "./join-token.ts";
 import type { SetDataSet } from "./data-set.ts";
@@ -18,11 +18,11 @@ import type { RemoveJobs } from "./removal-command.ts";
 import type { NodeFacts, VoteWish } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
 import type { PoolSettings, SetupTask } from "./pool.ts";
-import type { PersonCommand } from "./person-command.ts";
+import type { UserAccessCommand } from "./person-command.ts";
 import type { Quota } from "./quota.ts";
 import type { PutOfResource, ResourceCommand } from "./resource.ts";
 import type { NoteTold, SetSubscription } from "./subscription.ts";
-import type { CheckpointChange, SavedStep } from "./job/saved-step.ts";
+import type { CheckpointChange, CheckpointRecord } from "./job/saved-step.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
 
@@ -48,7 +48,7 @@ export type Command =
   | ExpireNode
   | RemoveNode
   | ForgetNode
-  | PersonCommand
+  | UserAccessCommand
   | ApiTokenCommand
   | ResourceCommand
   | ConfirmDead
@@ -73,7 +73,7 @@ export type Command =
   | StopSweep
   | ResubmitSweep
   | PlaceGang
-  | MakeRoom
+  | Preempt
   | StartGang
   | MoveGang
   | EndOverdue
@@ -316,7 +316,7 @@ export interface PlaceGang {
  * Preempts other jobs for a queued job that does not fit. They end, are queued again, and the room that they leave is
  * kept for this job. The command is refused if one of them need not give way.
  */
-export interface MakeRoom {
+export interface Preempt {
   readonly kind: "makeRoom";
   readonly at: number;
   readonly job: JobId;
@@ -325,7 +325,7 @@ export interface MakeRoom {
   /** As in `PlaceGang`. */
   readonly alternative?: number;
   /** One for each node of the gang. */
-  readonly room: readonly KeptPart[];
+  readonly room: readonly ReservedPart[];
   /** When the room is expected to be free (Unix ms), if the job waits until others end by themselves; else null. */
   readonly freeAt: number | null;
 }
@@ -360,7 +360,7 @@ export interface NoteCheckpoint {
   readonly kind: "noteCheckpoint";
   readonly at: number;
   readonly job: JobId;
-  readonly step?: SavedStep;
+  readonly step?: CheckpointRecord;
   /** Instead of a save. */
   readonly change?: CheckpointChange;
 }

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { isConfined, whyNotAs, workspaceOf } from "./confinement.ts";
-import type { PersonRole } from "./person.ts";
+import type { UserRole } from "./person.ts";
 
-const person = (name: string, role: PersonRole) => ({ name, role, number: 1, at: 0, by: "root" });
-const token = (name: string, role: PersonRole, by: string) => ({
+const person = (name: string, role: UserRole) => ({ name, role, number: 1, at: 0, by: "root" });
+const token = (name: string, role: UserRole, by: string) => ({
   id: name,
   name,
   secretHash: "",

@@ -1,9 +1,9 @@
 import type { ApiToken } from "./api-token.ts";
 import type { JobSpec } from "./job/job.ts";
-import { mayDo, type Person } from "./person.ts";
+import { mayDo, type UserRecord } from "./person.ts";
 
 interface KnownPeople {
-  readonly people?: readonly Person[];
+  readonly people?: readonly UserRecord[];
   readonly apiTokens?: readonly ApiToken[];
 }
 
@@ -20,7 +20,7 @@ export function isConfined(mesh: KnownPeople | null, name: string): boolean {
 }
 
 /** The machines are not those of one workspace, so a role for one gives no rights on them. */
-function isOperator({ role, workspace }: Pick<Person, "role" | "workspace">): boolean {
+function isOperator({ role, workspace }: Pick<UserRecord, "role" | "workspace">): boolean {
   return workspace === undefined && mayDo(role, "operator");
 }
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { contains, formatIndexes, indexesOf, indexSet, lastOf, sizeOf, without } from "./index-set.ts";
+import { contains, formatIndexes, indexesOf, indexSet, lastOf, countIndexes, without } from "./index-set.ts";
 
 const indexes = fc
   .uniqueArray(fc.nat({ max: 60 }), { maxLength: 40 })
@@ -12,7 +12,7 @@ describe("IndexSet", () => {
       fc.property(indexes, (list) => {
         const set = indexSet(list);
         expect([...indexesOf(set)]).toEqual(list);
-        expect(sizeOf(set)).toBe(list.length);
+        expect(countIndexes(set)).toBe(list.length);
         expect(lastOf(set)).toBe(list.at(-1) ?? -1);
         for (let index = 0; index <= 60; index++) expect(contains(set, index)).toBe(list.includes(index));
       }),

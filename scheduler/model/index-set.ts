@@ -26,7 +26,7 @@ export function* indexesOf(set: IndexSet): Generator<number> {
   for (const { first, last, step } of set) for (let index = first; index <= last; index += step) yield index;
 }
 
-export function sizeOf(set: IndexSet): number {
+export function countIndexes(set: IndexSet): number {
   return set.reduce((sum, run) => sum + lengthOf(run), 0);
 }
 

@@ -43,7 +43,7 @@ export function whyNotValid(token: JoinToken, node: NodeId, at: number): string 
 }
 
 /** Why nobody can log in with the token; null if somebody can, or if it has only been used. */
-export function whyNotForPerson({ id, expiresAt, revoked, person }: JoinToken, at: number): string | null {
+export function whyNotForLogin({ id, expiresAt, revoked, person }: JoinToken, at: number): string | null {
   if (person === undefined)
     return `token ${id} is for machines: join with it, or ask an owner of the mesh for one of yours`;
   const more = `ask an owner of the mesh: gpumesh user create ${person.name}`;

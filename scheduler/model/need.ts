@@ -28,16 +28,16 @@ export interface Need {
 const slotsPerGpu = 8;
 
 /** A job lets its owner's smaller jobs go first for at most this many times its run time x GPUs. */
-export const patienceDefault = 4;
+export const DEFAULT_AGEING_FACTOR = 4;
 /** A job without a time limit lends a place that is kept for it for this many times its run time x GPUs. */
-export const lendingPatience = 16;
+export const LENDING_FACTOR = 16;
 
 /** @param tookMs what jobs like this one typically took; null if none has ended */
 export function needOf(
   { spec, gaveWay }: Pick<JobRecord, "spec" | "gaveWay">,
   tookMs: number | null,
 ): Need | null {
-  const gpus = sizeOf(spec);
+  const gpus = gpusNeeded(spec);
   if (spec.maxRunSeconds !== undefined) return { runMs: spec.maxRunSeconds * 1_000, gpus, from: "limit" };
   if (gaveWay !== undefined && gaveWay.ranMs > (tookMs ?? 0))
     return { runMs: gaveWay.ranMs, gpus, from: "run" };
@@ -45,7 +45,7 @@ export function needOf(
 }
 
 /** See `Need.gpus`. */
-export function sizeOf({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
+export function gpusNeeded({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
   const each = shape.kind === "share" ? Math.max(shape.gpus, shape.slots / slotsPerGpu) : shape.gpusAtLeast;
   return nodeCount * Math.max(each, 1 / slotsPerGpu);
 }
@@ -56,7 +56,7 @@ export function workOf({ runMs, gpus }: Need): number {
 }
 
 /** How long (ms) a job with this need lets smaller jobs go first. */
-export function patienceOf(need: Need, factor = patienceDefault): number {
+export function ageingLimitMs(need: Need, factor = DEFAULT_AGEING_FACTOR): number {
   return factor * workOf(need);
 }
 

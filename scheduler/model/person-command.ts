@@ -1,8 +1,8 @@
-import type { PersonRole } from "./person.ts";
+import type { UserRole } from "./person.ts";
 
 /* The commands about people; see Command. All only from format 2 on. */
 
-export type PersonCommand = SetPerson | RemovePerson | LogIn;
+export type UserAccessCommand = SetPerson | RemovePerson | LogIn;
 
 /** Gives somebody access, or changes what that person may do. */
 export interface SetPerson {
@@ -11,7 +11,7 @@ export interface SetPerson {
   readonly requestId: string;
   readonly name: string;
   /** Absent to keep the present one, or for a new person to be a contributor. */
-  readonly role?: PersonRole;
+  readonly role?: UserRole;
   /** The only workspace that the role is for. Null for all; absent to keep what is, and for a new person all. */
   readonly workspace?: string | null;
   readonly by: string;

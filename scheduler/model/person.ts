@@ -1,16 +1,16 @@
 /** What people may do in a mesh. Each role may do all that those before it may. */
-export const personRoles = ["reader", "contributor", "operator", "owner"] as const;
-export type PersonRole = (typeof personRoles)[number];
+export const USER_ROLES = ["reader", "contributor", "operator", "owner"] as const;
+export type UserRole = (typeof USER_ROLES)[number];
 
 /** A mesh keeps at most so many, those that were removed included. */
-export const peopleMax = 1_000;
+export const USERS_MAX = 1_000;
 
 /** Somebody who was given access by name. */
-export interface Person {
+export interface UserRecord {
   readonly name: string;
   /** Never used again: the credentials of an earlier person of this name have another one. */
   readonly number: number;
-  readonly role: PersonRole;
+  readonly role: UserRole;
   /** The only workspace that the role is for; absent for all. */
   readonly workspace?: string;
   readonly at: number;
@@ -20,6 +20,6 @@ export interface Person {
   readonly removed?: { readonly at: number; readonly by: string };
 }
 
-export function mayDo(role: PersonRole, needed: PersonRole): boolean {
-  return personRoles.indexOf(role) >= personRoles.indexOf(needed);
+export function mayDo(role: UserRole, needed: UserRole): boolean {
+  return USER_ROLES.indexOf(role) >= USER_ROLES.indexOf(needed);
 }

@@ -19,19 +19,19 @@ export function standsSince({ queuedFrom, spec }: JobRecord): number {
   return queuedFrom - priorityPoints(spec.priority) * WAIT_PER_POINT_MS;
 }
 
-export interface QueuePlace {
+export interface QueuePosition {
   readonly id: JobId;
   /** See `standsSince`. */
   readonly standsSince: number;
 }
 
 /** @param lagMs how much later the job stands because of what its user has used lately */
-export function queuePlaceOf(job: JobRecord, lagMs = 0): QueuePlace {
+export function queuePositionOf(job: JobRecord, lagMs = 0): QueuePosition {
   return { id: job.id, standsSince: standsSince(job) + lagMs };
 }
 
 /** The lowest priority, in points, with which the job would go before the other one. */
-export function pointsToPass(job: JobRecord, other: QueuePlace, lagMs = 0): number {
+export function pointsToPass(job: JobRecord, other: QueuePosition, lagMs = 0): number {
   const points = (job.queuedFrom + lagMs - other.standsSince) / WAIT_PER_POINT_MS;
   const goesFirst = job.id < other.id;
   return goesFirst ? Math.ceil(points) : Math.floor(points) + 1;

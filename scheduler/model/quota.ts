@@ -66,6 +66,6 @@ export function permits(quota: Quota, usage: Counted, gpuThousandths: number): b
  * The least number of GPUs that the job takes; a part of a GPU counts as one. Whole nodes may have more than it asks
  * for.
  */
-export function gpusAskedBy({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
+export function gpusRequestedBy({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
   return nodeCount * (shape.kind === "share" ? shape.gpus : shape.gpusAtLeast);
 }

@@ -3,7 +3,7 @@ import { nodeId, poolId, session } from "./ids.ts";
 import { areLabels } from "./node/node-label.ts";
 import { NODE_LOSS_RULES, type Attempt, type JobSpec } from "./job/job.ts";
 import { jobSpec } from "./job/job-spec.ts";
-import { savedStep, type SavedStep } from "./job/saved-step.ts";
+import { checkpointRecord, type CheckpointRecord } from "./job/saved-step.ts";
 import { nodeFaultsMax, type NodeFacts } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
 import type { GangInterface } from "./node/network-survey.ts";
@@ -195,7 +195,7 @@ const attempt = z.object({
   onNodeLost: z.enum(NODE_LOSS_RULES),
   previous: z.int().min(1).nullable(),
   format: count.exactOptional(),
-  from: savedStep.exactOptional(),
+  from: checkpointRecord.exactOptional(),
   inputs: z.array(jobResults).exactOptional(),
   survey,
   interfaces: interfaces.exactOptional(),
@@ -227,6 +227,6 @@ export const parseNodeFacts: (json: string) => Parsed<NodeFacts> = parser(nodeFa
 export const parsePoolSettings: (json: string) => Parsed<PoolSettings> = parser(poolSettings);
 export const parseJobSpec: (json: string) => Parsed<JobSpec> = parser(jobSpec);
 export const parseAttempt: (json: string) => Parsed<Attempt> = parser(attempt);
-export const parseSavedStep: (json: string) => Parsed<SavedStep> = parser(savedStep);
+export const parseCheckpointRecord: (json: string) => Parsed<CheckpointRecord> = parser(checkpointRecord);
 export const parseInterfaces: (json: string) => Parsed<readonly GangInterface[]> = parser(interfaces);
 export const parsePartReport: (json: string) => Parsed<PartReport> = parser(partReport);

@@ -18,13 +18,13 @@ export interface Subscription {
   /** The id of the newest event that was told or was there before. */
   readonly told: string;
   /** The failures since the last message that arrived; absent for none. */
-  readonly trouble?: TellingTrouble;
+  readonly trouble?: DeliveryFailure;
 }
 
 export const SUBSCRIPTION_WAYS = ["webhook", "mail", "command"] as const;
 export type SubscriptionWay = (typeof SUBSCRIPTION_WAYS)[number];
 
-export interface TellingTrouble {
+export interface DeliveryFailure {
   /** When the last try failed, Unix ms. */
   readonly at: number;
   readonly times: number;

@@ -1,7 +1,7 @@
 import { gpuPartOf } from "../model/job/gpu-part.ts";
 import type { Gpu, LinkStrengths } from "../model/node/inventory.ts";
 import type { NodeShape } from "../model/job/job.ts";
-import { gpusFor, type Vacancy } from "../state/vacancy.ts";
+import { gpusFor, type FreeCapacity } from "../state/vacancy.ts";
 
 /**
  * One pass of the search looks at this many sets at most, unfinished ones included. For 10 GPUs that is all of them;
@@ -12,7 +12,7 @@ const setsMax = 2_000;
 /**
  * Which `count` GPUs of the node a job of this shape gets, or has a part of. Returns fewer where the node has fewer.
  */
-export function chooseFor(node: Vacancy, shape: NodeShape, count: number): readonly string[] {
+export function chooseFor(node: FreeCapacity, shape: NodeShape, count: number): readonly string[] {
   const part = gpuPartOf(shape);
   return part === null
     ? chooseGpus(node.freeGpus, node.record.facts?.inventory.links, count)

@@ -5,7 +5,7 @@ import type { NodeRecord } from "../model/node/node.ts";
 import { allocationsBy, type Allocation, type PlacedGang } from "../state/capacity.ts";
 import type { NodeGroup, NodeIndex } from "../state/indexes/node-index.ts";
 import type { PlanView } from "../state/supposition.ts";
-import { afterGiving, gpusFor, vacancyOf, type Traits, type Vacancy } from "../state/vacancy.ts";
+import { afterGiving, gpusFor, freeCapacityOf, type Traits, type FreeCapacity } from "../state/vacancy.ts";
 import { Losses, type LossView } from "./losses.ts";
 
 /**
@@ -16,21 +16,21 @@ export class Draft {
   readonly #nodes: NodeIndex;
   readonly #losses: Losses;
   /** Nodes as they were before each change, oldest first. */
-  readonly #undo: Vacancy[] = [];
+  readonly #undo: FreeCapacity[] = [];
   /** The nodes that have changed, oldest first. A node may stand here more than once. */
   readonly changed: NodeId[] = [];
 
-  constructor(view: Pick<PlanView, "vacancies"> & LossView) {
-    this.#nodes = view.vacancies();
+  constructor(view: Pick<PlanView, "freeCapacities"> & LossView) {
+    this.#nodes = view.freeCapacities();
     this.#losses = new Losses(view);
   }
 
-  node(id: NodeId): Vacancy | undefined {
+  node(id: NodeId): FreeCapacity | undefined {
     return this.#nodes.get(id);
   }
 
   /** Sorted by name. */
-  nodes(): Iterable<Vacancy> {
+  nodes(): Iterable<FreeCapacity> {
     return this.#nodes.nodes();
   }
 
@@ -87,7 +87,7 @@ export class Draft {
     if (node === undefined) return;
     this.#undo.push(node);
     this.#put(
-      vacancyOf(
+      freeCapacityOf(
         node.record,
         node.holders.filter((holder) => holder.job !== job),
       ),
@@ -96,7 +96,7 @@ export class Draft {
 
   /** Adds an empty node that the mesh does not have yet, or replaces one. Not undone by `rollback`. */
   add(record: NodeRecord): void {
-    this.#nodes.put(vacancyOf(record, []));
+    this.#nodes.put(freeCapacityOf(record, []));
   }
 
   /** Takes back a node of `add` on which nothing was placed. */
@@ -104,16 +104,16 @@ export class Draft {
     this.#nodes.remove(id);
   }
 
-  #put(node: Vacancy): void {
+  #put(node: FreeCapacity): void {
     this.#nodes.put(node);
     this.changed.push(node.record.id);
   }
 }
 
 /** The most that the node could ever give: nothing is held, and all its GPUs are healthy. */
-export function emptyNode(record: NodeRecord): Vacancy {
+export function emptyNode(record: NodeRecord): FreeCapacity {
   const { facts } = record;
-  if (facts === null || facts.inventory.gpus.every(isOffered)) return vacancyOf(record, []);
+  if (facts === null || facts.inventory.gpus.every(isOffered)) return freeCapacityOf(record, []);
   const gpus = facts.inventory.gpus.map((gpu) => ({ ...gpu, healthy: true, withheld: null }));
-  return vacancyOf({ ...record, facts: { ...facts, inventory: { ...facts.inventory, gpus } } }, []);
+  return freeCapacityOf({ ...record, facts: { ...facts, inventory: { ...facts.inventory, gpus } } }, []);
 }

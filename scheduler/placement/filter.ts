@@ -1,6 +1,6 @@
 import type { Applicant } from "../state/reservation.ts";
 import type { StateView } from "../state/state-view.ts";
-import type { Traits, Vacancy } from "../state/vacancy.ts";
+import type { Traits, FreeCapacity } from "../state/vacancy.ts";
 
 /**
  * One reason why a node may not take a part of a gang. A filter judges each node alone, without the rest of the mesh.
@@ -10,5 +10,5 @@ export interface Filter {
   /** True where this filter lets a node with these traits take one part of the job. */
   check(node: Traits, job: Applicant): boolean;
   /** Why `check` returned false, as the end of a sentence that begins with the node's name. */
-  explain(node: Vacancy, job: Applicant, view: StateView): string;
+  explain(node: FreeCapacity, job: Applicant, view: StateView): string;
 }

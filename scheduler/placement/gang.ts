@@ -6,7 +6,7 @@ import { demandOn } from "../state/capacity.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import { blamedNodes } from "../state/nodes/suspicion.ts";
-import type { Vacancy } from "../state/vacancy.ts";
+import type { FreeCapacity } from "../state/vacancy.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
@@ -39,7 +39,7 @@ export function findPlacement(
   const { spec } = job;
   const groups = [...draft.groups()].filter(({ traits }) => firstObjection(traits, job) === null);
   const allowed = byDomain(groups, spec.sameLabel);
-  const fits = Math.max(0, ...allowed.map(sizeOf));
+  const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };
 
   return placeOn(draft, job, attempt, nearest(allowed, job, { order: orderFor(draft, spec), mayTake }));
@@ -61,15 +61,15 @@ function nearest(
     order,
     mayTake,
   }: { readonly order: GroupOrder; readonly mayTake: (spec: JobSpec, gpus: number) => boolean },
-): readonly Vacancy[] {
+): readonly FreeCapacity[] {
   const { spec } = job;
   const { nodeCount, shape } = spec;
   const blamed = blamedNodes(job);
-  let nodes: readonly Vacancy[] = [];
-  let forWantOfOthers: readonly Vacancy[] | null = null;
+  let nodes: readonly FreeCapacity[] = [];
+  let forWantOfOthers: readonly FreeCapacity[] | null = null;
   for (const level of [...(nodeCount > 1 && spec.spread !== true ? LEVELS : []), undefined]) {
     const domains = allowed.flatMap((groups) => byDomain(groups, level));
-    const large = domains.filter((groups) => sizeOf(groups) >= nodeCount);
+    const large = domains.filter((groups) => countNodes(groups) >= nodeCount);
     for (const domain of large.toSorted((a, b) => compareDomains(a, b, spec, order))) {
       nodes = firstNodes(domain, { count: nodeCount, order, blamed });
       const gpus = nodes.reduce((sum, { freeGpus: free }) => sum + free.length, 0);
@@ -87,11 +87,11 @@ function compareDomains(
   spec: JobSpec,
   order: GroupOrder,
 ): number {
-  const toGive = freeGpus(a) - freeGpus(b) || sizeOf(a) - sizeOf(b);
+  const toGive = freeGpus(a) - freeGpus(b) || countNodes(a) - countNodes(b);
   return (spec.spread === true ? -toGive : toGive) || order(best(a, order), best(b, order));
 }
 
-function sizeOf(groups: readonly NodeGroup[]): number {
+function countNodes(groups: readonly NodeGroup[]): number {
   return groups.reduce((sum, { size }) => sum + size, 0);
 }
 
@@ -104,7 +104,7 @@ function best(groups: readonly NodeGroup[], order: GroupOrder): NodeGroup {
 }
 
 /** Places the gang on these nodes, which are sorted by name and all have room for one part. */
-function placeOn(draft: Draft, job: JobRecord, attempt: number, chosen: readonly Vacancy[]): Placement {
+function placeOn(draft: Draft, job: JobRecord, attempt: number, chosen: readonly FreeCapacity[]): Placement {
   const { id, spec } = job;
   const [head] = chosen;
   if (head === undefined) throw new Error(`job ${id} asks for no node`);
@@ -115,7 +115,7 @@ function placeOn(draft: Draft, job: JobRecord, attempt: number, chosen: readonly
 }
 
 /** Places the job in the place that is kept for it, or not at all. */
-export function placeInRoom(draft: Draft, job: JobRecord, attempt: number): Placement {
+export function placeInReservation(draft: Draft, job: JobRecord, attempt: number): Placement {
   const { state, spec } = job;
   const room = state.kind === "queued" ? (state.room ?? []) : [];
   const nodes = room.flatMap(({ node }) => draft.node(node) ?? []);
@@ -135,11 +135,11 @@ function firstNodes(
     order,
     blamed,
   }: { readonly count: number; readonly order: GroupOrder; readonly blamed: ReadonlySet<NodeId> },
-): Vacancy[] {
+): FreeCapacity[] {
   const first = best(groups, order);
   const isEnough = first.size >= count + blamed.size;
   const searched = isEnough ? [first] : groups.toSorted(order);
-  const nodes = (areBlamed: boolean): IteratorObject<Vacancy> =>
+  const nodes = (areBlamed: boolean): IteratorObject<FreeCapacity> =>
     searched
       .values()
       .flatMap((group) => group.nodes())
@@ -149,7 +149,7 @@ function firstNodes(
   return chosen.toSorted((a, b) => (a.record.id < b.record.id ? -1 : 1));
 }
 
-function partOn(node: Vacancy, { shape }: JobSpec): PlannedPart {
+function partOn(node: FreeCapacity, { shape }: JobSpec): PlannedPart {
   const { record } = node;
   const { gpus, slots } = demandOn(shape, record);
   return {

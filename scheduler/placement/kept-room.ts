@@ -1,4 +1,4 @@
-import { priorityPoints, type JobRecord, type KeptPart } from "../model/job/job.ts";
+import { priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
 import { gpuPartOf } from "../model/job/gpu-part.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
@@ -10,8 +10,8 @@ import type { Draft } from "./draft.ts";
 export function keepFree(
   draft: Draft,
   { id: job, spec }: Pick<JobRecord, "id" | "spec">,
-  parts: readonly KeptPart[],
-): readonly KeptPart[] {
+  parts: readonly ReservedPart[],
+): readonly ReservedPart[] {
   const points = priorityPoints(spec.priority);
   const wholeNode = spec.shape.kind === "wholeNode";
   return parts.map((part) => {

@@ -31,7 +31,7 @@ const lineSearchedMax = 1_000;
  * The jobs that go from spot machines to dedicated ones at `now` (Unix ms), because they have lost their machines too
  * often, or could miss their deadline if they lost them again.
  */
-export function jobsToSecure(view: PlanView, now: number): readonly LeaveSpot[] {
+export function spotFallbackAfterLosses(view: PlanView, now: number): readonly LeaveSpot[] {
   const commands: LeaveSpot[] = [];
   for (const job of [...[...waiting(view)].flat(), ...running(view)]) {
     const latest = latestOnSpot(view, job);
@@ -45,7 +45,7 @@ export function jobsToSecure(view: PlanView, now: number): readonly LeaveSpot[] 
 }
 
 /** The jobs that take dedicated machines because they have found no spot machines. Call it when nothing can be placed. */
-export function jobsTiredOfWaiting(view: PlanView, now: number): readonly LeaveSpot[] {
+export function spotFallbackAfterWait(view: PlanView, now: number): readonly LeaveSpot[] {
   return [...waiting(view)].flatMap((line) => {
     const [first] = line;
     // The jobs of a line ask for the same machines.
@@ -75,7 +75,7 @@ function leave({ id }: JobRecord, at: number, why: string): LeaveSpot {
 /** The queued jobs that look for spot machines, by the lines of the queue. */
 function* waiting(view: PlanView): Generator<readonly JobRecord[]> {
   if (representatives(view.indexedQueue()).every(({ spec }) => wayFromSpot(spec) === null)) return;
-  for (const line of view.queueLines()) {
+  for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     if (first !== undefined && wayFromSpot(first.spec) !== null)
       yield Iterator.from(line.jobs()).take(lineSearchedMax).toArray();

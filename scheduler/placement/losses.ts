@@ -4,7 +4,7 @@ import type { JobSpec, NodeShape } from "../model/job/job.ts";
 import { isEnoughFor } from "../state/capacity.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
-import type { AskedShape } from "../state/indexes/shape-index.ts";
+import type { RequestedShape } from "../state/indexes/shape-index.ts";
 import type { PlanView } from "../state/supposition.ts";
 import { freeFor, type Traits } from "../state/vacancy.ts";
 
@@ -34,7 +34,7 @@ export class Losses {
 export type LossView = Pick<PlanView, "asked" | "poolSize">;
 
 class PoolLosses {
-  readonly #shapes: readonly AskedShape[];
+  readonly #shapes: readonly RequestedShape[];
   /** What a thousandth of a GPU counts that jobs of each shape can use no more. */
   readonly #weights: readonly number[];
   readonly #slotsPerThousandth: number;
@@ -70,7 +70,7 @@ class PoolLosses {
     };
   }
 
-  #between(before: Traits, after: Room): number {
+  #between(before: Traits, after: LossInputs): number {
     let lost = this.#stranded(after) - this.#stranded(before);
     const usable = usableOn(before, this.#shapes);
     for (const [at, weight] of this.#weights.entries()) {
@@ -82,20 +82,20 @@ class PoolLosses {
   }
 
   /** Free GPUs without CPU slots, if all jobs take as many slots for a GPU as jobs did so far. */
-  #stranded(room: Room): number {
+  #stranded(room: LossInputs): number {
     if (this.#slotsPerThousandth === 0) return 0;
     return Math.max(0, freeIn(room, 0) - room.freeSlots / this.#slotsPerThousandth);
   }
 }
 
 /** What a loss depends on. */
-type Room = Pick<Traits, "use" | "freeGpus" | "parts" | "freeSlots">;
+type LossInputs = Pick<Traits, "use" | "freeGpus" | "parts" | "freeSlots">;
 
 /** A cache: most nodes stay as they are from one plan to the next, and the shapes of their pool only become more. */
 const knownUsable = new WeakMap<Traits, number[]>();
 
 /** `usableIn` for each of the shapes that the node's pool has so far. */
-function usableOn(node: Traits, shapes: readonly AskedShape[]): readonly number[] {
+function usableOn(node: Traits, shapes: readonly RequestedShape[]): readonly number[] {
   let known = knownUsable.get(node);
   if (known === undefined) knownUsable.set(node, (known = []));
   for (let at = known.length; at < shapes.length; at++) {
@@ -107,14 +107,14 @@ function usableOn(node: Traits, shapes: readonly AskedShape[]): readonly number[
 }
 
 /** The free thousandths of all GPUs that could serve a job of this shape; 0 where it does not fit. */
-function usableIn(room: Room, shape: NodeShape): number {
+function usableIn(room: LossInputs, shape: NodeShape): number {
   if (shape.kind === "wholeNode" && room.use !== "idle") return 0;
   const gpus = freeFor(room, gpuPartOf(shape));
   return isEnoughFor(shape, gpus, room.freeSlots, 0) ? freeIn(room, thousandthsEach(shape)) : 0;
 }
 
 /** The free thousandths of all GPUs of which at least this much is free. */
-function freeIn({ freeGpus, parts }: Room, least: number): number {
+function freeIn({ freeGpus, parts }: LossInputs, least: number): number {
   let free = freeGpus * wholeGpu;
   for (const part of parts)
     if (part.kind === "fraction" && part.thousandths >= least) free += part.thousandths;
@@ -122,7 +122,7 @@ function freeIn({ freeGpus, parts }: Room, least: number): number {
 }
 
 /** What is left once a job of this shape has its share: see `gpusFor`, which takes the smallest part that is enough. */
-function roomAfter({ freeGpus, parts, freeSlots }: Traits, shape: NodeShape): Room {
+function roomAfter({ freeGpus, parts, freeSlots }: Traits, shape: NodeShape): LossInputs {
   if (shape.kind === "wholeNode") return { use: "whole", freeGpus: 0, parts: [], freeSlots: 0 };
   const part = gpuPartOf(shape);
   const room = { use: "shared", freeGpus, parts, freeSlots: freeSlots - shape.slots } as const;

@@ -2,15 +2,15 @@ import { describe, expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { firstObjection } from "./filters.ts";
-import { rendezvousPortsMax, vacancyOf, type Vacancy } from "../state/vacancy.ts";
+import { rendezvousPortsMax, freeCapacityOf, type FreeCapacity } from "../state/vacancy.ts";
 import { rendezvousPort } from "./rendezvous-port.ts";
 
-function headWith(...ports: number[]): { cluster: TestCluster; head: Vacancy } {
+function headWith(...ports: number[]): { cluster: TestCluster; head: FreeCapacity } {
   const cluster = new TestCluster();
   cluster.register("dev1");
   const none = { attempt: 1, points: 0, gpus: [], part: null, slots: 0, memoryMiB: 0, wholeNode: false };
   const holders = ports.map((port, i) => ({ ...none, job: jobId(i + 1), rendezvousPort: port }));
-  return { cluster, head: vacancyOf(cluster.node("dev1"), holders) };
+  return { cluster, head: freeCapacityOf(cluster.node("dev1"), holders) };
 }
 
 describe("rendezvousPort", () => {

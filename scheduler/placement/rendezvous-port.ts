@@ -1,5 +1,5 @@
 import type { JobId } from "../model/ids.ts";
-import { rendezvousPortsMax, type Vacancy } from "../state/vacancy.ts";
+import { rendezvousPortsMax, type FreeCapacity } from "../state/vacancy.ts";
 
 /** Below the ephemeral ports of Linux (32768 and up), so that no outgoing connection uses one. */
 const rendezvousPortFirst = 29_400;
@@ -8,7 +8,7 @@ const rendezvousPortFirst = 29_400;
  * The TCP port on the head where the ranks meet. Each attempt begins its search at another place in the range, so a
  * port is not used again soon.
  */
-export function rendezvousPort(head: Vacancy, job: JobId, attempt: number): number {
+export function rendezvousPort(head: FreeCapacity, job: JobId, attempt: number): number {
   const start = (job * 7 + attempt) % rendezvousPortsMax;
   const used = new Set(head.holders.map(({ rendezvousPort: port }) => port));
   for (let step = 0; step < rendezvousPortsMax; step++) {

@@ -1,9 +1,9 @@
 import { gpuPartOf } from "../model/job/gpu-part.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
-import { activeAttempt, type JobRecord, type KeptPart, type NodeShape } from "../model/job/job.ts";
+import { activeAttempt, type JobRecord, type ReservedPart, type NodeShape } from "../model/job/job.ts";
 import { memoryHeldBy } from "../model/node/node.ts";
 import { isEnoughFor, isLargeEnough, type Allocation } from "../state/capacity.ts";
-import { gpusFor, gpusLeftBy, vacancyOf, type Vacancy } from "../state/vacancy.ts";
+import { gpusFor, gpusLeftBy, freeCapacityOf, type FreeCapacity } from "../state/vacancy.ts";
 
 interface Amount {
   readonly gpus: number;
@@ -20,7 +20,7 @@ export interface Victim {
 }
 
 /** The jobs that are about to leave their nodes, and how much of what they leave is promised to other jobs. */
-export class Departures {
+export class PendingReleases {
   readonly #leaving = new Set<JobId>();
   readonly #owed = new Map<NodeId, Amount>();
   /** The nodes where more or less will be free than before, oldest first. A node may stand here more than once. */
@@ -36,7 +36,7 @@ export class Departures {
   }
 
   /** Promises more of what becomes free. */
-  owe(parts: readonly KeptPart[]): void {
+  owe(parts: readonly ReservedPart[]): void {
     for (const { node, gpus, slots, memoryMiB = 0 } of parts) {
       const before = this.#owed.get(node) ?? NOTHING;
       this.#owed.set(node, {
@@ -53,19 +53,19 @@ export class Departures {
   }
 
   /** The holders of the node that do not leave. */
-  staying(node: Vacancy): readonly Allocation[] {
+  staying(node: FreeCapacity): readonly Allocation[] {
     return node.holders.filter(({ job }) => !this.isLeaving(job));
   }
 
   /** Whether the node has room for this shape once all leaving jobs have left, and the jobs `besides` too. */
-  makePlace(node: Vacancy, shape: NodeShape, besides: readonly JobId[] = []): boolean {
+  makePlace(node: FreeCapacity, shape: NodeShape, besides: readonly JobId[] = []): boolean {
     const owed = this.#owed.get(node.record.id) ?? NOTHING;
     const isGone = ({ job }: Allocation): boolean => this.#leaving.has(job) || besides.includes(job);
     const part = gpuPartOf(shape);
     // Parts of GPUs cannot be added up.
     const isParted = part !== null || node.holders.some((holder) => holder.part !== null);
     const left = isParted
-      ? vacancyOf(
+      ? freeCapacityOf(
           node.record,
           node.holders.filter((holder) => !isGone(holder)),
         )
@@ -89,7 +89,7 @@ export class Departures {
    * Of victims that make room on all of the nodes, those that are needed for it. Spares the most expensive victims
    * first.
    */
-  needed(nodes: readonly Vacancy[], shape: NodeShape, victims: readonly Victim[]): readonly Victim[] {
+  needed(nodes: readonly FreeCapacity[], shape: NodeShape, victims: readonly Victim[]): readonly Victim[] {
     let needed = victims;
     for (const victim of victims.toSorted((a, b) => b.price - a.price)) {
       const others = needed.filter((other) => other !== victim);

@@ -1,12 +1,12 @@
-import type { MakeRoom, PlaceGang } from "../model/command.ts";
+import type { Preempt, PlaceGang } from "../model/command.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { ownerOf, sizeOf, workOf } from "../model/need.ts";
+import { ownerOf, gpusNeeded, workOf } from "../model/need.ts";
 import { demandOn } from "../state/capacity.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
 import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
-import { suppose, type PlanView } from "../state/supposition.ts";
+import { overlay, type PlanView } from "../state/supposition.ts";
 
 /** A job gives way once it has had this many times what a waiting one needs, and what it had when it last gave way. */
 const factor = 4;
@@ -23,21 +23,21 @@ const triesMax = 4;
  *
  * @param placeQueue what the scheduler would do with the queue of a view
  */
-export function giveWay(
+export function preemptLongRunner(
   view: PlanView,
   now: number,
-  placeQueue: (view: PlanView) => readonly (PlaceGang | MakeRoom)[],
-): readonly MakeRoom[] {
-  const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * sizeOf(job.spec);
+  placeQueue: (view: PlanView) => readonly (PlaceGang | Preempt)[],
+): readonly Preempt[] {
+  const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
   const losesLittle = ({ spec, state }: JobRecord): boolean =>
     spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= unsavedMsMax);
   const largest = [...yielders(view)]
     .filter(({ job, from }) => from <= now && losesLittle(job))
     .map(({ job }) => job)
     .toSorted((a, b) => workUntilNow(b) - workUntilNow(a) || a.id - b.id);
-  const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${sizeOf(job.spec)}`);
+  const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${gpusNeeded(job.spec)}`);
   for (const victim of [...kinds.values()].slice(0, triesMax).flatMap(([first]) => first ?? [])) {
-    const [first] = placeQueue(suppose(view, { kind: "ended", job: victim, at: now })).filter(
+    const [first] = placeQueue(overlay(view, { kind: "ended", job: victim, at: now })).filter(
       (command) => command.kind === "placeGang",
     );
     const job = first === undefined ? undefined : view.jobs.get(first.job);
@@ -60,7 +60,7 @@ export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; 
     waiting ??= leastWork(view);
     if (waiting.size === 0) return;
     if (job.state.kind !== "running" || !letsSmallerGo(view, job)) continue;
-    const size = sizeOf(job.spec);
+    const size = gpusNeeded(job.spec);
     const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
     if (fitting.length === 0) continue;
     const work = Math.min(...fitting.map(([, least]) => least));
@@ -76,7 +76,7 @@ function leastWork(view: PlanView): ReadonlyMap<string, ReadonlyMap<number, numb
   const served = new Set<string>();
   for (const job of representatives(view.indexedQueue())) {
     if (job.state.kind !== "queued") continue;
-    const [owner, size] = [ownerOf(job), sizeOf(job.spec)];
+    const [owner, size] = [ownerOf(job), gpusNeeded(job.spec)];
     if (job.state.room !== undefined && job.state.roomFreeAt === undefined) served.add(owner);
     const sizes = owners.get(owner) ?? new Map<number, number>();
     owners.set(owner, sizes.set(size, Math.min(sizes.get(size) ?? Infinity, workOf(guessedNeed(view, job)))));

@@ -1,6 +1,6 @@
 import type { JobRecord } from "../model/job/job.ts";
-import { gpusAskedBy } from "../model/quota.ts";
-import type { Stake } from "../state/stake.ts";
+import { gpusRequestedBy } from "../model/quota.ts";
+import type { PreemptionCost } from "../state/stake.ts";
 import type { Planning } from "./offers.ts";
 
 /**
@@ -18,7 +18,7 @@ const costOfWaiting = 0.03;
  */
 export function savedBy(
   { queuedFrom, spec }: JobRecord,
-  leaving: readonly Stake[],
+  leaving: readonly PreemptionCost[],
   { now, price }: Pick<Planning, "now" | "price">,
 ): number | null {
   const longestMs = Math.max(now - queuedFrom, (spec.maxRunSeconds ?? 0) * 1_000);
@@ -26,7 +26,7 @@ export function savedBy(
   const costAt = (at: number): number =>
     leaving.reduce(
       (sum, stake) => sum + price(savesWithin(stake, now, at) ? afterSaving(stake) : stake, at),
-      ((at - now) / 1_000) * Math.max(1, gpusAskedBy(spec)) * costOfWaiting,
+      ((at - now) / 1_000) * Math.max(1, gpusRequestedBy(spec)) * costOfWaiting,
     );
   const [best = now] = leaving
     .filter((stake) => savesWithin(stake, now, latest))
@@ -35,10 +35,10 @@ export function savedBy(
   return costAt(best) < costAt(now) ? best : null;
 }
 
-function savesWithin({ savesNext }: Stake, now: number, until: number): boolean {
+function savesWithin({ savesNext }: PreemptionCost, now: number, until: number): boolean {
   return savesNext !== null && savesNext > now && savesNext <= until;
 }
 
-function afterSaving(stake: Stake): Stake {
+function afterSaving(stake: PreemptionCost): PreemptionCost {
   return { ...stake, since: stake.savesNext };
 }

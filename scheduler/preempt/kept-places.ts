@@ -1,4 +1,4 @@
-import { priorityPoints, type JobRecord, type KeptPart, type NodeShape } from "../model/job/job.ts";
+import { priorityPoints, type JobRecord, type ReservedPart, type NodeShape } from "../model/job/job.ts";
 import { runsUntil } from "../model/job/time-limits.ts";
 import type { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
@@ -9,15 +9,15 @@ import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import { ownerOf } from "../model/need.ts";
 import { lendsUntil } from "../state/queue-order.ts";
 import type { PlanView } from "../state/supposition.ts";
-import type { Traits, Vacancy } from "../state/vacancy.ts";
-import { Departures } from "./departures.ts";
+import type { Traits, FreeCapacity } from "../state/vacancy.ts";
+import { PendingReleases } from "./departures.ts";
 import { savedBy } from "./grace.ts";
-import { Offers, type Planning } from "./offers.ts";
+import { PreemptionCandidates, type Planning } from "./offers.ts";
 
 /** The jobs that have to leave, and what the waiting job gets on each node afterwards. */
-export interface KeptPlace {
+export interface JobReservation {
   readonly victims: readonly JobRecord[];
-  readonly parts: readonly KeptPart[];
+  readonly parts: readonly ReservedPart[];
   /**
    * When (Unix ms) the place should be free, or when the victims should have saved their work. Null where they have
    * to leave now.
@@ -26,30 +26,30 @@ export interface KeptPlace {
 }
 
 /** After this time in the queue, a job that needs much no longer lets smaller jobs go ahead. */
-export const patienceMs = 10 * 60_000;
+export const STARVATION_LIMIT_MS = 10 * 60_000;
 /** How long a job without a limit is expected to run when it has just begun. */
 const assumedRunMs = 10 * 60_000;
 
 /** @param now Unix ms */
-export function isOutOfPatience({ state }: JobRecord, now: number): boolean {
-  return state.kind === "queued" && now - state.since >= patienceMs;
+export function isStarving({ state }: JobRecord, now: number): boolean {
+  return state.kind === "queued" && now - state.since >= STARVATION_LIMIT_MS;
 }
 
 /**
  * The places that the scheduler keeps for queued jobs until other jobs have left. Whatever is free of such a place is
  * taken on the draft of the cycle, so that no job that is served later gets it.
  */
-export class KeptPlaces {
+export class JobReservations {
   readonly #plan: Planning;
   readonly #view: PlanView;
   readonly #draft: Draft;
   readonly #now: number;
-  readonly #departures: Departures;
-  readonly #offers = new Map<string, Offers>();
+  readonly #pendingReleases: PendingReleases;
+  readonly #offers = new Map<string, PreemptionCandidates>();
   /** Jobs that wait until others have ended by themselves. */
   readonly #waiting: {
     readonly job: JobRecord;
-    readonly parts: readonly KeptPart[];
+    readonly parts: readonly ReservedPart[];
     readonly freeAt: number;
   }[] = [];
 
@@ -59,14 +59,14 @@ export class KeptPlaces {
     this.#view = plan.view;
     this.#draft = plan.draft;
     this.#now = plan.now;
-    this.#departures = new Departures([...leaving, ...plan.view.endingJobs()]);
+    this.#pendingReleases = new PendingReleases([...leaving, ...plan.view.endingJobs()]);
   }
 
   /**
    * Finds a place for a job that does not fit, and takes it on the draft at once. Returns `kept` where the place that
    * an earlier cycle gave the job is still right, and null where the job has to wait without a place.
    */
-  of(job: JobRecord): KeptPlace | "kept" | null {
+  of(job: JobRecord): JobReservation | "kept" | null {
     if (job.state.kind !== "queued") return null;
     const { room = [], roomFreeAt = null } = job.state;
     const ends = this.#endsOf(job, room);
@@ -81,7 +81,7 @@ export class KeptPlaces {
     if (roomFreeAt === null) return this.#mayWait(job) ? this.#wait(job) : null;
     // A new estimate alone is no reason to write a new entry to the log.
     const isGood = end < Infinity && roomFreeAt > this.#now;
-    const muchEarlier = isGood ? roomFreeAt - patienceMs : Infinity;
+    const muchEarlier = isGood ? roomFreeAt - STARVATION_LIMIT_MS : Infinity;
     const hopedFor = ends[this.#freeBeside(job, room)] ?? this.#now;
     const other = hopedFor <= muchEarlier ? this.#wait(job, muchEarlier) : null;
     if (other !== null || !isGood) return other;
@@ -93,7 +93,7 @@ export class KeptPlaces {
    * The place that costs the least lost work, without victims that could as well stay. Takes it on the draft at once.
    * Returns null where jobs of lower priority do not make enough room.
    */
-  #make(job: JobRecord): KeptPlace | null {
+  #make(job: JobRecord): JobReservation | null {
     const { pool, priority, shape } = job.spec;
     if (Math.min(...this.#view.pointsIn(pool)) >= priorityPoints(priority)) return null;
 
@@ -101,16 +101,16 @@ export class KeptPlaces {
     if (chosen === null) return null;
     const nodes = chosen.flatMap(({ node }) => this.#draft.node(node) ?? []).toSorted(byName);
     const all = new Map(chosen.flatMap(({ victims }) => victims.map((victim) => [victim.job.id, victim])));
-    const victims = this.#departures
+    const victims = this.#pendingReleases
       .needed(nodes, shape, [...all.values()])
       .map((victim) => victim.job)
       .toSorted((a, b) => a.id - b.id);
     const parts = nodes.map(({ record }) => ({ node: record.id, ...demandOn(shape, record) }));
     if (!this.#mayTake(job, parts)) return null;
-    const stakes = victims.flatMap(({ id }) => this.#view.stakes.get(id) ?? []);
-    const freeAt = savedBy(job, stakes, this.#plan);
+    const preemptionCosts = victims.flatMap(({ id }) => this.#view.preemptionCosts.get(id) ?? []);
+    const freeAt = savedBy(job, preemptionCosts, this.#plan);
     const leaving = freeAt === null ? victims : [];
-    for (const victim of leaving) this.#departures.leave(victim);
+    for (const victim of leaving) this.#pendingReleases.leave(victim);
     this.#take(job, parts, freeAt);
     return { victims: leaving, parts, freeAt };
   }
@@ -121,13 +121,13 @@ export class KeptPlaces {
    */
   #mayWait(job: JobRecord): boolean {
     const isFirst = this.#waiting.every((other) => other.job.spec.pool !== job.spec.pool);
-    return isFirst && isOutOfPatience(job, this.#now);
+    return isFirst && isStarving(job, this.#now);
   }
 
   /** The places that become free first. Returns null where there are not enough of them before `by` (Unix ms). */
-  #wait(job: JobRecord, by = Infinity): KeptPlace | null {
+  #wait(job: JobRecord, by = Infinity): JobReservation | null {
     const { nodeCount, shape, sameLabel } = job.spec;
-    const places: { readonly node: Vacancy; readonly traits: Traits; readonly freeAt: number }[] = [];
+    const places: { readonly node: FreeCapacity; readonly traits: Traits; readonly freeAt: number }[] = [];
     for (const group of this.#draft.groups()) {
       if (!isOpenTo(group.traits, job)) continue;
       for (const node of group.nodes()) {
@@ -163,7 +163,7 @@ export class KeptPlaces {
     for (const { job: waiting, parts } of rooms) {
       for (const { node } of parts) this.#draft.release(node, waiting.id);
     }
-    const placement = findPlacement(this.#draft, job, attempt, this.#plan.allowances.forPlacing(job));
+    const placement = findPlacement(this.#draft, job, attempt, this.#plan.quotaHeadroom.forPlacing(job));
     if (placement.kind === "waits") this.#draft.rollback(checkpoint);
     else for (const { job: waiting, parts } of rooms) keepFree(this.#draft, waiting, parts);
     return placement;
@@ -184,7 +184,7 @@ export class KeptPlaces {
    * When (Unix ms) each part of the place should be free, the latest first. Empty where the job cannot have this
    * place.
    */
-  #endsOf(job: JobRecord, room: readonly KeptPart[]): readonly number[] {
+  #endsOf(job: JobRecord, room: readonly ReservedPart[]): readonly number[] {
     const ends = room.flatMap(({ node: name }) => {
       const node = this.#draft.node(name);
       const isOpen = node !== undefined && isOpenTo(node.traits, job);
@@ -199,8 +199,8 @@ export class KeptPlaces {
   }
 
   /** How many other nodes, outside the place, would take a part of the job now. */
-  #freeBeside(job: JobRecord, room: readonly KeptPart[]): number {
-    const fits = ({ traits }: Pick<Vacancy, "traits">): boolean => firstObjection(traits, job) === null;
+  #freeBeside(job: JobRecord, room: readonly ReservedPart[]): number {
+    const fits = ({ traits }: Pick<FreeCapacity, "traits">): boolean => firstObjection(traits, job) === null;
     const own = room.flatMap(({ node }) => this.#draft.node(node) ?? []).filter(fits);
     const groups = [...this.#draft.groups()].filter(fits);
     return groups.reduce((sum, { size }) => sum + size, 0) - own.length;
@@ -210,46 +210,51 @@ export class KeptPlaces {
    * When (Unix ms) the node should have room for this shape. Null where the node is too small, or what becomes free
    * is promised to others.
    */
-  #freeAt(node: Vacancy, shape: NodeShape): number | null {
-    const ends = this.#departures
+  #freeAt(node: FreeCapacity, shape: NodeShape): number | null {
+    const ends = this.#pendingReleases
       .staying(node)
       .filter(isPlaced)
       .map(({ job }) => ({ job, at: expectedEnd(this.#view.jobs.get(job), this.#now) }))
       .toSorted((a, b) => a.at - b.at);
     for (let count = 0; count <= ends.length; count++) {
       const gone = ends.slice(0, count).map(({ job }) => job);
-      if (this.#departures.makePlace(node, shape, gone)) return ends[count - 1]?.at ?? this.#now;
+      if (this.#pendingReleases.makePlace(node, shape, gone)) return ends[count - 1]?.at ?? this.#now;
     }
     return null;
   }
 
   /**
-   * The offers for jobs of one user and workspace. `Offers` relies on the order of their time in the queue. Where a
+   * The offers for jobs of one user and workspace. `PreemptionCandidates` relies on the order of their time in the queue. Where a
    * newer job came first because it needs less, an older one may preempt more, and gets offers of its own.
    */
-  #offersFor(job: JobRecord): Offers {
+  #offersFor(job: JobRecord): PreemptionCandidates {
     const { pool, priority, shape, gpu, spot, nodeLabels, sameLabel, workspace, alternatives } = job.spec;
     // How late a job stands in the queue depends on the pool that it prefers.
     const nodes = [pool, shape, gpu, spot, nodeLabels, sameLabel, alternatives?.[0]?.pool];
     const key = JSON.stringify([nodes, priority, workspace, job.submittedBy]);
     const known = this.#offers.get(key);
-    const offers = known?.isFor(job) === true ? known : new Offers(job, this.#plan, this.#departures);
+    const offers =
+      known?.isFor(job) === true ? known : new PreemptionCandidates(job, this.#plan, this.#pendingReleases);
     this.#offers.set(key, offers);
     return offers;
   }
 
-  #mayTake(job: JobRecord, parts: readonly KeptPart[]): boolean {
-    return this.#plan.allowances.permits(job, gpusOf(parts));
+  #mayTake(job: JobRecord, parts: readonly ReservedPart[]): boolean {
+    return this.#plan.quotaHeadroom.permits(job, gpusOf(parts));
   }
 
-  #take(job: JobRecord, parts: readonly KeptPart[], freeAt: number | null): void {
-    this.#departures.owe(keepFree(this.#draft, job, parts));
-    this.#plan.allowances.take(job, gpusOf(parts));
+  #take(job: JobRecord, parts: readonly ReservedPart[], freeAt: number | null): void {
+    this.#pendingReleases.owe(keepFree(this.#draft, job, parts));
+    this.#plan.quotaHeadroom.take(job, gpusOf(parts));
     if (freeAt !== null && freeAt > this.#now) this.#waiting.push({ job, parts, freeAt });
   }
 }
 
-function isSame({ parts, freeAt }: KeptPlace, room: readonly KeptPart[], roomFreeAt: number | null): boolean {
+function isSame(
+  { parts, freeAt }: JobReservation,
+  room: readonly ReservedPart[],
+  roomFreeAt: number | null,
+): boolean {
   return freeAt !== null && freeAt === roomFreeAt && JSON.stringify(parts) === JSON.stringify(room);
 }
 
@@ -270,10 +275,10 @@ function expectedEnd(job: JobRecord | undefined, now: number): number {
 }
 
 /** Whole nodes may have more GPUs than the job asks for, and more than its workspace may have. */
-function gpusOf(parts: readonly KeptPart[]): number {
+function gpusOf(parts: readonly ReservedPart[]): number {
   return parts.reduce((sum, { gpus }) => sum + gpus, 0);
 }
 
-function byName(a: Vacancy, b: Vacancy): number {
+function byName(a: FreeCapacity, b: FreeCapacity): number {
   return a.record.id < b.record.id ? -1 : 1;
 }

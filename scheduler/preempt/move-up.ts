@@ -5,12 +5,12 @@ import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/kept-room.ts";
 import { demandOn } from "../state/capacity.ts";
 import type { PlanView } from "../state/supposition.ts";
-import type { Vacancy } from "../state/vacancy.ts";
+import type { FreeCapacity } from "../state/vacancy.ts";
 
 /** The job with an earlier alternative than the one it runs by, and the nodes that it would get. */
 interface Ascent {
   readonly by: JobRecord;
-  readonly nodes: readonly Vacancy[];
+  readonly nodes: readonly FreeCapacity[];
 }
 
 /** The first earlier alternative that would have room on the draft if the job left its nodes. Null where none has. */

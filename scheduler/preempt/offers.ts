@@ -6,15 +6,15 @@ import type { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import { isLessUrgent } from "../state/preemption.ts";
-import type { Stake } from "../state/stake.ts";
+import type { PreemptionCost } from "../state/stake.ts";
 import type { PlanView } from "../state/supposition.ts";
-import type { Traits, Vacancy } from "../state/vacancy.ts";
-import type { Departures, Victim } from "./departures.ts";
+import type { Traits, FreeCapacity } from "../state/vacancy.ts";
+import type { PendingReleases, Victim } from "./departures.ts";
 
 const { default: BTree } = sortedBTree;
 
 /** A place for one part of a gang, and the jobs that have to leave for it. */
-export interface Offer {
+export interface PreemptionCandidate {
   readonly node: NodeId;
   readonly traits: Traits;
   readonly victims: readonly Victim[];
@@ -29,34 +29,34 @@ export interface Planning {
   /** Unix ms. */
   readonly now: number;
   /** What the quotas still allow, in GPUs. */
-  readonly allowances: {
+  readonly quotaHeadroom: {
     permits(job: JobRecord, gpus: number): boolean;
     forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
     take(job: JobRecord, gpus: number): void;
   };
   /** What it costs to end a job at `now` (Unix ms). */
-  readonly price: (stake: Stake, now: number) => number;
+  readonly price: (stake: PreemptionCost, now: number) => number;
 }
 
 /** What each node offers to jobs of one priority that ask for the same. Stays up to date while a plan is made. */
-export class Offers {
+export class PreemptionCandidates {
   readonly #plan: Planning;
   readonly #draft: Draft;
-  readonly #departures: Departures;
+  readonly #pendingReleases: PendingReleases;
   /** The job that asks now. */
   #job: JobRecord;
-  readonly #byNode = new Map<NodeId, Offer>();
-  readonly #byPrice = new BTree<Offer, Offer>([], compareOffers);
+  readonly #byNode = new Map<NodeId, PreemptionCandidate>();
+  readonly #byPrice = new BTree<PreemptionCandidate, PreemptionCandidate>([], compareOffers);
   #seenOfDraft: number;
   #seenOfDepartures: number;
 
-  constructor(job: JobRecord, plan: Planning, departures: Departures) {
+  constructor(job: JobRecord, plan: Planning, pendingReleases: PendingReleases) {
     this.#plan = plan;
     this.#draft = plan.draft;
-    this.#departures = departures;
+    this.#pendingReleases = pendingReleases;
     this.#job = job;
     this.#seenOfDraft = this.#draft.changed.length;
-    this.#seenOfDepartures = this.#departures.changed.length;
+    this.#seenOfDepartures = this.#pendingReleases.changed.length;
     for (const group of this.#draft.groups()) {
       if (isOpenTo(group.traits, job)) for (const node of group.nodes()) this.#put(node);
     }
@@ -68,7 +68,7 @@ export class Offers {
   }
 
   /** The cheapest places for the gang; null where there are not enough. Jobs must ask in the order of the queue. */
-  cheapest(job: JobRecord): readonly Offer[] | null {
+  cheapest(job: JobRecord): readonly PreemptionCandidate[] | null {
     this.#job = job;
     const { nodeCount, sameLabel } = job.spec;
     this.#catchUp();
@@ -89,7 +89,7 @@ export class Offers {
    * Computes an offer again, and returns true, where the job may not preempt all of its victims. Each job that asks
    * may preempt fewer jobs than the one before, so offers only become dearer.
    */
-  #renew({ node: name, victims }: Offer): boolean {
+  #renew({ node: name, victims }: PreemptionCandidate): boolean {
     const node = victims.every(({ job }) => isLessUrgent(job, this.#job))
       ? undefined
       : this.#draft.node(name);
@@ -98,9 +98,9 @@ export class Offers {
   }
 
   /** Where the same victims make room on several nodes, each of these nodes costs only its share. */
-  #cheapestTogether(offers: readonly Offer[], count: number): readonly Offer[] {
+  #cheapestTogether(offers: readonly PreemptionCandidate[], count: number): readonly PreemptionCandidate[] {
     const nodesFor = new Map<string, number>();
-    const key = ({ victims }: Offer): string => victims.map(idOf).join(" ");
+    const key = ({ victims }: PreemptionCandidate): string => victims.map(idOf).join(" ");
     for (const offer of offers) nodesFor.set(key(offer), (nodesFor.get(key(offer)) ?? 0) + 1);
     const shared = offers.map((offer) => {
       return { offer, share: offer.price / Math.min(count, nodesFor.get(key(offer)) ?? 1) };
@@ -115,17 +115,17 @@ export class Offers {
     const { changed } = this.#draft;
     const changes = [
       ...changed.slice(this.#seenOfDraft),
-      ...this.#departures.changed.slice(this.#seenOfDepartures),
+      ...this.#pendingReleases.changed.slice(this.#seenOfDepartures),
     ];
     this.#seenOfDraft = changed.length;
-    this.#seenOfDepartures = this.#departures.changed.length;
+    this.#seenOfDepartures = this.#pendingReleases.changed.length;
     for (const name of new Set(changes)) {
       const node = this.#draft.node(name);
       if (node !== undefined && isOpenTo(node.traits, this.#job)) this.#put(node);
     }
   }
 
-  #put(node: Vacancy): void {
+  #put(node: FreeCapacity): void {
     const { id } = node.record;
     const before = this.#byNode.get(id);
     if (before !== undefined) this.#byPrice.delete(before);
@@ -142,24 +142,24 @@ export class Offers {
    * The offer of one node, with the cheapest victims that make enough room. Null where even all possible victims do
    * not.
    */
-  #offerOf(node: Vacancy): Offer | null {
+  #offerOf(node: FreeCapacity): PreemptionCandidate | null {
     const { shape, priority } = this.#job.spec;
     const points = priorityPoints(priority);
     const { view, now, price: priceOf } = this.#plan;
     const since = standsSince(this.#job);
     const candidates: Victim[] = [];
     for (const holder of node.holders) {
-      if (holder.points >= points || this.#departures.isLeaving(holder.job)) continue;
-      const stake = view.stakes.get(holder.job);
+      if (holder.points >= points || this.#pendingReleases.isLeaving(holder.job)) continue;
+      const stake = view.preemptionCosts.get(holder.job);
       if (stake?.isPreemptible === true && stake.standsSince > since)
         candidates.push({ job: stake.job, price: priceOf(stake, now) });
     }
-    if (!this.#departures.makePlace(node, shape, candidates.map(idOf))) return null;
+    if (!this.#pendingReleases.makePlace(node, shape, candidates.map(idOf))) return null;
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);
     for (let count = 0; count <= candidates.length; count++) {
       const victims = candidates.slice(0, count);
-      if (!this.#departures.makePlace(node, shape, victims.map(idOf))) continue;
-      const needed = this.#departures.needed([node], shape, victims);
+      if (!this.#pendingReleases.makePlace(node, shape, victims.map(idOf))) continue;
+      const needed = this.#pendingReleases.needed([node], shape, victims);
       const price = needed.reduce((sum, victim) => sum + victim.price, 0);
       return { node: node.record.id, traits: node.traits, victims: needed, price };
     }
@@ -168,7 +168,7 @@ export class Offers {
 }
 
 /** The price of all victims, each counted once. */
-function priceOfAll(offers: readonly Offer[]): number {
+function priceOfAll(offers: readonly PreemptionCandidate[]): number {
   const prices = new Map(offers.flatMap(({ victims }) => victims.map(({ job, price }) => [job.id, price])));
   return prices.values().reduce((sum, price) => sum + price, 0);
 }
@@ -177,6 +177,6 @@ function idOf({ job }: Victim): JobId {
   return job.id;
 }
 
-function compareOffers(a: Offer, b: Offer): number {
+function compareOffers(a: PreemptionCandidate, b: PreemptionCandidate): number {
   return a.price - b.price || (a.node < b.node ? -1 : a.node > b.node ? 1 : 0);
 }

@@ -1,7 +1,7 @@
 import type { PlannedPart } from "../model/command.ts";
 import { thousandthsEach } from "../model/job/gpu-part.ts";
 import {
-  gpusAskedBy,
+  gpusRequestedBy,
   NO_USAGE,
   permits,
   quotaKey,
@@ -13,7 +13,7 @@ import {
 import type { PlanView } from "../state/supposition.ts";
 
 /** What the quotas of workspaces and people still allow while a plan is made. */
-export class Allowances {
+export class QuotaHeadroom {
   readonly #view: Pick<PlanView, "quotas" | "usageOf">;
   readonly #usage = new Map<string, Counted>();
 
@@ -22,7 +22,7 @@ export class Allowances {
   }
 
   /** @param gpus the number of GPUs that the job takes, or has a part of. Without it, what the job asks for. */
-  permits(job: Asker, gpus = gpusAskedBy(job.spec)): boolean {
+  permits(job: Asker, gpus = gpusRequestedBy(job.spec)): boolean {
     const asked = gpus * thousandthsEach(job.spec.shape);
     return quotasOf(this.#view.quotas, job).every((quota) =>
       permits(quota, this.#usageOf(quotaKey(quota)), asked),

@@ -49,7 +49,7 @@ function cluster(): TestCluster {
 function expectSameWithoutIndex(view: StateView, read: () => unknown): void {
   const indexed = read();
   const plain = vi.spyOn(view, "indexedQueue");
-  plain.mockReturnValue({ index: null, unindexed: [...view.queueLines()] });
+  plain.mockReturnValue({ index: null, unindexed: [...view.jobClasses()] });
   expect(indexed).toEqual(read());
   plain.mockRestore();
 }

@@ -1,5 +1,5 @@
 import { cycle, nextDue, type CycleOptions } from "../cycle.ts";
-import type { Command, MakeRoom } from "../model/command.ts";
+import type { Command, Preempt } from "../model/command.ts";
 import type { PartReport } from "../model/job/part-report.ts";
 import { DEFAULT_POOL, nodeId, type JobId } from "../model/ids.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
@@ -206,7 +206,7 @@ class Simulation {
       if (running === undefined || !this.#isAt(running)) continue;
       const { job } = running;
       const { startedAt, job: simulated } = this.#of(job);
-      const since = this.#state.stakes.get(job)?.since ?? Infinity;
+      const since = this.#state.preemptionCosts.get(job)?.since ?? Infinity;
       const newest = startedAt + savedOf(simulated, this.#now - startedAt);
       // The scheduler learns from the newest two how often the job saves.
       for (const at of [newest - simulated.checkpointEveryMs, newest])
@@ -215,7 +215,7 @@ class Simulation {
     }
   }
 
-  #evict({ job: id, attempt }: MakeRoom["victims"][number]): void {
+  #evict({ job: id, attempt }: Preempt["victims"][number]): void {
     const progress = this.#of(id);
     const job = this.#state.job(id);
     if (job?.state.kind === "running") {

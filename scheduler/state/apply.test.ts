@@ -9,7 +9,7 @@ import { checkInvariants } from "./invariants.ts";
 import { recordsOf, restoreRecord, restoreState } from "./records.ts";
 import { createState, type State } from "./state.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
-import { bringUp, commandOf, histories, type Step } from "./testing/history.fixture.ts";
+import { bringUp, commandOf, histories, type HistoryAction } from "./testing/history.fixture.ts";
 
 describe("any history", () => {
   it("gives equal states and equal results on every replica", () => {
@@ -48,7 +48,13 @@ describe("any history", () => {
   });
 
   it("offers no MIG device of a GPU that was split while a job held it, also after a snapshot", () => {
-    const step = (verb: Step["verb"], a: number, b: number): Step => ({ verb, a, b, c: 0, d: 0 });
+    const step = (verb: HistoryAction["verb"], a: number, b: number): HistoryAction => ({
+      verb,
+      a,
+      b,
+      c: 0,
+      d: 0,
+    });
     const placed = [step("submit", 0, 0), step("register", 7, 267), step("place", 0, 2), step("place", 0, 2)];
     const steps = [...placed, step("register", 387, 0)];
     expect(live(steps).log.at(-1)).toHaveProperty("facts.inventory.gpus.1.mig");
@@ -73,7 +79,7 @@ describe("apply", () => {
 });
 
 /** @param cut how many commands the snapshot holds */
-function expectSameFromSnapshot(steps: readonly Step[], cut: number): void {
+function expectSameFromSnapshot(steps: readonly HistoryAction[], cut: number): void {
   const { log, state } = live(steps);
   const before = replay(log.slice(0, cut));
   const records = JSON.parse(JSON.stringify([...recordsOf(before)])) as ReturnType<typeof recordsOf>;
@@ -90,7 +96,7 @@ function shorten(state: State): void {
       restoreRecord(state, { kind: "job", job: inShort(job) });
 }
 
-function live(steps: readonly Step[]): TestCluster {
+function live(steps: readonly HistoryAction[]): TestCluster {
   const cluster = new TestCluster();
   bringUp(cluster);
   for (const step of steps) cluster.apply(commandOf(cluster, step));

@@ -10,7 +10,7 @@ import { confirmDead, expireNode, noteSilence, registerNode } from "./apply/appl
 import { forgetNode, removeNode } from "./apply/apply-removal.ts";
 import { configureMesh, recoverMesh, setVote } from "./apply/apply-voting.ts";
 import { placeGang, startGang } from "./apply/apply-placement.ts";
-import { makeRoom } from "./apply/apply-room.ts";
+import { preempt } from "./apply/apply-room.ts";
 import { logIn, removePerson, setPerson } from "./apply/apply-people.ts";
 import { setPool } from "./apply/apply-pool.ts";
 import { setQuota } from "./apply/apply-quota.ts";
@@ -132,7 +132,7 @@ export function apply(state: State, command: Command, index: number): ApplyResul
     case "placeGang":
       return placeGang(state, command, index);
     case "makeRoom":
-      return makeRoom(state, command);
+      return preempt(state, command);
     case "startGang":
       return startGang(state, command);
     case "moveGang":

@@ -1,7 +1,7 @@
 import { gpuPartOf, wholeGpu, type GpuPart } from "../model/job/gpu-part.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { isOffered, type Gpu } from "../model/node/inventory.ts";
-import { priorityPoints, type JobSpec, type KeptPart, type NodeShape } from "../model/job/job.ts";
+import { priorityPoints, type JobSpec, type ReservedPart, type NodeShape } from "../model/job/job.ts";
 import { memoryForJobs, type NodeRecord } from "../model/node/node.ts";
 
 /** What one active attempt holds on one node, from its placement until the whole attempt is proven gone. */
@@ -40,7 +40,7 @@ export interface PlacedGang {
 export function allocationsBy(gang: PlacedGang): readonly (readonly [NodeId, Allocation])[] {
   const { job, spec, attempt } = gang;
   const points = priorityPoints(spec.priority);
-  const memoryMiB = memoryAskedBy(spec.shape);
+  const memoryMiB = memoryRequestedBy(spec.shape);
   const part = gpuPartOf(spec.shape);
   return gang.parts.map(({ node, gpus, slots }, index) => {
     const wholeNode = spec.shape.kind === "wholeNode";
@@ -117,7 +117,7 @@ export function offeredGpus(node: NodeRecord): readonly Gpu[] {
 }
 
 /** What a job of this shape takes of the node: its share, or all GPUs and slots that are offered. */
-export function demandOn(shape: NodeShape, node: NodeRecord): Omit<KeptPart, "node"> {
+export function demandOn(shape: NodeShape, node: NodeRecord): Omit<ReservedPart, "node"> {
   if (shape.kind === "wholeNode")
     return { gpus: offeredGpus(node).length, slots: node.facts?.inventory.slots ?? 0 };
   const { gpus, slots, memoryMiB } = shape;
@@ -128,7 +128,7 @@ export function demandOn(shape: NodeShape, node: NodeRecord): Omit<KeptPart, "no
 export function isEnoughFor(shape: NodeShape, gpus: number, slots: number, memoryMiB: number): boolean {
   const isEnough =
     shape.kind === "wholeNode" ? gpus >= shape.gpusAtLeast : gpus >= shape.gpus && slots >= shape.slots;
-  return isEnough && memoryMiB >= memoryAskedBy(shape);
+  return isEnough && memoryMiB >= memoryRequestedBy(shape);
 }
 
 /** Whether the node, once it is empty, is enough for a job that takes whole nodes. */
@@ -138,6 +138,6 @@ export function isLargeEnough(node: NodeRecord, shape: NodeShape): boolean {
 }
 
 /** Memory (MiB) that the job needs on each of its nodes. */
-export function memoryAskedBy({ memoryMiB = 0 }: NodeShape): number {
+export function memoryRequestedBy({ memoryMiB = 0 }: NodeShape): number {
   return memoryMiB;
 }

@@ -79,7 +79,7 @@ function followedMembers(state: State, id: JobId): readonly JobId[] {
     .filter((member) => !Iterator.from(state.dependentsOf(member)).next().done);
 }
 
-interface Step {
+interface DependencyEnd {
   readonly dependent: JobId;
   readonly target: JobId;
   readonly end: End;
@@ -87,7 +87,7 @@ interface Step {
 }
 
 /** True if this ended the dependent job. */
-function goOn(state: State, { dependent, target, end, at }: Step): boolean {
+function goOn(state: State, { dependent, target, end, at }: DependencyEnd): boolean {
   const array = state.array(dependent);
   const job = state.jobs.get(dependent);
   const queued = job?.state.kind === "queued" ? job.state : null;

@@ -66,9 +66,9 @@ export function lagBy(view: Books, holder: Holder, now: number): number {
 export function lagsAt(
   view: Books & Pick<StateView, "mesh" | "indexedQueue" | "durations">,
   now: number,
-  patience?: number,
+  ageingFactor?: number,
 ): (job: JobRecord) => number {
-  const [shareLagOf, needLagOf] = [shareLagsAt(view, now), needLags(view, patience)];
+  const [shareLagOf, needLagOf] = [shareLagsAt(view, now), needLags(view, ageingFactor)];
   return (job) => {
     const { state } = job;
     const hasVictims = state.kind === "queued" && state.room !== undefined && state.roomFreeAt === undefined;

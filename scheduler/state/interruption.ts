@@ -14,8 +14,8 @@ export const interruptionsMax = 20;
 /** An attempt that ran for this long, or saved a step, shows that the job can run. If it is interrupted, the count starts again at 1. */
 export const steadyRunMs = 10 * 60_000;
 
-const REST_FIRST_MS = 1_000;
-const REST_MAX_MS = 5 * 60_000;
+const BACKOFF_FIRST_MS = 1_000;
+const BACKOFF_MAX_MS = 5 * 60_000;
 
 /**
  * What follows an attempt that the nodes ended, not the job. The job is tried again and not charged, until too many
@@ -53,9 +53,9 @@ export function outageOf(past: PastAttempt | undefined): Extract<RetryCause, { k
  * Until when (Unix ms) the job must not be placed; null if it does not rest now. An end that is further away than the
  * longest rest comes from a clock that was set back or runs ahead. It is ignored.
  */
-export function restsUntil({ state }: JobRecord, now: number): number | null {
+export function backoffUntil({ state }: JobRecord, now: number): number | null {
   const notBefore = state.kind === "queued" ? state.notBefore : null;
-  return notBefore !== null && notBefore > now && notBefore <= now + REST_MAX_MS ? notBefore : null;
+  return notBefore !== null && notBefore > now && notBefore <= now + BACKOFF_MAX_MS ? notBefore : null;
 }
 
 /**
@@ -64,5 +64,5 @@ export function restsUntil({ state }: JobRecord, now: number): number | null {
  */
 export function endOfRest(cause: RetryCause, at: number): number | null {
   if (!("inARow" in cause) || cause.inARow === 1) return null;
-  return at + Math.min(REST_FIRST_MS * 2 ** (cause.inARow - 2), REST_MAX_MS);
+  return at + Math.min(BACKOFF_FIRST_MS * 2 ** (cause.inARow - 2), BACKOFF_MAX_MS);
 }

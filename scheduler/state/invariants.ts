@@ -5,7 +5,7 @@ import type { NodeId } from "../model/ids.ts";
 import { isOffered } from "../model/node/inventory.ts";
 import { memoryForJobs } from "../model/node/node.ts";
 import { NO_USAGE, type Usage } from "../model/quota.ts";
-import { contains, indexesOf, sizeOf } from "../model/index-set.ts";
+import { contains, indexesOf, countIndexes } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
 import {
   activeAttempt,
@@ -17,19 +17,19 @@ import {
 } from "../model/job/job.ts";
 import { rankCount } from "../model/job/ranks.ts";
 import { runsUntil } from "../model/job/time-limits.ts";
-import { judgeByPool } from "./apply/apply-pool.ts";
+import { withPoolReadiness } from "./apply/apply-pool.ts";
 import { brokenInCloud } from "./cloud/cloud-invariants.ts";
 import { openDependencies } from "./dependencies.ts";
-import { demandOn, memoryAskedBy, type Allocation } from "./capacity.ts";
-import type { QueueLine } from "./indexes/job-index.ts";
+import { demandOn, memoryRequestedBy, type Allocation } from "./capacity.ts";
+import type { JobClass } from "./indexes/job-index.ts";
 import { historyLengthMax, isGone } from "./finish.ts";
 import { interruptionsMax } from "./interruption.ts";
 import { kindOf, suits } from "./nodes/node-kind.ts";
 import { isNeverFenced } from "./nodes/node-loss.ts";
 import { refusalsMax } from "./outcome.ts";
-import { stakeOf } from "./stake.ts";
+import { preemptionCostOf } from "./stake.ts";
 import type { StateView } from "./state-view.ts";
-import { vacancyOf } from "./vacancy.ts";
+import { freeCapacityOf } from "./vacancy.ts";
 
 /**
  * Throws with the name of the broken invariant unless all invariants of the state hold. The simulation uses the names
@@ -97,7 +97,7 @@ function checkNodes(view: StateView): void {
       where,
     );
     ensure(view.admissions.has(id), "every node was admitted", where);
-    const { awaitsSetup } = judgeByPool(view.mesh?.pools, node);
+    const { awaitsSetup } = withPoolReadiness(view.mesh?.pools, node);
     ensure(node.awaitsSetup === awaitsSetup, "a node awaits its pool's set-up task until it was run", where);
   }
 }
@@ -226,11 +226,15 @@ function checkIndexes(view: StateView): void {
   const jobs = [...view.jobs.values()];
   const active = jobs.filter((job) => activeAttempt(job) !== null);
   const indexes: readonly (readonly [string, Iterable<JobRecord>, (job: JobRecord) => boolean])[] = [
-    ["resting", view.restingJobs(), ({ state }) => state.kind === "queued" && state.notBefore !== null],
+    ["resting", view.jobsInBackoff(), ({ state }) => state.kind === "queued" && state.notBefore !== null],
     ["active", view.activeJobs(), (job) => activeAttempt(job) !== null],
     ["prepared", view.preparedJobs(), isPrepared],
     ["ending", view.endingJobs(), ({ state }) => state.kind === "terminating"],
-    ["staked", [...view.stakes.values()].map(({ job }) => job), (job) => stakeOf(job) !== null],
+    [
+      "staked",
+      [...view.preemptionCosts.values()].map(({ job }) => job),
+      (job) => preemptionCostOf(job) !== null,
+    ],
     ["limited", view.limitedJobs(), (job) => runsUntil(job) !== null],
   ];
   for (const [name, index, belongs] of indexes) {
@@ -269,7 +273,7 @@ function checkIndexes(view: StateView): void {
         gpus,
         part: gpuPartOf(job.spec.shape),
         slots,
-        memoryMiB: memoryAskedBy(job.spec.shape),
+        memoryMiB: memoryRequestedBy(job.spec.shape),
         wholeNode,
         rendezvousPort: port,
       };
@@ -314,7 +318,7 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
 }
 
 function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
-  for (const line of view.queueLines()) checkLine(line);
+  for (const line of view.jobClasses()) checkLine(line);
   const queued = [...view.queuedJobs()];
   for (const { id, spec, state } of queued) {
     const isPromised = state.kind === "queued" && state.room !== undefined;
@@ -335,7 +339,7 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
   );
   const places = [...view.arrays()].map((array) => {
     const mayBegin = array.cancelled === null && array.waitsFor === undefined;
-    const waiting = mayBegin ? sizeOf(array.together) : 0;
+    const waiting = mayBegin ? countIndexes(array.together) : 0;
     return Math.min(waiting, view.placesLeft(array));
   });
   const expected = places.reduce((sum, count) => sum + count, 0);
@@ -347,7 +351,7 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
 }
 
 /** The first job of a line stands for all of them, so all must ask for the same. */
-function checkLine(line: QueueLine): void {
+function checkLine(line: JobClass): void {
   const requests = [...line.jobs()].map(({ spec }) => {
     const places = [spec, ...(spec.alternatives ?? [])].map(
       ({ pool, nodeCount, shape, gpu, spot, nodeLabels, sameLabel }) => {
@@ -360,7 +364,7 @@ function checkLine(line: QueueLine): void {
 }
 
 function checkVacancies(view: StateView): void {
-  const nodes = [...view.vacancies().nodes()];
+  const nodes = [...view.freeCapacities().nodes()];
   const records = nodes.map(({ record }) => record);
   ensure(
     same(records, [...view.nodes.values()]),
@@ -368,14 +372,14 @@ function checkVacancies(view: StateView): void {
     `${nodes.length} nodes`,
   );
   for (const { record, holders, group } of nodes) {
-    const now = vacancyOf(record, view.allocationsOf(record.id));
+    const now = freeCapacityOf(record, view.allocationsOf(record.id));
     ensure(
       group === now.group && holders.length === now.holders.length,
       "a node is listed with what it has to give",
       `node ${record.id}`,
     );
   }
-  const grouped = [...view.vacancies().groups()].flatMap((group) => [...group.nodes()]);
+  const grouped = [...view.freeCapacities().groups()].flatMap((group) => [...group.nodes()]);
   ensure(same(grouped, nodes), "every node is in one group", `${nodes.length} nodes`);
 }
 

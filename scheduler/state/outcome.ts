@@ -25,7 +25,7 @@ export type Verdict = { readonly kind: "good" } | { readonly kind: "bad"; readon
  * Judges commands that ended without an order of the leader. The job's own failure comes first, because a rank that
  * fails often ends other ranks too. The job is never charged for an end from outside.
  */
-export function judgeExits(
+export function classifyExits(
   job: JobRecord,
   at: number,
   node: NodeId,

@@ -13,7 +13,7 @@ export function isPreemptible({ state, preemptions }: JobRecord): boolean {
  * Whether `to` may preempt the job. For that it needs a higher priority, and an earlier place in the queue. Otherwise
  * the preempted job would be placed again before it, and be preempted again.
  */
-export function givesWay(job: JobRecord, to: JobRecord): boolean {
+export function isPreemptibleBy(job: JobRecord, to: JobRecord): boolean {
   return isPreemptible(job) && isLessUrgent(job, to);
 }
 

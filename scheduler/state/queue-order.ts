@@ -1,11 +1,11 @@
 import type { JobRecord } from "../model/job/job.ts";
 import {
-  lendingPatience,
+  LENDING_FACTOR,
   needOf,
   orderOf,
   ownerOf,
-  patienceOf,
-  sizeOf,
+  ageingLimitMs,
+  gpusNeeded,
   workOf,
   type Need,
 } from "../model/need.ts";
@@ -28,20 +28,20 @@ export function needIn(
 
 /** The same, but an hour where nothing is known. */
 export function guessedNeed(view: Pick<StateView, "mesh" | "durations">, job: JobRecord): Need {
-  return needIn(view, job) ?? { runMs: 3_600_000, gpus: sizeOf(job.spec), from: "history" };
+  return needIn(view, job) ?? { runMs: 3_600_000, gpus: gpusNeeded(job.spec), from: "history" };
 }
 
-type Lines = Pick<StateView, "mesh" | "indexedQueue" | "durations">;
+type QueueView = Pick<StateView, "mesh" | "indexedQueue" | "durations">;
 
 /**
  * How much later (ms) a job stands in the queue because smaller jobs of the same person, workspace and priority go
  * first: it stands just behind the newest of them, but never later than its patience allows. So no job of anybody else
  * waits longer for it.
  *
- * @param patience see `patienceDefault`
+ * @param ageingFactor see `patienceDefault`
  * @returns a function that is valid until the state changes
  */
-export function needLags(view: Lines, patience?: number): (job: JobRecord) => number {
+export function needLags(view: QueueView, ageingFactor?: number): (job: JobRecord) => number {
   const { index, unindexed } = view.indexedQueue();
   /** For each owner and amount of work, since when the newest job is queued. */
   const owners = new Map<string, Map<number, number>>();
@@ -72,13 +72,13 @@ export function needLags(view: Lines, patience?: number): (job: JobRecord) => nu
     const untried =
       job.gaveWay === undefined ? 0 : Math.max(unknown.get(owner) ?? 0, index?.newestUnknown(owner) ?? 0);
     const behind = standing.behind(workOf(need), untried);
-    return Math.max(0, Math.min(patientUntil(job, need, patience), behind) - job.queuedFrom);
+    return Math.max(0, Math.min(patientUntil(job, need, ageingFactor), behind) - job.queuedFrom);
   };
 }
 
 /** Until when (Unix ms) smaller jobs of its owner that come go before the job. */
-export function patientUntil({ queuedFrom, gaveWay }: JobRecord, need: Need, patience?: number): number {
-  return (gaveWay?.at ?? queuedFrom) + patienceOf(need, patience);
+export function patientUntil({ queuedFrom, gaveWay }: JobRecord, need: Need, ageingFactor?: number): number {
+  return (gaveWay?.at ?? queuedFrom) + ageingLimitMs(need, ageingFactor);
 }
 
 /**
@@ -87,14 +87,14 @@ export function patientUntil({ queuedFrom, gaveWay }: JobRecord, need: Need, pat
  */
 export function lendsUntil(view: Pick<StateView, "mesh" | "durations">, job: JobRecord): number | null {
   if (!letsSmallerGo(view, job) || job.spec.maxRunSeconds !== undefined) return null;
-  return patientUntil(job, guessedNeed(view, job), lendingPatience);
+  return patientUntil(job, guessedNeed(view, job), LENDING_FACTOR);
 }
 
 /** Jobs that stand behind the same newer one go by their need: each step stands this much (ms) behind the one before. */
 const stepMs = 1 / 1_024;
 
 /** An owner's unindexed lines that need at most `work`. */
-interface Step {
+interface WorkTier {
   readonly work: number;
   /** How many different amounts of work they have that no indexed line has. */
   readonly distinct: number;
@@ -107,7 +107,7 @@ class Standing {
   readonly isEmpty: boolean;
   readonly #owner: string;
   readonly #index: IndexedQueue["index"];
-  readonly #steps: readonly Step[];
+  readonly #steps: readonly WorkTier[];
 
   constructor(
     owner: string,

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { JobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
-import { stakeOf } from "./stake.ts";
+import { preemptionCostOf } from "./stake.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 
 const spec: Partial<JobSpec> = { checkpoint: { path: "steps", savedBy: "firstNode" } };
@@ -35,11 +35,11 @@ it("the next attempt begins with the newest step", () => {
 it("a job whose steps are copied loses the work since the newest copy, whatever it has saved since", () => {
   const { cluster, job } = start();
   attempt(cluster, job, "1");
-  const copiedAt = stakeOf(cluster.job(job))?.since;
+  const copiedAt = preemptionCostOf(cluster.job(job))?.since;
   cluster.skip(90_000);
   cluster.must(cluster.report(job, "dev1", { kind: "saved", at: cluster.now }));
   expect(copiedAt).toBeGreaterThan(0);
-  expect(stakeOf(cluster.job(job))?.since).toBe(copiedAt);
+  expect(preemptionCostOf(cluster.job(job))?.since).toBe(copiedAt);
 });
 
 it("a job whose steps are copied learns how long a save took from a report that comes after the copy", () => {

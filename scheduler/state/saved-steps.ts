@@ -1,6 +1,6 @@
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import type { CheckpointChange, SavedStep } from "../model/job/saved-step.ts";
+import type { CheckpointChange, CheckpointRecord } from "../model/job/saved-step.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -13,7 +13,10 @@ const LOAD_MS_MAX = 5 * 60_000;
  * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last one from which
  * the job has resumed well, and the last one that it has passed over.
  */
-export function withStep(job: Pick<JobRecord, "state" | "steps">, step: SavedStep): readonly SavedStep[] {
+export function withCheckpoint(
+  job: Pick<JobRecord, "state" | "steps">,
+  step: CheckpointRecord,
+): readonly CheckpointRecord[] {
   const from = "attempt" in job.state && isProgress(step) ? job.state.attempt.from : undefined;
   const others = (job.steps ?? []).filter(({ name }) => name !== step.name);
   const all = [...(from?.snapshot === undefined ? others : judged(others, from, "resumed")), step];
@@ -30,12 +33,12 @@ export function withStep(job: Pick<JobRecord, "state" | "steps">, step: SavedSte
  * The checkpoint with which the next attempt begins; undefined for none. If each has lost all holders of a part, the attempt
  * waits for those of the newest.
  */
-export function nextStep(
+export function nextCheckpoint(
   { nodes }: Pick<StateView, "nodes">,
   { steps = [] }: Pick<JobRecord, "steps">,
-): SavedStep | undefined {
+): CheckpointRecord | undefined {
   const isThere = (name: string): boolean => nodes.get(nodeId(name))?.state.kind === "ready";
-  const isWhole = ({ parts }: SavedStep): boolean => parts.every((part) => part.nodes.some(isThere));
+  const isWhole = ({ parts }: CheckpointRecord): boolean => parts.every((part) => part.nodes.some(isThere));
   return steps.findLast((step) => step.verdict !== "skipped" && isWhole(step)) ?? steps.at(-1);
 }
 
@@ -44,7 +47,7 @@ export function hasAdvanced({ state, steps = [] }: Pick<JobRecord, "state" | "st
   return "attempt" in state && steps.findLast(isProgress)?.attempt === state.attempt.number;
 }
 
-export function isProgress({ snapshot }: SavedStep): boolean {
+export function isProgress({ snapshot }: CheckpointRecord): boolean {
   return snapshot?.kind !== "minor";
 }
 
@@ -60,7 +63,7 @@ export function afterFailedResume(
   { from, parts }: Attempt,
   ranMs: number,
   outcome: Outcome,
-): { readonly steps: readonly SavedStep[]; readonly outcome: Outcome } | null {
+): { readonly steps: readonly CheckpointRecord[]; readonly outcome: Outcome } | null {
   if (from === undefined || hasAdvanced(job) || !("reason" in outcome)) return null;
   if (parts.some(({ progress }) => progress.kind === "lost")) return null;
   const saves = (job.steps ?? []).filter(isProgress);
@@ -83,7 +86,7 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   const { state, steps = [] } = job;
   if ("endedAt" in state) return null;
   if (change.kind === "replicated") {
-    const held = ({ parts, ...step }: SavedStep): SavedStep => ({
+    const held = ({ parts, ...step }: CheckpointRecord): CheckpointRecord => ({
       ...step,
       parts: parts.map((part) => (part.id === change.id ? { ...part, nodes: change.nodes } : part)),
     });
@@ -97,9 +100,9 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
 }
 
 function judged(
-  steps: readonly SavedStep[],
-  { name }: SavedStep,
-  verdict: NonNullable<SavedStep["verdict"]>,
-): readonly SavedStep[] {
+  steps: readonly CheckpointRecord[],
+  { name }: CheckpointRecord,
+  verdict: NonNullable<CheckpointRecord["verdict"]>,
+): readonly CheckpointRecord[] {
   return steps.map((step) => (step.name === name ? { ...step, verdict } : step));
 }

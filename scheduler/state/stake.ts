@@ -1,11 +1,11 @@
 import { thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { queuePlaceOf, type QueuePlace } from "../model/queue-place.ts";
+import { queuePositionOf, type QueuePosition } from "../model/queue-place.ts";
 import { stopGraceMs } from "../model/job/time-limits.ts";
 import { isPreemptible } from "./preemption.ts";
 
 /** What a starting or running job has to lose. Kept small, because the scheduler compares many of them at a time. */
-export interface Stake extends QueuePlace {
+export interface PreemptionCost extends QueuePosition {
   readonly job: JobRecord;
   /** Its number of GPUs. 1,000 CPU slots count as one GPU, so that jobs without GPUs are preempted first. */
   readonly held: number;
@@ -24,7 +24,7 @@ export interface Stake extends QueuePlace {
 const saveLatenessMaxMs = 5 * 60_000;
 
 /** Null for a job that holds nothing, or is about to end. */
-export function stakeOf(job: JobRecord): Stake | null {
+export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
   const { state } = job;
   if (state.kind !== "starting" && state.kind !== "running") return null;
   const each = thousandthsEach(job.spec.shape) / wholeGpu;
@@ -41,7 +41,7 @@ export function stakeOf(job: JobRecord): Stake | null {
   const savesOnNotice = job.spec.savesOnNotice === true;
   return {
     job,
-    ...queuePlaceOf(job),
+    ...queuePositionOf(job),
     held,
     since,
     savesNext,
@@ -57,7 +57,7 @@ export function stakeOf(job: JobRecord): Stake | null {
 const newBeginning = 300;
 
 /** The cost by which the scheduler chooses the jobs to preempt, in GPU-seconds. */
-export function costOfLeaving(stake: Stake, now: number): number {
+export function costOfLeaving(stake: PreemptionCost, now: number): number {
   return lostWork(stake, now) + newBeginning;
 }
 
@@ -67,7 +67,7 @@ export function costOfLeaving(stake: Stake, now: number): number {
  *
  * @param now Unix ms
  */
-export function lostWork({ job, held, since, savesOnNotice }: Stake, now: number): number {
+export function lostWork({ job, held, since, savesOnNotice }: PreemptionCost, now: number): number {
   const lostMs = since === null ? 0 : Math.max(0, now - since);
   return (held * Math.min(lostMs, savesOnNotice ? stopGraceMs(job.spec) : Infinity)) / 1_000;
 }

@@ -11,7 +11,7 @@ import type { DaySums } from "../model/job/day-sums.ts";
 import type { JobRecord, Submission } from "../model/job/job.ts";
 import type { QueueOrders } from "../model/need.ts";
 import type { NodeRecord } from "../model/node/node.ts";
-import type { Person } from "../model/person.ts";
+import type { UserRecord } from "../model/person.ts";
 import type { PoolsSettings } from "../model/pool.ts";
 import type { Quota, Usage } from "../model/quota.ts";
 import type { KeptSecret } from "../model/secret.ts";
@@ -23,12 +23,12 @@ import type { ResourceKey, ResourceView } from "./resources/resource-records.ts"
 import type { MemberCounts } from "./indexes/array-index.ts";
 import type { Allocation } from "./capacity.ts";
 import type { DurationIndex } from "./indexes/duration-index.ts";
-import type { QueueLine } from "./indexes/job-index.ts";
+import type { JobClass } from "./indexes/job-index.ts";
 import type { IndexedQueue } from "./indexes/order-index.ts";
 import type { NodeIndex } from "./indexes/node-index.ts";
-import type { AskedShapes } from "./indexes/shape-index.ts";
-import type { Stake } from "./stake.ts";
-import type { Vacancy } from "./vacancy.ts";
+import type { RequestedShapes } from "./indexes/shape-index.ts";
+import type { PreemptionCost } from "./stake.ts";
+import type { FreeCapacity } from "./vacancy.ts";
 import type { FileView } from "./files/file-records.ts";
 
 /** The mesh's identity, and the authority that signs its certificates. */
@@ -65,7 +65,7 @@ export interface Mesh {
   /** The number of the newest machine that the mesh asked a provider for; absent before the first one. */
   readonly newestMachine?: number;
   /** Sorted by name; absent before the first one. Certificates of people who are not here may do everything. */
-  readonly people?: readonly Person[];
+  readonly people?: readonly UserRecord[];
   /** Sorted by name; absent before the first one. */
   readonly apiTokens?: readonly ApiToken[];
 }
@@ -151,13 +151,13 @@ export interface StateView {
    */
   queuedJobs(): Iterable<JobRecord>;
   /** The same jobs, grouped by what they ask for. */
-  queueLines(): Iterable<QueueLine>;
+  jobClasses(): Iterable<JobClass>;
   /** The same lines, for code that runs in every cycle and cannot afford to visit each. */
   indexedQueue(): IndexedQueue;
   /** Jobs and arrays that were submitted to wait for this job or array. */
   dependentsOf(id: JobId): Iterable<JobId>;
   /** Queued jobs with a time before which they must not be placed. That time may have come. */
-  restingJobs(): Iterable<JobRecord>;
+  jobsInBackoff(): Iterable<JobRecord>;
   /** Jobs whose attempt holds resources: starting, running or terminating. In no particular order. */
   activeJobs(): Iterable<JobRecord>;
   /** Starting jobs whose parts are all prepared. */
@@ -174,7 +174,7 @@ export interface StateView {
   /** The priorities, in points, of the starting and running jobs in the pool, each once. */
   pointsIn(pool: PoolId): Iterable<number>;
   /** The stakes of all starting and running jobs. */
-  readonly stakes: ReadonlyMap<JobId, Stake>;
+  readonly preemptionCosts: ReadonlyMap<JobId, PreemptionCost>;
   /** Starting and running jobs with a time limit or a deadline, sorted by it, the earliest first. */
   limitedJobs(): Iterable<JobRecord>;
   /**
@@ -188,11 +188,11 @@ export interface StateView {
   /** Sorted by job. Empty for a node that gives nothing now, or that is unknown. */
   allocationsOf(node: NodeId): readonly Allocation[];
   /** What the node can give now; null if the node is unknown. */
-  vacancyOf(node: NodeId): Vacancy | null;
+  freeCapacityOf(node: NodeId): FreeCapacity | null;
   /** What each node can give now. The caller gets a copy and may change it. */
-  vacancies(): NodeIndex;
+  freeCapacities(): NodeIndex;
   /** What the jobs of each pool have asked for so far. */
-  readonly asked: { in(pool: PoolId): AskedShapes };
+  readonly asked: { in(pool: PoolId): RequestedShapes };
   nodeByNumber(number: number): NodeRecord | null;
   /** The job, array or sweep that this request created; null if there is none. */
   madeByRequest(requestId: string): JobId | null;

@@ -21,16 +21,16 @@ import { ArrayIndex, type MemberCounts } from "./indexes/array-index.ts";
 import { DeadlineIndex } from "./indexes/deadline-index.ts";
 import { DurationIndex } from "./indexes/duration-index.ts";
 import { ResourceRecords } from "./resources/resource-records.ts";
-import { JobIndex, type QueueLine } from "./indexes/job-index.ts";
+import { JobIndex, type JobClass } from "./indexes/job-index.ts";
 import { OrderIndex, type IndexedQueue } from "./indexes/order-index.ts";
-import type { Stake } from "./stake.ts";
+import type { PreemptionCost } from "./stake.ts";
 import { NodeIndex } from "./indexes/node-index.ts";
 import { NumberIndex } from "./indexes/number-index.ts";
 import { PoolIndex } from "./indexes/pool-index.ts";
 import { ShapeIndex } from "./indexes/shape-index.ts";
 import { TrialIndex } from "./indexes/trial-index.ts";
 import { UsageIndex } from "./indexes/usage-index.ts";
-import { afterGiving, vacancyOf, type Vacancy } from "./vacancy.ts";
+import { afterGiving, freeCapacityOf, type FreeCapacity } from "./vacancy.ts";
 import { answersMax, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
 import type { RecordKey, StateView } from "./state-view.ts";
 import { FileRecords } from "./files/file-records.ts";
@@ -111,8 +111,8 @@ export class State implements StateView {
   get jobs(): ReadonlyMap<JobId, JobRecord> {
     return this.#jobs;
   }
-  get stakes(): ReadonlyMap<JobId, Stake> {
-    return this.#jobIndex.stakes;
+  get preemptionCosts(): ReadonlyMap<JobId, PreemptionCost> {
+    return this.#jobIndex.preemptionCosts;
   }
   get newestQueuedFrom(): number {
     return this.#newestQueuedFrom;
@@ -166,9 +166,9 @@ export class State implements StateView {
     return this.#arrayIndex.placesLeft(array);
   }
   *queuedJobs(): Iterable<JobRecord> {
-    for (const line of this.queueLines()) yield* line.jobs();
+    for (const line of this.jobClasses()) yield* line.jobs();
   }
-  *queueLines(): Iterable<QueueLine> {
+  *jobClasses(): Iterable<JobClass> {
     yield* this.#jobIndex.lines();
     yield* this.#arrayIndex.lines();
   }
@@ -178,8 +178,8 @@ export class State implements StateView {
   dependentsOf(id: JobId): Iterable<JobId> {
     return this.#dependents.get(id) ?? [];
   }
-  restingJobs(): Iterable<JobRecord> {
-    return this.#jobIndex.resting();
+  jobsInBackoff(): Iterable<JobRecord> {
+    return this.#jobIndex.inBackoff();
   }
   activeJobs(): Iterable<JobRecord> {
     return this.#jobIndex.active();
@@ -211,10 +211,10 @@ export class State implements StateView {
   reservedNodes(): Iterable<NodeRecord> {
     return this.#reserved.values();
   }
-  vacancyOf(node: NodeId): Vacancy | null {
+  freeCapacityOf(node: NodeId): FreeCapacity | null {
     return this.#nodeIndex.get(node) ?? null;
   }
-  vacancies(): NodeIndex {
+  freeCapacities(): NodeIndex {
     return this.#nodeIndex.copy();
   }
   allocationsOf(node: NodeId): readonly Allocation[] {
@@ -280,7 +280,7 @@ export class State implements StateView {
     else this.#drained.set(node.id, node);
     if (node.reservation === undefined) this.#reserved.delete(node.id);
     else this.#reserved.set(node.id, node);
-    this.#nodeIndex.put(vacancyOf(node, this.allocationsOf(node.id)));
+    this.#nodeIndex.put(freeCapacityOf(node, this.allocationsOf(node.id)));
     this.#onChange(`node/${node.id}`);
   }
 
@@ -392,8 +392,8 @@ export class State implements StateView {
   /** The node may still be unknown: while records are restored, a job may come before its nodes. */
   #hold(node: NodeId, allocation: Allocation): void {
     this.#allocations.set(node, withAllocation(this.allocationsOf(node), allocation));
-    const vacancy = this.#nodeIndex.get(node);
-    if (vacancy !== undefined) this.#nodeIndex.put(afterGiving(vacancy, allocation));
+    const freeCapacity = this.#nodeIndex.get(node);
+    if (freeCapacity !== undefined) this.#nodeIndex.put(afterGiving(freeCapacity, allocation));
   }
 
   #release(node: NodeId, job: JobId): void {
@@ -401,7 +401,7 @@ export class State implements StateView {
     if (left.length === 0) this.#allocations.delete(node);
     else this.#allocations.set(node, left);
     const record = this.#nodes.get(node);
-    if (record !== undefined) this.#nodeIndex.put(vacancyOf(record, left));
+    if (record !== undefined) this.#nodeIndex.put(freeCapacityOf(record, left));
   }
 }
 

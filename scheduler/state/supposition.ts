@@ -4,18 +4,18 @@ import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import { holderKey, holdersOf } from "../model/account.ts";
 import { accountsAfter } from "./fair-share.ts";
 import type { NodeRecord } from "../model/node/node.ts";
-import { lineOf, requestOf, type QueueLine } from "./indexes/job-index.ts";
+import { lineOf, requestOf, type JobClass } from "./indexes/job-index.ts";
 import type { StateView } from "./state-view.ts";
 import { usageWith } from "./indexes/usage-index.ts";
-import { vacancyOf } from "./vacancy.ts";
+import { freeCapacityOf } from "./vacancy.ts";
 
 /** All parts of the state that a decision of the scheduler depends on. */
 export interface PlanView extends Pick<
   StateView,
   | "mesh"
-  | "queueLines"
+  | "jobClasses"
   | "indexedQueue"
-  | "vacancies"
+  | "freeCapacities"
   | "asked"
   | "drainedNodes"
   | "reservedNodes"
@@ -27,7 +27,7 @@ export interface PlanView extends Pick<
   | "risingJobs"
   | "yieldingJobs"
   | "pointsIn"
-  | "stakes"
+  | "preemptionCosts"
   | "array"
   | "arrays"
   | "files"
@@ -44,7 +44,7 @@ export interface PlanView extends Pick<
 }
 
 /** One change to the state that is only supposed. */
-export type Supposition =
+export type WhatIf =
   /** These jobs are queued. They replace those with the same numbers, if there are any. */
   | { readonly kind: "queued"; readonly jobs: readonly JobRecord[] }
   /** This active job has ended at that time (Unix ms), and nothing of it is left. */
@@ -56,18 +56,18 @@ export type Supposition =
  * The state with the supposed change. Valid until the state itself changes. The cost depends only on what the
  * supposition touches.
  */
-export function suppose(view: PlanView, supposition: Supposition): PlanView {
-  switch (supposition.kind) {
+export function overlay(view: PlanView, whatIf: WhatIf): PlanView {
+  switch (whatIf.kind) {
     case "queued":
       return {
         ...delegate(view),
-        queueLines: () => linesWith(view, supposition.jobs),
-        indexedQueue: () => ({ index: null, unindexed: [...linesWith(view, supposition.jobs)] }),
+        jobClasses: () => linesWith(view, whatIf.jobs),
+        indexedQueue: () => ({ index: null, unindexed: [...linesWith(view, whatIf.jobs)] }),
       };
     case "ended":
-      return withoutJob(view, supposition.job, supposition.at);
+      return withoutJob(view, whatIf.job, whatIf.at);
     case "resumed":
-      return withResumed(view, supposition.node);
+      return withResumed(view, whatIf.node);
   }
 }
 
@@ -75,13 +75,13 @@ export function suppose(view: PlanView, supposition: Supposition): PlanView {
 function delegate(view: PlanView): PlanView {
   return {
     mesh: view.mesh,
-    stakes: view.stakes,
+    preemptionCosts: view.preemptionCosts,
     cloud: view.cloud,
     jobs: view.jobs,
     nodes: view.nodes,
-    queueLines: () => view.queueLines(),
+    jobClasses: () => view.jobClasses(),
     indexedQueue: () => view.indexedQueue(),
-    vacancies: () => view.vacancies(),
+    freeCapacities: () => view.freeCapacities(),
     asked: view.asked,
     drainedNodes: () => view.drainedNodes(),
     reservedNodes: () => view.reservedNodes(),
@@ -105,10 +105,10 @@ function delegate(view: PlanView): PlanView {
   };
 }
 
-function* linesWith(view: PlanView, jobs: readonly JobRecord[]): Generator<QueueLine> {
+function* linesWith(view: PlanView, jobs: readonly JobRecord[]): Generator<JobClass> {
   const ids = new Set(jobs.map(({ id }) => id));
   const isOther = ({ id }: JobRecord): boolean => !ids.has(id);
-  for (const line of view.queueLines()) {
+  for (const line of view.jobClasses()) {
     const { priority, request, newestFrom } = line;
     const others = (): Iterable<JobRecord> => Iterator.from(line.jobs()).filter(isOther);
     yield { priority, request, ...(newestFrom === undefined ? {} : { newestFrom }), jobs: others };
@@ -117,7 +117,7 @@ function* linesWith(view: PlanView, jobs: readonly JobRecord[]): Generator<Queue
 }
 
 /** The next member of the same array, which may start once this one has ended. */
-function* nextMember(view: PlanView, { spec }: JobRecord): Generator<QueueLine> {
+function* nextMember(view: PlanView, { spec }: JobRecord): Generator<JobClass> {
   const array = spec.member === undefined ? undefined : view.array(spec.member.array);
   if (array === undefined || array.atOnce === null || array.cancelled !== null) return;
   const [next] = membersTogether(array).drop(Math.max(0, view.placesLeft(array)));
@@ -131,7 +131,7 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
   const without = (jobs: Iterable<JobRecord>): Iterable<JobRecord> => Iterator.from(jobs).filter(isOther);
   return {
     ...delegate(view),
-    queueLines: () => [...view.queueLines(), ...nextMember(view, gone)],
+    jobClasses: () => [...view.jobClasses(), ...nextMember(view, gone)],
     indexedQueue: () => {
       const { index, unindexed } = view.indexedQueue();
       return { index, unindexed: [...unindexed, ...nextMember(view, gone)] };
@@ -147,12 +147,12 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
     endingJobs: () => without(view.endingJobs()),
     risingJobs: () => without(view.risingJobs()),
     yieldingJobs: () => without(view.yieldingJobs()),
-    vacancies: () => {
-      const index = view.vacancies();
+    freeCapacities: () => {
+      const index = view.freeCapacities();
       for (const { node: name } of activeAttempt(gone)?.parts ?? []) {
         const node = index.get(name);
         const left = node?.holders.filter(({ job }) => job !== gone.id);
-        if (node !== undefined && left !== undefined) index.put(vacancyOf(node.record, left));
+        if (node !== undefined && left !== undefined) index.put(freeCapacityOf(node.record, left));
       }
       return index;
     },
@@ -165,9 +165,9 @@ function withResumed(view: PlanView, node: NodeRecord): PlanView {
     ...delegate(view),
     nodes: { get: (id) => (id === node.id ? resumed : view.nodes.get(id)) },
     drainedNodes: () => Iterator.from(view.drainedNodes()).filter(({ id }) => id !== node.id),
-    vacancies: () => {
-      const index = view.vacancies();
-      index.put(vacancyOf(resumed, view.allocationsOf(node.id)));
+    freeCapacities: () => {
+      const index = view.freeCapacities();
+      index.put(freeCapacityOf(resumed, view.allocationsOf(node.id)));
       return index;
     },
   };

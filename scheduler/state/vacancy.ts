@@ -9,7 +9,7 @@ import { kindOf, type NodeKind } from "./nodes/node-kind.ts";
 export const rendezvousPortsMax = 600;
 
 /** What a node can give: its record, without what attempts hold. An immutable value. */
-export interface Vacancy {
+export interface FreeCapacity {
   readonly record: NodeRecord;
   /** Sorted by job. */
   readonly holders: readonly Allocation[];
@@ -45,24 +45,24 @@ export interface Traits {
   readonly canBeHead: boolean;
 }
 
-export function vacancyOf(record: NodeRecord, holders: readonly Allocation[]): Vacancy {
+export function freeCapacityOf(record: NodeRecord, holders: readonly Allocation[]): FreeCapacity {
   const { gpus, parts, slots, memoryMiB } = freeCapacity(record, holders);
   const isIntact = record.facts?.inventory.gpus.every(isOffered) ?? true;
   return describe({ record, holders, freeGpus: gpus, freeParts: parts, isIntact }, slots, memoryMiB);
 }
 
 /**
- * What the node can still give after one more allocation. The same as `vacancyOf`, but computed from what was free
+ * What the node can still give after one more allocation. The same as `freeCapacityOf`, but computed from what was free
  * before.
  */
-export function afterGiving(node: Vacancy, allocation: Allocation): Vacancy {
+export function afterGiving(node: FreeCapacity, allocation: Allocation): FreeCapacity {
   const { record, isIntact, freeGpus, freeParts, traits } = node;
   const holders = withAllocation(node.holders, allocation);
-  if (allocation.part !== null) return vacancyOf(record, holders);
+  if (allocation.part !== null) return freeCapacityOf(record, holders);
   if (allocation.wholeNode) return describe({ record, holders, freeGpus: [], freeParts: [], isIntact }, 0, 0);
   const left = freeGpus.filter(({ uuid }) => !allocation.gpus.includes(uuid));
   // An attempt that is restored from a snapshot may hold a GPU that was split into MIG devices since.
-  if (left.length + allocation.gpus.length > freeGpus.length) return vacancyOf(record, holders);
+  if (left.length + allocation.gpus.length > freeGpus.length) return freeCapacityOf(record, holders);
   const freeSlots = Math.max(0, traits.freeSlots - allocation.slots);
   const freeMemoryMiB = Math.max(0, traits.freeMemoryMiB - allocation.memoryMiB);
   return describe({ record, holders, freeGpus: left, freeParts, isIntact }, freeSlots, freeMemoryMiB);
@@ -82,29 +82,31 @@ export function freeFor(
  * The uuids of all GPUs or MIG devices that have this part free; whole GPUs if `part` is null. GPUs that are already
  * shared come first, the smallest rest before others, so that other GPUs stay whole.
  */
-export function gpusFor({ freeGpus, freeParts }: Vacancy, part: GpuPart | null): readonly string[] {
+export function gpusFor({ freeGpus, freeParts }: FreeCapacity, part: GpuPart | null): readonly string[] {
   const whole = part?.kind === "mig" ? [] : freeGpus.map(({ uuid }) => uuid);
   if (part === null) return whole;
-  const begun = freeParts.filter((free) => covers(free.part, part)).toSorted((a, b) => sizeOf(a) - sizeOf(b));
+  const begun = freeParts
+    .filter((free) => covers(free.part, part))
+    .toSorted((a, b) => freeThousandths(a) - freeThousandths(b));
   return [...begun.map(({ uuid }) => uuid), ...whole];
 }
 
-function sizeOf({ part }: FreePart): number {
+function freeThousandths({ part }: FreePart): number {
   return part.kind === "fraction" ? part.thousandths : 0;
 }
 
 /** How many GPUs become free when this holder leaves. */
-export function gpusLeftBy({ record, isIntact }: Vacancy, { gpus }: Allocation): number {
+export function gpusLeftBy({ record, isIntact }: FreeCapacity, { gpus }: Allocation): number {
   if (isIntact) return gpus.length;
   const known = record.facts?.inventory.gpus ?? [];
   return gpus.filter((uuid) => known.some((gpu) => gpu.uuid === uuid && isOffered(gpu))).length;
 }
 
 function describe(
-  node: Omit<Vacancy, "traits" | "group">,
+  node: Omit<FreeCapacity, "traits" | "group">,
   freeSlots: number,
   freeMemoryMiB: number,
-): Vacancy {
+): FreeCapacity {
   const { record, holders, freeGpus, freeParts } = node;
   const { facts, drain, reservation } = record;
   const heads = holders.reduce((sum, { rendezvousPort }) => sum + (rendezvousPort === null ? 0 : 1), 0);
@@ -131,7 +133,7 @@ const NO_PARTS: readonly GpuPart[] = [];
 function kindsOf(free: readonly FreePart[]): readonly GpuPart[] {
   const fractions = free
     .filter(({ part }) => part.kind === "fraction")
-    .toSorted((a, b) => sizeOf(b) - sizeOf(a));
+    .toSorted((a, b) => freeThousandths(b) - freeThousandths(a));
   const profiles = new Map(free.flatMap(({ part }) => (part.kind === "mig" ? [[part.profile, part]] : [])));
   const devices = [...profiles].toSorted(([a], [b]) => (a < b ? -1 : 1));
   return [...fractions.map(({ part }) => part), ...devices.map(([, part]) => part)];

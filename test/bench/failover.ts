@@ -44,7 +44,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     await load.stop();
     raw.close();
     const { acknowledged, lost, doubled } = await load.count();
-    const { table, result } = figuresOf(rawFile);
+    const { table, result } = metricsOf(rawFile);
     const counts = { acknowledged, lost: lost.length, doubled: doubled.length };
     const broken = [
       ...lost.map((request) => `lost ${request}`),
@@ -109,7 +109,7 @@ class Round {
   }
 }
 
-function figuresOf(rawFile: string): Pick<BenchResult, "table" | "result"> {
+function metricsOf(rawFile: string): Pick<BenchResult, "table" | "result"> {
   const times = durationsMs(readRawLog(rawFile), { from: "kill", to: "ack", by: "round" });
   const rounded = (p: number): number => Math.round(percentile(times, p) * 10) / 10;
   const title = `${times.length} kills of the leader of ${daemons} daemons, ${perSecond} submits/s; ms`;

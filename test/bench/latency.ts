@@ -37,7 +37,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   } finally {
     await mesh.stop();
   }
-  return figuresOf(rawFile);
+  return metricsOf(rawFile);
 }
 
 async function measureOne(mesh: TestMesh, number: number, raw: RawLog): Promise<void> {
@@ -56,7 +56,7 @@ async function measureOne(mesh: TestMesh, number: number, raw: RawLog): Promise<
   raw.add("start", { job: id }, Math.round(Number(readFileSync(told, "utf8")) - wallAheadNs));
 }
 
-function figuresOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const missing = unanswered(events, { from: "submit", to: "start", by: "job" });
   if (missing.length > 0)

@@ -48,10 +48,10 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     await jobs.stop();
     raw.close();
   }
-  return figuresOf(rawFile);
+  return metricsOf(rawFile);
 }
 
-function figuresOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const kinds = Map.groupBy(events, ({ mpi, name }) => `${String(mpi).padEnd(9)}${String(name).padEnd(60)}`);
   const figures = [...kinds].map(([kind, own]) => {

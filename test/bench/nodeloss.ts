@@ -32,7 +32,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     await losses.stop();
     raw.close();
   }
-  return figuresOf(rawFile);
+  return metricsOf(rawFile);
 }
 
 /** The boot clock and the monotonic clock differ by the time that the machine slept, which is 0 during a benchmark. */
@@ -40,7 +40,7 @@ function inNs(seconds: number): number {
   return Math.round(seconds * 1e9);
 }
 
-function figuresOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const cuts = events.filter(({ event }) => event === "kill");
   const seconds = (times: readonly number[], p: number): number =>

@@ -9,7 +9,7 @@ import { leaderCalls } from "../../daemon/api/leader-calls.ts";
 import { createApiToken } from "../../daemon/api/people/api-token-calls.ts";
 import { answerCall } from "../../daemon/http/connect/answer-call.ts";
 import { HttpPort } from "../../daemon/http/http-port.ts";
-import { decide, foresee } from "../../daemon/leader/scheduling.ts";
+import { decide, planScaling } from "../../daemon/leader/scheduling.ts";
 import { freeAddress } from "../../daemon/setup/free-address.ts";
 import type { MemoryStore } from "../../daemon/store/memory-store.ts";
 import { launchChromium } from "../browser/chromium.ts";
@@ -83,7 +83,7 @@ async function serve(
     asLink: false,
   };
   const { token = "" } = await createApiToken(context, request, "admin");
-  const calls = leaderCalls(decide, foresee, { all: () => [] });
+  const calls = leaderCalls(decide, planScaling, { all: () => [] });
   const trail = new AuditTrail(join(folder, "audit"), console.error);
   const port = await HttpPort.open({
     host: "127.0.0.1",

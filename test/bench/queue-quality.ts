@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { patienceDefault } from "../../scheduler/model/need.ts";
+import { DEFAULT_AGEING_FACTOR } from "../../scheduler/model/need.ts";
 import type { DurationRule, QueuePolicy } from "../../scheduler/simulate/queue/choices.ts";
 import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
 import { readTrace } from "../../scheduler/simulate/traces/formats.ts";
@@ -14,7 +14,12 @@ const HOUR = 3_600_000;
 export const cluster = Array.from({ length: 8 }, () => 8);
 const seeds = Array.from({ length: 10 }, (_, nth) => 42 + nth);
 /** Multiples of its need for which a job lets smaller ones go first. */
-const patiences = [patienceDefault / 16, patienceDefault / 4, patienceDefault, 4 * patienceDefault];
+const ageingFactors = [
+  DEFAULT_AGEING_FACTOR / 16,
+  DEFAULT_AGEING_FACTOR / 4,
+  DEFAULT_AGEING_FACTOR,
+  4 * DEFAULT_AGEING_FACTOR,
+];
 
 const runs: readonly (readonly [policy: QueuePolicy, durations: DurationRule])[] = [
   ["srsf", "known"],
@@ -44,11 +49,11 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
       for (const [policy, durations] of runs)
         raw.add("stop", { trace, policy, durations, ...simulateQueue(moved, cluster, policy, durations) });
     }
-    for (const patience of isQuick ? [] : patiences)
+    for (const ageingFactor of isQuick ? [] : ageingFactors)
       raw.add("stop", {
         trace,
-        patience,
-        ...simulateQueue(jobs, cluster, "gpumesh", "limits", { patience }),
+        ageingFactor,
+        ...simulateQueue(jobs, cluster, "gpumesh", "limits", { ageingFactor }),
       });
   }
   raw.close();
@@ -91,12 +96,12 @@ function compare(events: readonly RawEvent[]): BenchResult {
     };
     const unknownToTiresias = ratio("avgJctS", "unknown", "tiresias");
     const curve = own
-      .filter((event) => event["patience"] !== undefined)
-      .map(({ patience, avgJctS, p99JctS }) => ({ patience, avgJctS, p99JctS }));
+      .filter((event) => event["ageingFactor"] !== undefined)
+      .map(({ ageingFactor, avgJctS, p99JctS }) => ({ ageingFactor, avgJctS, p99JctS }));
     const cells = [...Object.values(meanToSrsf), ...Object.values(makespanToTiresias), unknownToTiresias];
     lines.push(`${trace.padEnd(17)}${cells.map((cell) => cell.toFixed(3).padEnd(10)).join("")}`);
-    for (const { patience, avgJctS, p99JctS } of curve)
-      lines.push(`  patience ${patience}: mean ${avgJctS} s, 99th percentile ${p99JctS} s`);
+    for (const { ageingFactor, avgJctS, p99JctS } of curve)
+      lines.push(`  ageing factor ${ageingFactor}: mean ${avgJctS} s, 99th percentile ${p99JctS} s`);
     result[trace] = { meanToSrsf, makespanToTiresias, unknownToTiresias, ...(curve.length > 0 && { curve }) };
   }
   return { table: lines.join("\n"), result };

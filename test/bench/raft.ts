@@ -8,7 +8,7 @@ import { etcdMissing, startEtcd } from "./raft/etcd-group.ts";
 import { startGpumesh } from "./raft/gpumesh-group.ts";
 import { leaderOf, type Group } from "./raft/group.ts";
 import type { LoadOrder, LoadReport } from "./raft/load.ts";
-import { figuresOf } from "./raft/figures.ts";
+import { metricsOf } from "./raft/figures.ts";
 import { nextMessage, startTied, type TiedProcess } from "./raft/tied-process.ts";
 import { RawLog } from "./raw-log.ts";
 
@@ -72,7 +72,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     await Promise.all([client?.stop(), ...groups.map((group) => group.stop())]);
     rmSync(folder, { recursive: true });
   }
-  return figuresOf(rawFile);
+  return metricsOf(rawFile);
 }
 
 async function measureAll(options: {

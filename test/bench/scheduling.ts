@@ -54,7 +54,7 @@ export function run({ rawFile }: BenchArguments): Promise<BenchResult> {
   preempt(raw);
   explain(raw);
   raw.close();
-  return Promise.resolve(figuresOf(rawFile));
+  return Promise.resolve(metricsOf(rawFile));
 }
 
 /** Events without any effect: each adds one more job that must wait. */
@@ -177,7 +177,7 @@ class Cluster {
   }
 }
 
-function figuresOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const { ms: ms10k, placed: placed10k } = roundOf(events, "10k");
   const { ms: ms50k, placed: placed50k } = roundOf(events, "50k");

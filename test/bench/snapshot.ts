@@ -55,7 +55,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     if (values.keep) console.error(`The members' logs are in ${folder}.`);
     else rmSync(folder, { recursive: true });
   }
-  return figuresOf(rawFile);
+  return metricsOf(rawFile);
 }
 
 async function measure(pair: Pair, jobs: number, raw: RawLog): Promise<void> {
@@ -161,7 +161,7 @@ class Pair {
 
 const figures = ["maxMs", "p99Ms", "busyMaxMs"] as const;
 
-function figuresOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const of = (phase: string): readonly RawEvent[] => events.filter((event) => event["phase"] === phase);
   const worst = (phase: string, figure: (typeof figures)[number]): number =>

@@ -109,7 +109,7 @@ function measurePolicies(raw: RawLog, trace: string, markets: readonly (() => Ma
       }
 }
 
-interface Figures {
+interface Metrics {
   readonly goodputRatio: number;
   readonly misses: number;
   readonly costRatio: number;
@@ -120,7 +120,7 @@ function compare(events: readonly RawEvent[]): BenchResult {
     `${"".padEnd(40)}goodput / best fixed            cost / greedy's, by deadline`,
     `${"trace".padEnd(40)}advised informed        misses  ${deadlines.map((deadline) => cell(`x${deadline}`)).join("")}`,
   ];
-  const traces: Record<string, Figures> = {};
+  const traces: Record<string, Metrics> = {};
   for (const [trace, own] of Map.groupBy(events, (event) => String(event["trace"]))) {
     const best = mostKept(own, "fixed");
     const [advised = 0, informed = 0] = (["advised", "informed"] as const).map(
@@ -148,7 +148,7 @@ function compare(events: readonly RawEvent[]): BenchResult {
     );
   }
   const all = Object.values(traces);
-  const worst: Figures = {
+  const worst: Metrics = {
     goodputRatio: Math.min(...all.map(({ goodputRatio }) => goodputRatio)),
     misses: Math.max(...all.map(({ misses }) => misses)),
     costRatio: Math.max(...all.map(({ costRatio }) => costRatio)),

@@ -71,7 +71,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   } finally {
     raw.close();
   }
-  return figuresOf(rawFile);
+  return metricsOf(rawFile);
 }
 
 async function measure(
@@ -127,7 +127,7 @@ async function clientsOf(mesh: TestMesh, count: number): Promise<readonly Mesh[]
   return Promise.all(Array.from({ length: count }, () => connectMesh({ context: own })));
 }
 
-function figuresOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const result: Record<string, number> = {};
   const lines = [`jobs acknowledged by ${daemons} daemons, each durable on a majority`];

@@ -8,7 +8,7 @@ import { TestMesh } from "./test-mesh.ts";
 const script = join(import.meta.dirname, "steps.py");
 
 /** A job of two nodes saves steps, and one of its nodes is killed so many times. */
-export function itGoesOnFromSavedSteps(kills: number): void {
+export function itResumesFromCheckpoints(kills: number): void {
   let mesh: TestMesh;
   beforeAll(async () => {
     mesh = await TestMesh.start({ daemons: 3, slots: 1 });

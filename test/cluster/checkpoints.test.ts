@@ -1,4 +1,4 @@
 import { describe } from "vitest";
-import { itGoesOnFromSavedSteps } from "./checkpoints-suite.ts";
+import { itResumesFromCheckpoints } from "./checkpoints-suite.ts";
 
-describe("a job of two nodes that saves steps", () => itGoesOnFromSavedSteps(2));
+describe("a job of two nodes that saves steps", () => itResumesFromCheckpoints(2));

@@ -8,11 +8,11 @@ import { promisify } from "node:util";
 import { status, type ServiceError } from "@grpc/grpc-js";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readContext } from "../../cli/client/context.ts";
-import { openLine } from "../../cli/client/line.ts";
+import { openDaemonChannel } from "../../cli/client/line.ts";
 import { needOf, whyNotEnough } from "../../daemon/api/people/needed-role.ts";
 import type { Access } from "../../daemon/mesh/people.ts";
 import wire from "../../proto/gen/wire.json" with { type: "json" };
-import { personRoles } from "../../scheduler/model/person.ts";
+import { USER_ROLES } from "../../scheduler/model/person.ts";
 import { cliProgram } from "../programs.ts";
 import { makeInstalledLike } from "./installed-like.ts";
 import { TestMesh } from "./test-mesh.ts";
@@ -32,7 +32,7 @@ afterAll(() => mesh?.stop());
 
 /** Each role for the whole mesh, and two of them for one workspace. */
 const accesses: readonly Access[] = [
-  ...personRoles.map((role) => ({ role })),
+  ...USER_ROLES.map((role) => ({ role })),
   { role: "contributor", workspace: "vision" },
   { role: "owner", workspace: "vision" },
 ];
@@ -108,11 +108,11 @@ function callsOf(access: Access): readonly string[] {
 }
 
 /** Logs somebody in who may do this. */
-async function lineOf(name: string, access: Access): Promise<ReturnType<typeof openLine>> {
+async function lineOf(name: string, access: Access): Promise<ReturnType<typeof openDaemonChannel>> {
   const { token } = await mesh.client.setPerson(name, { ...access, login: true });
   const folder = join(mesh.dir, name);
   await promisify(execFile)(process.execPath, [cliProgram, "login", token, "--context-dir", folder]);
-  return openLine(mesh.daemons[0]?.address ?? "", await readContext(folder));
+  return openDaemonChannel(mesh.daemons[0]?.address ?? "", await readContext(folder));
 }
 
 type Asker = (name: string, request?: object) => Promise<{ readonly code: number; readonly body: unknown }>;

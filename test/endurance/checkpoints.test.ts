@@ -1,4 +1,4 @@
 import { describe } from "vitest";
-import { itGoesOnFromSavedSteps } from "../cluster/checkpoints-suite.ts";
+import { itResumesFromCheckpoints } from "../cluster/checkpoints-suite.ts";
 
-describe("a job of two nodes that saves steps", () => itGoesOnFromSavedSteps(20));
+describe("a job of two nodes that saves steps", () => itResumesFromCheckpoints(20));

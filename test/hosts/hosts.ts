@@ -130,7 +130,7 @@ export class Hosts {
   }
 
   /** Opens a port on this machine's loopback that leads to a port of that host. Resolves with `host:port`. */
-  async door(number: number, port: number, folder: string): Promise<string> {
+  async endpoint(number: number, port: number, folder: string): Promise<string> {
     const path = join(folder, `door-${number}`);
     const words = [process.execPath, relayProgram, path, this.address(number), String(port)];
     const [program = "", ...args] = [...inNamespace(this.#host(number)), ...words];
@@ -141,22 +141,22 @@ export class Hosts {
       startMsMax,
       () => `the relay to host ${number} listens`,
     );
-    const door = createServer((near) => {
+    const endpoint = createServer((near) => {
       const far = connect(path);
       near.on("error", () => far.destroy()).on("close", () => far.destroy());
       far.on("error", () => near.destroy()).on("close", () => near.destroy());
       near.pipe(far).pipe(near);
     });
-    this.#doors.push(door);
-    await new Promise<void>((done) => door.listen(0, "127.0.0.1", done));
-    const address = door.address();
+    this.#doors.push(endpoint);
+    await new Promise<void>((done) => endpoint.listen(0, "127.0.0.1", done));
+    const address = endpoint.address();
     if (typeof address !== "object" || address === null) throw new Error("a door has no port");
     return `127.0.0.1:${address.port}`;
   }
 
   /** Removes everything. All processes on the hosts except the relays must have ended before. */
   remove(): void {
-    for (const door of this.#doors) door.close();
+    for (const endpoint of this.#doors) endpoint.close();
     for (const relay of this.#relays) relay.kill("SIGKILL");
     // Removing a namespace removes its end of each link, and with it the other end.
     for (const name of this.#names) tryToRun("ip", "netns", "delete", name);

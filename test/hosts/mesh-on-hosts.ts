@@ -35,7 +35,7 @@ export async function startOnHosts(
       ...(beforeStart && { beforeStart }),
       host: (number) => hosts.address(number),
       wrap: (number) => wrap(hosts, number),
-      clientAddress: (daemon) => hosts.door(Number(daemon.name.slice(1)), port, daemon.folder),
+      clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), port, daemon.folder),
     });
     const stop = async (): Promise<void> => {
       await mesh.stop();

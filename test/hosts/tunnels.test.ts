@@ -18,7 +18,7 @@ describe("a server in a job on another host", () => {
       slots: 1,
       host: (number) => hosts.address(number),
       wrap: (number) => hosts.wrap(number),
-      clientAddress: (daemon) => hosts.door(Number(daemon.name.slice(1)), port, daemon.folder),
+      clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), port, daemon.folder),
     });
     const script = join(mesh.dir, "serve.sh");
     const serve = `exec ${systemPython} -m http.server 8888 --bind 127.0.0.1`;

@@ -14,8 +14,8 @@ import { GpuWatch } from "../../daemon/agent/gpus/gpu-watch.ts";
 import { entryKey, Ledger } from "../../daemon/agent/ledger.ts";
 import type { PartContext } from "../../daemon/agent/part/part-context.ts";
 import { PartRunner } from "../../daemon/agent/part/part-runner.ts";
-import { JobRoom } from "../../daemon/agent/room/job-room.ts";
-import { roomRulesDefault } from "../../daemon/agent/room/room-rules.ts";
+import { Retention } from "../../daemon/agent/room/job-room.ts";
+import { DEFAULT_RETENTION_POLICY } from "../../daemon/agent/room/room-rules.ts";
 import { ReplicatedState } from "../../daemon/store/replicated-state.ts";
 import { encodeCommand } from "../../daemon/store/store.ts";
 import type { Command } from "../../scheduler/model/command.ts";
@@ -49,13 +49,13 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
   const state = new ReplicatedState();
   const { clock, executor } = fakeMachine(() => SUCCEEDS);
   const { bsize, blocks } = statfsSync(folder);
-  const room = new JobRoom({
+  const room = new Retention({
     folder,
     agent: {
       forget: (removed, term) => ledger.forget(removed, term),
       endedAtMs: (attempt) => ledger.endedAtMs(attempt),
     },
-    rules: { ...roomRulesDefault, outputShare: limitBytes / (bsize * blocks) },
+    rules: { ...DEFAULT_RETENTION_POLICY, outputShare: limitBytes / (bsize * blocks) },
     askLeader: (held) => Promise.resolve({ removed: [], ended: [...held], term: 1 }),
     log: () => undefined,
   });

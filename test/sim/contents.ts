@@ -3,7 +3,7 @@ import type { DatabaseIterator, LogDatabase, Operation } from "../../daemon/raft
 type Reading = Pick<LogDatabase, "get" | "iterator" | "keys" | "snapshot">;
 
 /** The contents of an open database, by key. Reads come from memory and take no time. */
-export class Contents implements Reading {
+export class DatabaseContents implements Reading {
   readonly #values: Map<string, Buffer>;
 
   constructor(values: ReadonlyMap<string, Buffer> = new Map()) {
@@ -50,8 +50,8 @@ export class Contents implements Reading {
     return { all: () => Promise.resolve(keys.slice(0, limit)) };
   }
 
-  snapshot(): Contents & { close(): Promise<void> } {
-    return new Contents(this.#values);
+  snapshot(): DatabaseContents & { close(): Promise<void> } {
+    return new DatabaseContents(this.#values);
   }
 
   /** There is nothing to release. */
@@ -59,8 +59,8 @@ export class Contents implements Reading {
     return Promise.resolve();
   }
 
-  #at(snapshot: unknown): Contents {
-    return snapshot instanceof Contents ? snapshot : this;
+  #at(snapshot: unknown): DatabaseContents {
+    return snapshot instanceof DatabaseContents ? snapshot : this;
   }
 
   #ascending(gte: Buffer, lt: Buffer): [Buffer, Buffer][] {

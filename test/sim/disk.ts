@@ -1,6 +1,6 @@
 import type { LogDatabase, LogDevice, MarkBytes, Operation } from "../../daemon/raft/log/log-device.ts";
 import type { LogBatch } from "../../daemon/raft/log/raft-log.ts";
-import { Contents } from "./contents.ts";
+import { DatabaseContents } from "./contents.ts";
 import { DiskBytes } from "./disk-bytes.ts";
 import { isOfSnapshot, livePuts } from "./disk-contents.ts";
 import type { Process } from "./process.ts";
@@ -271,7 +271,7 @@ export class Disk {
 
   /** Batches are written one after another, in the order of the calls. */
   #database(process: Process): LogDatabase {
-    const contents = new Contents();
+    const contents = new DatabaseContents();
     const queue: (() => void)[] = [];
     let failure: Error | null = null;
     let status: LogDatabase["status"] = "closed";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { importComplaints } from "./imports.ts";
-import { roomOf, rooms } from "./rooms.ts";
+import { layerOf, layers } from "./rooms.ts";
 
 describe("importComplaints", () => {
   it.each([
@@ -39,7 +39,7 @@ describe("importComplaints", () => {
       "is no test, but imports daemon/mesh/listener.fixture.ts",
     ],
     ["daemon/mesh/dial.test.ts", "../../test/suites.ts", "daemon/mesh may not import test/suites.ts"],
-    ["daemon/mesh/dial.ts", "../../lib/x.ts", "daemon/mesh may not import lib/x.ts (in no room)"],
+    ["daemon/mesh/dial.ts", "../../lib/x.ts", "daemon/mesh may not import lib/x.ts (in no layer)"],
   ])("forbids %s to import %s", (path, specifier, what) => {
     expect(complaintsOf(path, `import { x } from "${specifier}";`)).toEqual([expect.stringContaining(what)]);
   });
@@ -97,28 +97,28 @@ describe("importComplaints", () => {
     expect(complaint?.remedy).toContain("only daemon/raft, daemon/voters, scheduler/model, scheduler/state");
   });
 
-  it("complains about a file in no room", () => {
-    expect(complaintsOf("daemon/unheard-of/x.ts", "")).toEqual(["stands in no room"]);
+  it("complains about a file in no layer", () => {
+    expect(complaintsOf("daemon/unheard-of/x.ts", "")).toEqual(["stands in no layer"]);
   });
 });
 
-describe("rooms", () => {
-  it("finds the innermost room", () => {
-    expect(roomOf("daemon/raft/core/log.ts")?.name).toBe("daemon/raft/core");
-    expect(roomOf("daemon/raft/transport/transport.ts")?.name).toBe("daemon/raft");
-    expect(roomOf("scheduler/cycle.test.ts")?.name).toBe("scheduler/cycle");
+describe("layers", () => {
+  it("finds the innermost layer", () => {
+    expect(layerOf("daemon/raft/core/log.ts")?.name).toBe("daemon/raft/core");
+    expect(layerOf("daemon/raft/transport/transport.ts")?.name).toBe("daemon/raft");
+    expect(layerOf("scheduler/cycle.test.ts")?.name).toBe("scheduler/cycle");
   });
 
-  it("names only rooms that exist", () => {
-    const names = rooms.map(({ name }) => name);
-    expect(rooms.flatMap(({ mayImport }) => mayImport).filter((name) => !names.includes(name))).toEqual([]);
+  it("names only layers that exist", () => {
+    const names = layers.map(({ name }) => name);
+    expect(layers.flatMap(({ mayImport }) => mayImport).filter((name) => !names.includes(name))).toEqual([]);
   });
 
-  it("lets no two rooms import each other, except cycle and simulate", () => {
+  it("lets no two layers import each other, except cycle and simulate", () => {
     const reach = (from: string): ReadonlySet<string> => {
       const seen = new Set<string>();
       const visit = (name: string): void => {
-        for (const next of rooms.find((room) => room.name === name)?.mayImport ?? []) {
+        for (const next of layers.find((layer) => layer.name === name)?.mayImport ?? []) {
           if (seen.has(next)) continue;
           seen.add(next);
           visit(next);
@@ -127,7 +127,7 @@ describe("rooms", () => {
       visit(from);
       return seen;
     };
-    const cyclic = rooms.map(({ name }) => name).filter((name) => reach(name).has(name));
+    const cyclic = layers.map(({ name }) => name).filter((name) => reach(name).has(name));
     expect(cyclic).toEqual(["scheduler/cycle", "scheduler/simulate"]);
   });
 });

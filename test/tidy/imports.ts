@@ -1,35 +1,35 @@
 import { posix } from "node:path";
-import { roomOf, rooms, type Room } from "./rooms.ts";
+import { layerOf, layers, type Layer } from "./rooms.ts";
 import { isTestCode, lineAt, type Complaint, type SourceFile } from "./source-file.ts";
 import { moduleUses, parseModule, type ModuleUse } from "./syntax.ts";
 
-/** Every import of `file` that its room may not make. Also complains if the file is in no room. */
-export function importComplaints(file: SourceFile, table: readonly Room[] = rooms): readonly Complaint[] {
-  const room = roomOf(file.path, table);
-  if (!room) {
+/** Every import of `file` that its layer may not make. Also complains if the file is in no layer. */
+export function importComplaints(file: SourceFile, table: readonly Layer[] = layers): readonly Complaint[] {
+  const layer = layerOf(file.path, table);
+  if (!layer) {
     return [
       {
         path: file.path,
-        what: "stands in no room",
+        what: "stands in no layer",
         remedy:
-          "Move it into the room it belongs to, or add its room to test/tidy/rooms.ts and ARCHITECTURE.md",
+          "Move it into the layer it belongs to, or add its layer to test/tidy/rooms.ts and ARCHITECTURE.md",
       },
     ];
   }
   return moduleUses(parseModule(file.path, file.text)).flatMap((use) => {
-    const fault = faultOf(file.path, room, use, table);
+    const fault = faultOf(file.path, layer, use, table);
     return fault ? [{ path: file.path, line: lineAt(file.text, use.offset), ...fault }] : [];
   });
 }
 
 function faultOf(
   from: string,
-  room: Room,
+  layer: Layer,
   { specifier }: ModuleUse,
-  table: readonly Room[],
+  table: readonly Layer[],
 ): Pick<Complaint, "what" | "remedy"> | undefined {
   if (specifier === undefined) {
-    if (room.name === "test") return undefined;
+    if (layer.name === "test") return undefined;
     return {
       what: "import() of a computed name",
       remedy: "Name the module in a string, so that the import rules can see it",
@@ -37,18 +37,18 @@ function faultOf(
   }
   if (!specifier.startsWith(".")) return undefined;
   const target = posix.join(posix.dirname(from), specifier);
-  if (isTestCode(target) && !isTestCode(from) && !room.mayImport.includes("test")) {
+  if (isTestCode(target) && !isTestCode(from) && !layer.mayImport.includes("test")) {
     return {
       what: `${from} is no test, but imports ${target}`,
       remedy: "Move what both need into a file of its own, or rename the importer to x.fixture.ts",
     };
   }
-  const targetRoom = roomOf(target, table);
-  if (targetRoom?.name === room.name) return undefined;
-  if (targetRoom && room.mayImport.includes(targetRoom.name)) return undefined;
-  const allowed = room.mayImport.length === 0 ? "no other room" : `only ${room.mayImport.join(", ")}`;
+  const targetLayer = layerOf(target, table);
+  if (targetLayer?.name === layer.name) return undefined;
+  if (targetLayer && layer.mayImport.includes(targetLayer.name)) return undefined;
+  const allowed = layer.mayImport.length === 0 ? "no other layer" : `only ${layer.mayImport.join(", ")}`;
   return {
-    what: `${room.name} may not import ${target} (${targetRoom ? `room ${targetRoom.name}` : "in no room"})`,
-    remedy: `It may import ${allowed}; pass the value in from a room that may know both, or move the code`,
+    what: `${layer.name} may not import ${target} (${targetLayer ? `layer ${targetLayer.name}` : "in no layer"})`,
+    remedy: `It may import ${allowed}; pass the value in from a layer that may know both, or move the code`,
   };
 }

@@ -1,11 +1,11 @@
 import { isBuiltin } from "node:module";
-import { impureGlobals, impureMethods, purePackages, roomOf, rooms, type Room } from "./rooms.ts";
+import { impureGlobals, impureMethods, purePackages, layerOf, layers, type Layer } from "./rooms.ts";
 import { isTestCode, lineAt, type Complaint, type SourceFile } from "./source-file.ts";
 import { identifierName, moduleUses, parseModule, walk, type SyntaxNode } from "./syntax.ts";
 
-/** Everything in a file of a pure room that is not pure. Tests and fixtures next to pure code may do anything. */
-export function purityComplaints(file: SourceFile, table: readonly Room[] = rooms): readonly Complaint[] {
-  if (!roomOf(file.path, table)?.pure || isTestCode(file.path)) return [];
+/** Everything in a file of a pure layer that is not pure. Tests and fixtures next to pure code may do anything. */
+export function purityComplaints(file: SourceFile, table: readonly Layer[] = layers): readonly Complaint[] {
+  if (!layerOf(file.path, table)?.pure || isTestCode(file.path)) return [];
   const program = parseModule(file.path, file.text);
   const found: { readonly offset: number; readonly what: string; readonly remedy: string }[] = [];
   for (const { specifier, offset } of moduleUses(program)) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { importPatterns } from "./room-lint.ts";
-import { rooms } from "./rooms.ts";
+import { layers } from "./rooms.ts";
 
 describe("importPatterns", () => {
   it.each([
@@ -12,8 +12,8 @@ describe("importPatterns", () => {
     ["scheduler/state", "../../proto/load.ts"],
     ["cli", "../daemon/main.ts"],
     ["daemon/main", "../cli/main.ts"],
-  ])("forbids %s to write %s", (room, specifier) => {
-    expect(forbids(room, specifier)).toBe(true);
+  ])("forbids %s to write %s", (layer, specifier) => {
+    expect(forbids(layer, specifier)).toBe(true);
   });
 
   it.each([
@@ -23,13 +23,13 @@ describe("importPatterns", () => {
     ["scheduler/cycle", "./queue/order.ts"],
     ["daemon/main", "./leader/scheduling.ts"],
     ["daemon/raft", "./core/raft.ts"],
-  ])("lets %s write %s", (room, specifier) => {
-    expect(forbids(room, specifier)).toBe(false);
+  ])("lets %s write %s", (layer, specifier) => {
+    expect(forbids(layer, specifier)).toBe(false);
   });
 });
 
 function forbids(name: string, specifier: string): boolean {
-  const room = rooms.find((candidate) => candidate.name === name);
-  if (!room) throw new Error(`there is no room ${name}`);
-  return importPatterns(room, rooms).some(({ regex }) => new RegExp(regex).test(specifier));
+  const layer = layers.find((candidate) => candidate.name === name);
+  if (!layer) throw new Error(`there is no layer ${name}`);
+  return importPatterns(layer, layers).some(({ regex }) => new RegExp(regex).test(specifier));
 }

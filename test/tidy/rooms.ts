@@ -2,16 +2,16 @@
  * Who may import whom. This table is the only place that says it: test/tidy.test.ts checks it on the resolved path of
  * every import, and oxlint.config.ts derives from it what an editor can show while typing.
  */
-export type Room = {
-  /** The folder of the room, or a file without its extension. The longest name that fits a path is its room. */
+export type Layer = {
+  /** The folder of the layer, or a file without its extension. The longest name that fits a path is its layer. */
   readonly name: string;
-  /** The rooms it may import besides itself. */
+  /** The layers it may import besides itself. */
   readonly mayImport: readonly string[];
-  /** A pure room computes values from values: no clock, randomness, input, output or waiting. */
+  /** A pure layer computes values from values: no clock, randomness, input, output or waiting. */
   readonly pure: boolean;
 };
 
-const schedulerRooms: readonly Room[] = [
+const schedulerLayers: readonly Layer[] = [
   pure("scheduler/model", []),
   pure("scheduler/state", ["scheduler/model"]),
   pure("scheduler/placement", ["scheduler/model", "scheduler/state"]),
@@ -27,19 +27,23 @@ const schedulerRooms: readonly Room[] = [
   pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
   pure("scheduler/launch", ["scheduler/model"]),
 ];
-const wholeScheduler = [...schedulerRooms.map((room) => room.name), "scheduler/cycle", "scheduler/simulate"];
+const wholeScheduler = [
+  ...schedulerLayers.map((layer) => layer.name),
+  "scheduler/cycle",
+  "scheduler/simulate",
+];
 const viewOfTheScheduler = ["scheduler/model", "scheduler/jobfile", "scheduler/explain"];
 
-const daemonRooms: readonly Room[] = [
-  room("daemon/files", ["package"]),
+const daemonLayers: readonly Layer[] = [
+  layer("daemon/files", ["package"]),
   pure("daemon/raft/core", []),
   pure("daemon/hardware/nvidia-smi-parser", ["scheduler/model"]),
-  room("daemon/raft", ["daemon/raft/core", "daemon/mesh", "proto"]),
-  room("daemon/mesh", ["daemon/security", "proto", "transfer", "scheduler/model"]),
+  layer("daemon/raft", ["daemon/raft/core", "daemon/mesh", "proto"]),
+  layer("daemon/mesh", ["daemon/security", "proto", "transfer", "scheduler/model"]),
   pure("daemon/voters", ["scheduler/model", "scheduler/state"]),
-  room("daemon/store", ["daemon/raft", "daemon/voters", "scheduler/model", "scheduler/state"]),
-  room("daemon/cloud", ["daemon/hardware", "daemon/setup", "scheduler/model"]),
-  room("daemon/leader", [
+  layer("daemon/store", ["daemon/raft", "daemon/voters", "scheduler/model", "scheduler/state"]),
+  layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "scheduler/model"]),
+  layer("daemon/leader", [
     "daemon/cloud",
     "daemon/store",
     "daemon/voters",
@@ -48,9 +52,9 @@ const daemonRooms: readonly Room[] = [
     "proto",
     ...wholeScheduler,
   ]),
-  room("daemon/executor", ["daemon/files", "scheduler/model"]),
-  room("daemon/hardware", ["daemon/files", "scheduler/model", "daemon/hardware/nvidia-smi-parser"]),
-  room("daemon/agent", [
+  layer("daemon/executor", ["daemon/files", "scheduler/model"]),
+  layer("daemon/hardware", ["daemon/files", "scheduler/model", "daemon/hardware/nvidia-smi-parser"]),
+  layer("daemon/agent", [
     "daemon/mesh",
     "daemon/files",
     "daemon/executor",
@@ -59,7 +63,7 @@ const daemonRooms: readonly Room[] = [
     "scheduler/model",
     "scheduler/launch",
   ]),
-  room("daemon/api", [
+  layer("daemon/api", [
     "daemon/http",
     "daemon/store",
     "daemon/voters",
@@ -68,7 +72,7 @@ const daemonRooms: readonly Room[] = [
     "proto",
     ...viewOfTheScheduler,
   ]),
-  room("daemon/storage", [
+  layer("daemon/storage", [
     "daemon/api",
     "daemon/agent",
     "daemon/mesh",
@@ -80,9 +84,9 @@ const daemonRooms: readonly Room[] = [
     "scheduler/launch",
     "scheduler/model",
   ]),
-  room("daemon/security", []),
-  room("daemon/http", ["daemon/security", "package"]),
-  room("daemon/http/batch-ai", [
+  layer("daemon/security", []),
+  layer("daemon/http", ["daemon/security", "package"]),
+  layer("daemon/http/batch-ai", [
     "daemon/http",
     "daemon/api",
     "daemon/store",
@@ -92,29 +96,29 @@ const daemonRooms: readonly Room[] = [
     "scheduler/state",
     ...viewOfTheScheduler,
   ]),
-  room("daemon/http/metrics", ["daemon/http", "daemon/api", "scheduler/model", "scheduler/state"]),
-  room("daemon/http/connect", ["daemon/http", "daemon/api", "proto", "scheduler/model"]),
-  room("daemon/setup", ["daemon/http", "daemon/mesh", "daemon/security", "proto", "scheduler/model"]),
+  layer("daemon/http/metrics", ["daemon/http", "daemon/api", "scheduler/model", "scheduler/state"]),
+  layer("daemon/http/connect", ["daemon/http", "daemon/api", "proto", "scheduler/model"]),
+  layer("daemon/setup", ["daemon/http", "daemon/mesh", "daemon/security", "proto", "scheduler/model"]),
 ];
 
-const codeOfTheProject: readonly Room[] = [
-  ...schedulerRooms,
+const codeOfTheProject: readonly Layer[] = [
+  ...schedulerLayers,
   pure("scheduler/cycle", wholeScheduler),
   pure("scheduler/simulate", wholeScheduler),
-  ...daemonRooms,
-  room("daemon/main", [
+  ...daemonLayers,
+  layer("daemon/main", [
     "package",
-    ...daemonRooms.map(({ name }) => name),
+    ...daemonLayers.map(({ name }) => name),
     "scheduler/model",
     "scheduler/simulate",
     "proto",
   ]),
-  room("proto", []),
-  room("transfer", ["scheduler/model"]),
-  room("package", []),
+  layer("proto", []),
+  layer("transfer", ["scheduler/model"]),
+  layer("package", []),
   // Its code runs in browsers: of the wire it may take only types.
-  room("dashboard", ["proto"]),
-  room("cli", [
+  layer("dashboard", ["proto"]),
+  layer("cli", [
     "package",
     ...viewOfTheScheduler,
     "scheduler/launch",
@@ -124,27 +128,27 @@ const codeOfTheProject: readonly Room[] = [
   ]),
 ];
 
-export const rooms: readonly Room[] = [
+export const layers: readonly Layer[] = [
   ...codeOfTheProject,
-  room(
+  layer(
     "test",
     codeOfTheProject.map(({ name }) => name),
   ),
-  room("oxlint.config", ["test"]),
-  room("vitest.config", ["test"]),
+  layer("oxlint.config", ["test"]),
+  layer("vitest.config", ["test"]),
 ];
 
-/** The room that the file at `path` stands in, if any. */
-export function roomOf(path: string, table: readonly Room[] = rooms): Room | undefined {
+/** The layer that the file at `path` stands in, if any. */
+export function layerOf(path: string, table: readonly Layer[] = layers): Layer | undefined {
   return table
     .filter(({ name }) => path.startsWith(`${name}/`) || path.startsWith(`${name}.`))
-    .reduce<Room | undefined>(
-      (best, room) => (best && best.name.length > room.name.length ? best : room),
+    .reduce<Layer | undefined>(
+      (best, layer) => (best && best.name.length > layer.name.length ? best : layer),
       undefined,
     );
 }
 
-/** Packages without a clock, randomness, input or output of their own; a pure room may import no others. */
+/** Packages without a clock, randomness, input or output of their own; a pure layer may import no others. */
 export const purePackages: readonly string[] = ["fast-xml-parser", "sorted-btree", "yaml", "zod"];
 
 /** Globals whose value or effect depends on more than their arguments, or that wait. */
@@ -176,10 +180,10 @@ export const impureMethods: readonly string[] = [
   "toLocaleUpperCase",
 ];
 
-function room(name: string, mayImport: readonly string[]): Room {
+function layer(name: string, mayImport: readonly string[]): Layer {
   return { name, mayImport, pure: false };
 }
 
-function pure(name: string, mayImport: readonly string[]): Room {
+function pure(name: string, mayImport: readonly string[]): Layer {
   return { name, mayImport, pure: true };
 }

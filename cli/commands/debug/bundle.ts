@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
-import { bytesText } from "../../output/bytes.ts";
+import { formatBytes } from "../../output/bytes.ts";
 import { table } from "../../output/table.ts";
 import { visible } from "../../output/visible.ts";
 import { askMachine } from "../doctor/ask-machine.ts";
@@ -31,7 +31,7 @@ export async function writeBundle(
   const found = [...(await pagesOfMesh(cli, options)), ...(await pagesOfMachine(options.data))];
   const pages = found.map((page) => ({ ...page, text: withoutSecrets(page.text) }));
   await writeFile(file, await packed(pages), { mode: 0o600, flag: "wx" });
-  const rows = pages.map((page) => [page.name, bytesText(Buffer.byteLength(page.text)), page.about]);
+  const rows = pages.map((page) => [page.name, formatBytes(Buffer.byteLength(page.text)), page.about]);
   const remark =
     `${visible(file)} has no job files, outputs, variables, keys or tokens.\n` +
     "It names users, jobs, machines and addresses.\n";

@@ -1,7 +1,7 @@
 import type { Job, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, write, type Cli, type GlobalOptions } from "../../cli.ts";
 import { jsonLine } from "../../output/json.ts";
-import { LinePrefixer, LineRoom } from "../../output/line-prefixer.ts";
+import { LinePrefixer, LineBudget } from "../../output/line-prefixer.ts";
 import { describeLoss, type CopiedLogs } from "./copy-logs.ts";
 import { jobName } from "./describe-job.ts";
 
@@ -19,7 +19,7 @@ export async function copyArrayLogs(
   options: LogsOptions,
 ): Promise<CopiedLogs> {
   let lost = 0;
-  const room = new LineRoom();
+  const room = new LineBudget();
   const copy = async (member: Job): Promise<void> => {
     const writer = output === "json" ? jsonLines(cli, member) : prefixedLines(cli, member, room);
     for await (const piece of mesh.logs(member.id, options)) {
@@ -82,7 +82,7 @@ function jsonLines(cli: Cli, member: Job): PieceWriter {
   };
 }
 
-function prefixedLines(cli: Cli, member: Job, room: LineRoom): PieceWriter {
+function prefixedLines(cli: Cli, member: Job, room: LineBudget): PieceWriter {
   const commands = new Set(member.attempts.at(-1)?.parts.flatMap((part) => part.commands));
   const prefixers = new Map<string, { readonly stream: "stdout" | "stderr"; readonly lines: LinePrefixer }>();
   return {

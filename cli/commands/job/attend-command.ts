@@ -18,7 +18,7 @@ export function commandLineOrShell(words: readonly string[]): string {
  * @param begin starts the command with these options
  * @param onActivity called whenever something is typed or printed
  */
-export async function attendCommand(
+export async function runExecSession(
   cli: Cli,
   begin: (options: Omit<CommandOptions, "commandLine">) => UserCommand,
   onActivity = (): void => undefined,

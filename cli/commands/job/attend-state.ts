@@ -9,7 +9,7 @@ const waitToldAfterMs = 500;
  * Reports why the job waits, each time the reason changes, and once each restart and each problem with its checkpoints.
  * Returns the job when `isEnough` accepts it, or when it has ended.
  */
-export async function attendState(
+export async function reportStateChanges(
   cli: Cli,
   mesh: Mesh,
   jobId: number,

@@ -1,7 +1,7 @@
 import type { Attempt, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, write, type Cli, type GlobalOptions } from "../../cli.ts";
 import { jsonLine } from "../../output/json.ts";
-import { LinePrefixer, LineRoom } from "../../output/line-prefixer.ts";
+import { LinePrefixer, LineBudget } from "../../output/line-prefixer.ts";
 
 /** The result of `copyLogs`. */
 export interface CopiedLogs {
@@ -55,7 +55,7 @@ function jsonWriter(cli: Cli): PieceWriter {
 function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): PieceWriter {
   let attempt = 0;
   let several = false;
-  const room = new LineRoom();
+  const room = new LineBudget();
   const prefixers = new Map<string, { readonly stream: "stdout" | "stderr"; readonly lines: LinePrefixer }>();
 
   const endLines = async (): Promise<void> => {

@@ -1,5 +1,5 @@
 import type { Job } from "../../client/client.ts";
-import { bytesText } from "../../output/bytes.ts";
+import { formatBytes } from "../../output/bytes.ts";
 import { instant, span } from "../../output/times.ts";
 
 const holdersNamedMax = 8;
@@ -26,7 +26,7 @@ function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number)
   const saved = `${directory}, saved ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
   if (shared) return `${saved}, on a volume or a shared folder, so not copied`;
   const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
-  return `${saved}, ${bytesText(bytes)}, replicated on ${listNodes(nodes)}${lost}`;
+  return `${saved}, ${formatBytes(bytes)}, replicated on ${listNodes(nodes)}${lost}`;
 }
 
 function listNodes(nodes: readonly string[]): string {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { withMesh, type Bind } from "../../cli.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
-import { attendCommand, commandLineOrShell } from "./attend-command.ts";
+import { runExecSession, commandLineOrShell } from "./attend-command.ts";
 import { wholeNumber } from "../whole-number.ts";
 
 /** `gpumesh job exec` */
@@ -20,7 +20,7 @@ export function addExecCommand(group: Command, bind: Bind): void {
     const commandLine = commandLineOrShell(words);
     return withMesh(cli, options, async (mesh) => {
       const id = await jobNamed(mesh, word);
-      return attendCommand(cli, (how) => mesh.exec(id, { ...how, commandLine, rank }));
+      return runExecSession(cli, (how) => mesh.exec(id, { ...how, commandLine, rank }));
     });
   });
 }
@@ -37,7 +37,7 @@ export function addNodeExecCommand(group: Command, bind: Bind): void {
   bind(command, (cli, options, [name = "", ...words]) => {
     const commandLine = commandLineOrShell(words);
     return withMesh(cli, options, (mesh) =>
-      attendCommand(cli, (how) => mesh.execOnNode(name, { ...how, commandLine })),
+      runExecSession(cli, (how) => mesh.execOnNode(name, { ...how, commandLine })),
     );
   });
 }

@@ -4,7 +4,7 @@ import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { jobNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { bytesText } from "../../output/bytes.ts";
+import { formatBytes } from "../../output/bytes.ts";
 import { table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -42,7 +42,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       const now = Date.now();
       const rows = list.map(({ node, path, size, changedAtMs, link }) => [
         node || "-",
-        bytesText(size),
+        formatBytes(size),
         `${span(Math.max(0, now - changedAtMs))} ago`,
         link === "" ? path : `${path} -> ${link}`,
       ]);

@@ -3,7 +3,7 @@ import { Option, type Command } from "commander";
 import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { FreedRoom, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { bytesText } from "../../output/bytes.ts";
+import { formatBytes } from "../../output/bytes.ts";
 import { spanOf } from "../time-flags.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 
@@ -51,7 +51,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       await present(cli, options, { jobIds: jobs, ...freed }, () =>
         jobs.length === 0
           ? "there is nothing to remove\n"
-          : `${jobsText(jobs.length)} removed; that frees ${bytesText(freed.bytes)}\n`,
+          : `${jobsText(jobs.length)} removed; that frees ${formatBytes(freed.bytes)}\n`,
       );
       return EXIT.ok;
     });
@@ -66,7 +66,7 @@ async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[]): Promise<void>
   const [first] = jobs;
   note(
     cli,
-    `This removes ${jobsText(jobs.length)} and frees ${bytesText(room.bytes)}. The mesh has no other copy of what ` +
+    `This removes ${jobsText(jobs.length)} and frees ${formatBytes(room.bytes)}. The mesh has no other copy of what ` +
       `they wrote into their own folders; to fetch it first: gpumesh job files get ${first}`,
   );
   note(cli, "Remove? (y/N)");

@@ -8,7 +8,7 @@ import { stampFile } from "../../../transfer/download-files.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { bytesText } from "../../output/bytes.ts";
+import { formatBytes } from "../../output/bytes.ts";
 import { Progress } from "../../output/progress.ts";
 import { describe, placeFiles, resolveConflicts, type PlacedFile } from "./place-files.ts";
 
@@ -95,7 +95,7 @@ export async function saveFiles(
   const present = placed.length - wanted.length;
   const rest = present === 0 ? "" : `; ${present} were there already`;
   const count = wanted.length + files.length - named.length - missed.length;
-  note(cli, `${count} files (${bytesText(bytes)}) are now in ${to}${rest}`);
+  note(cli, `${count} files (${formatBytes(bytes)}) are now in ${to}${rest}`);
   for (const conflict of conflicts) note(cli, `conflict: ${conflict}`);
   if (conflicts.length > 0) note(cli, "To fetch every version, leave out --merge");
   if (missed.length > 0) note(cli, listed(`${missed.length} files were not fetched:`, missed));
@@ -218,9 +218,9 @@ async function checkRoom(to: string, needed: number): Promise<void> {
   await mkdir(to, { recursive: true });
   const { bavail, bsize } = await statfs(to);
   if (needed <= bavail * bsize) return;
-  const free = `${to} has room for ${bytesText(bavail * bsize)}`;
+  const free = `${to} has room for ${formatBytes(bavail * bsize)}`;
   throw new CliError(
-    `the files need ${bytesText(needed)}, and ${free}: name some of them, or another folder with --to`,
+    `the files need ${formatBytes(needed)}, and ${free}: name some of them, or another folder with --to`,
     EXIT.failed,
   );
 }

@@ -4,13 +4,13 @@ import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
-import { A_SHELL, attendCommand } from "./attend-command.ts";
-import { attendState } from "./attend-state.ts";
+import { A_SHELL, runExecSession } from "./attend-command.ts";
+import { reportStateChanges } from "./attend-state.ts";
 import { describeEnd } from "./describe-job.ts";
 import { printFaults } from "../submit/job-file.ts";
 import { withCallerValues } from "../submit/common-options.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "../submit/job-options.ts";
-import { notePlace, requestFromOptions, startingPlace } from "../submit/code/starting-place.ts";
+import { notePlace, requestFromOptions, findWorkingDirectory } from "../submit/code/starting-place.ts";
 import { withPlace } from "../submit/over-file.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import { spanOf } from "../time-flags.ts";
@@ -46,7 +46,7 @@ export function addShellCommand(program: Command, bind: Bind): void {
       customToolkitSettings,
     };
     return withMesh(cli, options, async (mesh) => {
-      const place = await startingPlace(cli, mesh, requestFromOptions(cli, options, ""));
+      const place = await findWorkingDirectory(cli, mesh, requestFromOptions(cli, options, ""));
       const jobFile = JSON.stringify(withPlace(document, place));
       const submitted = await mesh.submit(jobFile, {
         secrets: await ownSecrets(cli, jobFile),
@@ -90,7 +90,7 @@ async function begun(cli: Cli, mesh: Mesh, jobId: number): Promise<boolean> {
   const left = new AbortController();
   const release = cli.onInterrupt(() => left.abort());
   try {
-    await attendState(cli, mesh, jobId, left.signal, ({ state }) => state === "running");
+    await reportStateChanges(cli, mesh, jobId, left.signal, ({ state }) => state === "running");
     return true;
   } catch (error) {
     if (!left.signal.aborted) throw error;
@@ -107,13 +107,13 @@ async function use(cli: Cli, mesh: Mesh, jobId: number, idleMs: number): Promise
     const commandLine = `echo ${quoteWord(`nothing was typed or printed for ${span(idleMs)}`)} >${PIPE}`;
     mesh.exec(jobId, { commandLine, onOutput: () => Promise.resolve() });
   }, idleMs);
-  const code = await attendCommand(
+  const code = await runExecSession(
     cli,
     (how) => mesh.exec(jobId, { ...how, commandLine: SHELL }),
     () => void idle.refresh(),
   ).finally(() => clearTimeout(idle));
   // A preempted job is queued again. Without its shell it is useless, so cancel it.
-  const job = await attendState(cli, mesh, jobId, AbortSignal.timeout(endMsMax)).catch(async () => {
+  const job = await reportStateChanges(cli, mesh, jobId, AbortSignal.timeout(endMsMax)).catch(async () => {
     await mesh.cancel(jobId);
     return mesh.wait(jobId);
   });

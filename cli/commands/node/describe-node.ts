@@ -1,7 +1,7 @@
 import { formatIndexes, indexSet } from "../../../scheduler/model/index-set.ts";
 import { describeReservation } from "../../../scheduler/model/node/reservation.ts";
 import type { Gpu, HeldShare, Leftovers, Node } from "../../client/client.ts";
-import { bytesText } from "../../output/bytes.ts";
+import { formatBytes } from "../../output/bytes.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
@@ -63,7 +63,7 @@ function describeLeftovers(leftovers: Leftovers | null): string {
   const { jobs, bytes, outputBytes } = leftovers;
   const whose = jobs === 1 ? "1 job" : `${jobs} jobs`;
   return (
-    `${bytesText(bytes)} on its disk, of ${whose}, ${bytesText(outputBytes)} of it output texts; ` +
+    `${formatBytes(bytes)} on its disk, of ${whose}, ${formatBytes(outputBytes)} of it output texts; ` +
     "to free it: gpumesh job remove --ended-before 30d"
   );
 }

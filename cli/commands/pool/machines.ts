@@ -46,7 +46,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     .option("--provider <name>", "who makes the machines, if the mesh has several providers");
   bind<ShapeFlags & SizeFlags>(create, async (cli, options, [pool = ""]) =>
     withMesh(cli, options, async (mesh) => {
-      await mesh.createPool(pool, { ...shapeOf(options), ...sizeOf(options) });
+      await mesh.createPool(pool, { ...shapeOf(options), ...parsePoolSize(options) });
       return shown(cli, options, mesh, pool);
     }),
   );
@@ -60,7 +60,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     .option("--idle <time>", "a machine that no job needs for this long goes");
   for (const command of [resize, autoscale])
     bind<SizeFlags>(command, async (cli, options, [pool = ""]) => {
-      const change = sizeOf(options);
+      const change = parsePoolSize(options);
       if (Object.keys(change).length === 0)
         throw new CliError("give --dedicated, --spot or both, such as --dedicated 2", EXIT.usage);
       return withMesh(cli, options, async (mesh) => {
@@ -155,7 +155,7 @@ function shapeOf({ provider, size, gpuName, workspace, ...flags }: ShapeFlags): 
   });
 }
 
-function sizeOf({ dedicated, spot, idle }: SizeFlags): PoolPlan {
+function parsePoolSize({ dedicated, spot, idle }: SizeFlags): PoolPlan {
   const [dedicatedLeast, dedicatedMost] = rangeOf("--dedicated", dedicated);
   const [spotLeast, spotMost] = rangeOf("--spot", spot);
   const idleSeconds = idle === undefined ? undefined : Math.ceil(spanOf("--idle", idle) / 1_000);

@@ -22,12 +22,12 @@ export function addPlanCommands(group: Command, bind: Bind): void {
     const jobFile = file === undefined ? null : await readJobFile(cli, file);
     const job = jobFile === null ? null : { jobFile, secrets: await ownSecrets(cli, jobFile) };
     return withMesh(cli, options, async (mesh) => {
-      const outlook = await mesh.planPool(
+      const scalingPlan = await mesh.planPool(
         pool,
         job === null ? undefined : { ...job, ...(array === undefined ? {} : { array }) },
       );
-      if (outlook.faults.length > 0) return printFaults(cli, options, { faults: outlook.faults });
-      await present(cli, options, outlook, (width) => describeOutlook(pool, outlook, width));
+      if (scalingPlan.faults.length > 0) return printFaults(cli, options, { faults: scalingPlan.faults });
+      await present(cli, options, scalingPlan, (width) => describeOutlook(pool, scalingPlan, width));
       return EXIT.ok;
     });
   });
@@ -53,8 +53,8 @@ export function addPlanCommands(group: Command, bind: Bind): void {
   );
 }
 
-function describeOutlook(pool: string, outlook: PlanPoolReply__Output, width: number): string {
-  const { machines, trouble, unserved, pricePerHour } = outlook;
+function describeOutlook(pool: string, scalingPlan: PlanPoolReply__Output, width: number): string {
+  const { machines, trouble, unserved, pricePerHour } = scalingPlan;
   const rows = machines.map(({ name, spot, action, atMs, reason }) => [
     atMs === 0 ? action : `${action} at ${instant(atMs)}`,
     name,

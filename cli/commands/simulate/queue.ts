@@ -7,7 +7,7 @@ import {
   type QueuePolicy,
   type TraceFormat,
 } from "../../../scheduler/simulate/queue/choices.ts";
-import type { QueueFigures } from "../../../scheduler/simulate/queue/figures.ts";
+import type { QueueMetrics } from "../../../scheduler/simulate/queue/figures.ts";
 import type { Cluster } from "../../../scheduler/simulate/traces/cluster.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -72,7 +72,7 @@ async function clusterOf(text: string): Promise<Cluster> {
   return parseClusterSize(text) ?? readInput(text, readCluster);
 }
 
-function describe(policy: QueuePolicy, figures: QueueFigures, width: number): string {
+function describe(policy: QueuePolicy, figures: QueueMetrics, width: number): string {
   const time = (seconds: number): string => span(seconds * 1_000);
   return facts(
     [

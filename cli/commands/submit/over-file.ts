@@ -1,7 +1,7 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { NamedValue } from "../../../scheduler/model/job/job.ts";
-import type { StartingPlace } from "./code/starting-place.ts";
+import type { WorkingDirectory } from "./code/starting-place.ts";
 import { variablesOf } from "./file-path.ts";
 import {
   commonProperties,
@@ -43,7 +43,7 @@ function changed(job: Entries, properties: Entries, variables: readonly NamedVal
 }
 
 /** A native job file that starts at this place. */
-export function withPlace(job: Entries, place: StartingPlace): Entries {
+export function withPlace(job: Entries, place: WorkingDirectory): Entries {
   const listed = (name: string): readonly unknown[] => [job[name] ?? []].flat();
   const { sharedCheckpoint: path } = place;
   const placed = { ...job, ...(path !== undefined && { checkpoint: { path, shared: true } }) };

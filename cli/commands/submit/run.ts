@@ -11,7 +11,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
-import { attendState } from "../job/attend-state.ts";
+import { reportStateChanges } from "../job/attend-state.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { addResumeOptions, withCallerValues, type ResumeFlags } from "./common-options.ts";
 import { copyLogs } from "../job/copy-logs.ts";
@@ -25,7 +25,7 @@ import {
   UPLOAD_ENV_HELP,
   uploadEnvironment,
 } from "./environment/upload-environment.ts";
-import { notePlace, requestFromOptions, startingPlace } from "./code/starting-place.ts";
+import { notePlace, requestFromOptions, findWorkingDirectory } from "./code/starting-place.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { ARRAY_HELP, printFaults } from "./job-file.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
@@ -74,7 +74,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
       const request = requestFromOptions(cli, options, commandLineOf(words));
       const isPlain = !request.inContainer && options.setup === undefined;
       const toUpload = options.uploadEnv && environmentToUpload(cli, isPlain);
-      const place = await startingPlace(cli, mesh, {
+      const place = await findWorkingDirectory(cli, mesh, {
         ...request,
         triesFolder: isPlain,
         environment: toUpload?.prefix,
@@ -199,7 +199,7 @@ async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Prom
       array === undefined
         ? copyLogs(cli, { output: "table" }, mesh, jobId, { follow: true, signal })
         : { lost: 0 },
-      attendState(cli, mesh, jobId, signal),
+      reportStateChanges(cli, mesh, jobId, signal),
     ]);
     note(cli, describeEnd(job));
     if (lost > 0) note(cli, "Some of its output is lost, as said above.");

@@ -61,7 +61,7 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
       restLength += first.length;
       const last = lines.pop();
       if (last !== undefined) {
-        for (const figure of figuresIn([rest.join(""), ...lines], pattern)) figures.push(figure);
+        for (const figure of parseMetrics([rest.join(""), ...lines], pattern)) figures.push(figure);
         [rest, restLength] = [[last], last.length];
       }
       while (restLength > lineLengthMax) restLength -= rest.shift()?.length ?? 0;
@@ -70,7 +70,7 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
     if (!(error instanceof Error) || error.name !== "ApiError") throw error;
     return { kind: "unread", reason: error.message };
   }
-  const figure = pickFrom([...figures, ...figuresIn([rest.join("")], pattern)], pick);
+  const figure = pickFrom([...figures, ...parseMetrics([rest.join("")], pattern)], pick);
   return figure === null ? { kind: "none" } : { kind: "figure", figure };
 }
 
@@ -78,7 +78,7 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
 const searchMsMax = 1_000;
 
 /** Throws a CliError for a pattern that takes longer than `searchMsMax`. */
-export function figuresIn(lines: readonly string[], pattern: RegExp): readonly number[] {
+export function parseMetrics(lines: readonly string[], pattern: RegExp): readonly number[] {
   const search = (): readonly number[] =>
     lines
       .flatMap((line) => [...line.matchAll(pattern)])

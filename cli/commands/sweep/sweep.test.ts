@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import { attempt, failure, job } from "../../client/test-mesh.fixture.ts";
-import { figuresIn, pickFrom } from "./metric.ts";
+import { parseMetrics, pickFrom } from "./metric.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -151,12 +151,12 @@ describe("a metric", () => {
     ["min", 1],
     ["max", 6],
   ] as const)("picks the %s", (pick, figure) => {
-    expect(pickFrom(figuresIn(["a=3 a=1", "a=6 a=x a= a=2"], /a=(\w*)/g), pick)).toBe(figure);
+    expect(pickFrom(parseMetrics(["a=3 a=1", "a=6 a=x a= a=2"], /a=(\w*)/g), pick)).toBe(figure);
     expect(pickFrom([], pick)).toBeNull();
   });
 
   it("that would take for ever is refused", () => {
     const line = `${"a".repeat(100)}!`;
-    expect(() => figuresIn([line], /^(a+)+$/g)).toThrow("--metric ^(a+)+$ takes too long");
+    expect(() => parseMetrics([line], /^(a+)+$/g)).toThrow("--metric ^(a+)+$ takes too long");
   });
 });

@@ -16,7 +16,7 @@ export interface Origin {
   readonly installer: NonNullable<Installed["installer"]>;
 }
 
-export type Step =
+export type UpgradeAction =
   | { readonly kind: "runs it"; readonly name: string }
   | { readonly kind: "upgrade"; readonly name: string; readonly arch: string }
   /** It cannot be upgraded from here. `why` says what to do. */
@@ -29,7 +29,7 @@ export type Plan =
       /** Where the first machine of each kind of processor gets its build. */
       readonly origins: ReadonlyMap<string, Origin>;
       /** One for each machine, in this order. */
-      readonly steps: readonly Step[];
+      readonly steps: readonly UpgradeAction[];
     }
   | { readonly kind: "unclear"; readonly why: string };
 
@@ -72,8 +72,12 @@ function asOrigin({ name, state, look }: Machine): readonly (Origin & { readonly
   return [{ name, build, arch, installer }];
 }
 
-function stepOf({ name, state, look }: Machine, version: string, origins: ReadonlyMap<string, Origin>): Step {
-  const left = (why: string): Step => ({ kind: "left", name, why });
+function stepOf(
+  { name, state, look }: Machine,
+  version: string,
+  origins: ReadonlyMap<string, Origin>,
+): UpgradeAction {
+  const left = (why: string): UpgradeAction => ({ kind: "left", name, why });
   if (state === "lost") return left("it is lost. When it is back, type this command again");
   if (look.kind === "unknown") return left(`it does not say what it runs: ${look.why}`);
   const arch = look.kind === "installed" ? look.installed.arch : look.arch;

@@ -7,7 +7,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { visibleLines } from "../../output/visible.ts";
 import { digestOn, install, installArchive, lookAt, type Look } from "./machine.ts";
-import { planUpgrade, versionOf, type Machine, type Plan, type Step } from "./plan.ts";
+import { planUpgrade, versionOf, type Machine, type Plan, type UpgradeAction } from "./plan.ts";
 
 /** For a machine to load the new version, and for its installer to put the old one back. A busy machine is slow. */
 const AWAY_S_MAX = 300;
@@ -211,7 +211,7 @@ class Upgrade {
   }
 }
 
-function isLeft(step: Step): step is Extract<Step, { readonly kind: "left" }> {
+function isLeft(step: UpgradeAction): step is Extract<UpgradeAction, { readonly kind: "left" }> {
   return step.kind === "left";
 }
 

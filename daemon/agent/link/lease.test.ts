@@ -6,7 +6,7 @@ import { Lease } from "./lease.ts";
 const LEASE_MS = 6_000;
 const SESSION = session(7);
 
-type Step =
+type LeaseEvent =
   | { readonly kind: "begin"; readonly leaseMs: number }
   | { readonly kind: "send"; readonly afterMs: number }
   /** The witnesses have answered pings that were sent this long ago. */
@@ -14,7 +14,7 @@ type Step =
   /** Counted back from the newest renewal. A number below 0 was never sent. */
   | { readonly kind: "accept"; readonly back: number };
 
-const step: fc.Arbitrary<Step> = fc.oneof(
+const step: fc.Arbitrary<LeaseEvent> = fc.oneof(
   {
     weight: 1,
     arbitrary: fc.record({

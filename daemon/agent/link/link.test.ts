@@ -15,7 +15,7 @@ describe("the connection to the leader", () => {
     line.prepare(attempt, jobSpec(1));
     await line.reported("prepared");
     line.end();
-    const next = await leader.line(2);
+    const next = await leader.connection(2);
     expect(next.hello?.parts).toMatchObject([{ jobId: JOB, attempt: 1, fence: attempt.fence }]);
     expect(next.hello?.parts.map(kindOf)).toEqual(["prepared"]);
     expect(machine.log).toContain("the connection to leader is lost");
@@ -29,7 +29,7 @@ describe("the connection to the leader", () => {
     await commandStarts(machine, "7.1");
     leader.greeting = () => undefined;
     line.end();
-    const next = await leader.line(2);
+    const next = await leader.connection(2);
     await machine.clock.advance(1_000);
     next.welcome(1);
     await next.reported("exited");
@@ -55,7 +55,7 @@ describe("the connection to the leader", () => {
     await until(() => agent.leader() !== null);
     await machine.clock.advance(3_100);
     vi.advanceTimersByTime(1_000);
-    await leader.line(2);
+    await leader.connection(2);
     expect(machine.log).toContain("the connection to leader is lost");
   });
 
@@ -68,10 +68,10 @@ describe("the connection to the leader", () => {
     await until(() => agent.leader() !== null);
     vi.spyOn(Math, "random").mockReturnValue(0.5);
     onTestFinished(() => void vi.restoreAllMocks());
-    const line = await leader.line();
+    const line = await leader.connection();
     const endedMs = performance.now();
     line.end();
-    await leader.line(2);
+    await leader.connection(2);
     expect(performance.now() - endedMs).toBeGreaterThan(750);
   });
 

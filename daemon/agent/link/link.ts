@@ -6,8 +6,8 @@ import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeade
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { Directory, Member } from "../../mesh/directory.ts";
-import type { PeerLine, Peers } from "../../mesh/peers.ts";
-import { membersOf, peopleOf, removedOf, witnessesOf } from "../../mesh/directory-wire.ts";
+import type { PeerConnection, Peers } from "../../mesh/peers.ts";
+import { membersOf, usersOf, removedOf, witnessesOf } from "../../mesh/directory-wire.ts";
 import { Callees } from "./callees.ts";
 import type { Callee } from "./callees.ts";
 import type { Lease, LeaseMove } from "./lease.ts";
@@ -30,7 +30,7 @@ const SPREAD_MS_MAX = 3_000;
 
 export interface LinkOptions {
   readonly self: string;
-  readonly peers: Pick<Peers, "line" | "lineThrough" | "drop">;
+  readonly peers: Pick<Peers, "connection" | "connectionThrough" | "drop">;
   readonly directory: Directory;
   readonly lease: Lease;
   /** Generation of the newest set of witnesses on this node's disk. */
@@ -117,7 +117,7 @@ export class Link {
    * Sends a new hello on the open connection if the node's facts have changed since the last one. The leader handles
    * later reports after these facts.
    */
-  tellFacts(): void {
+  sendFacts(): void {
     if (this.#leader === null || this.#stream === null) return;
     const factsJson = JSON.stringify(this.#options.facts());
     if (factsJson === this.#toldFacts) return;
@@ -131,8 +131,8 @@ export class Link {
     const callee = this.#callees.next();
     this.#callee = callee;
     if (callee === null) return this.#redial();
-    if (callee.through === null) return this.#open(callee, peers.line(callee.name));
-    peers.lineThrough(callee.through, callee.name).then(
+    if (callee.through === null) return this.#open(callee, peers.connection(callee.name));
+    peers.connectionThrough(callee.through, callee.name).then(
       (line) => {
         if (this.#stopped) return line?.close();
         this.#closeLine = line?.close ?? null;
@@ -142,7 +142,7 @@ export class Link {
     );
   }
 
-  #open({ name, through }: Callee, line: PeerLine | null): void {
+  #open({ name, through }: Callee, line: PeerConnection | null): void {
     if (line === null) return this.#redial();
     if (through !== null)
       this.#options.log(`${name} does not answer directly: calling it through ${through}`);
@@ -185,7 +185,7 @@ export class Link {
       this.#options.lease.begin(message.welcome.leaseMs, session(message.welcome.session));
       this.#options.log(`leader is ${from} (term ${message.welcome.term})`);
       this.#options.onWelcome();
-      this.tellFacts();
+      this.sendFacts();
       this.#renew(stream);
     } else if (message.settled) {
       this.#reports.settle(message.settled);
@@ -204,7 +204,7 @@ export class Link {
         this.#members.all,
         witnessesOf(directory),
         removedOf(directory),
-        peopleOf(directory),
+        usersOf(directory),
       );
       if (this.#takesWitnesses) this.#options.directory.takeNextWitnesses();
       this.#takesWitnesses = false;

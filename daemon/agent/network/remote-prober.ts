@@ -79,7 +79,7 @@ export function openRemoteProbers(
   signal: AbortSignal,
 ): readonly Promise<NodeProber>[] {
   const [first = "", ...others] = nodes;
-  const line = peers.line(first);
+  const line = peers.connection(first);
   if (line === null) return nodes.map(() => Promise.reject(new Error(`no address of ${first} is known`)));
   const stream = line.peer.probe();
   const waiting = new Map<number, (reply: ProbeReply__Output) => void>();

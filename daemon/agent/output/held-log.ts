@@ -1,7 +1,7 @@
 import { watch } from "node:fs";
 import { files } from "../../files/files.ts";
 import { gapIn } from "./log-limit.ts";
-import { openOutput, sizeOf, type CommandLog } from "./output-file.ts";
+import { openOutput, fileSize, type CommandLog } from "./output-file.ts";
 
 const CHUNK_BYTES_MAX = 65_536;
 /** Poll interval for the end of a command that nobody announces, and for a file that does not exist yet. */
@@ -43,7 +43,7 @@ export async function* readHeldLog(
     const hasEnded = log.ended || options.ended?.aborted === true;
     // The watch begins before the read, so that no change in between is missed.
     const change = options.follow && !hasEnded ? changed(path, options) : null;
-    const size = await sizeOf(path);
+    const size = await fileSize(path);
     if (offset < 0) offset = Math.max(0, size + offset);
     if (size > offset) {
       for await (const piece of readFrom(path, log, offset)) {

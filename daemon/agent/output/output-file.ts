@@ -36,7 +36,7 @@ export async function openOutput(
  * The size of a file in bytes; 0 if it cannot be seen.
  * @throws FileSystemHangs
  */
-export async function sizeOf(path: string): Promise<number> {
+export async function fileSize(path: string): Promise<number> {
   const found = await files.look(path).catch((error: unknown) => {
     if (error instanceof FileSystemHangs) throw error;
     return null;

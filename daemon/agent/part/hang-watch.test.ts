@@ -73,11 +73,11 @@ it("reports that the ranks of an MPI job have ended, once they were told to", as
   const watch = new HangWatch({ cpuMs: async () => 0 }, part, entry, () => Infinity);
   writeFileSync(join(folder, "ranks"), "begun\nbegun\n");
   const end = new AbortController();
-  await watch.tellRanks("told", end.signal, null);
+  await watch.signalRanks("told", end.signal, null);
   expect(watch.activity).toBeNull();
   appendFileSync(join(folder, "ranks"), "ended\nended\n");
   await expect.poll(() => watch.activity).toMatchObject({ ranksEnded: true });
-  for (const word of ["told", "over"] as const) await watch.tellRanks(word, end.signal, null);
+  for (const word of ["told", "over"] as const) await watch.signalRanks(word, end.signal, null);
   expect(readFileSync(join(folder, "ranks"), "utf8")).toBe("begun\nbegun\ntold\nended\nended\nover\n");
   end.abort();
 });

@@ -3,10 +3,10 @@ import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { FailedRank } from "./failed-rank.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { sizeOf, type CommandLog } from "../output/output-file.ts";
+import { fileSize, type CommandLog } from "../output/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
 import { RankMark } from "./rank-mark.ts";
-import { Stillness, type PartStillness, type Work } from "./stillness.ts";
+import { IdleDetector, type PartIdleness, type Work } from "./stillness.ts";
 
 const HANG_AFTER_SECONDS = 600;
 const RANKS_LOOK_MS = 500;
@@ -24,7 +24,7 @@ export class HangWatch {
   readonly #hangAfterMs: number;
   readonly #gpusIdleMs: () => number;
   /** Null while the watch does not run. */
-  #stillness: Stillness | null = null;
+  #stillness: IdleDetector | null = null;
   #failedRank: FailedRank | null = null;
   #isLooking = false;
   #areRanksTold = false;
@@ -45,8 +45,8 @@ export class HangWatch {
     this.#gpusIdleMs = gpusIdleMs;
   }
 
-  /** As `Stillness.activity`. */
-  get activity(): PartStillness | null {
+  /** As `IdleDetector.activity`. */
+  get activity(): PartIdleness | null {
     if (this.#haveRanksEnded) return { text: "", stillSinceMs: 0, ranksEnded: true };
     const clockStart = Date.now() - performance.now();
     const still = this.#stillness?.activity(clockStart) ?? null;
@@ -67,7 +67,7 @@ export class HangWatch {
     logOf: (command: string) => CommandLog | null,
   ): void {
     if (this.#stillness !== null || signal.aborted || this.#hangAfterMs === Infinity) return;
-    const stillness = new Stillness(this.#entry, this.#hangAfterMs, performance.now());
+    const stillness = new IdleDetector(this.#entry, this.#hangAfterMs, performance.now());
     this.#stillness = stillness;
     if (isUnderMpirun(this.#entry.spec)) this.#failedRank = new FailedRank(this.#hangAfterMs);
     const everyMs = Math.min(this.#hangAfterMs / 4, LOOK_EVERY_MS_MAX);
@@ -85,7 +85,7 @@ export class HangWatch {
    *
    * @param owner the uid of the part's user; null for the daemon's own
    */
-  async tellRanks(word: "told" | "over", signal: AbortSignal, owner: number | null): Promise<void> {
+  async signalRanks(word: "told" | "over", signal: AbortSignal, owner: number | null): Promise<void> {
     const isFirst = !this.#areRanksTold;
     if (!isUnderMpirun(this.#entry.spec) || (word === "told" && !isFirst)) return;
     this.#areRanksTold = true;
@@ -104,7 +104,7 @@ export class HangWatch {
 
   /** Handles one file after the other, to keep the load on the machine low. */
   async #look(
-    stillness: Stillness,
+    stillness: IdleDetector,
     commands: ReadonlySet<string>,
     logOf: (command: string) => CommandLog | null,
   ): Promise<void> {
@@ -125,7 +125,7 @@ export class HangWatch {
   }
 
   async #workOf(command: string, { stdoutPath, stderrPath }: CommandLog): Promise<Work> {
-    const outputBytes = (await sizeOf(stdoutPath)) + (await sizeOf(stderrPath));
+    const outputBytes = (await fileSize(stdoutPath)) + (await fileSize(stderrPath));
     return { outputBytes, cpuMs: await this.#executor.cpuMs(this.#part, command) };
   }
 }

@@ -1,5 +1,5 @@
 import type { Code } from "../../../scheduler/model/job/job.ts";
-import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./steps/step.ts";
 import type { VolumeMounts } from "./steps/volumes.ts";
@@ -53,7 +53,7 @@ export interface MadeResults {
 }
 
 /** The folder in which an attempt saves steps of its work. */
-export interface StepFolder {
+export interface LegacyCheckpointFolder {
   readonly entry: AssignedEntry;
   readonly folder: string;
   /** Where steps are held while they are copied; on the same file system, and removed with the attempt. */
@@ -63,8 +63,8 @@ export interface StepFolder {
   readonly user: string | undefined;
 }
 
-export interface WantedStep extends Wanted, StepFolder {
-  readonly step: SavedStep;
+export interface WantedCheckpoint extends Wanted, LegacyCheckpointFolder {
+  readonly step: CheckpointRecord;
 }
 
 /** What the mesh keeps for jobs and what their nodes mount, as a part uses it. */
@@ -82,7 +82,7 @@ export interface JobStorage {
 }
 
 /** An attempt's checkpoint directory, by the daemon's paths. */
-export interface CheckpointPlace extends StepFolder {
+export interface CheckpointLocation extends LegacyCheckpointFolder {
   readonly attemptDir: string;
   /** It is on a volume or a shared file system, and is not copied. */
   readonly isShared: boolean;
@@ -97,11 +97,11 @@ export interface RestoreProgress {
 /** Each call is safe to repeat, also by the next daemon. */
 export interface JobCheckpoints {
   /** Creates the directory, with the checkpoint from which the attempt resumes. */
-  restore(place: CheckpointPlace, progress: RestoreProgress): Promise<Readiness>;
+  restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness>;
   /** Replicates what the attempt saves, until `finish`. */
-  watch(place: CheckpointPlace): void;
+  watch(place: CheckpointLocation): void;
   /** To be awaited before the ranks get SIGTERM. */
   stopping(entry: AssignedEntry): Promise<void>;
   /** Nothing of the attempt runs here any more. Resolves once its last save is replicated, or cannot be. */
-  finish(place: CheckpointPlace): Promise<void>;
+  finish(place: CheckpointLocation): Promise<void>;
 }

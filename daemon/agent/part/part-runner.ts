@@ -26,8 +26,8 @@ import { after, stateOf, type PartEvent, type PartState } from "./part-state.ts"
 import { stoppedReport } from "./part-status.ts";
 import { Preparation } from "./preparation.ts";
 import { hasNoRankBegun } from "./rank-mark.ts";
-import { tellInstant } from "./told-file.ts";
-import { checkpointPlace } from "./steps/checkpoint.ts";
+import { writeNoticeFile } from "./told-file.ts";
+import { checkpointLocation } from "./steps/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
@@ -158,7 +158,7 @@ export class PartRunner implements GpuHolder {
       this.#hangs.begin(watching, started, (name) => this.log(name));
       this.#checkpoints.begin(watching);
       this.#usage.begin(watching);
-      const place = checkpointPlace(this.#entry, this.#plan);
+      const place = checkpointLocation(this.#entry, this.#plan);
       if (place !== null) this.#context.storage.checkpoints.watch(place);
       const deadlineMs = this.isNeverFenced ? NEVER_MS : this.#context.deadlineMs();
       await this.#context.executor.setDeadline(this.#handle, deadlineMs);
@@ -226,8 +226,8 @@ export class PartRunner implements GpuHolder {
     const { executor, gpus, log } = this.#context;
     const told = Promise.all([
       this.#context.storage.checkpoints.stopping(this.#entry),
-      this.#hangs.tellRanks(haveRanksEnded ? "over" : "told", this.#commands.watching, this.owner),
-      tellInstant(join(this.#handle.dir, stopFileName), this.owner, Date.now() + graceMs),
+      this.#hangs.signalRanks(haveRanksEnded ? "over" : "told", this.#commands.watching, this.owner),
+      writeNoticeFile(join(this.#handle.dir, stopFileName), this.owner, Date.now() + graceMs),
     ]);
     if (this.isEnding) executor.endPart(this.#handle, graceMs).catch(() => undefined);
     this.#move({ kind: "stopping" });

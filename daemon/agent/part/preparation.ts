@@ -14,9 +14,9 @@ import { inputsOf } from "./steps/inputs.ts";
 import { JobCommands } from "./steps/job-commands.ts";
 import { freePorts } from "./steps/ports.ts";
 import { linkFolder, offerFolder } from "./steps/shared-folder.ts";
-import { VolumesStep } from "./steps/volumes.ts";
+import { VolumesHook } from "./steps/volumes.ts";
 import { resultsOf } from "./steps/results.ts";
-import { beginAll, readyUnless, type Readiness, type Step } from "./steps/step.ts";
+import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./steps/step.ts";
 
 /** What a node does for a part before any rank starts, and after the last one has ended. */
 export class Preparation {
@@ -25,25 +25,25 @@ export class Preparation {
   readonly #secrets: PartSecrets;
   /** Null for a part that this node refuses at once. */
   readonly #commands: JobCommands | null = null;
-  readonly #volumes: VolumesStep;
+  readonly #volumes: VolumesHook;
   /** The steps of a group run side by side, and the groups one after the other. */
-  readonly #groups: readonly (readonly Step[])[] = [];
+  readonly #groups: readonly (readonly PreparationHook[])[] = [];
 
   constructor(context: PartContext, plan: PartPlan, secrets: PartSecrets, holder: GpuHolder) {
     this.#context = context;
     this.#plan = plan;
     this.#secrets = secrets;
     const { launch } = plan;
-    this.#volumes = new VolumesStep(context, plan, secrets);
+    this.#volumes = new VolumesHook(context, plan, secrets);
     if (launch.kind === "refused") return;
     const commands = new JobCommands(context, plan, launch, secrets);
     this.#commands = commands;
-    const freeGpus: Step = {
+    const freeGpus: PreparationHook = {
       // Commands of an earlier daemon may use the GPUs now. They began after it had proven them free.
       begin: async (_, signal) =>
         readyUnless(commands.wereBegun ? null : await context.gpus.refusal(holder, signal)),
     };
-    const network: Step = { begin: context.findNetwork };
+    const network: PreparationHook = { begin: context.findNetwork };
     this.#groups = [
       // Folders of the job may be on a volume.
       [this.#volumes, offerFolder(context, plan)],

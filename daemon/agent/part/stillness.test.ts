@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { jobSpec } from "../testing/agent.fixture.ts";
-import { Stillness, type Work } from "./stillness.ts";
+import { IdleDetector, type Work } from "./stillness.ts";
 
 const MINUTE = 60_000;
 
@@ -10,14 +10,14 @@ class Scenario {
   readonly work = new Map<string, { outputBytes: number; cpuMs: number } | null>();
   gpusUsedAt = -Infinity;
   now = MINUTE;
-  readonly #stillness: Stillness;
+  readonly #stillness: IdleDetector;
 
   constructor(spec: JobSpec, partIndex: number) {
-    this.#stillness = new Stillness({ spec, partIndex }, 10 * MINUTE, this.now);
+    this.#stillness = new IdleDetector({ spec, partIndex }, 10 * MINUTE, this.now);
   }
 
   /** Each minute `happen` may add to the work. */
-  pass(minutes: number, happen: () => void = () => undefined): ReturnType<Stillness["activity"]> {
+  pass(minutes: number, happen: () => void = () => undefined): ReturnType<IdleDetector["activity"]> {
     for (let left = minutes; left > 0; left -= 1) {
       this.now += MINUTE;
       happen();

@@ -21,7 +21,7 @@ interface Sight {
 }
 
 /** What a node reports on its part of a running job. */
-export interface PartStillness {
+export interface PartIdleness {
   /** Which commands have done nothing for long; empty where the part has none. */
   readonly text: string;
   /** When anything of the part last did something, Unix ms, if that is long ago; else 0. */
@@ -36,7 +36,7 @@ export interface PartStillness {
  * Judges from regular measurements whether the commands of one part still do something. Its instants are ms of a clock
  * that nobody can set.
  */
-export class Stillness {
+export class IdleDetector {
   readonly #entry: Pick<AssignedEntry, "spec" | "partIndex">;
   readonly #hangAfterMs: number;
   #sights: ReadonlyMap<string, Sight> = new Map();
@@ -66,7 +66,7 @@ export class Stillness {
    *
    * @param clockStart when the clock of `look` was at 0, Unix ms
    */
-  activity(clockStart: number): PartStillness | null {
+  activity(clockStart: number): PartIdleness | null {
     const still = [...this.#sights]
       .filter(([, { movedAt }]) => this.#isLongAgo(movedAt))
       .toSorted(([, one], [, other]) => one.movedAt - other.movedAt);

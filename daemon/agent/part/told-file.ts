@@ -10,7 +10,7 @@ const bytes = 11;
  *
  * @param owner the uid of the part's user; null for the daemon's own
  */
-export async function tellInstant(path: string, owner: number | null, atMs: number): Promise<void> {
+export async function writeNoticeFile(path: string, owner: number | null, atMs: number): Promise<void> {
   const file = await openOutput(path, owner, constants.O_RDWR).catch(() => null);
   if (file === null) return;
   try {

@@ -3,7 +3,7 @@ import * as grpc from "@grpc/grpc-js";
 import type { ShellInput } from "../../../proto/gen/gpumesh/v1/ShellInput.ts";
 import type { ShellOutput__Output } from "../../../proto/gen/gpumesh/v1/ShellOutput.ts";
 import { hasCode } from "../../executor/processes/processes.ts";
-import type { OwnLine, Peers } from "../../mesh/peers.ts";
+import type { OwnedConnection, Peers } from "../../mesh/peers.ts";
 import type { ShellExit, ShellSink } from "./run-shell.ts";
 import { EXIT_NOT_PERMITTED } from "./run-shell.ts";
 
@@ -122,12 +122,12 @@ export class RemoteCommand {
   }
 
   /** Opens a direct connection. After a call that did not reach the node it uses a relay, each time another one. */
-  async #openLine(): Promise<OwnLine | null> {
+  async #openLine(): Promise<OwnedConnection | null> {
     const { name, relays } = this.#node;
     const relay = relays[(this.#vainCalls >> 1) % relays.length];
     if (this.#vainCalls % 2 === 1 && relay !== undefined)
-      return this.#peers.lineThrough(relay, name).catch(() => null);
-    const line = this.#peers.line(name);
+      return this.#peers.connectionThrough(relay, name).catch(() => null);
+    const line = this.#peers.connection(name);
     return line === null ? null : { ...line, close: () => undefined };
   }
 

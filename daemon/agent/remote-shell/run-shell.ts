@@ -27,7 +27,7 @@ export interface ShellExit {
 }
 
 /** Where a command runs that is not part of a launch: in a part of a job, or on the node itself. */
-export type CommandPlace = Pick<
+export type CommandSite = Pick<
   PartRunner,
   "name" | "owner" | "isEnding" | "remoteFolder" | "runRemote" | "stopRemote" | "waitRemote" | "log"
 > & {
@@ -45,7 +45,7 @@ export function shellCommandName(id: string): string {
  * `signal` aborts, the command runs on: the caller may come back for it.
  */
 export async function runShell(
-  part: CommandPlace,
+  part: CommandSite,
   command: ShellCommand,
   sink: ShellSink,
   signal: AbortSignal,
@@ -68,7 +68,7 @@ export async function runShell(
   return { code: exit.code, reason: exit.reason ?? "" };
 }
 
-export function stopShell(part: CommandPlace, name: string): Promise<void> {
+export function stopShell(part: CommandSite, name: string): Promise<void> {
   return part.stopRemote(name, STOP_GRACE_MS);
 }
 

@@ -4,7 +4,7 @@ import { Socket } from "node:net";
 import { z } from "zod";
 import { hasCode } from "../../executor/processes/processes.ts";
 import { openPipe } from "./named-pipe.ts";
-import { openOutput, sizeOf } from "../output/output-file.ts";
+import { openOutput, fileSize } from "../output/output-file.ts";
 import type { ShellExit } from "./run-shell.ts";
 
 const REQUEST_BYTES_MAX = 524_288;
@@ -77,8 +77,8 @@ export class ShellCaller {
   /** How much output the caller has. An earlier daemon may have written some of it without saying so. */
   async offsets(): Promise<{ readonly stdoutOffset: number; readonly stderrOffset: number }> {
     const [stdoutOffset, stderrOffset] = await Promise.all([
-      sizeOf(`${this.#base}.out`),
-      sizeOf(`${this.#base}.err`),
+      fileSize(`${this.#base}.out`),
+      fileSize(`${this.#base}.err`),
     ]);
     if (stdoutOffset + stderrOffset > 0) await this.sayMore();
     return { stdoutOffset, stderrOffset };

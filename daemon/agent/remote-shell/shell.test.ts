@@ -194,7 +194,7 @@ describe("the remote half of the shell", () => {
       (file) => /^rsh-(\w+)\.request$/.exec(file)?.[1] ?? [],
     );
     const call = linesTo({ name: "n2", number: 1, address: other.address, raftRole: "client" }).peers;
-    const hostile = call.line("n2")?.peer.shell();
+    const hostile = call.connection("n2")?.peer.shell();
     const refused = new Promise((resolve) => hostile?.on("error", resolve));
     hostile?.write({ open: { jobId: JOB, attempt: 1, token: "wrong", id, commandLine: "true" } });
     hostile?.write({ stop: {} });

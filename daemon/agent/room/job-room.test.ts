@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { Ledger } from "../ledger.ts";
-import { JobRoom, type Settled } from "./job-room.ts";
-import { roomRulesDefault, type RoomRules } from "./room-rules.ts";
+import { Retention, type Settled } from "./job-room.ts";
+import { DEFAULT_RETENTION_POLICY, type RetentionPolicy } from "./room-rules.ts";
 
 const dayMs = 86_400_000;
 let folder: string;
@@ -21,14 +21,14 @@ beforeEach(async () => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const roomWith = (rules: Partial<RoomRules> = {}): JobRoom =>
-  new JobRoom({
+const roomWith = (rules: Partial<RetentionPolicy> = {}): Retention =>
+  new Retention({
     folder,
     agent: {
       forget: (jobs, term) => ledger.forget(jobs, term),
       endedAtMs: (attempt) => ledger.endedAtMs(attempt),
     },
-    rules: { ...roomRulesDefault, outputShare: 1, ...rules },
+    rules: { ...DEFAULT_RETENTION_POLICY, outputShare: 1, ...rules },
     askLeader: () => Promise.resolve({ ...answer, term: 5 }),
     log: () => undefined,
   });

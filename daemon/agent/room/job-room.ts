@@ -13,7 +13,7 @@ import { jobOfKey } from "../ledger.ts";
 import { TRACES, unpackedMark } from "../output/job-files.ts";
 import { timesFolder } from "../output/output-times.ts";
 import { diskUseOf, removeEmptyFolders, removeFolders } from "./disk-use.ts";
-import { whatLeaves, type EndedAttempt, type RoomRules } from "./room-rules.ts";
+import { selectForDeletion, type EndedAttempt, type RetentionPolicy } from "./room-rules.ts";
 
 /** Between two looks at the disk; less where the rules have shorter times. */
 const LOOK_MS_MAX = 600_000;
@@ -30,23 +30,23 @@ const ATTEMPT_BYTES = 8_192;
 /** What the leader says about jobs of which this node has files. */
 export type Settled = Pick<SettledJobsReply__Output, "removed" | "ended" | "term">;
 
-export interface JobRoomOptions {
+export interface RetentionOptions {
   /** The daemon's data folder. */
   readonly folder: string;
   readonly agent: Pick<Agent, "forget" | "endedAtMs">;
-  readonly rules: RoomRules;
+  readonly rules: RetentionPolicy;
   /** Rejects while no leader answers. */
   readonly askLeader: (jobs: readonly number[]) => Promise<Settled>;
   readonly log: (line: string) => void;
 }
 
 /** What ended jobs take of this node's disk, and how it becomes free. */
-export class JobRoom {
-  readonly #options: JobRoomOptions;
+export class Retention {
+  readonly #options: RetentionOptions;
   readonly #jobsDir: string;
   readonly #sinceMs: number;
 
-  constructor(options: JobRoomOptions) {
+  constructor(options: RetentionOptions) {
     this.#options = options;
     this.#jobsDir = join(options.folder, "jobs");
     this.#sinceMs = firstUse(join(options.folder, "job-room"));
@@ -157,7 +157,11 @@ export class JobRoom {
       ...one,
       outputBytes: sizes[at] ? sizes[at] + ATTEMPT_BYTES : 0,
     }));
-    const { folders, outputs } = whatLeaves(attempts, rules, { nowMs, sinceMs: this.#sinceMs, diskBytes });
+    const { folders, outputs } = selectForDeletion(attempts, rules, {
+      nowMs,
+      sinceMs: this.#sinceMs,
+      diskBytes,
+    });
     // A job's attempts go together, after the last one.
     const kept = new Set(names.filter((name) => !folders.includes(name)).map(jobOfKey));
     const jobs = new Set(folders.flatMap((name) => jobOfKey(name) ?? []).filter((job) => !kept.has(job)));

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { roomRulesDefault, whatLeaves } from "./room-rules.ts";
+import { DEFAULT_RETENTION_POLICY, selectForDeletion } from "./room-rules.ts";
 
 const dayMs = 86_400_000;
 const now = { nowMs: 100 * dayMs, sinceMs: 0, diskBytes: 1_000 };
@@ -13,15 +13,21 @@ const ended = (daysAgo: number, outputBytes = 1) => ({
 describe("what a node removes by itself", () => {
   it("is output by its age, and nothing else unless the operator says so", () => {
     const attempts = [ended(1), ended(29), ended(31), ended(99)];
-    expect(whatLeaves(attempts, roomRulesDefault, now)).toEqual({ folders: [], outputs: ["31.1", "99.1"] });
-    const rules = { ...roomRulesDefault, filesMs: 40 * dayMs };
-    expect(whatLeaves(attempts, rules, now)).toEqual({ folders: ["99.1"], outputs: ["31.1"] });
+    expect(selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, now)).toEqual({
+      folders: [],
+      outputs: ["31.1", "99.1"],
+    });
+    const rules = { ...DEFAULT_RETENTION_POLICY, filesMs: 40 * dayMs };
+    expect(selectForDeletion(attempts, rules, now)).toEqual({ folders: ["99.1"], outputs: ["31.1"] });
   });
 
   it("is never from before this node had the rules", () => {
     const since = { ...now, sinceMs: 50 * dayMs };
     const rules = { outputMs: 0, outputShare: 0, filesMs: 0 };
-    expect(whatLeaves([ended(51), ended(49)], rules, since)).toEqual({ folders: ["49.1"], outputs: [] });
+    expect(selectForDeletion([ended(51), ended(49)], rules, since)).toEqual({
+      folders: ["49.1"],
+      outputs: [],
+    });
   });
 
   it("keeps output within its share of the disk, whatever there is, and no newer one goes before an older one", () => {
@@ -32,7 +38,7 @@ describe("what a node removes by itself", () => {
           ...ended(daysAgo, bytes),
           name: `${n + 1}.1`,
         }));
-        const { outputs } = whatLeaves(attempts, roomRulesDefault, now);
+        const { outputs } = selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, now);
         const left = attempts.filter(({ name }) => !outputs.includes(name));
         expect(left.reduce((sum, { outputBytes }) => sum + outputBytes, 0)).toBeLessThanOrEqual(100);
         const newestGone = Math.max(

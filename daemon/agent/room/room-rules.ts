@@ -1,5 +1,5 @@
 /** What this node removes by itself of jobs that have ended. */
-export interface RoomRules {
+export interface RetentionPolicy {
   /** Output texts go after this time. Infinity for never. */
   readonly outputMs: number;
   /** Output texts take at most this share of the disk, from 0 to 1. The oldest go first. */
@@ -10,16 +10,20 @@ export interface RoomRules {
 
 const DAY_MS = 86_400_000;
 
-export const roomRulesDefault: RoomRules = { outputMs: 30 * DAY_MS, outputShare: 0.1, filesMs: Infinity };
+export const DEFAULT_RETENTION_POLICY: RetentionPolicy = {
+  outputMs: 30 * DAY_MS,
+  outputShare: 0.1,
+  filesMs: Infinity,
+};
 
 /** The rules as the operator set them for this node. */
-export function roomRulesOf(config: {
+export function retentionPolicyOf(config: {
   readonly keepOutputMs?: number;
   /** In percent. */
   readonly outputShare?: number;
   readonly keepJobFilesMs?: number;
-}): RoomRules {
-  const { outputMs, outputShare, filesMs } = roomRulesDefault;
+}): RetentionPolicy {
+  const { outputMs, outputShare, filesMs } = DEFAULT_RETENTION_POLICY;
   return {
     outputMs: config.keepOutputMs ?? outputMs,
     outputShare: config.outputShare === undefined ? outputShare : config.outputShare / 100,
@@ -37,21 +41,21 @@ export interface EndedAttempt {
 }
 
 /** The attempts whose whole folders go, and those whose output texts go. */
-export interface Leaving {
+export interface Deletion {
   readonly folders: readonly string[];
   readonly outputs: readonly string[];
 }
 
 /** @param sinceMs nothing that ended before this goes: this node did not have these rules then */
-export function whatLeaves(
+export function selectForDeletion(
   attempts: readonly EndedAttempt[],
-  rules: RoomRules,
+  rules: RetentionPolicy,
   {
     nowMs,
     sinceMs,
     diskBytes,
   }: { readonly nowMs: number; readonly sinceMs: number; readonly diskBytes: number },
-): Leaving {
+): Deletion {
   const folders: string[] = [];
   const outputs: string[] = [];
   let room = rules.outputShare * diskBytes;

@@ -15,7 +15,7 @@ import {
 } from "./agent.fixture.ts";
 import type { GpuUsers } from "../gpus/gpu-users.ts";
 import { Lease } from "../link/lease.ts";
-import type { Line } from "./scripted-leader.fixture.ts";
+import type { AgentConnection } from "./scripted-leader.fixture.ts";
 import { linesTo, ScriptedLeader } from "./scripted-leader.fixture.ts";
 import { fullStorage } from "./job-storage.fixture.ts";
 
@@ -80,12 +80,12 @@ export async function connected(...program: Parameters<typeof fakeMachine>): Pro
   readonly machine: Machine;
   readonly leader: ScriptedLeader;
   readonly agent: Agent;
-  readonly line: Line;
+  readonly line: AgentConnection;
 }> {
   const machine = machineWith(...program);
   const leader = await ScriptedLeader.start();
   const agent = await daemonOn(machine, leader.member(1));
-  return { machine, leader, agent, line: await leader.line() };
+  return { machine, leader, agent, line: await leader.connection() };
 }
 
 /** Attempt 1 as the executor knows it. */

@@ -14,7 +14,7 @@ import { Agent } from "../agent.ts";
 import { afterwards, attemptOf, gpu, jobSpec, nodeFacts } from "./agent.fixture.ts";
 import { readGpuUsers } from "../gpus/gpu-users.ts";
 import { Lease } from "../link/lease.ts";
-import { linesTo, ScriptedLeader, type Line } from "./scripted-leader.fixture.ts";
+import { linesTo, ScriptedLeader, type AgentConnection } from "./scripted-leader.fixture.ts";
 import { fullStorage } from "./job-storage.fixture.ts";
 
 /** Long enough for a busy machine, which must not fail a test. */
@@ -30,7 +30,7 @@ export class GpuNode {
   readonly record: string;
   readonly #folder = mkdtempSync(join(tmpdir(), "gm-gpu-"));
   readonly #harness: ProcessHarness;
-  #line: Line | null = null;
+  #line: AgentConnection | null = null;
 
   private constructor(name: string, harness: ProcessHarness) {
     this.name = name;
@@ -77,12 +77,12 @@ export class GpuNode {
     });
     afterwards(() => agent.stop());
     agent.start();
-    node.#line = await leader.line();
+    node.#line = await leader.connection();
     return node;
   }
 
   /** The connection between the agent and the leader. */
-  get line(): Line {
+  get line(): AgentConnection {
     if (this.#line === null) throw new Error("the agent has not called yet");
     return this.#line;
   }

@@ -15,13 +15,13 @@ import { afterwards, JOB } from "./agent.fixture.ts";
 export const LEASE_MS = 6_000;
 
 /** What a leader does with a new connection, before it says anything else on it. */
-export type Greeting = (line: Line) => void;
+export type Greeting = (line: AgentConnection) => void;
 
 /** A leader for the daemons of a test. It says what the test tells it to. */
 export class ScriptedLeader {
   readonly name: string;
   readonly address: string;
-  readonly lines: Line[] = [];
+  readonly lines: AgentConnection[] = [];
   /** Welcomes every caller in term 1, until the test says otherwise. */
   greeting: Greeting = (line) => line.welcome(1);
   acceptsRenewals = true;
@@ -55,7 +55,7 @@ export class ScriptedLeader {
     });
     const leader = new ScriptedLeader(name, `127.0.0.1:${port}`, server);
     const take = (call: grpc.ServerDuplexStream<FromAgent__Output, FromLeader>): void => {
-      leader.lines.push(new Line(leader, call));
+      leader.lines.push(new AgentConnection(leader, call));
     };
     afterwards(() => leader.stop());
     return leader;
@@ -70,7 +70,7 @@ export class ScriptedLeader {
   }
 
   /** Waits until `count` connections have said hello, and returns the newest. */
-  async line(count = 1): Promise<Line> {
+  async connection(count = 1): Promise<AgentConnection> {
     await until(() => this.lines.filter(({ hello }) => hello !== null).length >= count);
     const line = this.lines.findLast(({ hello }) => hello !== null);
     if (line === undefined) throw new Error("nobody called");
@@ -79,7 +79,7 @@ export class ScriptedLeader {
 }
 
 /** One connection of an agent. */
-export class Line {
+export class AgentConnection {
   /** The newest hello. */
   hello: Hello__Output | null = null;
   /** The kinds of all messages but renewals, in their order. */

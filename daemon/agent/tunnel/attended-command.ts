@@ -5,7 +5,7 @@ import type { CommandInput__Output } from "../../../proto/gen/gpumesh/v1/Command
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
 import { userCommandName } from "../part/part-plan.ts";
-import { runShell, stopShell, writeAtPace, type CommandPlace } from "../remote-shell/run-shell.ts";
+import { runShell, stopShell, writeAtPace, type CommandSite } from "../remote-shell/run-shell.ts";
 import { PipeWriter } from "./pipe-writer.ts";
 import { userCommandLine, type UserCommand } from "./user-command.ts";
 
@@ -21,14 +21,14 @@ const READ_BYTES = 262_144;
 const FILES = ["in", "out", "err", "word", "read", "raw", "tty"];
 
 /** The job's own command beside which it runs. */
-export interface AttendedTask {
+export interface ExecTask {
   readonly attempt: number;
   readonly rank: number;
 }
 
 /** A command of a user. It outlives the stream between it and its caller. */
-export class AttendedCommand {
-  readonly #place: CommandPlace;
+export class ExecSession {
+  readonly #place: CommandSite;
   readonly #callerAwayMsMax: number;
   readonly #name: string;
   readonly #base: string;
@@ -51,7 +51,7 @@ export class AttendedCommand {
    * @param callerAwayMsMax how long the command waits for its caller to come back
    */
   constructor(
-    place: CommandPlace,
+    place: CommandSite,
     { id, terminal, inputSent, inputTaken }: UserCommand,
     callerAwayMsMax: number,
   ) {
@@ -74,10 +74,10 @@ export class AttendedCommand {
   }
 
   /** Starts the command or attaches to it, and copies input and output until it has ended or the caller is gone. */
-  async attend(
+  async attach(
     call: TunnelCall,
     command: UserCommand,
-    { attempt, rank }: AttendedTask,
+    { attempt, rank }: ExecTask,
     gone: AbortSignal,
   ): Promise<void> {
     clearTimeout(this.#clearing);

@@ -1,19 +1,19 @@
 import { userCommandName } from "../part/part-plan.ts";
 import type { Agent } from "../agent.ts";
-import { stopShell, type CommandPlace } from "../remote-shell/run-shell.ts";
-import { AttendedCommand } from "./attended-command.ts";
+import { stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
+import { ExecSession } from "./attended-command.ts";
 import type { NodeCommands } from "./node-commands.ts";
 import type { UserCommand } from "./user-command.ts";
 
 const CALLER_AWAY_MS_MAX = 60_000;
 
 /** The commands of users on this node. A command whose caller is gone without notice waits a while for it. */
-export class AttendedCommands {
+export class ExecSessions {
   readonly node: NodeCommands;
   readonly #agent: Agent;
   readonly #callerAwayMsMax: number;
   /** By place and name. */
-  readonly #known = new Map<string, AttendedCommand>();
+  readonly #known = new Map<string, ExecSession>();
 
   constructor(agent: Agent, node: NodeCommands, callerAwayMsMax = CALLER_AWAY_MS_MAX) {
     this.#agent = agent;
@@ -24,12 +24,12 @@ export class AttendedCommands {
   }
 
   /** The command that the caller means, or a new one if there is none. Throws with one line for people. */
-  find(place: CommandPlace, wanted: UserCommand, onNew: () => void): AttendedCommand {
+  find(place: CommandSite, wanted: UserCommand, onNew: () => void): ExecSession {
     const key = `${place.name}/${userCommandName(wanted.id)}`;
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     for (const [other, { hasEnded }] of this.#known) if (hasEnded) this.#known.delete(other);
-    const command = new AttendedCommand(place, wanted, this.#callerAwayMsMax);
+    const command = new ExecSession(place, wanted, this.#callerAwayMsMax);
     this.#known.set(key, command);
     onNew();
     return command;

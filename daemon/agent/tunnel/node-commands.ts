@@ -9,7 +9,7 @@ import { NEVER_MS } from "../link/lease.ts";
 import { LogLimit } from "../output/log-limit.ts";
 import type { CommandLog } from "../output/output-file.ts";
 import { userCommandName, type Surroundings } from "../part/part-plan.ts";
-import type { CommandPlace } from "../remote-shell/run-shell.ts";
+import type { CommandSite } from "../remote-shell/run-shell.ts";
 
 const END_GRACE_MS = 2_000;
 
@@ -59,7 +59,7 @@ export class NodeCommands {
 }
 
 /** Each command has its own part in the executor, so that all its records can be removed when it is over. */
-class NodePlace implements CommandPlace {
+class NodePlace implements CommandSite {
   readonly owner = null;
   readonly isEnding = false;
   readonly #executor: Executor;

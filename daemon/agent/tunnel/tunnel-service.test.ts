@@ -12,7 +12,7 @@ import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import { afterwards, attemptOf, cleanUp, freePort, JOB } from "../testing/agent.fixture.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import { newId, ShellNode } from "../remote-shell/shell.fixture.ts";
-import { AttendedCommands } from "./attended-commands.ts";
+import { ExecSessions } from "./attended-commands.ts";
 import { NodeCommands } from "./node-commands.ts";
 import { serveTunnel } from "./tunnel-service.ts";
 
@@ -35,7 +35,7 @@ afterAll(cleanUp);
 /** As the daemon does when it starts. */
 async function serve(): Promise<void> {
   const nodeCommands = new NodeCommands(own.executor, own.root, () => undefined);
-  const commands = new AttendedCommands(node.agent, nodeCommands, CALLER_AWAY_MS_MAX);
+  const commands = new ExecSessions(node.agent, nodeCommands, CALLER_AWAY_MS_MAX);
   const { agent } = node;
   const started = new PeerServers();
   afterwards(() => started.stop());
@@ -52,7 +52,7 @@ class Caller {
   readonly exit: Promise<CommandEnd>;
 
   constructor(to: Partial<TunnelOpen>) {
-    const line = servers.peers.line("n1");
+    const line = servers.peers.connection("n1");
     if (line === null) throw new Error("no line");
     this.call = line.peer.tunnel();
     this.exit = new Promise((resolve, reject) => {

@@ -5,9 +5,9 @@ import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelIn
 import { joinStream } from "../../mesh/relay.ts";
 import type { Agent } from "../agent.ts";
 import type { PartRunner } from "../part/part-runner.ts";
-import type { CommandPlace } from "../remote-shell/run-shell.ts";
-import type { AttendedTask, TunnelCall } from "./attended-command.ts";
-import type { AttendedCommands } from "./attended-commands.ts";
+import type { CommandSite } from "../remote-shell/run-shell.ts";
+import type { ExecTask, TunnelCall } from "./attended-command.ts";
+import type { ExecSessions } from "./attended-commands.ts";
 import { connectToPort } from "./connect-to-port.ts";
 import { parseUserCommand, type UserCommand } from "./user-command.ts";
 
@@ -19,7 +19,7 @@ import { parseUserCommand, type UserCommand } from "./user-command.ts";
  */
 export function serveTunnel(
   agent: Agent,
-  commands: AttendedCommands,
+  commands: ExecSessions,
   call: TunnelCall,
   audit: (what: string) => void,
 ): void {
@@ -28,21 +28,16 @@ export function serveTunnel(
   const refuse = (code: grpc.status, details: string): void => {
     if (!gone.signal.aborted) call.emit("error", { code, details });
   };
-  const attend = (
-    place: CommandPlace,
-    wanted: UserCommand,
-    task: AttendedTask,
-    where: string,
-  ): Promise<void> => {
+  const attach = (place: CommandSite, wanted: UserCommand, task: ExecTask, where: string): Promise<void> => {
     const onNew = (): void => audit(`runs ${JSON.stringify(wanted.commandLine)} ${where}`);
-    return commands.find(place, wanted, onNew).attend(call, wanted, task, gone.signal);
+    return commands.find(place, wanted, onNew).attach(call, wanted, task, gone.signal);
   };
   const enter = async ({ open }: TunnelInput__Output): Promise<void> => {
     if (open && open.node !== "") {
       if (!open.command) throw new Error("only commands run on a node itself: name a job to reach a port");
       const wanted = parseUserCommand(open.command);
       const place = await commands.node.place(wanted.id, open.attempt > 0);
-      return attend(place, wanted, { attempt: 1, rank: 0 }, "on the node itself");
+      return attach(place, wanted, { attempt: 1, rank: 0 }, "on the node itself");
     }
     const part = open ? agent.part(jobId(open.jobId), open.attempt) : undefined;
     // All parts are ordered to start at the same time, and this one may be the last.
@@ -52,7 +47,7 @@ export function serveTunnel(
       throw new Error("that attempt does not run on this node");
     if (!open.command) return joinPort(part, open.port ?? 0, call, audit);
     const task = { attempt: part.entry.attempt.number, rank: open.rank };
-    return attend(part, parseUserCommand(open.command), task, `in job ${part.name}`);
+    return attach(part, parseUserCommand(open.command), task, `in job ${part.name}`);
   };
   call.once("data", (first: TunnelInput__Output) => {
     call.pause();

@@ -64,7 +64,7 @@ async function gather(
 ): Promise<{ entries: AuditEntry[]; silentNodes: string[] }> {
   const ask = (name: string): Promise<AuditEntry[]> =>
     new Promise((resolve, reject) => {
-      const line = peers.line(name);
+      const line = peers.connection(name);
       if (line === null) return reject(new Error(`the address of ${name} is not known`));
       const done = (error: Error | null, reply?: ListAuditReply__Output): void =>
         error === null ? resolve(reply?.entries ?? []) : reject(error);

@@ -13,7 +13,7 @@ import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
 import { nextOf } from "./present-array.ts";
 import { presentWait } from "./present-job.ts";
-import { checkRights, judgedJob } from "./submit-calls.ts";
+import { checkRights, validateJob } from "./submit-calls.ts";
 
 /** The calls that ask the scheduler what it would do. */
 export function explainCalls(decide: Decide) {
@@ -45,7 +45,7 @@ export function explainCalls(decide: Decide) {
     request: SubmitJobRequest__Output,
     user: string,
   ): Promise<Explanation> => {
-    const judged = await judgedJob(context, request, user);
+    const judged = await validateJob(context, request, user);
     if (judged.kind === "faults") return { faults: [...judged.faults] };
     checkRights(context, judged.spec, user);
     const view = (await freshStore(context)).view();

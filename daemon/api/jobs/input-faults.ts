@@ -1,6 +1,6 @@
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
-import { sizeOf } from "../../../scheduler/model/index-set.ts";
+import { countIndexes } from "../../../scheduler/model/index-set.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Store } from "../../store/store.ts";
 import { mustBeOwn, workspaceOfJob } from "../people/reach.ts";
@@ -36,9 +36,9 @@ async function sourceFault(store: Store, id: JobId): Promise<Omit<Fault, "path">
       found: `job ${id}, which was removed with its files`,
       allowed: "a job that is not removed: submit that one again",
     };
-  if ("together" in source && sizeOf(source.indexes) > ARRAY_TASKS_MAX)
+  if ("together" in source && countIndexes(source.indexes) > ARRAY_TASKS_MAX)
     return {
-      found: `array ${id} with ${sizeOf(source.indexes)} tasks`,
+      found: `array ${id} with ${countIndexes(source.indexes)} tasks`,
       allowed: `an array of at most ${ARRAY_TASKS_MAX} tasks, or single tasks such as ${id}_7`,
     };
   const { spec } = "together" in source ? source : await store.wholeJob(source);

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { parseSavedStep } from "../../../scheduler/model/schemas.ts";
+import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
@@ -60,7 +60,7 @@ export async function noteCheckpoint(
   request: NoteCheckpointRequest__Output,
 ): Promise<NoteCheckpointReply> {
   const command = { kind: "noteCheckpoint", at: context.now(), job: jobId(request.jobId) } as const;
-  const step = request.stepJson === "" ? null : parseSavedStep(request.stepJson);
+  const step = request.stepJson === "" ? null : parseCheckpointRecord(request.stepJson);
   if (step?.kind === "malformed")
     throw new CallError(status.INVALID_ARGUMENT, `the saved step does not parse: ${step.reason}`);
   await resultOf(storeOf(context).propose(step === null ? command : { ...command, step: step.value }));

@@ -6,14 +6,14 @@ import type {
 } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { jobResults } from "../../../scheduler/model/job/results.ts";
-import { savedStep } from "../../../scheduler/model/job/saved-step.ts";
+import { checkpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../ask-leader.ts";
 import { callErrorOf } from "../call-error.ts";
 
 const fileLocations = z.object({
   /** The newest comes last. */
-  checkpoints: z.array(savedStep).readonly(),
+  checkpoints: z.array(checkpointRecord).readonly(),
   copied: jobResults.optional(),
 });
 type FileLocations = z.infer<typeof fileLocations>;

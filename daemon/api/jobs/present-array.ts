@@ -1,4 +1,4 @@
-import { formatIndexes, indexesOf, sizeOf } from "../../../scheduler/model/index-set.ts";
+import { formatIndexes, indexesOf, countIndexes } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
@@ -59,7 +59,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     ...presentRemoval(array),
     array: {
       indexes: formatIndexes(array.indexes),
-      members: sizeOf(array.indexes),
+      members: countIndexes(array.indexes),
       atOnce: array.atOnce ?? 0,
       membersByState: Object.fromEntries(counts),
     },

@@ -62,7 +62,7 @@ export async function readLog(source: LogSource, job: Job, call: LogCall): Promi
   };
   if (part.node === source.self) return copy(source.heldLogs, held, call);
   if (attempt.outcome) return source.endedLogs(job, part.node, held, call);
-  const line = source.peers.line(part.node);
+  const line = source.peers.connection(part.node);
   if (line === null)
     throw new CallError(status.UNAVAILABLE, `the address of node ${part.node} is not known here`);
   relay(line.peer.readHeldLog(held), call);
@@ -94,13 +94,13 @@ export async function writeChunks<Request>(
 ): Promise<void> {
   for await (const chunk of chunks) {
     if (call.cancelled) return;
-    if (!call.write(chunk)) await roomIn(call);
+    if (!call.write(chunk)) await waitForDrain(call);
   }
   call.end();
 }
 
 /** Resolves when the caller has read what was written, or is gone. */
-export function roomIn<Request, Reply>(call: ServerWritableStream<Request, Reply>): Promise<void> {
+export function waitForDrain<Request, Reply>(call: ServerWritableStream<Request, Reply>): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       call.off("drain", done);

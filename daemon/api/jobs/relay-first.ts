@@ -2,7 +2,7 @@ import { status, type ClientReadableStream, type ServerWritableStream } from "@g
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { CallError } from "../call-error.ts";
-import { roomIn } from "./read-log.ts";
+import { waitForDrain } from "./read-log.ts";
 
 /** Begins a call to another daemon; undefined if its address is not known. */
 export type Source<Reply> = () => ClientReadableStream<Reply> | undefined;
@@ -13,7 +13,7 @@ export function sourceAt<Reply>(
   ask: (peer: PeerClient) => ClientReadableStream<Reply>,
 ): Source<Reply> {
   return () => {
-    const line = peers.line(node);
+    const line = peers.connection(node);
     return line === null ? undefined : ask(line.peer);
   };
 }
@@ -37,7 +37,7 @@ export async function relayFirst<Request, Reply>(
       if (source === undefined) throw new CallError(status.NOT_FOUND, "its node is not in the mesh");
       for await (const message of source as AsyncIterable<Reply>) {
         hasBegun = true;
-        if (!call.write({ ...message, ...extra })) await roomIn(call);
+        if (!call.write({ ...message, ...extra })) await waitForDrain(call);
       }
       return hasBegun;
     } catch (error) {

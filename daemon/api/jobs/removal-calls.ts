@@ -81,7 +81,7 @@ export async function settledJobs(
 }
 
 export function getLeftovers({ peers }: ApiContext, { node }: LeftoversRequest__Output): Promise<Leftovers> {
-  const line = peers.line(node);
+  const line = peers.connection(node);
   const late = `what ended jobs take on node ${node} was not counted in time`;
   return new Promise((resolve, reject) => {
     if (line === null) return reject(new CallError(status.NOT_FOUND, `no address of node ${node} is known`));
@@ -94,7 +94,7 @@ export function getLeftovers({ peers }: ApiContext, { node }: LeftoversRequest__
 
 /** Null if the node does not answer in time. */
 function heldOn(peers: Peers, node: string, request: HeldJobsRequest): Promise<number | null> {
-  const line = peers.line(node);
+  const line = peers.connection(node);
   if (line === null) return Promise.resolve(null);
   return new Promise((resolve) => {
     line.peer.clearJobs(request, { deadline: Date.now() + NODE_MS_MAX }, (error, reply) =>

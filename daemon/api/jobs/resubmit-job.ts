@@ -13,7 +13,7 @@ import type { Store } from "../../store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, needFormat, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { findAny } from "./job-calls.ts";
-import { judge, queue } from "./submit-calls.ts";
+import { checkFeasibility, queue } from "./submit-calls.ts";
 
 /** Queues a new job like an earlier one, which starts from scratch. */
 export function resubmitJob(
@@ -83,7 +83,7 @@ async function rerun(
     );
   checkRetention(store, earlier, context.now());
   const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
-  const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], user);
+  const [judged] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array: null }], user);
   if (judged?.kind !== "job") return { jobId: 0, faults: [...(judged?.faults ?? [])] };
   return { jobId: await queue(context, judged, user), faults: [] };
 }

@@ -26,7 +26,7 @@ import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { mustReachAll } from "../people/reach.ts";
+import { authorizeJobNeeds } from "../people/reach.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
 import { submitterFacts } from "./submitter-facts.ts";
@@ -49,7 +49,7 @@ export async function submitJob(
   user: string,
 ): Promise<SubmitJobReply> {
   checkRequestId(request.requestId);
-  const judged = await judgedJob(context, request, user);
+  const judged = await validateJob(context, request, user);
   if (judged.kind !== "job") return { jobId: 0, faults: [...judged.faults] };
   return { jobId: await queue(context, judged, user), faults: [] };
 }
@@ -65,7 +65,7 @@ export async function submitJobs(
   user: string,
 ): Promise<SubmitJobsReply> {
   checkBatch(request.jobs);
-  const judged = await judge(context, await parseAll(context, request.jobs, user), user);
+  const judged = await checkFeasibility(context, await parseAll(context, request.jobs, user), user);
   if (judged.every((one) => one.kind === "job")) {
     const ids = await Promise.all(judged.map((one) => queue(context, one, user)));
     return { jobs: ids.map((id) => ({ jobId: id, faults: [] })) };
@@ -96,7 +96,7 @@ export async function submitNamed(
   user: string,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [judged] = await judge(context, [await parse(context, request, user, placed)], user);
+  const [judged] = await checkFeasibility(context, [await parse(context, request, user, placed)], user);
   if (judged?.kind !== "job") return judged?.faults ?? [];
   await queue(context, judged, user, resource);
   return [];
@@ -125,12 +125,12 @@ function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
 }
 
 /** The job as it would be queued, or all its faults. This queues nothing. */
-export async function judgedJob(
+export async function validateJob(
   context: ApiContext,
   request: SubmitJobRequest__Output,
   user: string,
 ): Promise<Judged> {
-  const [judged] = await judge(context, [await parse(context, request, user)], user);
+  const [judged] = await checkFeasibility(context, [await parse(context, request, user)], user);
   if (judged === undefined) throw new Error("judge returned no result for a job");
   return judged;
 }
@@ -204,19 +204,19 @@ function codeOf(context: ApiContext, { code }: SubmitJobRequest__Output): Pick<J
 }
 
 /** Replaces each job that could never run by its faults. */
-export async function judge(
+export async function checkFeasibility(
   context: ApiContext,
   jobs: readonly Judged[],
   user: string,
 ): Promise<readonly Judged[]> {
-  const first = await judgedBy(context, storeOf(context), jobs, user);
+  const first = await admitJobs(context, storeOf(context), jobs, user);
   // A refusal is a read, so it must use the newest state. An accepted job is checked again when it is applied.
   const refuses = first.some((judged, nth) => judged !== jobs[nth]);
-  return refuses ? judgedBy(context, await freshStore(context), jobs, user) : first;
+  return refuses ? admitJobs(context, await freshStore(context), jobs, user) : first;
 }
 
 /** Judges the jobs by the state of this store. A job that was accepted before is not judged again. */
-async function judgedBy(
+async function admitJobs(
   context: ApiContext,
   store: Store,
   jobs: readonly Judged[],
@@ -272,7 +272,7 @@ export function checkRights(context: ApiContext, spec: JobSpec, user: string): v
   const view = storeOf(context).view();
   const why = whyNotAs(view.mesh, user, spec);
   if (why !== null) throw new CallError(status.PERMISSION_DENIED, why);
-  mustReachAll(view, user, spec);
+  authorizeJobNeeds(view, user, spec);
 }
 
 export async function queue(

@@ -24,7 +24,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { seenBy, workspaceOfJob } from "../people/reach.ts";
-import { checkRights, judge } from "./submit-calls.ts";
+import { checkRights, checkFeasibility } from "./submit-calls.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -73,7 +73,11 @@ async function faultsOfJobs(
     if ((spec.maxRunSeconds ?? 0) > wallClockSecondsMax)
       needFormat(context, "give trials more than 7 days", 3);
     checkRights(context, spec, submittedBy);
-    const [judged] = await judge(context, [{ kind: "job", requestId, spec, array: null }], submittedBy);
+    const [judged] = await checkFeasibility(
+      context,
+      [{ kind: "job", requestId, spec, array: null }],
+      submittedBy,
+    );
     if (judged?.kind === "faults") return faultsOfTrial(parameters, judged.faults);
     await nextTurn();
   }

@@ -11,7 +11,7 @@ import type { RevokeApiTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeAp
 import type { RevokeApiTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenRequest.ts";
 import type { ApiToken } from "../../../scheduler/model/api-token.ts";
 import { workspaceOf } from "../../../scheduler/model/confinement.ts";
-import { mayDo, personRoles } from "../../../scheduler/model/person.ts";
+import { mayDo, USER_ROLES } from "../../../scheduler/model/person.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { accessOf, type Access } from "../../mesh/people.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
@@ -27,7 +27,7 @@ import {
   type ApiContext,
 } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { mustKnowPeople, roleNamed } from "./people-calls.ts";
+import { requireUserSupport, roleNamed } from "./people-calls.ts";
 
 const DAY_MS = 86_400_000;
 const VALID_DEFAULT_MS = 90 * DAY_MS;
@@ -48,9 +48,9 @@ export async function createApiToken(
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (366 days)`);
   const role = roleNamed(request.role);
-  if (role === undefined) throw invalid(`say what the token may do: ${personRoles.join(", ")}`);
+  if (role === undefined) throw invalid(`say what the token may do: ${USER_ROLES.join(", ")}`);
   const store = storeOf(context);
-  mustKnowPeople(store);
+  requireUserSupport(store);
   const url = await context.httpUrl();
   if (url === null)
     throw new CallError(
@@ -110,7 +110,7 @@ export async function revokeApiToken(
 ): Promise<RevokeApiTokenReply> {
   checkRequestId(requestId);
   const store = storeOf(context);
-  mustKnowPeople(store);
+  requireUserSupport(store);
   await resultOf(store.propose({ kind: "revokeApiToken", at: context.now(), requestId, name }));
   return {};
 }

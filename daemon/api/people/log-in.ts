@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { LogInReply, LogInReply__Output } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
 import type { LogInRequest__Output } from "../../../proto/gen/gpumesh/v1/LogInRequest.ts";
-import { whyNotForPerson } from "../../../scheduler/model/join-token.ts";
+import { whyNotForLogin } from "../../../scheduler/model/join-token.ts";
 import { certificateDays, issueCertificate } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
 import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
@@ -17,7 +17,7 @@ export async function logIn(
   leaderName: string | null,
 ): Promise<LogInReply> {
   if (context.store()?.leadership().leads === true) return admit(context, request);
-  const line = leaderName === null ? null : context.peers.line(leaderName);
+  const line = leaderName === null ? null : context.peers.connection(leaderName);
   if (line === null)
     throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
   const deadline = Date.now() + FORWARD_TIMEOUT_MS;
@@ -41,7 +41,7 @@ async function admit(context: ApiContext, request: LogInRequest__Output): Promis
     throw forbidden(
       "the mesh does not know this token; copy the whole token again, or ask an owner for a new one",
     );
-  const fault = whyNotForPerson(token, context.now());
+  const fault = whyNotForLogin(token, context.now());
   if (fault !== null || token.person === undefined) throw forbidden(fault ?? "");
   const { name, number: person } = token.person;
   const now = new Date(context.now());

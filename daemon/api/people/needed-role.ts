@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import type { ApiHandlers } from "../../../proto/gen/gpumesh/v1/Api.ts";
-import { mayDo, type PersonRole } from "../../../scheduler/model/person.ts";
+import { mayDo, type UserRole } from "../../../scheduler/model/person.ts";
 import { peerIdentity } from "../../mesh/channels.ts";
 import type { Directory } from "../../mesh/directory.ts";
 import { accessOf, type Access, type Caller } from "../../mesh/people.ts";
@@ -12,7 +12,7 @@ import { forwardedUser } from "../forward.ts";
 type Method = keyof { readonly [Name in keyof ApiHandlers as string extends Name ? never : Name]: unknown };
 
 /** The least role for each call of the users' service. */
-const neededRole: Readonly<Record<Method, PersonRole>> = {
+const neededRole: Readonly<Record<Method, UserRole>> = {
   GetJob: "reader",
   ListJobs: "reader",
   WatchJob: "reader",
@@ -94,13 +94,13 @@ const neededRole: Readonly<Record<Method, PersonRole>> = {
 };
 
 /** The least role for the call with this name; undefined if there is none. */
-export function roleForCall(name: string): PersonRole | undefined {
+export function roleForCall(name: string): UserRole | undefined {
   return Object.hasOwn(neededRole, name) ? neededRole[name as Method] : undefined;
 }
 
 /** The least role for a call, and whether it must be for the whole mesh. */
 export interface Need {
-  readonly role: PersonRole;
+  readonly role: UserRole;
   readonly wholeMesh: boolean;
 }
 

@@ -6,7 +6,7 @@ import type { RemovePersonReply } from "../../../proto/gen/gpumesh/v1/RemovePers
 import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/RemovePersonRequest.ts";
 import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
 import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPersonRequest.ts";
-import { personRoles, type Person, type PersonRole } from "../../../scheduler/model/person.ts";
+import { USER_ROLES, type UserRecord, type UserRole } from "../../../scheduler/model/person.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
 import type { Store } from "../../store/store.ts";
@@ -42,7 +42,7 @@ export async function setPerson(
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (7 days)`);
   const store = storeOf(context);
-  mustKnowPeople(store);
+  requireUserSupport(store);
   const at = context.now();
   const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by, requestId }) : null;
   const role = roleNamed(request.role);
@@ -84,22 +84,22 @@ export async function removePerson(
 ): Promise<RemovePersonReply> {
   checkRequestId(requestId);
   const store = storeOf(context);
-  mustKnowPeople(store);
+  requireUserSupport(store);
   await resultOf(store.propose({ kind: "removePerson", at: context.now(), requestId, name, by }));
   return {};
 }
 
-function presentPerson({ name, role, workspace = "", at, by }: Person): PresentedPerson {
+function presentPerson({ name, role, workspace = "", at, by }: UserRecord): PresentedPerson {
   return { name, role, workspace, sinceMs: at, addedBy: by };
 }
 
-export function roleNamed(text: string): PersonRole | undefined {
-  const role = personRoles.find((known) => known === text);
+export function roleNamed(text: string): UserRole | undefined {
+  const role = USER_ROLES.find((known) => known === text);
   if (role !== undefined || text === "") return role;
-  throw invalid(`there is no role ${JSON.stringify(text.slice(0, 70))}: give ${personRoles.join(", ")}`);
+  throw invalid(`there is no role ${JSON.stringify(text.slice(0, 70))}: give ${USER_ROLES.join(", ")}`);
 }
 
-export function mustKnowPeople(store: Store): void {
+export function requireUserSupport(store: Store): void {
   if ((store.view().mesh?.format ?? 0) >= PEOPLE_FROM_FORMAT) return;
   const why = "people can get roles once all nodes have this version of gpumesh (see gpumesh node list)";
   throw new CallError(status.FAILED_PRECONDITION, why);

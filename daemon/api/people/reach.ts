@@ -23,7 +23,7 @@ export function seenBy(
 }
 
 /** Throws a CallError if the request of somebody with a role for one workspace names a thing of another one. */
-export async function mustReach(
+export async function authorizeRequest(
   context: Pick<ApiContext, "store">,
   user: string,
   request: object,
@@ -34,7 +34,7 @@ export async function mustReach(
 }
 
 /** The same for what the job needs. */
-export function mustReachAll(view: StateView, user: string, spec: JobSpec): void {
+export function authorizeJobNeeds(view: StateView, user: string, spec: JobSpec): void {
   mustBeOwn(view, user, thingsOf(view, spec));
 }
 

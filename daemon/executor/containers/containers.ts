@@ -1,7 +1,7 @@
 import { readlinkSync } from "node:fs";
 import { ExecutorError, type ContainerSetup, type RegistryLogin } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
-import { environmentCarriers } from "../processes/carriers.ts";
+import { findTaggedProcesses } from "../processes/carriers.ts";
 import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";
@@ -100,7 +100,7 @@ export class Containers {
     const ofImage = await makeContainer(plan, signal, onPull).finally(() => this.#pulls.delete(part.id));
     const environment = { HOME: user === null ? "/root" : part.dir, ...ofImage };
     // When an engine stops, the container's own process ends. Then others enter through a command that still runs.
-    const there = await environmentCarriers(tokenEntry(part));
+    const there = await findTaggedProcesses(tokenEntry(part));
     const pid = there.find(isInContainer) ?? (await startContainer(plan));
     return { pid, startTime: liveProcess(pid)?.startTime ?? 0, environment };
   }

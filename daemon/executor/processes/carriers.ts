@@ -40,7 +40,7 @@ export function limitMark(entry: string): string {
  *
  * @param since older processes are left out; as `ProcessStat.startTime`. Unlike pids, start times never wrap around.
  */
-export async function environmentCarriers(entry: string, since = 0): Promise<readonly number[]> {
+export async function findTaggedProcesses(entry: string, since = 0): Promise<readonly number[]> {
   if (next === null) {
     const wanted: Wanted[] = [];
     const done = last.then(() => {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sleeperWith } from "../testing/sleeper.ts";
-import { environmentCarriers } from "./carriers.ts";
+import { findTaggedProcesses } from "./carriers.ts";
 import { isAlive, liveProcess, parseStat, sendSignal } from "./processes.ts";
 
 const tail = "S 41 42 43 0 -1 4194304 56 0 0 0 1 2 3 4 20 0 1 0 228893 2703360 312";
@@ -49,7 +49,7 @@ describe("processes", () => {
       spawn("sleep", ["100"], { env: {}, stdio: "ignore" }),
     ];
     try {
-      expect(await environmentCarriers(entry)).toEqual([carrier.pid]);
+      expect(await findTaggedProcesses(entry)).toEqual([carrier.pid]);
     } finally {
       for (const child of [carrier, ...others]) child.kill("SIGKILL");
     }
@@ -57,12 +57,12 @@ describe("processes", () => {
 
   it("finds an entry behind 100 KB of others, and a process that began while another search ran", async () => {
     const value = `${process.pid}-late`;
-    const earlier = environmentCarriers(`MARK=${value}`);
+    const earlier = findTaggedProcesses(`MARK=${value}`);
     await Promise.resolve();
     const carrier = sleeperWith({ LONG: "x".repeat(100_000), MARK: value });
     try {
       const later = await Promise.all(
-        [`MARK=${value}`, "MARK=of-nobody"].map((entry) => environmentCarriers(entry)),
+        [`MARK=${value}`, "MARK=of-nobody"].map((entry) => findTaggedProcesses(entry)),
       );
       expect([await earlier, ...later]).toEqual([[], [carrier.pid], []]);
     } finally {
@@ -75,7 +75,7 @@ describe("processes", () => {
     const carrier = sleeperWith({ MARK: value });
     try {
       const start = liveProcess(carrier.pid ?? 0)?.startTime ?? 0;
-      const searches = [start, start + 1].map((since) => environmentCarriers(`MARK=${value}`, since));
+      const searches = [start, start + 1].map((since) => findTaggedProcesses(`MARK=${value}`, since));
       expect(await Promise.all(searches)).toEqual([[carrier.pid], []]);
     } finally {
       carrier.kill("SIGKILL");

@@ -1,4 +1,4 @@
-import { judgeHealth, type HealthFacts } from "./health.ts";
+import { assessGpuHealth, type HealthFacts } from "./health.ts";
 import type { GpuElement } from "./query-document.ts";
 import { countOf, faultOf, flagOf, type LeafFault, quantityOf, uuidOf, wordOf } from "./leaf.ts";
 import type {
@@ -16,7 +16,7 @@ import { reportLimits } from "./report.ts";
 import { childOf, childrenOf, leafAt, leavesOf, type Tree } from "./tree.ts";
 
 /** The facts about a GPU that come from the whole document, not from the GPU's own element. */
-interface Place {
+interface DocumentFacts {
   readonly index: number;
   readonly pciBusId: string | null;
   /** The lines before or after the document that name this GPU. */
@@ -24,7 +24,10 @@ interface Place {
 }
 
 /** Reads one GPU. The names of elements differ between drivers, so the newest name is tried first. */
-export function readGpu({ element: gpu, flaw }: GpuElement, { index, pciBusId, remarks }: Place): ParsedGpu {
+export function readGpu(
+  { element: gpu, flaw }: GpuElement,
+  { index, pciBusId, remarks }: DocumentFacts,
+): ParsedGpu {
   const facts = {
     index,
     uuid: uuidOf(leafAt(gpu, "uuid")),
@@ -54,7 +57,7 @@ export function readGpu({ element: gpu, flaw }: GpuElement, { index, pciBusId, r
     },
     power: readPower(gpu),
     processes: readProcesses(gpu),
-    health: judgeHealth({ ...facts, flaw, remarks, faults }),
+    health: assessGpuHealth({ ...facts, flaw, remarks, faults }),
     isLost: faults.some(({ fault }) => fault === "GPU is lost"),
   };
 }

@@ -5,11 +5,11 @@ export interface GpuLinks {
   readonly gpu: readonly (readonly string[])[];
   /** The links of each network adapter to the GPUs, by the adapter's name in the matrix. */
   readonly nic: Readonly<Record<string, readonly string[]>>;
-  readonly places: readonly GpuPlace[];
+  readonly places: readonly GpuLocation[];
 }
 
 /** The CPUs, memory and network adapters near a GPU. */
-export interface GpuPlace {
+export interface GpuLocation {
   /** A CPU list such as `0-47,96-143`. */
   readonly cpuAffinity: string | null;
   readonly numaNode: number | null;

@@ -7,7 +7,7 @@ const rows = (content: string) => ({ remapped_rows: content });
 const fabric = (content: string) => ({ fabric: content });
 const errors = (count: number) => `<volatile><dram_uncorrectable>${count}</dram_uncorrectable></volatile>`;
 
-describe("judgeHealth", () => {
+describe("assessGpuHealth", () => {
   it.each<[string, Record<string, string>, GpuHealth["verdict"], string]>([
     ["a whole subtree that reads GPU is lost", rows("GPU is lost"), "unhealthy", "fallen off the PCI bus"],
     [

@@ -27,7 +27,7 @@ export interface HealthFacts {
  * The rules come from NVIDIA's GPU memory error management guide and Xid catalog. For example, a GPU with a pending row
  * remap is usable until the next reset, but a failed row remap means that the GPU must be replaced.
  */
-export function judgeHealth(facts: HealthFacts): GpuHealth {
+export function assessGpuHealth(facts: HealthFacts): GpuHealth {
   // nvidia-smi -i accepts each of these.
   const target = facts.pciBusId ?? facts.uuid ?? "GPU";
   const unhealthy = [

@@ -1,4 +1,4 @@
-import { mayDo, type PersonRole } from "../../../scheduler/model/person.ts";
+import { mayDo, type UserRole } from "../../../scheduler/model/person.ts";
 import type { Need } from "../../api/people/needed-role.ts";
 
 const provider = "Microsoft.BatchAI";
@@ -37,7 +37,7 @@ const rows = [
   ["unregister", "Subscription", "action", "Does nothing: a mesh needs no registration", "owner"],
   ["locations/operationresults", "Operations", "read", "Get the result of an operation", "reader"],
   ["locations/operationstatuses", "Operations", "read", "Get the state of an operation", "reader"],
-] as const satisfies readonly (readonly [string, string, string, string, PersonRole])[];
+] as const satisfies readonly (readonly [string, string, string, string, UserRole])[];
 
 type Row = (typeof rows)[number];
 type NameOf<R> = R extends readonly [

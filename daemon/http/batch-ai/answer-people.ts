@@ -6,7 +6,7 @@ import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { holderOf, type TokenHolder } from "../../api/people/api-token-calls.ts";
 import { whyNotEnough } from "../../api/people/needed-role.ts";
 import { readJson } from "../../api/read-json.ts";
-import { lineAnswer, type HttpAnswer, type HttpQuestion } from "../http-question.ts";
+import { textResponse, type PortResponse, type PortRequest } from "../http-question.ts";
 import { needFor } from "./actions.ts";
 import { clusterRoutes } from "./clusters.ts";
 import { experimentRoutes } from "./experiments.ts";
@@ -41,15 +41,15 @@ for (const route of [
  * Answers a request of Batch AI's REST API. Only the leader can. Throws a CallError with UNAVAILABLE if this daemon leads no
  * more; then the request can be repeated.
  */
-export async function answerPeople(
+export async function answerBatchAi(
   { context, self }: { readonly context: ApiContext; readonly self: string },
-  question: HttpQuestion,
-): Promise<HttpAnswer> {
+  question: PortRequest,
+): Promise<PortResponse> {
   if (question.path.startsWith(linksPath)) return answerLink({ context, self }, question);
   const [path = "", search = ""] = question.path.split("?", 2);
   const found = router.find(question.method as findMyWay.HTTPMethod, path);
   if (found === null && !/\/providers\/Microsoft\.BatchAI(?:\/|$)/i.test(path))
-    return lineAnswer(
+    return textResponse(
       404,
       `there is no ${path.slice(0, pathQuotedMax)} here, only /install, /archive, /gpumesh.py, /metrics, /gpumesh.v1.Api and Batch AI's API`,
     );
@@ -96,7 +96,7 @@ function whyNotThere({ workspace: only }: TokenHolder, workspace = only): string
 }
 
 /** The client repeats a request with the same id, for example when it heard nothing. */
-function requestIdOf(holder: string, { method, path, headers }: HttpQuestion): string {
+function requestIdOf(holder: string, { method, path, headers }: PortRequest): string {
   const id = headers["x-ms-client-request-id"] ?? crypto.randomUUID();
   const digest = createHash("sha256")
     .update(JSON.stringify([holder, method, path, id]))
@@ -104,7 +104,7 @@ function requestIdOf(holder: string, { method, path, headers }: HttpQuestion): s
   return `${requestPrefix}${digest.slice(0, 40)}`;
 }
 
-function written({ status: code, headers = {}, body }: Reply): HttpAnswer {
+function written({ status: code, headers = {}, body }: Reply): PortResponse {
   if (body === undefined) return { status: code, headers, body: new Uint8Array() };
   return {
     status: code,
@@ -113,7 +113,7 @@ function written({ status: code, headers = {}, body }: Reply): HttpAnswer {
   };
 }
 
-function refusal(error: unknown): HttpAnswer {
+function refusal(error: unknown): PortResponse {
   const fault = error instanceof RequestFault ? error : faultOf(error);
   const headers = {
     "content-type": "application/json",

@@ -5,7 +5,7 @@ import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import type { ClusterProperties } from "./cluster-body.ts";
 import { RequestFault } from "./fault.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 const idleSeconds = 300;
 /** The rest of a pool's name tells it from the pools of clusters with the same name. */
@@ -14,7 +14,7 @@ const markLength = 6;
 
 /** The pool of a new cluster: a pool of its name that people set up, or else a new one. */
 export function poolFor(
-  { context, store, params }: Pick<Asked, "context" | "store" | "params">,
+  { context, store, params }: Pick<AuthorizedRequest, "context" | "store" | "params">,
   { name, uid }: { readonly name: string; readonly uid: string },
   properties: ClusterProperties,
 ): Pick<Resource, "pool" | "ownsPool"> & { readonly plan?: PoolPlan } {
@@ -72,7 +72,7 @@ function machineOf(vmSize: string, provider: string): MachineShape {
 }
 
 /** What runs on the pool's nodes, or waits for them. */
-export function* jobsOn({ store }: Pick<Asked, "store">, pool: PoolId): Generator<JobRecord> {
+export function* jobsOn({ store }: Pick<AuthorizedRequest, "store">, pool: PoolId): Generator<JobRecord> {
   const view = store.view();
   for (const job of view.activeJobs()) if (job.spec.pool === pool) yield job;
   for (const job of view.queuedJobs()) if (job.spec.pool === pool) yield job;

@@ -7,10 +7,13 @@ import { setSecret } from "../../api/secret-calls.ts";
 import { nodeSetup, type ClusterProperties, type NodeSetup } from "./cluster-body.ts";
 import { detailOf } from "./fault.ts";
 import { onNodes, withoutKeys } from "./mount-volumes.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 /** What the set-up in this body asks for that no pool can do. */
-export function faultsOfSetup({ store, body }: Pick<Asked, "store" | "body">): ReturnType<typeof detailOf>[] {
+export function faultsOfSetup({
+  store,
+  body,
+}: Pick<AuthorizedRequest, "store" | "body">): ReturnType<typeof detailOf>[] {
   const given = z.object({ properties: z.object({ nodeSetup }) }).safeParse(body).data;
   if (given === undefined) return [];
   const file = poolFileOf(store, given.properties.nodeSetup, () => "a-secret");
@@ -20,7 +23,7 @@ export function faultsOfSetup({ store, body }: Pick<Asked, "store" | "body">): R
 
 /** Has the new pool of a cluster run its set-up task and mount its volumes, for which the mesh keeps the secrets. */
 export async function setUp(
-  { context, store, requestId, holder, params }: Asked,
+  { context, store, requestId, holder, params }: AuthorizedRequest,
   pool: PoolId,
   { nodeSetup: given }: Pick<ClusterProperties, "nodeSetup">,
 ): Promise<void> {
@@ -41,7 +44,7 @@ export async function setUp(
 
 /** @param keep takes the value of a secret, and returns the name under which the mesh has it */
 function poolFileOf(
-  store: Asked["store"],
+  store: AuthorizedRequest["store"],
   { setupTask, mountVolumes }: NodeSetup,
   keep: (value: string) => string,
 ): string {

@@ -11,7 +11,7 @@ import { listOf } from "./page.ts";
 import { presentCluster } from "./present-cluster.ts";
 import { listRemoteLoginInformation } from "./remote-login.ts";
 import { idOf, inGroup, mustHold, parentOf, resourceOf } from "./resource-id.ts";
-import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 import { clusterCount, clustersMax } from "./usages.ts";
 
 const path = `${inGroup}/workspaces/:workspace/clusters`;
@@ -43,7 +43,7 @@ export const clusterRoutes: readonly Route[] = [
 ];
 
 /** Of a cluster that exists, only the scale settings can change. */
-async function put(asked: Asked): Promise<Reply> {
+async function put(asked: AuthorizedRequest): Promise<Reply> {
   const { store, requestId } = asked;
   const { id, key, name } = idOf(asked);
   mustHold(store.view(), parentOf({ id }));
@@ -68,13 +68,17 @@ async function put(asked: Asked): Promise<Reply> {
   throw new RequestFault(409, "PropertyChangeNotAllowed", message, { target: `properties.${changed}` });
 }
 
-function patch(asked: Asked): Promise<Reply> {
+function patch(asked: AuthorizedRequest): Promise<Reply> {
   const known = resourceOf(asked);
   const { properties } = bodyOf(clusterChange, asked.body);
   return rescale(asked, known, properties.scaleSettings ?? clusterOf(known).scaleSettings);
 }
 
-async function rescale(asked: Asked, known: Resource, scaleSettings: ScaleSettings): Promise<Reply> {
+async function rescale(
+  asked: AuthorizedRequest,
+  known: Resource,
+  scaleSettings: ScaleSettings,
+): Promise<Reply> {
   const properties = { ...clusterOf(known), scaleSettings };
   const { pool, ownsPool } = known;
   const plan = pool === undefined ? undefined : asked.store.view().cloud.plans.get(pool);
@@ -88,7 +92,7 @@ async function rescale(asked: Asked, known: Resource, scaleSettings: ScaleSettin
 }
 
 async function keep(
-  asked: Asked,
+  asked: AuthorizedRequest,
   properties: ClusterProperties,
   { plan, ...pool }: ReturnType<typeof poolFor>,
 ): Promise<void> {
@@ -110,7 +114,7 @@ function clusterOf({ body }: Resource): ClusterProperties {
   return propertiesIn(body) as ClusterProperties;
 }
 
-function remove(asked: Asked): Promise<Reply> {
+function remove(asked: AuthorizedRequest): Promise<Reply> {
   const { key, name } = idOf(asked);
   const { pool } = asked.store.view().resources.get(key) ?? {};
   const jobs = pool === undefined ? [] : [...jobsOn(asked, pool)];
@@ -120,7 +124,7 @@ function remove(asked: Asked): Promise<Reply> {
   throw new RequestFault(409, "ClusterInUse", message);
 }
 
-function list(asked: Asked): Promise<Reply> {
+function list(asked: AuthorizedRequest): Promise<Reply> {
   const holder = idOf(asked);
   mustHold(asked.store.view(), holder);
   return listOf(asked, `${holder.key}/clusters/`, (resource) => presentCluster(asked, resource));

@@ -5,12 +5,12 @@ import { resultOf } from "../../api/api-context.ts";
 import { secretsOf } from "./cluster-setup.ts";
 import { onceEnded } from "./operation-results.ts";
 import type { ResourceId } from "./resource-id.ts";
-import type { Asked, Reply } from "./route.ts";
+import type { AuthorizedRequest, Reply } from "./route.ts";
 
 const atOnceMax = 100;
 
 /** Deletes a resource with all that it holds. Its jobs end, and the machines of its clusters go. */
-export async function endHeld(asked: Asked, { key }: Pick<ResourceId, "key">): Promise<Reply> {
+export async function endHeld(asked: AuthorizedRequest, { key }: Pick<ResourceId, "key">): Promise<Reply> {
   const { context, store, requestId } = asked;
   const { resources } = store.view();
   const own = resources.get(key);
@@ -25,7 +25,7 @@ export async function endHeld(asked: Asked, { key }: Pick<ResourceId, "key">): P
   );
 }
 
-async function end(asked: Asked, resource: Resource): Promise<void> {
+async function end(asked: AuthorizedRequest, resource: Resource): Promise<void> {
   if (resource.job !== undefined) await endJob(asked, resource);
   if (resource.pool !== undefined && resource.ownsPool === true)
     await endPool(asked, resource.pool, secretsOf(resource));
@@ -33,7 +33,7 @@ async function end(asked: Asked, resource: Resource): Promise<void> {
 
 /** The pool goes with its machines and the secrets whose names begin so. */
 async function endPool(
-  { context, store, holder, requestId }: Asked,
+  { context, store, holder, requestId }: AuthorizedRequest,
   pool: PoolId,
   names: string,
 ): Promise<void> {
@@ -53,7 +53,10 @@ async function endPool(
 }
 
 /** Does nothing for a job that has ended, or is already being ended. */
-export async function endJob({ context, store, holder }: Asked, { job, uid }: Resource): Promise<void> {
+export async function endJob(
+  { context, store, holder }: AuthorizedRequest,
+  { job, uid }: Resource,
+): Promise<void> {
   const record = job === undefined ? undefined : store.view().job(job);
   if (record === undefined || isTerminal(record.state)) return;
   const requestId = `${uid.slice(-32)}-cancel`;

@@ -3,7 +3,7 @@ import { resultOf } from "../../api/api-context.ts";
 import { endHeld } from "./end-held.ts";
 import { page, placeOfPage } from "./page.ts";
 import { idOf, inGroup, instant, mustHold, parentOf, presentName, resourceOf } from "./resource-id.ts";
-import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
 const path = `${inGroup}/workspaces/:workspace/experiments`;
 
@@ -24,7 +24,7 @@ export const experimentRoutes: readonly Route[] = [
   },
 ];
 
-async function put(asked: Asked): Promise<Reply> {
+async function put(asked: AuthorizedRequest): Promise<Reply> {
   const { context, store, requestId } = asked;
   const { id, key } = idOf(asked);
   mustHold(store.view(), parentOf({ id }));
@@ -35,7 +35,7 @@ async function put(asked: Asked): Promise<Reply> {
   return found(present(resourceOf(asked)));
 }
 
-function list(asked: Asked): Promise<Reply> {
+function list(asked: AuthorizedRequest): Promise<Reply> {
   const holder = idOf(asked);
   const { resources } = asked.store.view();
   mustHold({ resources }, holder);

@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { FilePiece__Output } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../../api/api-context.ts";
 import { callErrorOf } from "../../api/call-error.ts";
-import { lineAnswer, type HttpAnswer, type HttpQuestion } from "../http-question.ts";
+import { textResponse, type PortResponse, type PortRequest } from "../http-question.ts";
 
 export const linksPath = "/job-files/";
 
@@ -38,28 +38,28 @@ function signatureOf(context: ApiContext, what: string): string {
 /** Sends the file that the link names, or its rest for `Range: bytes=N-`. */
 export async function answerLink(
   { context, self }: { readonly context: ApiContext; readonly self: string },
-  { method, path: asked, headers }: HttpQuestion,
-): Promise<HttpAnswer> {
-  if (method !== "GET") return lineAnswer(405, "a file can only be read with GET");
+  { method, path: asked, headers }: PortRequest,
+): Promise<PortResponse> {
+  if (method !== "GET") return textResponse(405, "a file can only be read with GET");
   const [what = "", signature = ""] = asked.slice(linksPath.length).split("/", 1)[0]?.split(".") ?? [];
   const [own, shown] = [Buffer.from(signatureOf(context, what)), Buffer.from(signature)];
   if (own.length !== shown.length || !timingSafeEqual(own, shown))
-    return lineAnswer(403, "this link is not whole: list the output files again");
+    return textResponse(403, "this link is not whole: list the output files again");
   const [jobId, attempt, node, path, expiresAt] = linked.parse(
     JSON.parse(Buffer.from(what, "base64url").toString("utf8")),
   );
   if (context.now() >= expiresAt)
-    return lineAnswer(403, "this link has expired: list the output files again");
+    return textResponse(403, "this link has expired: list the output files again");
 
   const [, from = "", to = ""] = /^bytes=(\d{1,15})-(\d{0,15})$/.exec(headers["range"] ?? "") ?? [];
   const offset = Number(from);
-  const call = context.peers.line(self)?.api.readJobFile({ jobId, attempt, node, path, offset });
+  const call = context.peers.connection(self)?.api.readJobFile({ jobId, attempt, node, path, offset });
   if (call === undefined) throw new Error("this daemon cannot call itself");
   const pieces = (call as AsyncIterable<FilePiece__Output>)[Symbol.asyncIterator]();
   try {
     const first = await pieces.next();
     if (first.done === true && from !== "")
-      return lineAnswer(416, `the file has no byte ${offset}, at least not yet`);
+      return textResponse(416, `the file has no byte ${offset}, at least not yet`);
     const size = first.done === true ? 0 : first.value.size;
     const end = to === "" ? size : Math.min(size, Number(to) + 1);
     const whole = {
@@ -73,7 +73,7 @@ export async function answerLink(
     const body = first.done === true ? new Uint8Array() : bytesOf(first.value, pieces, end - offset);
     return { status: from === "" ? 200 : 206, headers: from === "" ? whole : part, body };
   } catch (error) {
-    return lineAnswer(404, callErrorOf(error).details);
+    return textResponse(404, callErrorOf(error).details);
   }
 }
 

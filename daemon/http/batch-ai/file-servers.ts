@@ -11,7 +11,7 @@ import type { MountVolumes } from "./mount-volumes.ts";
 import { listOf } from "./page.ts";
 import { idOf, inGroup, instant, mustHold, parentOf, presentName, resourceOf } from "./resource-id.ts";
 import { makeFolder } from "./server-folder.ts";
-import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
 const path = `${inGroup}/workspaces/:workspace/fileServers`;
 const action = "workspaces/fileservers";
@@ -49,7 +49,7 @@ const fileServer = z.object({
 });
 
 /** A file server is a folder on a node that stays. The mesh makes no machine for it. */
-async function put(asked: Asked): Promise<Reply> {
+async function put(asked: AuthorizedRequest): Promise<Reply> {
   const { context, store, requestId } = asked;
   const { id, key, name } = idOf(asked);
   const view = store.view();
@@ -72,7 +72,7 @@ async function put(asked: Asked): Promise<Reply> {
   return found(present(asked, resourceOf(asked)));
 }
 
-function remove(asked: Asked): Promise<Reply> {
+function remove(asked: AuthorizedRequest): Promise<Reply> {
   const { key, name } = idOf(asked);
   const user = asked.store
     .view()
@@ -93,14 +93,14 @@ function mountsServer(body: string, key: string): boolean {
   );
 }
 
-function list(asked: Asked): Promise<Reply> {
+function list(asked: AuthorizedRequest): Promise<Reply> {
   const holder = idOf(asked);
   mustHold(asked.store.view(), holder);
   return listOf(asked, `${holder.key}/fileservers/`, (resource) => present(asked, resource));
 }
 
 function present(
-  { store }: Pick<Asked, "store">,
+  { store }: Pick<AuthorizedRequest, "store">,
   { id, body, madeAt, node, path: mountPoint }: Resource,
 ): object {
   const address = node === undefined ? undefined : store.view().nodes.get(node)?.facts?.address;

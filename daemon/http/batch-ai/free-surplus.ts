@@ -1,7 +1,7 @@
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import type { ClusterProperties } from "./cluster-body.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 const reason = "its cluster has fewer nodes now";
 
@@ -11,7 +11,7 @@ const reason = "its cluster has fewer nodes now";
  * the target has risen.
  */
 export async function freeSurplus(
-  { context, store, requestId, holder }: Asked,
+  { context, store, requestId, holder }: AuthorizedRequest,
   { pool }: Pick<Resource, "pool">,
   { scaleSettings: { manual } }: Pick<ClusterProperties, "scaleSettings">,
 ): Promise<void> {

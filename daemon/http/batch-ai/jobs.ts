@@ -15,7 +15,7 @@ import { otherJob, otherJobs } from "./other-jobs.ts";
 import { page, placeOfPage } from "./page.ts";
 import { listRemoteLoginInformation } from "./remote-login.ts";
 import { idOf, inGroup, mustHold, nameOf, parentOf, resourceOf } from "./resource-id.ts";
-import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 import { inTurns } from "../../api/jobs/in-turns.ts";
 
 const path = `${inGroup}/workspaces/:workspace/experiments/:experiment/jobs`;
@@ -51,7 +51,7 @@ export const jobRoutes: readonly Route[] = [
   { method: "POST", path: `${path}/:job/terminate`, action: `${action}/terminate/action`, answer: terminate },
 ];
 
-async function put(asked: Asked): Promise<Reply> {
+async function put(asked: AuthorizedRequest): Promise<Reply> {
   const { context, store, requestId, holder } = asked;
   const { id, key, name } = idOf(asked);
   mustHold(store.view(), parentOf({ id }));
@@ -104,7 +104,10 @@ function propertiesOf(body: unknown): Readonly<Record<string, unknown>> {
 }
 
 /** Null if there is none. The cluster may be of another workspace or resource group. */
-function clusterOf({ store }: Asked, properties: Readonly<Record<string, unknown>>): Resource | null {
+function clusterOf(
+  { store }: AuthorizedRequest,
+  properties: Readonly<Record<string, unknown>>,
+): Resource | null {
   // An example of Batch AI's own has `workspace` in the id.
   const key = idIn(properties).toLowerCase().replace("/workspace/", "/workspaces/");
   const cluster = store.view().resources.get(key);
@@ -139,14 +142,14 @@ function describe(fault: Fault, cluster: string, nodeCount: unknown): Detail {
   return { code: "InvalidNodeCount", message, target: "properties.nodeCount" };
 }
 
-async function terminate(asked: Asked): Promise<Reply> {
+async function terminate(asked: AuthorizedRequest): Promise<Reply> {
   const resource = resourceOf(asked);
   await endJob(asked, resource);
   return onceEnded(asked, resource.job === undefined ? [] : [resource.job]);
 }
 
 /** A job that was submitted elsewhere goes as by `gpumesh job remove`, because it has no name here that could go. */
-async function remove(asked: Asked): Promise<Reply> {
+async function remove(asked: AuthorizedRequest): Promise<Reply> {
   const { context, store, requestId, holder } = asked;
   const { id, key } = idOf(asked);
   const view = store.view();
@@ -159,7 +162,7 @@ async function remove(asked: Asked): Promise<Reply> {
 }
 
 /** Those with a name here, and then those that were submitted elsewhere. */
-function list(asked: Asked): Promise<Reply> {
+function list(asked: AuthorizedRequest): Promise<Reply> {
   const holder = idOf(asked);
   const view = asked.store.view();
   mustHold(view, holder);

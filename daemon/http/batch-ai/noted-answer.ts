@@ -2,8 +2,8 @@ import type { ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { CallError } from "../../api/call-error.ts";
 import { holderOf } from "../../api/people/api-token-calls.ts";
-import type { HttpAnswer, HttpQuestion } from "../http-question.ts";
-import { answerPeople } from "./answer-people.ts";
+import type { PortResponse, PortRequest } from "../http-question.ts";
+import { answerBatchAi } from "./answer-people.ts";
 
 interface Sources {
   readonly context: ApiContext;
@@ -11,9 +11,9 @@ interface Sources {
   readonly trail: AuditTrail;
 }
 
-/** As `answerPeople`. The audit gets each request that may change something, and each that was refused to its caller. */
-export async function notedAnswer(sources: Sources, question: HttpQuestion): Promise<HttpAnswer> {
-  const answer = await answerPeople(sources, question);
+/** As `answerBatchAi`. The audit gets each request that may change something, and each that was refused to its caller. */
+export async function notedAnswer(sources: Sources, question: PortRequest): Promise<PortResponse> {
+  const answer = await answerBatchAi(sources, question);
   const { method: call, path, from } = question;
   if (call === "GET" && answer.status !== 401 && answer.status !== 403) return answer;
   const refusal = answer.status < 400 ? "" : `answered with ${answer.status}`;
@@ -30,7 +30,7 @@ export async function notedAnswer(sources: Sources, question: HttpQuestion): Pro
 }
 
 /** Empty without a valid token. */
-function callerOf(context: ApiContext, { headers }: HttpQuestion): string {
+function callerOf(context: ApiContext, { headers }: PortRequest): string {
   const store = context.store();
   try {
     return store === null ? "" : holderOf(store, headers["authorization"], context.now()).name;

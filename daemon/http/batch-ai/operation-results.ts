@@ -1,6 +1,6 @@
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
-import type { Asked, Reply, Route } from "./route.ts";
+import type { AuthorizedRequest, Reply, Route } from "./route.ts";
 
 /** Batch AI's client asks only every 30 s for what does not end within the first answer. */
 const waitMsMax = 20_000;
@@ -8,7 +8,7 @@ const waitMsMax = 20_000;
 const jobsNamedMax = 100;
 
 /** Answers once these jobs have ended. If that takes long, the answer has a link that tells when they have. */
-export async function onceEnded(asked: Asked, jobs: readonly JobId[]): Promise<Reply> {
+export async function onceEnded(asked: AuthorizedRequest, jobs: readonly JobId[]): Promise<Reply> {
   const { store, origin, params } = asked;
   let left = leftOf(asked, jobs);
   await new Promise<void>((resolve) => {
@@ -32,7 +32,7 @@ export async function onceEnded(asked: Asked, jobs: readonly JobId[]): Promise<R
   return { status: 202, headers: { location, "retry-after": "5" } };
 }
 
-function leftOf({ store }: Pick<Asked, "store">, jobs: readonly JobId[]): readonly JobId[] {
+function leftOf({ store }: Pick<AuthorizedRequest, "store">, jobs: readonly JobId[]): readonly JobId[] {
   const view = store.view();
   return jobs.filter((id) => {
     const job = view.job(id);

@@ -2,16 +2,16 @@ import { jobId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import type { Store } from "../../store/store.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 type StateView = ReturnType<Store["view"]>;
-type Place = Pick<Asked, "params">;
+type RouteParams = Pick<AuthorizedRequest, "params">;
 
 /** The ids of the requests that this API makes begin so. */
 export const requestPrefix = "batchai-";
 
 /** A job that was submitted elsewhere has no resource. Its name here is NAME-NUMBER. Undefined if there is none. */
-export function otherJob(view: StateView, { params }: Place, id: string): Resource | undefined {
+export function otherJob(view: StateView, { params }: RouteParams, id: string): Resource | undefined {
   const [, name, number] = /^(.+)-(\d{1,15})$/.exec(params["job"] ?? "") ?? [];
   const job = number === undefined ? undefined : view.job(jobId(Number(number)));
   const isMeant = job?.spec.name.toLowerCase() === name?.toLowerCase();
@@ -21,7 +21,7 @@ export function otherJob(view: StateView, { params }: Place, id: string): Resour
 /** Those of the experiment that the path names, after this number. */
 export function* otherJobs(
   view: StateView,
-  asked: Place,
+  asked: RouteParams,
   holder: string,
   after: number,
 ): Generator<Resource> {
@@ -30,7 +30,7 @@ export function* otherJobs(
       yield resourceFor(job, `${holder}/jobs/${job.spec.name}-${job.id}`);
 }
 
-function isOther({ requestId, removed, spec }: JobRecord, { params }: Place): boolean {
+function isOther({ requestId, removed, spec }: JobRecord, { params }: RouteParams): boolean {
   if (removed !== undefined || requestId.startsWith(requestPrefix)) return false;
   return (["workspace", "experiment"] as const).every(
     (what) => spec[what].toLowerCase() === params[what]?.toLowerCase(),

@@ -7,7 +7,7 @@ import { RequestFault } from "./fault.ts";
 import { numberOf, page, placeOfPage } from "./page.ts";
 import { nodesOf } from "./remote-login.ts";
 import { instant, resourceOf } from "./resource-id.ts";
-import type { Asked, Reply } from "./route.ts";
+import type { AuthorizedRequest, Reply } from "./route.ts";
 
 const minute = 60_000;
 /** Where stdout, stderr and the output of the job's preparation are. */
@@ -21,7 +21,7 @@ interface Entry {
 }
 
 /** What the newest attempt has in one folder of one of its output directories. */
-export async function listOutputFiles(asked: Asked): Promise<Reply> {
+export async function listOutputFiles(asked: AuthorizedRequest): Promise<Reply> {
   const { query, context, store, origin } = asked;
   const resource = resourceOf(asked);
   const minutes = numberOf(asked, "linkexpiryinminutes", { least: 5, most: 600, otherwise: 60 });
@@ -75,11 +75,11 @@ function folderOf(id: string | null, directory: string, body: string): string {
 
 /** By the nodes that answer. Fails if none does. */
 async function filesOf(
-  { context, self }: Pick<Asked, "context" | "self">,
+  { context, self }: Pick<AuthorizedRequest, "context" | "self">,
   jobId: number,
   attempt: number,
 ): Promise<ReadonlyMap<string, readonly JobFile__Output[]>> {
-  const call = context.peers.line(self)?.api.listJobFiles({ jobId, attempt });
+  const call = context.peers.connection(self)?.api.listJobFiles({ jobId, attempt });
   if (call === undefined) throw new Error("this daemon cannot call itself");
   const found = new Map<string, JobFile__Output[]>();
   const faults: string[] = [];

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import { RequestFault } from "./fault.ts";
-import { found, type Asked, type Reply } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply } from "./route.ts";
 
 const resultsMax = 1_000;
 const tokenParameter = "$skiptoken";
@@ -9,14 +9,14 @@ const tokenParameter = "$skiptoken";
 const entriesPerTurn = 50;
 
 /** The place after which a page begins; undefined for the first one. */
-export function placeOfPage({ query }: Pick<Asked, "query">): string | undefined {
+export function placeOfPage({ query }: Pick<AuthorizedRequest, "query">): string | undefined {
   const token = query.get(tokenParameter);
   return token === null ? undefined : Buffer.from(token, "base64url").toString("utf8");
 }
 
 /** A number in the query within its limits. */
 export function numberOf(
-  { query }: Pick<Asked, "query">,
+  { query }: Pick<AuthorizedRequest, "query">,
   name: string,
   { least, most, otherwise }: { readonly least: number; readonly most: number; readonly otherwise: number },
 ): number {
@@ -34,7 +34,7 @@ export function numberOf(
  * @param entries what comes after `placeOfPage`, each with its place
  */
 export async function page(
-  asked: Pick<Asked, "query" | "origin" | "path">,
+  asked: Pick<AuthorizedRequest, "query" | "origin" | "path">,
   entries: Iterable<{ readonly place: string; readonly present: () => object }>,
 ): Promise<Reply> {
   const most = numberOf(asked, "maxresults", { least: 1, most: resultsMax, otherwise: resultsMax });
@@ -51,7 +51,7 @@ export async function page(
 
 /** One page of the resources whose keys begin so. */
 export function listOf(
-  asked: Asked,
+  asked: AuthorizedRequest,
   prefix: string,
   present: (resource: Resource) => object,
 ): Promise<Reply> {
@@ -64,7 +64,10 @@ export function listOf(
 }
 
 /** Without `=` in any value: the client drops such parameters. */
-function linkAfter({ query, origin, path }: Pick<Asked, "query" | "origin" | "path">, place: string): string {
+function linkAfter(
+  { query, origin, path }: Pick<AuthorizedRequest, "query" | "origin" | "path">,
+  place: string,
+): string {
   const next = new URLSearchParams(query);
   next.set(tokenParameter, Buffer.from(place, "utf8").toString("base64url"));
   return `${origin}${path}?${next.toString()}`;

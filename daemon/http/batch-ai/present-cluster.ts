@@ -2,12 +2,12 @@ import type { Resource } from "../../../scheduler/model/resource.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
 import { propertiesIn } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 type NodeCount = "idle" | "running" | "preparing" | "unusable" | "leaving";
 
 /** The cluster as it was put, with the nodes of its pool. */
-export function presentCluster({ store }: Pick<Asked, "store">, resource: Resource): object {
+export function presentCluster({ store }: Pick<AuthorizedRequest, "store">, resource: Resource): object {
   const { id, body, madeAt, changedAt, pool } = resource;
   if (pool === undefined) throw new Error(`${id} is no cluster`);
   const view = store.view();

@@ -3,7 +3,7 @@ import type { Resource } from "../../../scheduler/model/resource.ts";
 import { presentJob as presentForPeople } from "../../api/jobs/present-job.ts";
 import { propertiesIn } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 const toolkits = [
   ["cntkSettings", "cntk"],
@@ -18,7 +18,10 @@ const toolkits = [
 ] as const;
 
 /** The job as it was put, with its state. What Batch AI has no words for stands in `gpumesh`, beside the properties. */
-export function presentJob({ context, store }: Pick<Asked, "context" | "store">, resource: Resource): object {
+export function presentJob(
+  { context, store }: Pick<AuthorizedRequest, "context" | "store">,
+  resource: Resource,
+): object {
   const { id, body, madeAt } = resource;
   const view = store.view();
   const record = resource.job === undefined ? undefined : view.job(resource.job);

@@ -3,7 +3,7 @@ import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.
 import { parseAddress } from "../../../scheduler/model/text/address.ts";
 import { page, placeOfPage } from "./page.ts";
 import { resourceOf } from "./resource-id.ts";
-import type { Asked, Reply } from "./route.ts";
+import type { AuthorizedRequest, Reply } from "./route.ts";
 
 const sshPort = 22;
 
@@ -13,7 +13,7 @@ export function nodesOf(job: JobRecord): readonly NodeId[] {
 }
 
 /** Where the nodes of a cluster or of a job are, as far as the mesh still has them. */
-export function listRemoteLoginInformation(asked: Asked): Promise<Reply> {
+export function listRemoteLoginInformation(asked: AuthorizedRequest): Promise<Reply> {
   const { pool, job } = resourceOf(asked);
   const view = asked.store.view();
   const { nodes } = view;

@@ -2,7 +2,7 @@ import type { Resource } from "../../../scheduler/model/resource.ts";
 import type { Store } from "../../store/store.ts";
 import { RequestFault } from "./fault.ts";
 import { otherJob } from "./other-jobs.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 /** The start of the routes of all resources. Names of parameters are in small letters, because the router ignores case. */
 export const inGroup = "/subscriptions/:subscription/resourceGroups/:group/providers/Microsoft.BatchAI";
@@ -24,7 +24,7 @@ export interface ResourceId {
 }
 
 /** The id that the path of a request names. Throws a RequestFault for a name that cannot be one. */
-export function idOf({ params }: Pick<Asked, "params">): ResourceId {
+export function idOf({ params }: Pick<AuthorizedRequest, "params">): ResourceId {
   const { subscription = "", group = "" } = params;
   if (!/^[-.\w()]{1,90}$/.test(group))
     throw badName("resource group", group, "letters, digits, -, _, . and brackets");
@@ -46,7 +46,7 @@ function badName(what: string, name: string, allowed: string): RequestFault {
 }
 
 /** The resource that the path names, or a RequestFault. */
-export function resourceOf(asked: Pick<Asked, "params" | "store">): Resource {
+export function resourceOf(asked: Pick<AuthorizedRequest, "params" | "store">): Resource {
   const { id, key } = idOf(asked);
   const view = asked.store.view();
   return view.resources.get(key) ?? otherJob(view, asked, id) ?? resourceAt(view, key, id);

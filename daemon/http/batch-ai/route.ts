@@ -4,7 +4,7 @@ import type { Store } from "../../store/store.ts";
 import type { ActionName } from "./actions.ts";
 
 /** A request whose caller may do what it asks. */
-export interface Asked {
+export interface AuthorizedRequest {
   readonly context: ApiContext;
   /** Shows everything that was acknowledged before the request. */
   readonly store: Store;
@@ -35,7 +35,7 @@ export interface Route {
   /** As find-my-way takes it. Upper and lower case are the same. */
   readonly path: string;
   readonly action: ActionName;
-  readonly answer: (asked: Asked) => Reply | Promise<Reply>;
+  readonly answer: (asked: AuthorizedRequest) => Reply | Promise<Reply>;
 }
 
 export function found(body: object): Reply {

@@ -3,7 +3,7 @@ import type { TunnelOutput__Output } from "../../../proto/gen/gpumesh/v1/TunnelO
 import { callErrorOf } from "../../api/call-error.ts";
 import { forwardedFor } from "../../api/forward.ts";
 import { RequestFault } from "./fault.ts";
-import type { Asked } from "./route.ts";
+import type { AuthorizedRequest } from "./route.ts";
 
 /** Where Batch AI's file servers had their disks. */
 const usual = "/mnt/data";
@@ -11,7 +11,7 @@ const makingMsMax = 20_000;
 
 /** Makes the folder of a new file server on the node, which the jobs of all users may write to. Returns its path. */
 export async function makeFolder(
-  { context, holder }: Pick<Asked, "context" | "holder">,
+  { context, holder }: Pick<AuthorizedRequest, "context" | "holder">,
   node: string,
   name: string,
 ): Promise<string> {
@@ -23,7 +23,7 @@ done
 echo "neither ${usual} nor $HOME can be written to" >&2; exit 1`;
   const id = crypto.randomUUID().replaceAll("-", "");
   const call = context.peers
-    .line(node)
+    .connection(node)
     ?.peer.tunnel(forwardedFor(holder.name), { deadline: Date.now() + makingMsMax });
   call?.write({ open: { node, command: { id, commandLine } } });
   const said = { stdout: "", stderr: "" };

@@ -1,4 +1,4 @@
-import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
 /** As many as Batch AI gave on request. */
 export const clustersMax = 200;
@@ -12,7 +12,7 @@ export const usageRoutes: readonly Route[] = [
   },
 ];
 
-export function clusterCount({ store }: Pick<Asked, "store">): number {
+export function clusterCount({ store }: Pick<AuthorizedRequest, "store">): number {
   return store
     .view()
     .resources.all()
@@ -20,7 +20,7 @@ export function clusterCount({ store }: Pick<Asked, "store">): number {
 }
 
 /** The CPUs that the mesh has, and those that it would have with all machines that its pools may get. */
-function list(asked: Asked): Reply {
+function list(asked: AuthorizedRequest): Reply {
   const { nodes, cloud } = asked.store.view();
   const made = new Set<string>(cloud.machines.keys());
   const cpusOf = (spot: boolean): readonly [number, number] => {

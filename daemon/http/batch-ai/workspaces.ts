@@ -6,7 +6,7 @@ import { endHeld } from "./end-held.ts";
 import { RequestFault } from "./fault.ts";
 import { page, placeOfPage } from "./page.ts";
 import { idOf, inGroup, instant, presentName, resourceOf } from "./resource-id.ts";
-import { found, type Asked, type Reply, type Route } from "./route.ts";
+import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
 const tags = z.record(z.string().max(512), z.string("is no text").max(256)).optional();
 const workspace = z.object({ location: z.string("is no text").min(1, "is empty").max(90), tags });
@@ -42,7 +42,7 @@ export const workspaceRoutes: readonly Route[] = [
   },
 ];
 
-async function put(asked: Asked): Promise<Reply> {
+async function put(asked: AuthorizedRequest): Promise<Reply> {
   const { id, key } = idOf(asked);
   const body = bodyOf(workspace, asked.body);
   const before = asked.store.view().resources.get(key);
@@ -52,12 +52,12 @@ async function put(asked: Asked): Promise<Reply> {
   return keep(asked, body);
 }
 
-function patch(asked: Asked): Promise<Reply> {
+function patch(asked: AuthorizedRequest): Promise<Reply> {
   const before = read(resourceOf(asked));
   return keep(asked, { ...before, tags: bodyOf(change, asked.body).tags ?? before.tags });
 }
 
-async function keep(asked: Asked, body: Body): Promise<Reply> {
+async function keep(asked: AuthorizedRequest, body: Body): Promise<Reply> {
   const { context, store, requestId } = asked;
   const { id, key } = idOf(asked);
   const resource = { id, key, uid: requestId, body: JSON.stringify(body) };
@@ -66,7 +66,7 @@ async function keep(asked: Asked, body: Body): Promise<Reply> {
 }
 
 /** Those whose ids begin so. Jobs and all else that workspaces hold are not looked at. */
-function list(asked: Asked, start: string): Promise<Reply> {
+function list(asked: AuthorizedRequest, start: string): Promise<Reply> {
   const { resources } = asked.store.view();
   const prefix = start.toLowerCase();
   const only = asked.holder.workspace?.toLowerCase();

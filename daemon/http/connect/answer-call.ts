@@ -11,9 +11,9 @@ import { CallError, callErrorOf } from "../../api/call-error.ts";
 import type { LeaderCalls } from "../../api/leader-calls.ts";
 import { holderOf, openLink, type TokenHolder } from "../../api/people/api-token-calls.ts";
 import { needOf, whyNotEnough } from "../../api/people/needed-role.ts";
-import { mustReach } from "../../api/people/reach.ts";
+import { authorizeRequest } from "../../api/people/reach.ts";
 import { readJson } from "../../api/read-json.ts";
-import { callsPath, type HttpAnswer, type HttpQuestion } from "../http-question.ts";
+import { callsPath, type PortResponse, type PortRequest } from "../http-question.ts";
 import { bodyOf } from "./envelope.ts";
 import { errorOf, httpStatusOf } from "./errors.ts";
 
@@ -43,9 +43,9 @@ const notForTokens = new Set(["CreateApiToken", "PutTree", "GrantJobFiles"]);
  */
 export async function answerCall(
   sources: CallSources,
-  question: HttpQuestion,
+  question: PortRequest,
   signal: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<PortResponse> {
   const { trail, context } = sources;
   const caller = { atMs: context.now(), user: "", from: question.from };
   const call = nameOf(question);
@@ -62,7 +62,7 @@ export async function answerCall(
     const body = method.responseStream === true ? bodyOf(question.body) : question.body;
     const request = readRequest(method.requestType, body);
     subject = subjectOf(request);
-    if (method.responseStream === true) await mustReach(context, holder.name, request);
+    if (method.responseStream === true) await authorizeRequest(context, holder.name, request);
     if (method.responseStream === true)
       return {
         status: 200,
@@ -80,11 +80,11 @@ export async function answerCall(
   }
 }
 
-function nameOf({ path }: HttpQuestion): string {
+function nameOf({ path }: PortRequest): string {
   return path.slice(callsPath.length).split("?", 1)[0] ?? "";
 }
 
-function methodOf({ method: verb }: HttpQuestion, name: string): Method {
+function methodOf({ method: verb }: PortRequest, name: string): Method {
   const methods: Readonly<Record<string, Omit<Method, "name">>> = wire.services.Api.methods;
   const known = Object.hasOwn(methods, name) ? methods[name] : undefined;
   if (known === undefined || known.requestStream === true || notForTokens.has(name)) {
@@ -140,7 +140,8 @@ async function* streamed(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   type Streaming = (request: object) => ClientReadableStream<object>;
-  const api = context.peers.line(self)?.api as unknown as Readonly<Record<string, Streaming>> | undefined;
+  const api = context.peers.connection(self)?.api as unknown as
+    Readonly<Record<string, Streaming>> | undefined;
   const call = api?.[ownName(name)]?.(request);
   if (call === undefined) throw new Error(`this daemon cannot call its own ${name}`);
   const hangUp = (): void => call.cancel();
@@ -162,7 +163,7 @@ function ownName(name: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1);
 }
 
-function json(code: number, value: object): HttpAnswer {
+function json(code: number, value: object): PortResponse {
   return {
     status: code,
     headers: { "content-type": "application/json" },

@@ -4,7 +4,7 @@ import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { callErrorOf } from "../../api/call-error.ts";
 import { consensusOf } from "../../api/mesh-calls.ts";
 import { holderOf } from "../../api/people/api-token-calls.ts";
-import { lineAnswer, type HttpAnswer, type HttpQuestion } from "../http-question.ts";
+import { textResponse, type PortResponse, type PortRequest } from "../http-question.ts";
 import { meshMetrics } from "./mesh-metrics.ts";
 import { contentType, exposition } from "./text-format.ts";
 
@@ -16,9 +16,9 @@ interface Sources {
 /** Answers Prometheus, which shows a token of any role. Only the leader can, as with `answerCall`. */
 export async function answerMetrics(
   { context, trail }: Sources,
-  { method, headers, from }: HttpQuestion,
-): Promise<HttpAnswer> {
-  if (method !== "GET") return lineAnswer(405, "/metrics can only be read with GET");
+  { method, headers, from }: PortRequest,
+): Promise<PortResponse> {
+  if (method !== "GET") return textResponse(405, "/metrics can only be read with GET");
   const store = await freshStore(context);
   try {
     holderOf(store, headers["authorization"], context.now());
@@ -26,7 +26,7 @@ export async function answerMetrics(
     const { code, details } = callErrorOf(error);
     if (code !== status.UNAUTHENTICATED) throw error;
     trail.note({ atMs: context.now(), user: "", from, call: method, subject: "/metrics", refusal: details });
-    const { headers: type, ...answer } = lineAnswer(401, details);
+    const { headers: type, ...answer } = textResponse(401, details);
     return { ...answer, headers: { ...type, "www-authenticate": "Bearer" } };
   }
   const text = exposition(meshMetrics(store.view(), consensusOf(context), context));

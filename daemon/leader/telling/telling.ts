@@ -5,16 +5,16 @@ import type { Store } from "../../store/store.ts";
 import { messageFor, type Message } from "./message.ts";
 
 /** Sends a message to a place: a URL, an address or a command line. Rejects with the reason, without secrets. */
-export type Tell = (
+export type Deliver = (
   way: Subscription["way"],
   place: string,
   message: Message & { readonly mesh: string },
 ) => Promise<void>;
 
-export interface TellingOptions {
+export interface NotifierOptions {
   readonly store: Store;
   readonly events: Pick<EventTrail, "all">;
-  readonly tell: Tell;
+  readonly deliver: Deliver;
   readonly now: () => number;
   readonly log: (line: string) => void;
 }
@@ -26,7 +26,7 @@ const failureLengthMax = 300;
  * Tells people of events while this daemon leads. What was told is in the log only after the message has arrived. So each
  * event is told at least once, and after a change of leader perhaps twice. Returns the stop function.
  */
-export function startTelling({ store, events, tell, now, log }: TellingOptions): () => void {
+export function startNotifier({ store, events, deliver, now, log }: NotifierOptions): () => void {
   const busy = new Set<string>();
   const sentAt = new Map<string, number>();
 
@@ -35,7 +35,9 @@ export function startTelling({ store, events, tell, now, log }: TellingOptions):
     const { id = "", authority } = store.view().mesh ?? {};
     const place = unseal(authority?.privateKeyPem ?? "", { owner: subscriptionOwner, name }, sealed);
     const failure = await (
-      place === null ? Promise.reject(new Error("add it again")) : tell(way, place, { ...message, mesh: id })
+      place === null
+        ? Promise.reject(new Error("add it again"))
+        : deliver(way, place, { ...message, mesh: id })
     ).then(
       () => null,
       (error: unknown) => (error instanceof Error ? error.message : String(error)),

@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { Command } from "commander";
 import { installedFolder } from "../../http/installed-folder.ts";
 import { SetupError } from "../../setup/data-folder.ts";
-import { setUpOverSsh, type Step } from "../../setup/service/over-ssh.ts";
+import { setUpOverSsh, type SetupProgress } from "../../setup/service/over-ssh.ts";
 import { ProgressTable } from "../../setup/service/progress-table.ts";
 import { parseHosts } from "../../setup/service/ssh-hosts.ts";
 
-const WORDS: Readonly<Record<Step["kind"], string>> = {
+const WORDS: Readonly<Record<SetupProgress["kind"], string>> = {
   waits: "waits",
   works: "...",
   ready: "ready",
@@ -27,7 +27,7 @@ export function overSshCommand(): Command {
       const hosts = parseHosts(readFileSync(path, "utf8"), path);
       const names = hosts.map(({ target }) => target);
       const table = new ProgressTable(names, process.stdout);
-      const onStep = (target: string, { kind, text }: Step): void =>
+      const onStep = (target: string, { kind, text }: SetupProgress): void =>
         table.set(target, `${WORDS[kind]} ${text}`.trimEnd());
       const areReady = await setUpOverSsh({ hosts, options, archive, onStep });
       if (!areReady)

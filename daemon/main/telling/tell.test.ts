@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { expect, it } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { MeshEvent } from "../../../scheduler/model/mesh-event.ts";
-import { mailOf, tell } from "./tell.ts";
+import { mailOf, deliver } from "./tell.ts";
 
 const hostile = "job 7 ($(touch x)\r\nBcc: eve@example.com\n.\n) failed: <!channel> & 'more'";
 const failed: MeshEvent = {
@@ -30,23 +30,25 @@ it("posts JSON, in which texts stay what they were", async () => {
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await tell("webhook", `${url}/good`, message);
+  await deliver("webhook", `${url}/good`, message);
   const body = JSON.parse(bodies[0] ?? "") as { readonly text: string };
   expect(body).toMatchObject({ mesh: "m", more: 2, events: [{ id: "9.0", jobId: 7, text: hostile }] });
   expect(body.text).toContain("&lt;!channel&gt; &amp; 'more'");
-  await expect(tell("webhook", `${url}/secret`, message)).rejects.toThrow(/^the answer was 403 Forbidden$/);
+  await expect(deliver("webhook", `${url}/secret`, message)).rejects.toThrow(
+    /^the answer was 403 Forbidden$/,
+  );
   server.close();
   server.closeAllConnections();
-  await expect(tell("webhook", `${url}/secret`, message)).rejects.toThrow(/^no answer: (?!.*secret)/);
+  await expect(deliver("webhook", `${url}/secret`, message)).rejects.toThrow(/^no answer: (?!.*secret)/);
 });
 
 it("gives a command the same on its stdin, and tells what it said when it fails", async () => {
   const folder = mkdtempSync(join(tmpdir(), "gm-tell-"));
-  await tell("command", `cat >'${folder}/told'`, message);
+  await deliver("command", `cat >'${folder}/told'`, message);
   expect(JSON.parse(readFileSync(join(folder, "told"), "utf8"))).toMatchObject({
     events: [{ text: hostile }],
   });
-  await expect(tell("command", "echo no paper >&2; exit 3", message)).rejects.toThrow(
+  await expect(deliver("command", "echo no paper >&2; exit 3", message)).rejects.toThrow(
     "exit code 3: no paper",
   );
   rmSync(folder, { recursive: true });

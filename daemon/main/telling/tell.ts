@@ -5,14 +5,14 @@ import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { MeshEvent } from "../../../scheduler/model/mesh-event.ts";
 import { adminPath, findProgram } from "../../executor/processes/system-programs.ts";
 import { runCommand } from "../../hardware/run-command.ts";
-import type { Tell } from "../../leader/telling/telling.ts";
+import type { Deliver } from "../../leader/telling/telling.ts";
 
 const timeoutMs = 15_000;
 
-type Told = Parameters<Tell>[2];
+type Told = Parameters<Deliver>[2];
 
 /** Tells of events by HTTP, mail or a command of this machine. */
-export const tell: Tell = async (way, place, message) => {
+export const deliver: Deliver = async (way, place, message) => {
   if (way === "webhook") return post(place, message);
   if (way === "command") return run(place, `${JSON.stringify(documentOf(message))}\n`);
   const sendmail = findProgram("sendmail");

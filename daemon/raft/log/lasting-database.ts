@@ -1,7 +1,7 @@
 import { Level } from "level";
 import type { DatabaseIterator, DatabaseSnapshot, KeyRange, LogDatabase, Operation } from "./log-device.ts";
 import { damage } from "./raft-log.ts";
-import type { RoomOnDisk } from "./room-on-disk.ts";
+import type { FullDiskRetry } from "./room-on-disk.ts";
 
 /**
  * A `level` database whose writes survive a full disk. LevelDB itself cannot continue after one:
@@ -12,16 +12,16 @@ import type { RoomOnDisk } from "./room-on-disk.ts";
  * So this class writes one batch at a time. After a failure it opens the database again and repeats the batch, which is
  * safe: the same keys get the same values.
  */
-export class LastingDatabase implements LogDatabase {
+export class FullDiskSafeDatabase implements LogDatabase {
   readonly location: string;
   readonly #level: LogDatabase;
-  readonly #room: RoomOnDisk;
+  readonly #room: FullDiskRetry;
   #last: Promise<unknown> = Promise.resolve();
   #isOpen = false;
   /** The last operation of the newest written batch. It must be found whenever the database is opened again. */
   #newest: Operation | undefined;
 
-  constructor(folder: string, room: RoomOnDisk) {
+  constructor(folder: string, room: FullDiskRetry) {
     this.location = folder;
     this.#level = new Level<Buffer, Buffer>(folder, { keyEncoding: "buffer", valueEncoding: "buffer" });
     this.#room = room;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { EntryId, HardState } from "../core/core.ts";
 import { checkAgainstMark, clearKeys, entriesUpTo, readContents, recordRange } from "./log-contents.ts";
 import type { LogContents } from "./log-contents.ts";
-import { LastingDatabase } from "./lasting-database.ts";
+import { FullDiskSafeDatabase } from "./lasting-database.ts";
 import type { KeyRange, LogDevice, LogDatabase, Operation } from "./log-device.ts";
 import {
   EMPTY_LOG_SUM,
@@ -32,7 +32,7 @@ import type {
 } from "./raft-log.ts";
 import { openLogSnapshot } from "./log-snapshot.ts";
 import { readRecord } from "./read-record.ts";
-import { RoomOnDisk } from "./room-on-disk.ts";
+import { FullDiskRetry } from "./room-on-disk.ts";
 import { StagedGeneration } from "./staged-generation.ts";
 import { openMarkBytes, SyncedMarkFile } from "./synced-mark.ts";
 import type { RecordChange } from "../state-machine.ts";
@@ -68,7 +68,7 @@ export class LevelLog implements RaftLog {
   readonly identity: LogIdentity;
   readonly #database: LogDatabase;
   readonly #markFile: SyncedMarkFile;
-  readonly #room: RoomOnDisk;
+  readonly #room: FullDiskRetry;
   readonly #onFatal: (error: LogError) => void;
   /** Checksums of the entries, beginning with the first entry. */
   readonly #sums: number[];
@@ -88,7 +88,7 @@ export class LevelLog implements RaftLog {
   private constructor(
     database: LogDatabase,
     markFile: SyncedMarkFile,
-    room: RoomOnDisk,
+    room: FullDiskRetry,
     contents: LogContents,
     identity: LogIdentity,
     onFatal: (error: LogError) => void,
@@ -120,8 +120,8 @@ export class LevelLog implements RaftLog {
     const { device } = options;
     // Private, because the state holds the key of the mesh's authority.
     if (device === undefined) await mkdir(folder, { recursive: true, mode: 0o700 });
-    const room = new RoomOnDisk(OPENING_MS_MAX);
-    const database: LogDatabase = device?.database ?? new LastingDatabase(folder, room);
+    const room = new FullDiskRetry(OPENING_MS_MAX);
+    const database: LogDatabase = device?.database ?? new FullDiskSafeDatabase(folder, room);
     await database.open().catch((error: unknown) => {
       throw openingError(folder, error);
     });

@@ -4,7 +4,7 @@ const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 500;
 
 /** Repeats work that fails because the disk is full, until it succeeds. */
-export class RoomOnDisk {
+export class FullDiskRetry {
   #waitUntilMs: number;
 
   /** @param waitMs how long to wait for room, from now on; after that the work fails with its last error */

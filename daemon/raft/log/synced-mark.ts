@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { crc32c } from "./crc32c.ts";
 import type { MarkBytes } from "./log-device.ts";
-import { RoomOnDisk } from "./room-on-disk.ts";
+import { FullDiskRetry } from "./room-on-disk.ts";
 
 /** The newest batch that is known to be synced, and the end of the log after it. */
 export interface SyncedMark {
@@ -37,7 +37,7 @@ export class SyncedMarkFile {
   /** Opens or creates the file. `found` is null if it holds no mark, and "damaged" if no mark can be read. */
   static async open(
     path: string,
-    openBytes = (path: string): Promise<MarkBytes> => openMarkBytes(path, new RoomOnDisk(0)),
+    openBytes = (path: string): Promise<MarkBytes> => openMarkBytes(path, new FullDiskRetry(0)),
   ): Promise<{
     readonly markFile: SyncedMarkFile;
     readonly found: SyncedMark | null | "damaged";
@@ -107,7 +107,7 @@ function isBlank(bytes: Buffer): boolean {
 }
 
 /** Opens or creates the file at this path. A write that needs more room on the disk waits for it. */
-export async function openMarkBytes(path: string, room: RoomOnDisk): Promise<MarkBytes> {
+export async function openMarkBytes(path: string, room: FullDiskRetry): Promise<MarkBytes> {
   const made = await open(path, "a+");
   await made.close();
   // With O_DSYNC a write returns when it is synced, which takes one call in the thread pool instead of two.

@@ -1,5 +1,5 @@
 import type { LogIdentity } from "../log/log-identity.ts";
-import { isBlank, isNewest, judgePeer } from "./peer-identity.ts";
+import { isBlank, isNewest, validatePeer } from "./peer-identity.ts";
 import type { PeerHello, PeerRefusal } from "./peer-identity.ts";
 import type { PeerRefusals } from "./peer-refusals.ts";
 
@@ -51,7 +51,7 @@ export class PeerGate {
     const { meshId, identity, counted, place } = this.#options;
     const { recoveryEpoch } = identity.store;
     const before = identity.peer(caller);
-    const judged = judgePeer({ meshId, recoveryEpoch, counted: counted(caller) }, before, hello);
+    const judged = validatePeer({ meshId, recoveryEpoch, counted: counted(caller) }, before, hello);
     if (!judged.ok) return judged.refusal;
     if (isBlank(place())) await identity.enterEpoch(hello.recoveryEpoch);
     if (!isNewest(before, hello) || before?.recoveryEpoch !== judged.known.recoveryEpoch)

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
 import { introduce, TestStore } from "../testing/identity.fixture.ts";
 import type { TestIntroduction } from "../testing/identity.fixture.ts";
-import { judgePeer, OPENINGS_KEPT_MAX } from "./peer-identity.ts";
+import { validatePeer, OPENINGS_KEPT_MAX } from "./peer-identity.ts";
 import type { KnownPeer, PeerHello, PeerRefusal } from "./peer-identity.ts";
 
 /** Member 1 judges member 2. */
@@ -64,8 +64,8 @@ describe("a member that introduces itself", () => {
     const { hello } = await start();
     const own = { meshId: "mesh", counted: 0 };
     const recovered = { ...own, recoveryEpoch: 1 };
-    expect(judgePeer(recovered, null, hello)).toMatchObject({ refusal: { reason: "epoch" } });
-    expect(judgePeer(recovered, null, { ...hello, recoveryEpoch: 1 })).toMatchObject({ ok: true });
+    expect(validatePeer(recovered, null, hello)).toMatchObject({ refusal: { reason: "epoch" } });
+    expect(validatePeer(recovered, null, { ...hello, recoveryEpoch: 1 })).toMatchObject({ ok: true });
   });
 });
 
@@ -186,7 +186,7 @@ it("a store is refused exactly when it lacks a known opening or batch", () => {
       const incarnation = own.indexOf(known) + 1;
       const seen = known.foundBatch + more;
       const knownPeer: KnownPeer = { storeId: "s", incarnation, opening: known.name, batch: seen };
-      const judged = judgePeer({ meshId: "mesh", recoveryEpoch: 0, counted: 0 }, knownPeer, {
+      const judged = validatePeer({ meshId: "mesh", recoveryEpoch: 0, counted: 0 }, knownPeer, {
         meshId: "mesh",
         member: 2,
         storeId: "s",

@@ -95,7 +95,7 @@ export interface PeerRefusal {
 export const STORE_FAULTS: readonly RefusalReason[] = ["epoch", "store", "incarnation", "regressed"];
 
 /** The facts about the judging member. */
-export interface Judge {
+export interface LocalMember {
   readonly meshId: string;
   readonly recoveryEpoch: number;
   /** The index up to which this peer's acknowledgements have counted for committed entries; 0 if none have. */
@@ -106,8 +106,8 @@ export interface Judge {
  * Decides whether to admit a peer. `remembered` is from their last meeting; null if they never met. Returns what to
  * remember from now on.
  */
-export function judgePeer(
-  judge: Judge,
+export function validatePeer(
+  judge: LocalMember,
   remembered: KnownPeer | null,
   hello: PeerHello,
 ): { readonly ok: true; readonly known: KnownPeer } | Refused {

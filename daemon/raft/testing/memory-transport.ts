@@ -32,13 +32,13 @@ export class MemoryNetwork {
     const crashed = this.#members.get(member);
     this.#members.delete(member);
     void crashed?.stop();
-    for (const other of this.#members.keys()) this.tellGone(other, member);
+    for (const other of this.#members.keys()) this.reportGone(other, member);
   }
 
   /**
    * Tells `listener` that the process of `member` has ended, true or not. Messages already on their way arrive first.
    */
-  tellGone(listener: number, member: number): void {
+  reportGone(listener: number, member: number): void {
     setImmediate(() => {
       if (this.#connected(listener, member)) this.#members.get(listener)?.peerGone(member);
     });

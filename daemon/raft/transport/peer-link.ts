@@ -55,8 +55,8 @@ const COMMIT_ALONE_MS = 1;
 type MessagesStream = grpc.ClientDuplexStream<RaftBatch, RaftReceipt__Output>;
 
 type LinkState =
-  | { readonly kind: "dialing"; readonly line: Line }
-  | { readonly kind: "open"; readonly line: Line; readonly writing: boolean }
+  | { readonly kind: "dialing"; readonly line: LinkConnection }
+  | { readonly kind: "open"; readonly line: LinkConnection; readonly writing: boolean }
   /** Waits to dial again. Messages sent meanwhile are dropped. */
   | { readonly kind: "waiting"; readonly timer: NodeJS.Timeout }
   | { readonly kind: "stopped" };
@@ -64,7 +64,7 @@ type LinkState =
 /** Whether the peer's process may have ended. A raised suspicion waits for the next dial, whose outcome settles it. */
 type Suspicion = "none" | "raised" | "tested";
 
-interface Line {
+interface LinkConnection {
   readonly channel: grpc.Channel;
   readonly stream: MessagesStream;
   readonly dialTimer: NodeJS.Timeout;
@@ -141,7 +141,7 @@ export class PeerLink {
     this.#queue.clear();
   }
 
-  #dial(): Line {
+  #dial(): LinkConnection {
     const { peer, openChannel, limits, introduction } = this.#options;
     if (this.#suspicion === "raised") this.#suspicion = "tested";
     const channel = openChannel(peer);
@@ -242,7 +242,7 @@ function tellsOnlyTheCommit({ type, entries }: Message): boolean {
   return type === "MsgApp" && entries.length === 0;
 }
 
-function hangUp(line: Line): void {
+function hangUp(line: LinkConnection): void {
   clearTimeout(line.dialTimer);
   line.stream.cancel();
   // A channel's own back-off could be longer than ours, so each dial uses a new channel.

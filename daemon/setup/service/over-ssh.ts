@@ -4,7 +4,7 @@ import { SetupError } from "../data-folder.ts";
 import type { SshHost } from "./ssh-hosts.ts";
 
 /** How far the set-up of a machine is. `text` says more, such as why it failed. */
-export interface Step {
+export interface SetupProgress {
   readonly kind: "waits" | "works" | "ready" | "failed";
   readonly text: string;
 }
@@ -15,7 +15,7 @@ export interface OverSsh {
   readonly options: readonly string[];
   /** The folder of an unpacked archive. */
   readonly archive: string;
-  readonly onStep: (target: string, step: Step) => void;
+  readonly onStep: (target: string, step: SetupProgress) => void;
 }
 
 const joinLine = /^\s*(curl .*) \| sudo sh -s -- (join \S+)$/m;

@@ -2,14 +2,14 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
 import type { UsedContentsReply__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
-import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
-import type { CheckpointPlace, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
+import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
 import { ready, type Readiness } from "../../agent/part/steps/step.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";
 import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
-import type { Steps } from "../steps/steps.ts";
+import type { LegacyCheckpoints } from "../steps/steps.ts";
 import { fetchAndUse, isDamage, isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import { GangSnapshots } from "./gang-snapshots.ts";
 import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
@@ -28,7 +28,7 @@ const STOP_DELAY_MS_MAX = 500;
 interface CheckpointsOptions extends MeshAccess {
   readonly transfers: Transfers;
   /** For attempts that were placed before format 3, and for their checkpoints. */
-  readonly steps: Steps;
+  readonly steps: LegacyCheckpoints;
   /** The blocks of such a tree stay, so that its next version needs only those that have changed. */
   readonly isUnpacked: (tree: string) => boolean;
   readonly ending: AbortSignal;
@@ -64,7 +64,7 @@ export class Checkpoints implements JobCheckpoints {
     });
   }
 
-  async restore(place: CheckpointPlace, progress: RestoreProgress): Promise<Readiness> {
+  async restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness> {
     const { signal, onFetched: onBytes } = progress;
     if (place.isShared) return ready;
     const { entry } = place;
@@ -85,8 +85,8 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   async #restoreTree(
-    place: CheckpointPlace,
-    step: SavedStep,
+    place: CheckpointLocation,
+    step: CheckpointRecord,
     { signal, onFetched, onWritten }: RestoreProgress,
   ): Promise<Readiness> {
     const { id, nodes: from } = treeOfStep(step);
@@ -110,7 +110,7 @@ export class Checkpoints implements JobCheckpoints {
       : { kind: "refused", reason: `${reason}; the job goes back to an older one`, outage: "code" };
   }
 
-  watch(place: CheckpointPlace): void {
+  watch(place: CheckpointLocation): void {
     if (place.isShared) return this.#shared.watch(place);
     if (!hasSnapshots(place.entry)) return this.#options.steps.copy(place);
     const watch = this.#watch(place);
@@ -124,7 +124,7 @@ export class Checkpoints implements JobCheckpoints {
     if (looked !== undefined) await Promise.race([looked, sleep(STOP_DELAY_MS_MAX)]);
   }
 
-  async finish(place: CheckpointPlace): Promise<void> {
+  async finish(place: CheckpointLocation): Promise<void> {
     const { entry } = place;
     const { steps, transfers, log } = this.#options;
     const attempt = entryKey(entry);
@@ -145,7 +145,7 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   /** The first node needs all others until then. If one has gone, it stops trying, unless it has their blocks. */
-  async #awaitLastSnapshot(place: CheckpointPlace): Promise<void> {
+  async #awaitLastSnapshot(place: CheckpointLocation): Promise<void> {
     const { entry } = place;
     this.watch(place);
     const { directory, gang, over } = this.#watch(place);
@@ -177,11 +177,11 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   /** The files of a checkpoint that this node holds. */
-  list(step: SavedStep): ReturnType<Transfers["list"]> {
+  list(step: CheckpointRecord): ReturnType<Transfers["list"]> {
     return this.#options.transfers.list(treeOfStep(step).id);
   }
 
-  async *read(step: SavedStep, path: string, offset: number): ReturnType<Transfers["read"]> {
+  async *read(step: CheckpointRecord, path: string, offset: number): ReturnType<Transfers["read"]> {
     yield* this.#options.transfers.read(treeOfStep(step).id, path, offset);
   }
 
@@ -209,7 +209,7 @@ export class Checkpoints implements JobCheckpoints {
     await transfers.remove([...new Set(ids).difference(new Set(used.ids))].filter(isFree));
   }
 
-  #watch(place: CheckpointPlace): Watch {
+  #watch(place: CheckpointLocation): Watch {
     const attempt = entryKey(place.entry);
     let watch = this.#watches.get(attempt);
     if (watch === undefined) {
@@ -233,7 +233,7 @@ function hasSnapshots({ attempt }: AssignedEntry): boolean {
   return (attempt.format ?? 0) >= 3;
 }
 
-function treeOfStep({ snapshot, parts: [tree] }: SavedStep): SavedStep["parts"][number] {
+function treeOfStep({ snapshot, parts: [tree] }: CheckpointRecord): CheckpointRecord["parts"][number] {
   if (snapshot === undefined || tree === undefined)
     throw new Error(
       "gpumesh 0.2 has stored this checkpoint, and only a job can restore it: gpumesh job rerun --resume",

@@ -1,6 +1,6 @@
 import type { CaptureDirectoryReply__Output } from "../../../proto/gen/gpumesh/v1/CaptureDirectoryReply.ts";
 import type { DirectoryObservation__Output } from "../../../proto/gen/gpumesh/v1/DirectoryObservation.ts";
-import { savingNodes, type SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import { entryKey } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";
@@ -102,7 +102,7 @@ export class GangSnapshots {
       const kind = isMarked ? "marked" : newBytes === 0 || isStartUp ? "minor" : "quiet";
       const name = `${entryKey(entry)}.${generation}`;
       const parts = [{ ...tree, nodes }];
-      const step: SavedStep = { name, at: savedAt, attempt, parts, snapshot: { generation, kind } };
+      const step: CheckpointRecord = { name, at: savedAt, attempt, parts, snapshot: { generation, kind } };
       const after = await reportCheckpoint(this.#mesh, entry, { step });
       const dropped = before.steps.filter((old) => !after.steps.some((kept) => kept.name === old.name));
       this.#release(this.#uncommitted.filter(({ node }) => !nodes.includes(node)));
@@ -203,6 +203,6 @@ export class GangSnapshots {
   }
 }
 
-function copiesOfStep({ parts }: SavedStep): readonly Copy[] {
+function copiesOfStep({ parts }: CheckpointRecord): readonly Copy[] {
   return parts.flatMap(({ id, nodes }) => nodes.map((node) => ({ id, node })));
 }

@@ -1,5 +1,5 @@
 import type { ReportCheckpointReply__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
-import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
@@ -8,7 +8,7 @@ const CALL_MS_MAX = 10_000;
 
 export interface MeshAccess {
   readonly self: string;
-  readonly peers: Pick<Peers, "line">;
+  readonly peers: Pick<Peers, "connection">;
   /** Null while this daemon knows none. */
   readonly leaderName: () => string | null;
 }
@@ -17,8 +17,11 @@ export interface MeshAccess {
 export async function reportCheckpoint(
   { peers, leaderName }: MeshAccess,
   { job, attempt }: AssignedEntry,
-  { step, ...rest }: { readonly step?: SavedStep; readonly problem?: string; readonly isDamaged?: boolean },
-): Promise<{ readonly steps: readonly SavedStep[]; readonly candidates: readonly string[] }> {
+  {
+    step,
+    ...rest
+  }: { readonly step?: CheckpointRecord; readonly problem?: string; readonly isDamaged?: boolean },
+): Promise<{ readonly steps: readonly CheckpointRecord[]; readonly candidates: readonly string[] }> {
   const request = {
     jobId: job,
     attempt: attempt.number,
@@ -31,5 +34,5 @@ export async function reportCheckpoint(
     AbortSignal.timeout(CALL_MS_MAX),
     ({ peer }, done) => peer.reportCheckpoint(request, done),
   );
-  return { steps: JSON.parse(stepsJson) as SavedStep[], candidates };
+  return { steps: JSON.parse(stepsJson) as CheckpointRecord[], candidates };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { entryKey } from "../../agent/ledger.ts";
 import { findFiles } from "../../agent/output/find-files.ts";
-import type { CheckpointPlace } from "../../agent/part/job-storage.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { files } from "../../files/files.ts";
 import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
 import { isKnownLog } from "./save-detector.ts";
@@ -24,7 +24,7 @@ export class SharedDirectories {
     this.#ending = ending;
   }
 
-  watch(place: CheckpointPlace): void {
+  watch(place: CheckpointLocation): void {
     if (place.entry.partIndex > 0 || this.#watches.has(entryKey(place.entry))) return;
     const over = new AbortController();
     this.#watches.set(entryKey(place.entry), over);
@@ -40,7 +40,7 @@ export class SharedDirectories {
     repeat().catch(() => undefined);
   }
 
-  async finish(place: CheckpointPlace): Promise<void> {
+  async finish(place: CheckpointLocation): Promise<void> {
     const { entry } = place;
     this.#watches.get(entryKey(entry))?.abort();
     this.#watches.delete(entryKey(entry));
@@ -48,7 +48,7 @@ export class SharedDirectories {
   }
 
   /** Returns the time of the newest save, which it reports if that is later than the known one. */
-  async #report({ entry, folder, user }: CheckpointPlace, known: number): Promise<number> {
+  async #report({ entry, folder, user }: CheckpointLocation, known: number): Promise<number> {
     if ((await files.look(folder)) === null) return known;
     const { number: attempt, placedAt, from } = entry.attempt;
     let at = 0;

@@ -1,7 +1,7 @@
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
-import type { CheckpointPlace } from "../../agent/part/job-storage.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { CallContext } from "../worker-calls.ts";
 import { WorkerProcess } from "../worker-process.ts";
@@ -22,7 +22,7 @@ export class WatchedDirectory {
   #cutOffAt: number | null = null;
   #endsAt: number | null = null;
 
-  constructor({ entry, folder, mark, attemptDir, user }: CheckpointPlace, store: string) {
+  constructor({ entry, folder, mark, attemptDir, user }: CheckpointLocation, store: string) {
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;

@@ -1,4 +1,4 @@
-import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 
 /** A download that reads nothing for so long is over. */
 const IDLE_MS_MAX = 300_000;
@@ -7,11 +7,11 @@ const IDLE_MS_MAX = 300_000;
 export class CheckpointDownloads {
   readonly #pins = new Map<
     string,
-    { readonly tree: string; readonly step: SavedStep; readonly expiry: NodeJS.Timeout }
+    { readonly tree: string; readonly step: CheckpointRecord; readonly expiry: NodeJS.Timeout }
   >();
 
   /** Begins or extends a pin. */
-  pin(job: number, tree: string, step: SavedStep): void {
+  pin(job: number, tree: string, step: CheckpointRecord): void {
     const key = `${job}/${tree}`;
     const expiry =
       this.#pins.get(key)?.expiry.refresh() ?? setTimeout(() => this.#pins.delete(key), IDLE_MS_MAX).unref();
@@ -19,7 +19,7 @@ export class CheckpointDownloads {
   }
 
   /** Finds only the job's own, because the user may not be allowed to read other jobs. */
-  pinned(job: number, tree: string): SavedStep | undefined {
+  pinned(job: number, tree: string): CheckpointRecord | undefined {
     return this.#pins.get(`${job}/${tree}`)?.step;
   }
 

@@ -1,12 +1,12 @@
 import { status, type sendUnaryData, type ServerWritableStream } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
-import { savedStep, type SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
-import { abortedBy, roomIn } from "../../api/jobs/read-log.ts";
+import { abortedBy, waitForDrain } from "../../api/jobs/read-log.ts";
 import { files as fileSystems } from "../../files/files.ts";
 import { peerKey, peerIdentity } from "../../mesh/channels.ts";
 import type { Checkpoints } from "../checkpoints/checkpoints.ts";
@@ -41,21 +41,21 @@ interface HolderOptions {
   readonly checkpoints: Checkpoints;
   readonly transfers: Transfers;
   readonly jobFiles: JobFilesService;
-  readonly contents: { readonly results: KeptResults };
+  readonly blobStore: { readonly results: KeptResults };
 }
 
 /** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
-export function holderCalls({ self, context, jobFiles, contents, checkpoints, transfers }: HolderOptions) {
+export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, transfers }: HolderOptions) {
   const held = async (part: PartOfJob) => {
     const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
-    const written = own ?? (await contents.results.written(part));
+    const written = own ?? (await blobStore.results.written(part));
     if (written === null) throw noCopy();
     return written;
   };
-  const pin = ({ jobId, tree, checkpointJson }: HeldCheckpointRequest__Output): SavedStep => {
+  const pin = ({ jobId, tree, checkpointJson }: HeldCheckpointRequest__Output): CheckpointRecord => {
     const step =
       checkpoints.downloads.pinned(jobId, tree) ??
-      (checkpointJson && savedStep.parse(JSON.parse(checkpointJson)));
+      (checkpointJson && checkpointRecord.parse(JSON.parse(checkpointJson)));
     if (step === "")
       throw new Error("the job has replaced this checkpoint: fetch the new one into another folder");
     checkpoints.downloads.pin(jobId, tree, step);
@@ -98,7 +98,7 @@ export function holderCalls({ self, context, jobFiles, contents, checkpoints, tr
         const { request } = call;
         const progress = { signal: abortedBy(call), onBytes: (bytes: number) => void call.write({ bytes }) };
         const from = peerIdentity(call)?.name ?? "";
-        await contents.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
+        await blobStore.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
         yield { bytes: 0 };
       }),
     CopyResults: (call, callback) =>
@@ -108,7 +108,7 @@ export function holderCalls({ self, context, jobFiles, contents, checkpoints, tr
         if (to === self) return {};
         const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
         const freeBytesMin = maxBytes === 0 ? 0 : await spaceNeeded(made, maxBytes);
-        await sendPart(context.peers.line(to), node, { ...made, folders }, freeBytesMin);
+        await sendPart(context.peers.connection(to), node, { ...made, folders }, freeBytesMin);
         return {};
       }),
   } satisfies Partial<PeerHandlers>;
@@ -130,7 +130,7 @@ function stream<Request, Reply>(
   forDaemons(call, async () => {
     for await (const reply of replies()) {
       if (call.cancelled) return;
-      if (!call.write(reply)) await roomIn(call);
+      if (!call.write(reply)) await waitForDrain(call);
     }
     call.end();
   }).catch((error: unknown) => call.emit("error", failed(error)));

@@ -7,7 +7,7 @@ import { findFiles } from "../../agent/output/find-files.ts";
 import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import type { Directory } from "../../mesh/directory.ts";
-import type { Peers, PeerLine } from "../../mesh/peers.ts";
+import type { Peers, PeerConnection } from "../../mesh/peers.ts";
 import { preferred, resultsKey } from "../../mesh/preferred.ts";
 import { messageOf } from "../bring-code.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
@@ -44,7 +44,7 @@ export async function sendResults(
       if (sent > furthest) [furthest, until] = [sent, performance.now() + TRY_MS_MAX];
       made.onBytes(bytes);
     };
-    return sendPart(peers.line(name), self, { ...made, onBytes });
+    return sendPart(peers.connection(name), self, { ...made, onBytes });
   };
   const holders = new Set([self]);
   const refusing = new Set<string>();
@@ -75,7 +75,7 @@ export async function sendResults(
 
 /** Copies the folders that a job has written on `node` to one other daemon. */
 export async function sendPart(
-  line: PeerLine | null,
+  line: PeerConnection | null,
   node: string,
   { job: jobId, attempt, folders, user, onBytes }: Omit<MadeResults, "keep" | "onRetry">,
   freeBytesMin = 0,
@@ -112,7 +112,7 @@ export async function spaceNeeded(
 }
 
 async function sendArchive(
-  line: PeerLine,
+  line: PeerConnection,
   folder: ResultsFolder,
   archive: AsyncIterable<Buffer>,
   onBytes: (bytes: number) => void,

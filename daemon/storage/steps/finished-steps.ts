@@ -10,7 +10,7 @@ export interface FoundEntry {
 }
 
 /** A step that is finished on this node. */
-export interface FinishedStep {
+export interface FinishedCheckpoint {
   readonly name: string;
   readonly writtenAt: number;
   /** Another text if the job has written to the step again. */
@@ -19,7 +19,7 @@ export interface FinishedStep {
 
 export interface Finished {
   /** The newest last. */
-  readonly steps: readonly FinishedStep[];
+  readonly steps: readonly FinishedCheckpoint[];
   /** Files lie beside the steps and belong to the newest, such as DeepSpeed's `latest`. */
   readonly hasNotes: boolean;
 }
@@ -32,7 +32,7 @@ const UNFINISHED = /^\.|\.tmp$/;
  * are notes. Clocks of file systems tick every few ms, so a small step may have the time of its mark. An empty entry of that
  * time is the beginning of the next step.
  */
-export function finishedSteps(found: readonly FoundEntry[], markedAt: number): Finished {
+export function finishedCheckpoints(found: readonly FoundEntry[], markedAt: number): Finished {
   const all = new Map<string, FoundEntry[]>();
   for (const entry of found) {
     const [name = ""] = entry.path.split("/", 1);

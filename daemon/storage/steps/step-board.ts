@@ -1,7 +1,7 @@
 import type { Code } from "../../../scheduler/model/job/job.ts";
 
 /** What a node of a gang says about the steps that it has. */
-export interface StepOffer {
+export interface HeldCheckpoints {
   /** The finished steps that it holds, the newest last. */
   readonly held: string[];
   /** The step that it has copied last; empty for none. */
@@ -12,7 +12,7 @@ export interface StepOffer {
 }
 
 /** What the first node of the gang answers. */
-export interface StepChoice {
+export interface CheckpointChoice {
   /** The step to copy; empty for none. */
   readonly step: string;
   /** The complete steps whose copies are still needed, the newest last. */
@@ -22,7 +22,7 @@ export interface StepChoice {
 }
 
 /** What holds before the first node has said anything. */
-export const noChoice: StepChoice = { step: "", kept: [], areBusy: false };
+export const noChoice: CheckpointChoice = { step: "", kept: [], areBusy: false };
 
 const KEPT_MAX = 2;
 /** A node that says nothing for this long may be gone. */
@@ -32,9 +32,9 @@ const BUSY_MS = 4_000;
  * The first node of a gang chooses which step all of its nodes copy: the newest that each of them holds. Nodes that chose by
  * themselves might copy steps that others skip, and then none would ever be complete.
  */
-export class StepBoard {
+export class CheckpointBoard {
   readonly #nodes: number;
-  readonly #offers = new Map<number, StepOffer>();
+  readonly #offers = new Map<number, HeldCheckpoints>();
   /** When (`performance.now`) each busy node has last said so. */
   readonly #busyAt = new Map<number, number>();
   #chosen = "";
@@ -44,12 +44,12 @@ export class StepBoard {
     this.#nodes = nodes;
   }
 
-  get choice(): StepChoice {
+  get choice(): CheckpointChoice {
     const areBusy = this.#busyAt.values().some((at) => performance.now() - at < BUSY_MS);
     return { step: this.#chosen, kept: [...this.#complete], areBusy };
   }
 
-  take(part: number, offer: StepOffer): StepChoice {
+  take(part: number, offer: HeldCheckpoints): CheckpointChoice {
     if (part < 0 || part >= this.#nodes) return this.choice;
     this.#offers.set(part, offer);
     if (offer.isBusy) this.#busyAt.set(part, performance.now());

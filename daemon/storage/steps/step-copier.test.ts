@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { StepBoard } from "./step-board.ts";
-import { StepCopier, type StepCopierOptions } from "./step-copier.ts";
-import { StepFiles } from "./step-files.ts";
+import { CheckpointBoard } from "./step-board.ts";
+import { CheckpointCopier, type CheckpointCopierOptions } from "./step-copier.ts";
+import { CheckpointFiles } from "./step-files.ts";
 
 it("holds a step once if the end of the attempt looks for it while the regular look does", async () => {
   const dir = mkdtempSync(join(tmpdir(), "gm-steps-"));
@@ -14,9 +14,9 @@ it("holds a step once if the end of the attempt looks for it while the regular l
   writeFileSync(join(saved, "step-1"), "weights");
   writeFileSync(mark, "");
   const unused = (): Promise<never> => Promise.reject(new Error("a look copies nothing"));
-  const files = new StepFiles(saved, held, null);
+  const files = new CheckpointFiles(saved, held, null);
   const hold = vi.spyOn(files, "hold");
-  const copier = new StepCopier({
+  const copier = new CheckpointCopier({
     files,
     mark,
     isAlone: true,
@@ -32,14 +32,16 @@ it("holds a step once if the end of the attempt looks for it while the regular l
 });
 
 /** A started copier of one node, and the function by which its job saves a step. */
-function copierOf(options: Pick<StepCopierOptions, "store" | "exchange">): readonly [StepCopier, () => void] {
+function copierOf(
+  options: Pick<CheckpointCopierOptions, "store" | "exchange">,
+): readonly [CheckpointCopier, () => void] {
   const dir = mkdtempSync(join(tmpdir(), "gm-steps-"));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const [saved, mark] = [join(dir, "saved"), join(dir, "mark")];
   mkdirSync(saved);
-  const files = new StepFiles(saved, join(dir, "held"), null);
+  const files = new CheckpointFiles(saved, join(dir, "held"), null);
   const quiet = { forget: () => Promise.resolve(), log: () => undefined };
-  const copier = new StepCopier({ files, mark, isAlone: false, everyMs: 20, ...quiet, ...options });
+  const copier = new CheckpointCopier({ files, mark, isAlone: false, everyMs: 20, ...quiet, ...options });
   copier.start();
   const save = (): void => {
     writeFileSync(join(saved, "step-1"), "weights");
@@ -49,7 +51,7 @@ function copierOf(options: Pick<StepCopierOptions, "store" | "exchange">): reado
 }
 
 it("waits at the end for a node whose ranks take long to save", async () => {
-  const board = new StepBoard(2);
+  const board = new CheckpointBoard(2);
   let asked = 0;
   const now = performance.now.bind(performance);
   // Each question of the first node takes a quarter of a second.
@@ -72,7 +74,7 @@ it("waits at the end for a node whose ranks take long to save", async () => {
 });
 
 it("gives up at the end if no copy succeeds", async () => {
-  const board = new StepBoard(1);
+  const board = new CheckpointBoard(1);
   const store = vi.fn<() => Promise<never>>(() => Promise.reject(new Error("ENOSPC")));
   const [copier, save] = copierOf({ store, exchange: (offer) => Promise.resolve(board.take(0, offer)) });
   save();

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { files } from "../../files/files.ts";
-import type { FinishedStep } from "./finished-steps.ts";
-import { noChoice, type StepChoice, type StepOffer } from "./step-board.ts";
-import { StepChanged, type StepFiles } from "./step-files.ts";
+import type { FinishedCheckpoint } from "./finished-steps.ts";
+import { noChoice, type CheckpointChoice, type HeldCheckpoints } from "./step-board.ts";
+import { CheckpointChanged, type CheckpointFiles } from "./step-files.ts";
 
 /** At the end of an attempt: how long the other nodes may be silent. */
 const IDLE_MS_MAX = 4_000;
@@ -11,8 +11,8 @@ const FINISH_LOOK_MS = 50;
 /** Steps that are held while another one is copied. The job may remove them before their turn. */
 const HELD_MAX = 8;
 
-export interface StepCopierOptions {
-  readonly files: Pick<StepFiles, "finished" | "held" | "hold" | "release" | "pack">;
+export interface CheckpointCopierOptions {
+  readonly files: Pick<CheckpointFiles, "finished" | "held" | "hold" | "release" | "pack">;
   /** The file that the job touches when it has saved. */
   readonly mark: string;
   /** No other node saves a part, so the job may use the same name for each step. */
@@ -20,9 +20,9 @@ export interface StepCopierOptions {
   /** Stores a copy on this node and on another one. */
   readonly store: (chunks: AsyncIterable<Buffer>) => Promise<Code>;
   /** Removes copies that nobody needs any more. */
-  readonly forget: (contents: readonly Code[]) => Promise<void>;
+  readonly forget: (blobStore: readonly Code[]) => Promise<void>;
   /** Tells the first node of the gang what this node has, and learns what to copy next. */
-  readonly exchange: (offer: StepOffer) => Promise<StepChoice>;
+  readonly exchange: (offer: HeldCheckpoints) => Promise<CheckpointChoice>;
   readonly everyMs: number;
   readonly log: (line: string) => void;
 }
@@ -31,7 +31,7 @@ interface HeldStep {
   /** The same on all nodes that save a part of the step. */
   readonly key: string;
   readonly place: number;
-  readonly step: FinishedStep;
+  readonly step: FinishedCheckpoint;
 }
 
 interface MadeCopy {
@@ -40,13 +40,13 @@ interface MadeCopy {
 }
 
 /** The name of a step that a key stands for. */
-export function nameOfStep(key: string): string {
+export function checkpointName(key: string): string {
   return key.split("/", 1)[0] ?? "";
 }
 
 /** Copies the steps that a job saves on one node, while the job runs. */
-export class StepCopier {
-  readonly #options: StepCopierOptions;
+export class CheckpointCopier {
+  readonly #options: CheckpointCopierOptions;
   #markedAt = 0;
   /** The newest last; null until it is known what this daemon held before its last restart. */
   #held: readonly HeldStep[] | null = null;
@@ -54,7 +54,7 @@ export class StepCopier {
   #newestAt = 0;
   /** The copies that this node has made and not removed, the newest last. */
   #made: readonly MadeCopy[] = [];
-  #choice: StepChoice = noChoice;
+  #choice: CheckpointChoice = noChoice;
   readonly #ending = new AbortController();
   #isCopying = false;
   #hasFailed = false;
@@ -65,7 +65,7 @@ export class StepCopier {
   #said = "";
   #lastLook: Promise<unknown> = Promise.resolve();
 
-  constructor(options: StepCopierOptions) {
+  constructor(options: CheckpointCopierOptions) {
     this.#options = options;
   }
 
@@ -148,7 +148,7 @@ export class StepCopier {
       this.#hasFailed = false;
     } catch (error) {
       this.#hasFailed = true;
-      if (error instanceof StepChanged) this.#held = (this.#held ?? []).filter((one) => one !== step);
+      if (error instanceof CheckpointChanged) this.#held = (this.#held ?? []).filter((one) => one !== step);
       throw error;
     } finally {
       clearInterval(telling);
@@ -158,26 +158,26 @@ export class StepCopier {
     await this.#follow(await exchange(this.#offer()));
   }
 
-  #offer(): StepOffer {
+  #offer(): HeldCheckpoints {
     const copied = this.#made.at(-1);
     const held = (this.#held ?? []).map(({ key }) => key);
     const isBusy = this.#savingUntil === null || this.#isCopying;
     return { held, step: copied?.key ?? "", content: copied?.content ?? null, isBusy };
   }
 
-  #heldAt(place: number, step: FinishedStep): HeldStep {
+  #heldAt(place: number, step: FinishedCheckpoint): HeldStep {
     return { key: this.#keyOf(step), place, step };
   }
 
-  #isHeld(step: FinishedStep): boolean {
+  #isHeld(step: FinishedCheckpoint): boolean {
     return this.#held?.some(({ key }) => key === this.#keyOf(step)) === true;
   }
 
-  #keyOf({ name, version }: FinishedStep): string {
+  #keyOf({ name, version }: FinishedCheckpoint): string {
     return this.#options.isAlone ? `${name}/${version}` : name;
   }
 
-  async #follow(choice: StepChoice): Promise<void> {
+  async #follow(choice: CheckpointChoice): Promise<void> {
     const now = performance.now();
     const isWorthWaiting = choice.areBusy && (choice.step !== "" || now < (this.#savingUntil ?? 0));
     if (choice.step !== this.#choice.step || isWorthWaiting) this.#movedAt = now;
@@ -186,7 +186,7 @@ export class StepCopier {
   }
 
   /** Steps before the newest complete one, and their copies, are of no use. */
-  async #tidy({ step, kept }: StepChoice): Promise<void> {
+  async #tidy({ step, kept }: CheckpointChoice): Promise<void> {
     const held = this.#held ?? [];
     const newest = held.findIndex(({ key }) => key === kept.at(-1));
     const old = held.slice(0, Math.max(newest, held.length - HELD_MAX, 0)).filter(({ key }) => key !== step);

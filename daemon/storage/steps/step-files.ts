@@ -5,7 +5,12 @@ import { promisify } from "node:util";
 import { systemPath } from "../../executor/processes/system-programs.ts";
 import { asUser, type User } from "../../executor/run-as.ts";
 import { untar } from "../untar.ts";
-import { finishedSteps, type Finished, type FinishedStep, type FoundEntry } from "./finished-steps.ts";
+import {
+  finishedCheckpoints,
+  type Finished,
+  type FinishedCheckpoint,
+  type FoundEntry,
+} from "./finished-steps.ts";
 
 const LIST_BYTES_MAX = 64 * 1024 * 1024;
 const CALL_MS_MAX = 60_000;
@@ -31,16 +36,16 @@ if cp -al -- "$1/$3" "$new/" 2>"$2/.why"; then find "$new" -mindepth 1 -printf "
 elif [ -e "$1/$3" ]; then cat "$2/.why" >&2; exit 1; fi`;
 
 /** The job wrote to a step after it had touched its mark. */
-export class StepChanged extends Error {}
+export class CheckpointChanged extends Error {}
 
 interface Held {
   readonly begunAt: number;
   /** The oldest first. */
-  readonly steps: readonly { readonly place: number; readonly step: FinishedStep }[];
+  readonly steps: readonly { readonly place: number; readonly step: FinishedCheckpoint }[];
 }
 
 /** Folders in which a job's user saves steps. All is done with the rights of that user. */
-export class StepFiles {
+export class CheckpointFiles {
   readonly #folder: string;
   readonly #held: string;
   readonly #user: User | null;
@@ -59,7 +64,9 @@ export class StepFiles {
   /** The steps that had been saved when the job touched its mark. */
   async finished(mark: string): Promise<Finished> {
     const [touched, ...found] = entriesIn(await this.#shell(LIST, this.#folder, mark, FORMAT));
-    return touched?.path === "" ? finishedSteps(found, touched.writtenAt) : { steps: [], hasNotes: false };
+    return touched?.path === ""
+      ? finishedCheckpoints(found, touched.writtenAt)
+      : { steps: [], hasNotes: false };
   }
 
   /** What is held, also from before a restart of this daemon. */
@@ -67,7 +74,7 @@ export class StepFiles {
     const entries = entriesIn(await this.#shell(LIST, this.#held, `${this.#held}/${BEGUN}`, FORMAT));
     const places = Map.groupBy(entries, ({ path }) => path.split("/", 1)[0] ?? "");
     const steps = [...places].flatMap(([place, found]) => {
-      const [step] = finishedSteps(below(place, found), Infinity).steps;
+      const [step] = finishedCheckpoints(below(place, found), Infinity).steps;
       return /^\d+$/.test(place) && step !== undefined ? [{ place: Number(place), step }] : [];
     });
     const begunAt = places.get(BEGUN)?.[0]?.writtenAt ?? 0;
@@ -79,9 +86,13 @@ export class StepFiles {
    *
    * @param mark keeps the notes beside the step too, unless they are newer than this file; null for no notes
    */
-  async hold({ name, version }: FinishedStep, place: number, mark: string | null): Promise<boolean> {
+  async hold({ name, version }: FinishedCheckpoint, place: number, mark: string | null): Promise<boolean> {
     const found = entriesIn(await this.#shell(HOLD, this.#folder, this.#held, name, mark ?? "", FORMAT));
-    if (!finishedSteps(found, Infinity).steps.some((step) => step.name === name && step.version === version))
+    if (
+      !finishedCheckpoints(found, Infinity).steps.some(
+        (step) => step.name === name && step.version === version,
+      )
+    )
       return false;
     await this.#run("mv", "-T", "--", `${this.#held}/.new`, `${this.#held}/${place}`);
     return true;
@@ -95,7 +106,7 @@ export class StepFiles {
   /** A step that is held, as a tar file. Throws at its end if the step could not be read, or has changed. */
   async *pack(
     place: number,
-    { name, version }: FinishedStep,
+    { name, version }: FinishedCheckpoint,
     signal: AbortSignal,
   ): AsyncGenerator<Buffer, void> {
     const script = 'cd "$1" && exec tar --sort=name -cf - -- *';
@@ -108,7 +119,8 @@ export class StepFiles {
     const [code] = await exit;
     const { steps } = await this.held();
     const isSame = steps.some((held) => held.place === place && held.step.version === version);
-    if (code === 0 && !isSame) throw new StepChanged(`the job has written to step ${name} after its mark`);
+    if (code === 0 && !isSame)
+      throw new CheckpointChanged(`the job has written to step ${name} after its mark`);
     // tar also complains if the job removes its own link to a file, which changes nothing in the file.
     if (code === 1 && isSame) return;
     if (code !== 0) throw new Error(`step ${name} cannot be read: ${(await said).trim().split("\n")[0]}`);

@@ -2,8 +2,8 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
-import type { SavedStep } from "../../../scheduler/model/job/saved-step.ts";
-import type { StepFolder } from "../../agent/part/job-storage.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
+import type { LegacyCheckpointFolder } from "../../agent/part/job-storage.ts";
 import {
   assignedEntry,
   attemptOf,
@@ -13,8 +13,8 @@ import {
 } from "../../agent/testing/agent.fixture.ts";
 import { Directory } from "../../mesh/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { Contents } from "../contents.ts";
-import { Steps } from "./steps.ts";
+import { BlobStore } from "../contents.ts";
+import { LegacyCheckpoints } from "./steps.ts";
 
 afterEach(cleanUp);
 
@@ -27,7 +27,7 @@ const names = (folder: string): readonly string[] =>
     .toSorted();
 
 /** Saves the next step of one node as programs do, and removes old ones. */
-function save({ folder, mark }: StepFolder, node: number, step: number): void {
+function save({ folder, mark }: LegacyCheckpointFolder, node: number, step: number): void {
   const draft = join(folder, "draft.tmp");
   mkdirSync(draft, { recursive: true });
   writeFileSync(join(draft, `part-${node}`), `${step} `.repeat(50_000));
@@ -41,30 +41,32 @@ it(
   { timeout: 120_000 },
   async () => {
     const home = temporaryFolder();
-    let newest: SavedStep | null = null;
+    let newest: CheckpointRecord | null = null;
     let attemptNow = 0;
     let seed = SEED;
     const random = (): number => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647;
-    const nodes: Steps[] = [];
+    const nodes: LegacyCheckpoints[] = [];
     // The leader refuses what comes from an attempt that is over.
     const noteCheckpoint = (
       { stepJson }: { readonly stepJson: string },
       _: unknown,
       done: (error: Error | null) => void,
     ): void => {
-      const step = JSON.parse(stepJson) as SavedStep;
+      const step = JSON.parse(stepJson) as CheckpointRecord;
       if (step.attempt === attemptNow) newest = step;
       done(step.attempt === attemptNow ? null : new Error("stale"));
     };
     const shareStep = (
-      request: Parameters<Steps["answer"]>[0],
+      request: Parameters<LegacyCheckpoints["answer"]>[0],
       _: unknown,
       done: (error: null, reply: unknown) => void,
     ): void => done(null, nodes[0]?.answer(request));
-    const peers = { line: () => ({ api: { noteCheckpoint }, peer: { shareStep } }) } as unknown as Peers;
+    const peers = {
+      connection: () => ({ api: { noteCheckpoint }, peer: { shareStep } }),
+    } as unknown as Peers;
     const common = { peers, leaderName: () => "n0", log: () => undefined };
     const directory = new Directory("mesh-1", []);
-    const contents = new Contents({ self: "n0", folder: join(home, "contents"), directory, ...common });
+    const blobStore = new BlobStore({ self: "n0", folder: join(home, "contents"), directory, ...common });
     const signal = AbortSignal.timeout(110_000);
     const begins: number[] = [];
 
@@ -72,7 +74,7 @@ it(
       const attempt = await attemptOf({ number: attemptNow, nodes: ["n0", "n1"] });
       const spec = { ...jobSpec(2), checkpoint: { path: "steps", savedBy: "everyNode" } } as const;
       const places = await Promise.all(
-        NODES.map(async (partIndex): Promise<StepFolder> => {
+        NODES.map(async (partIndex): Promise<LegacyCheckpointFolder> => {
           const own = join(home, `${attemptNow}.${partIndex}`);
           const folder = join(own, "steps");
           mkdirSync(folder, { recursive: true });
@@ -80,9 +82,9 @@ it(
           return { entry, folder, held: join(own, "held"), mark: join(own, "mark"), user: undefined };
         }),
       );
-      nodes.splice(0, 2, ...NODES.map(() => new Steps({ contents, ...common })));
+      nodes.splice(0, 2, ...NODES.map(() => new LegacyCheckpoints({ blobStore, ...common })));
       let step = 0;
-      const from = newest as SavedStep | null;
+      const from = newest as CheckpointRecord | null;
       if (from !== null) {
         for (const [node, place] of places.entries()) {
           const wanted = { ...place, step: from, gang: ["n0", "n1"], onBytes: () => undefined };

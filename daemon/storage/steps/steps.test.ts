@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
-import { finishedSteps } from "./finished-steps.ts";
-import { StepBoard } from "./step-board.ts";
-import { StepFiles } from "./step-files.ts";
+import { finishedCheckpoints } from "./finished-steps.ts";
+import { CheckpointBoard } from "./step-board.ts";
+import { CheckpointFiles } from "./step-files.ts";
 
 afterEach(cleanUp);
 
@@ -19,7 +19,7 @@ const found = (path: string, changedAt: number, bytes = 9) => ({
 });
 const finishedAt = (markedAt: number, ...entries: readonly Parameters<typeof found>[]) => {
   const all = entries.map((entry) => found(...entry));
-  const { steps, hasNotes } = finishedSteps(all, markedAt);
+  const { steps, hasNotes } = finishedCheckpoints(all, markedAt);
   return { names: steps.map(({ name }) => name), hasNotes };
 };
 
@@ -50,7 +50,7 @@ it("takes files beside folders for notes", () => {
 const content = (id: string): Code => ({ id, bytes: 1, nodes: ["n1"] });
 
 it("chooses the newest step that all nodes hold, and knows it complete only with the parts of all", () => {
-  const board = new StepBoard(2);
+  const board = new CheckpointBoard(2);
   const none = { step: "", content: null, isBusy: false };
   expect(board.take(0, { held: ["1", "2", "4"], ...none }).step).toBe("");
   expect(board.take(1, { held: ["1", "2", "3"], ...none }).step).toBe("2");
@@ -66,7 +66,7 @@ it("chooses the newest step that all nodes hold, and knows it complete only with
 });
 
 it("gives up a step that a node has lost, and never goes back to an older one", () => {
-  const board = new StepBoard(2);
+  const board = new CheckpointBoard(2);
   const none = { step: "", content: null, isBusy: false };
   board.take(0, { held: ["1", "2"], ...none });
   board.take(1, { held: ["1", "2"], ...none });
@@ -77,7 +77,11 @@ it("gives up a step that a node has lost, and never goes back to an older one", 
 });
 
 /** Has all finished steps of a folder held, and returns what would be copied of the newest. */
-async function copied(files: StepFiles, mark: string, meanwhile = (): void => undefined): Promise<Buffer> {
+async function copied(
+  files: CheckpointFiles,
+  mark: string,
+  meanwhile = (): void => undefined,
+): Promise<Buffer> {
   const { steps, hasNotes } = await files.finished(mark);
   const newest = steps.at(-1);
   if (newest === undefined) throw new Error("no step is finished");
@@ -105,7 +109,7 @@ it("copies a step that the job removes meanwhile, and brings the parts of all no
       if (node === 0) writeFileSync(join(folder, "latest"), "step 1");
       const mark = join(home, `mark${node}`);
       writeFileSync(mark, "");
-      const files = new StepFiles(folder, join(home, `held${node}`), null);
+      const files = new CheckpointFiles(folder, join(home, `held${node}`), null);
       return copied(files, mark, () => {
         rmSync(join(folder, "step 1"), { recursive: true });
         writeFileSync(join(folder, "latest"), "step 2");
@@ -113,7 +117,7 @@ it("copies a step that the job removes meanwhile, and brings the parts of all no
     }),
   );
   const place = join(home, "next/attempt");
-  const next = new StepFiles(place, join(home, "held"), null);
+  const next = new CheckpointFiles(place, join(home, "held"), null);
   await next.unpack(parts.map(once), AbortSignal.timeout(9_000));
   expect(readdirSync(join(place, "step 1")).toSorted()).toEqual(["part-0", "part-1", "same"]);
   expect(readFileSync(join(place, "step 1/same"), "utf8")).toBe("same of 1");
@@ -127,7 +131,7 @@ it("copies a step that is one file, but not while the job writes over it", async
   mkdirSync(folder);
   writeFileSync(model, "model");
   writeFileSync(mark, "");
-  const files = new StepFiles(folder, join(home, "held"), null);
+  const files = new CheckpointFiles(folder, join(home, "held"), null);
   const names = execFileSync("tar", ["-t"], { input: await copied(files, mark), encoding: "utf8" });
   expect(names).toBe("model.pt\n");
   expect((await files.held()).steps.map(({ place, step }) => [place, step.name])).toEqual([[7, "model.pt"]]);
@@ -144,7 +148,7 @@ it("does not hold a step of which the job has removed a file", async () => {
   mkdirSync(step, { recursive: true });
   for (const name of ["a", "b"]) writeFileSync(join(step, name), name);
   writeFileSync(join(home, "mark"), "");
-  const files = new StepFiles(join(home, "steps"), join(home, "held"), null);
+  const files = new CheckpointFiles(join(home, "steps"), join(home, "held"), null);
   const [found] = (await files.finished(join(home, "mark"))).steps;
   rmSync(join(step, "a"));
   expect(found && (await files.hold(found, 1, null))).toBe(false);

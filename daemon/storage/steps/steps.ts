@@ -1,19 +1,19 @@
 import type { Code } from "../../../scheduler/model/job/job.ts";
-import { savingNodes, type SavedStep } from "../../../scheduler/model/job/saved-step.ts";
+import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { ShareStepRequest__Output } from "../../../proto/gen/gpumesh/v1/ShareStepRequest.ts";
 import { chunksOf } from "../../../proto/chunks.ts";
-import type { StepFolder, WantedStep } from "../../agent/part/job-storage.ts";
+import type { LegacyCheckpointFolder, WantedCheckpoint } from "../../agent/part/job-storage.ts";
 import { ready, type Readiness } from "../../agent/part/steps/step.ts";
 import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { messageOf } from "../bring-code.ts";
-import type { Contents } from "../contents.ts";
-import { noChoice, StepBoard, type StepChoice, type StepOffer } from "./step-board.ts";
-import { nameOfStep, StepCopier } from "./step-copier.ts";
-import { StepFiles } from "./step-files.ts";
+import type { BlobStore } from "../contents.ts";
+import { noChoice, CheckpointBoard, type CheckpointChoice, type HeldCheckpoints } from "./step-board.ts";
+import { checkpointName, CheckpointCopier } from "./step-copier.ts";
+import { CheckpointFiles } from "./step-files.ts";
 
 const CALL_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 300;
@@ -21,7 +21,7 @@ const LOOK_EVERY_MS = 300;
 const LOOK_EVERY_MS_A_NODE = 10;
 
 interface StepsOptions {
-  readonly contents: Contents;
+  readonly blobStore: BlobStore;
   readonly peers: Peers;
   /** The name of the leader; null while this daemon knows none. */
   readonly leaderName: () => string | null;
@@ -29,27 +29,27 @@ interface StepsOptions {
 }
 
 /** The steps that the jobs of this node save: copies them to other nodes, and brings them back. */
-export class Steps {
+export class LegacyCheckpoints {
   readonly #options: StepsOptions;
   /** Of the attempts whose first node this is, by job and attempt. */
-  readonly #boards = new Map<string, StepBoard>();
-  readonly #copiers = new Map<string, StepCopier>();
-  readonly #settling = new Set<StepBoard>();
+  readonly #boards = new Map<string, CheckpointBoard>();
+  readonly #copiers = new Map<string, CheckpointCopier>();
+  readonly #settling = new Set<CheckpointBoard>();
 
   constructor(options: StepsOptions) {
     this.#options = options;
   }
 
   /** Puts all parts of a step into the folder where the job saves. */
-  async bring({ step, gang, onBytes, ...place }: WantedStep, signal: AbortSignal): Promise<Readiness> {
-    const { contents } = this.#options;
+  async bring({ step, gang, onBytes, ...place }: WantedCheckpoint, signal: AbortSignal): Promise<Readiness> {
+    const { blobStore } = this.#options;
     const own = step.parts[place.entry.partIndex];
     // Files with the same name on several nodes are those that this node's ranks had saved.
     const order = [...step.parts.filter((part) => part !== own).toReversed(), ...(own ? [own] : [])];
     try {
       const parts: AsyncIterable<Buffer>[] = [];
       for (const { id, nodes } of order)
-        parts.push(await contents.bring(id, { holders: nodes, gang }, signal, onBytes));
+        parts.push(await blobStore.bring(id, { holders: nodes, gang }, signal, onBytes));
       await filesOf(place).unpack(parts, signal);
       return ready;
     } catch (error) {
@@ -63,20 +63,20 @@ export class Steps {
   }
 
   /** Copies what the job saves, until `finish`. */
-  copy(source: StepFolder): void {
+  copy(source: LegacyCheckpointFolder): void {
     const { entry, mark } = source;
     const { job, attempt, partIndex, spec } = entry;
     const saving = spec.checkpoint === undefined ? 0 : savingNodes(spec.checkpoint, attempt.parts.length);
     const key = keyOf(entry);
     if (partIndex >= saving || this.#copiers.has(key)) return;
-    const { contents, log } = this.#options;
-    if (partIndex === 0) this.#boards.set(key, new StepBoard(saving));
-    const copier = new StepCopier({
+    const { blobStore, log } = this.#options;
+    if (partIndex === 0) this.#boards.set(key, new CheckpointBoard(saving));
+    const copier = new CheckpointCopier({
       files: filesOf(source),
       mark,
       isAlone: saving === 1,
-      store: (data) => contents.store(chunksOf(data)),
-      forget: (old) => contents.forget(old),
+      store: (data) => blobStore.store(chunksOf(data)),
+      forget: (old) => blobStore.forget(old),
       exchange: (offer) => (partIndex === 0 ? this.#lead(entry, offer) : this.#ask(entry, offer)),
       everyMs: Math.max(LOOK_EVERY_MS, saving * LOOK_EVERY_MS_A_NODE),
       log: (line) => log(`the steps of job ${job} are not copied: ${line}`),
@@ -94,7 +94,7 @@ export class Steps {
   }
 
   /** Another node of a gang says what it has copied. */
-  answer({ jobId, attempt, part, step, content, held, isBusy }: ShareStepRequest__Output): StepChoice {
+  answer({ jobId, attempt, part, step, content, held, isBusy }: ShareStepRequest__Output): CheckpointChoice {
     const board = this.#boards.get(`${jobId}.${attempt}`);
     if (board === undefined) return noChoice;
     const choice = board.take(part, { held, step, isBusy, content: content && codeOf(content) });
@@ -103,7 +103,7 @@ export class Steps {
     return choice;
   }
 
-  async #lead(entry: AssignedEntry, offer: StepOffer): Promise<StepChoice> {
+  async #lead(entry: AssignedEntry, offer: HeldCheckpoints): Promise<CheckpointChoice> {
     const board = this.#boards.get(keyOf(entry));
     if (board === undefined) return noChoice;
     board.take(0, offer);
@@ -112,21 +112,21 @@ export class Steps {
   }
 
   /** Tells the leader when the chosen step is complete. */
-  async #settle(board: StepBoard, job: number, attempt: number): Promise<void> {
+  async #settle(board: CheckpointBoard, job: number, attempt: number): Promise<void> {
     const { parts, choice } = board;
     if (parts === null || this.#settling.has(board)) return;
     this.#settling.add(board);
     try {
-      await this.#report(job, { name: nameOfStep(choice.step), at: Date.now(), attempt, parts });
+      await this.#report(job, { name: checkpointName(choice.step), at: Date.now(), attempt, parts });
       board.completed(choice.step);
     } finally {
       this.#settling.delete(board);
     }
   }
 
-  #ask({ job, attempt, partIndex }: AssignedEntry, offer: StepOffer): Promise<StepChoice> {
+  #ask({ job, attempt, partIndex }: AssignedEntry, offer: HeldCheckpoints): Promise<CheckpointChoice> {
     const head = attempt.parts[0]?.node ?? "";
-    const line = this.#options.peers.line(head);
+    const line = this.#options.peers.connection(head);
     if (line === null) return Promise.reject(new Error(`the address of ${head} is not known`));
     const content = offer.content && { ...offer.content, nodes: [...offer.content.nodes] };
     const request = { jobId: job, attempt: attempt.number, part: partIndex, ...offer, content };
@@ -138,8 +138,8 @@ export class Steps {
     });
   }
 
-  #report(jobId: number, step: SavedStep): Promise<void> {
-    const line = this.#options.peers.line(this.#options.leaderName() ?? "");
+  #report(jobId: number, step: CheckpointRecord): Promise<void> {
+    const line = this.#options.peers.connection(this.#options.leaderName() ?? "");
     if (line === null) return Promise.reject(new Error("no leader is known"));
     const request = { jobId, stepJson: JSON.stringify(step) };
     return new Promise((resolve, reject) => {
@@ -154,10 +154,14 @@ function keyOf({ job, attempt }: AssignedEntry): string {
   return attemptKey(job, attempt.number);
 }
 
-function filesOf({ folder, held, user }: Pick<StepFolder, "folder" | "held" | "user">): StepFiles {
+function filesOf({
+  folder,
+  held,
+  user,
+}: Pick<LegacyCheckpointFolder, "folder" | "held" | "user">): CheckpointFiles {
   const as = runAs(user);
   if (as.kind === "refused") throw new Error(as.reason);
-  return new StepFiles(folder, held, as.kind === "user" ? as.user : null);
+  return new CheckpointFiles(folder, held, as.kind === "user" ? as.user : null);
 }
 
 function codeOf({ id, bytes, nodes }: Content__Output): Code {

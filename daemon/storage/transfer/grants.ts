@@ -14,17 +14,21 @@ const REQUEST_BYTES = 4_096;
 /** Answers the requests of one stream; undefined for a verb that it does not serve. Both buffers are released for it. */
 export type Service = (request: Request, data: Buffer) => Promise<Buffer | undefined> | Buffer | undefined;
 
-export interface Offer {
+export interface GrantedTransfer {
   readonly grant: string;
   readonly publicKey: Uint8Array;
 }
 
 /** The streams that this node has granted. A grant is valid once, for a short time, and for the holder of one key. */
 export class Grants {
-  readonly #open = new Map<string, Offer & { readonly redeem: (socket: TLSSocket) => Service }>();
+  readonly #open = new Map<string, GrantedTransfer & { readonly redeem: (socket: TLSSocket) => Service }>();
 
   /** Resolves when the stream has closed, or the grant has expired. */
-  offer(offer: Offer, service: Service, { signal, onBytes }: Omit<CallContext, "socket">): Promise<void> {
+  offer(
+    offer: GrantedTransfer,
+    service: Service,
+    { signal, onBytes }: Omit<CallContext, "socket">,
+  ): Promise<void> {
     const over = Promise.withResolvers<void>();
     const expiry = setTimeout(over.resolve, STALL_MS_MAX).unref();
     signal.addEventListener("abort", () => over.resolve());

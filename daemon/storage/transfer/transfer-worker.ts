@@ -10,7 +10,7 @@ import { unpackTree, type Unpack } from "../trees/unpack-tree.ts";
 import { shareThread, type CallContext } from "../worker-calls.ts";
 import { copyResults, type Copy } from "./copy-results.ts";
 import { fetchTree, type Fetch } from "./fetch-tree.ts";
-import { Grants, type Offer, type Service } from "./grants.ts";
+import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
 import { serveResults, type Results } from "./serve-results.ts";
 import { serveBlocks, Upload } from "./tree-services.ts";
 
@@ -41,25 +41,25 @@ export const calls = {
   /** Returns once the calls before it have begun. */
   ping: (): void => undefined,
 
-  offerBlocks: ({ store, name, ...offer }: TreeName & Offer, context: CallContext) => {
+  offerBlocks: ({ store, name, ...offer }: TreeName & GrantedTransfer, context: CallContext) => {
     const isArriving = (): boolean => arriving.values().some((tree) => tree.name === name);
     return grants.offer(offer, serveBlocks(new StoredTree(store, name), isArriving), context);
   },
 
-  offerTreeFiles: (input: TreeName & Offer, context: CallContext) => {
+  offerTreeFiles: (input: TreeName & GrantedTransfer, context: CallContext) => {
     const files = openFiles(input);
     const service: Service = (request) =>
       request.verb === "read" ? files.read(request.path, request.offset, request.length).data : undefined;
     return grants.offer(input, service, context);
   },
 
-  offerResults: async (input: Results & Offer, context: CallContext) => {
+  offerResults: async (input: Results & GrantedTransfer, context: CallContext) => {
     await using service = serveResults(input);
     await grants.offer(input, service, context);
   },
 
   offerUpload: async (
-    input: TreeName & Offer & { readonly owner: string | undefined },
+    input: TreeName & GrantedTransfer & { readonly owner: string | undefined },
     context: CallContext,
   ) => {
     const upload = new Upload(input.store, input.name);

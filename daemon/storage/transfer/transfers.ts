@@ -33,7 +33,7 @@ export interface TransfersOptions {
   /** The folder of the block store. */
   readonly store: string;
   readonly directory: Pick<Directory, "byName">;
-  readonly peers: Pick<Peers, "line">;
+  readonly peers: Pick<Peers, "connection">;
   readonly credentials: () => Credentials;
   /** In MB/s; undefined for none. */
   readonly transferLimit: number | undefined;
@@ -143,7 +143,7 @@ export class Transfers {
   /** Copies a job's folders from a node that has them. If it grants nothing, throws its gRPC error. */
   async copy(from: string, part: GrantFilesRequest, copy: Copy, progress: Progress): Promise<void> {
     await resume(progress, async (context) => {
-      const line = this.#options.peers.line(from);
+      const line = this.#options.peers.connection(from);
       if (line === null) throw new CallError(status.UNAVAILABLE, "its address is not known");
       const call = line.peer.grantFiles(
         { ...part, names: [...copy.names] },

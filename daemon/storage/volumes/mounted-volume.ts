@@ -8,7 +8,7 @@ import { adminPath } from "../../executor/processes/system-programs.ts";
 import { attempt } from "./attempt.ts";
 import { toolFor } from "./kinds.ts";
 import { abortConnection, isEmpty, isMounted, lookInto, unmount } from "./mount-point.ts";
-import type { Mounting, Place } from "./tool.ts";
+import type { Mounting, VolumePaths } from "./tool.ts";
 import { lastErrorIn } from "./rclone-log.ts";
 import { SaveProgress } from "./save-progress.ts";
 import { whyOutOfReach } from "./server-reach.ts";
@@ -37,7 +37,7 @@ exec "$@"`;
 
 export interface VolumeOptions {
   readonly volume: Volume;
-  readonly place: Omit<Place, "cacheMiB">;
+  readonly place: Omit<VolumePaths, "cacheMiB">;
   readonly executor: Executor;
   /** All volumes of a job's part have one part of this executor. */
   readonly part: PartHandle;

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { adminPath } from "../../executor/processes/system-programs.ts";
-import type { Mounting, Place, Tool } from "./tool.ts";
+import type { Mounting, VolumePaths, Tool } from "./tool.ts";
 
 /** All tools that mount by rclone need these. */
 export const rcloneNeeds = {
@@ -30,7 +30,7 @@ export function definedMounting(
   options: Readonly<Record<string, string>>,
   path: string,
   readOnly: boolean | undefined,
-  place: Place,
+  place: VolumePaths,
 ): Mounting {
   const [bucket = ""] = path.split("/");
   const secrets = Object.fromEntries(
@@ -50,7 +50,7 @@ export function definedMounting(
 function rcloneMounting(
   remote: string,
   readOnly: boolean | undefined,
-  { target, cache, cacheMiB, user }: Place,
+  { target, cache, cacheMiB, user }: VolumePaths,
   options: readonly string[],
 ): Mounting {
   const argv = ["rclone", "mount", remote, target, ...options, "--cache-dir", cache];

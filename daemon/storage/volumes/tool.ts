@@ -10,11 +10,11 @@ export interface Tool {
   readonly packages: string;
   /** False for volumes that it cannot mount as they should be. By default it mounts all of its kind. */
   readonly suits?: (volume: Volume) => boolean;
-  readonly mounting: (volume: Volume, password: string, place: Place) => Promise<Mounting>;
+  readonly mounting: (volume: Volume, password: string, place: VolumePaths) => Promise<Mounting>;
 }
 
 /** Where a volume goes on this node. All paths are absolute. */
-export interface Place {
+export interface VolumePaths {
   /** The empty folder to mount on. */
   readonly target: string;
   /** A folder for the tool alone, which outlives it. */

@@ -11,7 +11,7 @@ export interface Load {
 }
 
 /** One way in which things may go. */
-export interface Course {
+export interface ForecastSample {
   /** Those that no job holds now. */
   readonly freeGpus: number;
   readonly running: readonly Pick<Load, "gpus" | "runMs">[];
@@ -29,7 +29,7 @@ export interface Course {
  * scheduler that is quick enough to run many times, in which all GPUs are alike. The scheduler has just found no room, so
  * nothing starts before a job has ended.
  */
-export function startIn(course: Course, own: Load): number {
+export function startIn(course: ForecastSample, own: Load): number {
   const { running, waiting, coming, backfills } = course;
   const ends = new Heap<number>();
   const queue = new Waiting();
@@ -60,14 +60,14 @@ export function startIn(course: Course, own: Load): number {
 
 /** The waiting jobs, by their number of GPUs. */
 class Waiting {
-  readonly #sizes = new Map<number, { readonly byWork: Heap<Load>; readonly byPatience: Heap<Load> }>();
+  readonly #sizes = new Map<number, { readonly byWork: Heap<Load>; readonly byStarvation: Heap<Load> }>();
   readonly #gone = new Set<Load>();
 
   add(load: Load): void {
-    const size = this.#sizes.get(load.gpus) ?? { byWork: new Heap(), byPatience: new Heap() };
+    const size = this.#sizes.get(load.gpus) ?? { byWork: new Heap(), byStarvation: new Heap() };
     this.#sizes.set(load.gpus, size);
     size.byWork.add(load.work, load);
-    size.byPatience.add(load.patientUntil, load);
+    size.byStarvation.add(load.patientUntil, load);
   }
 
   remove(load: Load): void {
@@ -77,8 +77,8 @@ class Waiting {
   /** The first in the order among those with at most so many GPUs. */
   first(newestAt: number, gpusMax: number): Load | undefined {
     let [impatient, smallest]: (Load | undefined)[] = [];
-    for (const [gpus, { byWork, byPatience }] of this.#sizes) {
-      const [small, old] = gpus > gpusMax ? [] : [this.#firstOf(byWork), this.#firstOf(byPatience)];
+    for (const [gpus, { byWork, byStarvation }] of this.#sizes) {
+      const [small, old] = gpus > gpusMax ? [] : [this.#firstOf(byWork), this.#firstOf(byStarvation)];
       if (small !== undefined && small.work < (smallest?.work ?? Infinity)) smallest = small;
       if (old !== undefined && old.patientUntil <= (impatient?.patientUntil ?? newestAt)) impatient = old;
     }

@@ -1,7 +1,7 @@
 import type { PoolId } from "../../model/ids.ts";
 import { thousandthsEach, wholeGpu } from "../../model/job/gpu-part.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import { ownerOf, patienceOf, workOf } from "../../model/need.ts";
+import { ownerOf, ageingLimitMs, workOf } from "../../model/need.ts";
 import { standsSince } from "../../model/queue-place.ts";
 import { lagsAt } from "../../state/fair-share.ts";
 import { letsSmallerGo, needIn } from "../../state/queue-order.ts";
@@ -16,7 +16,7 @@ export interface Expected extends Omit<Load, "runMs"> {
 }
 
 /** What the start of a queued job depends on, and what the past says of that. */
-export interface Prospect {
+export interface ForecastInput {
   readonly own: Expected;
   readonly freeGpus: number;
   readonly running: readonly Expected[];
@@ -42,7 +42,7 @@ const longAgo = -(2 ** 50);
  *
  * @param now Unix ms
  */
-export function prospectOf(view: StateView, job: JobRecord, now: number): Prospect | null {
+export function forecastInputOf(view: StateView, job: JobRecord, now: number): ForecastInput | null {
   const { pool } = job.spec;
   if (view.cloud.plans.has(pool)) return null;
   const isOfPool = ({ spec }: JobRecord): boolean => spec.pool === pool;
@@ -64,7 +64,7 @@ export function prospectOf(view: StateView, job: JobRecord, now: number): Prospe
       gpus: gpusOf(one),
       work: need === null ? 0 : workOf(need),
       patientUntil: isPatient
-        ? one.queuedFrom + patienceOf(need) - now
+        ? one.queuedFrom + ageingLimitMs(need) - now
         : one === job
           ? longAgo / 2
           : longAgo + one.id,

@@ -1,7 +1,7 @@
 import type { JobRecord } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { startIn, type Load } from "./course.ts";
-import { prospectOf, type Expected, type Prospect } from "./prospect.ts";
+import { forecastInputOf, type Expected, type ForecastInput } from "./prospect.ts";
 
 /** Unix ms. */
 export interface Interval {
@@ -32,17 +32,17 @@ const hourMs = 3_600_000;
  * jobs to come, both drawn from the past of the pool. The same state always gives the same answer.
  *
  * @param now Unix ms
- * @returns null where too little is known: see `prospectOf`
+ * @returns null where too little is known: see `forecastInputOf`
  */
 export function startTimesOf(view: StateView, job: JobRecord, now: number): StartTimes | null {
-  const prospect = prospectOf(view, job, now);
-  if (prospect === null) return null;
+  const forecastInput = forecastInputOf(view, job, now);
+  if (forecastInput === null) return null;
   const random = seededRandom();
-  const undisturbedMs = startOfCourse(prospect, [].values(), random);
+  const undisturbedMs = startOfCourse(forecastInput, [].values(), random);
   const starts = Array.from({ length: courses }, () => {
     // A job that waits for long meets what comes in a long time.
     const backMs = Math.max(undisturbedMs, hourMs) * 4 ** (2 * random() - 1);
-    return startOfCourse(prospect, again(prospect.came, backMs, random()), random);
+    return startOfCourse(forecastInput, again(forecastInput.came, backMs, random()), random);
   }).toSorted((a, b) => a - b);
   if (starts.includes(Infinity)) return null;
   const interval = ({ outside, margin }: typeof half): Interval => ({
@@ -52,12 +52,17 @@ export function startTimesOf(view: StateView, job: JobRecord, now: number): Star
   return { half: interval(half), nineInTen: interval(nineInTen) };
 }
 
-type Came = Prospect["came"][number];
+type Came = ForecastInput["came"][number];
 
-function startOfCourse(prospect: Prospect, coming: IteratorObject<Came, void>, random: () => number): number {
-  const { own, freeGpus, newestAt, running, waiting } = prospect;
+function startOfCourse(
+  forecastInput: ForecastInput,
+  coming: IteratorObject<Came, void>,
+  random: () => number,
+): number {
+  const { own, freeGpus, newestAt, running, waiting } = forecastInput;
   // Before any job has succeeded, all jobs of a course use the same part of their limits.
-  const usedOfLimits = prospect.usedOfLimits.length > 0 ? prospect.usedOfLimits : [0.3 + 0.7 * random()];
+  const usedOfLimits =
+    forecastInput.usedOfLimits.length > 0 ? forecastInput.usedOfLimits : [0.3 + 0.7 * random()];
   const load = (job: Expected): Load => {
     const { gpus, work, patientUntil } = job;
     return { gpus, work, patientUntil, runMs: restOf(job, usedOfLimits, random) };

@@ -1,12 +1,12 @@
 import { z } from "zod";
-import { STEP_SAVERS } from "../../model/job/saved-step.ts";
+import { CHECKPOINT_SAVERS } from "../../model/job/saved-step.ts";
 import { jobAllowed, jobPattern } from "../dependency.ts";
 import { anyPath, filledText, list, record } from "./schema-parts.ts";
 
 const checkpointSettings = record({
   path: filledText("the checkpoint directory"),
   savedBy: z
-    .enum(STEP_SAVERS, STEP_SAVERS.join(", "))
+    .enum(CHECKPOINT_SAVERS, CHECKPOINT_SAVERS.join(", "))
     .describe("The nodes that touch $GPUMESH_CHECKPOINT_MARK after each save. Default: everyNode.")
     .optional(),
   shared: z

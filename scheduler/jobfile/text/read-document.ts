@@ -6,7 +6,7 @@ import { placeIn } from "./document-path.ts";
 import { withoutJsonComments } from "./json-comments.ts";
 import { otherText } from "./other-text.ts";
 import { plainValue, type Reading } from "./plain-value.ts";
-import { atOnce, type Steps } from "./steps.ts";
+import { atOnce, type Pausable } from "./steps.ts";
 import { faultsOfSyntax } from "./syntax-faults.ts";
 
 export type ReadDocument =
@@ -21,7 +21,7 @@ export function readDocument(text: string, reading: Reading = "typed"): ReadDocu
   return atOnce(readDocumentInSteps(text, reading));
 }
 
-export function* readDocumentInSteps(text: string, reading: Reading = "typed"): Steps<ReadDocument> {
+export function* readDocumentInSteps(text: string, reading: Reading = "typed"): Pausable<ReadDocument> {
   if (reading === "kept") return yield* readYaml(text, reading);
   const lines = withPlainLineEnds(text);
   const lost = lostCharacter(lines);
@@ -62,7 +62,7 @@ function withPlainLineEnds(text: string): string {
 
 const tokensPerStep = 1_000;
 
-function* readYaml(text: string, reading: Reading): Steps<ReadDocument> {
+function* readYaml(text: string, reading: Reading): Pausable<ReadDocument> {
   const tokens = checkSize(text) ?? (yield* tokensOf(text));
   if (!Array.isArray(tokens)) return { kind: "faults", faults: [tokens] };
 
@@ -94,7 +94,7 @@ function* readYaml(text: string, reading: Reading): Steps<ReadDocument> {
 }
 
 /** As the package's `Parser.parse`, from tokens that are already there. */
-function* syntaxTrees(tokens: readonly string[], lines: LineCounter): Steps<CST.Token[]> {
+function* syntaxTrees(tokens: readonly string[], lines: LineCounter): Pausable<CST.Token[]> {
   const parser = new Parser(lines.addNewLine);
   const trees: CST.Token[] = [];
   lines.addNewLine(0);
@@ -146,7 +146,7 @@ const isLineEnd = (token: string): boolean => token === "\n" || token === "\r\n"
  * For nesting by indentation this check is rough, because lines of other depths may stand between. `plainValue`
  * checks it exactly.
  */
-function* tokensOf(text: string): Steps<string[] | Fault> {
+function* tokensOf(text: string): Pausable<string[] | Fault> {
   const tooDeep = { path: "", found: "too many nested levels", allowed: `at most ${jobFileDepthMax} levels` };
   const tokens: string[] = [];
   let flowDepth = 0;

@@ -1,7 +1,7 @@
 import type { JobId, NodeId } from "../ids.ts";
 
 /** What the mesh would do for a pool now, and why. */
-export interface Outlook {
+export interface ScalingPlan {
   readonly machines: readonly PlannedMachine[];
   /** Jobs that wait in the pool, and for which it makes no machine. Only the first ones. */
   readonly unserved: readonly JobId[];

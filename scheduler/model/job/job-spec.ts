@@ -29,7 +29,7 @@ import {
 import type { Secret, SecretValue } from "../secret.ts";
 import type { Trial } from "../sweep.ts";
 import { volume } from "./volume.ts";
-import { STEP_SAVERS } from "./saved-step.ts";
+import { CHECKPOINT_SAVERS } from "./saved-step.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 
 const jobNumber = z.int().min(1).transform(jobId);
@@ -270,7 +270,7 @@ export const jobSpec = z.object({
    * between saves, until the job touches its mark. Without it, they are taken only at marks.
    */
   checkpoint: z
-    .object({ path: text, savedBy: z.enum(STEP_SAVERS), automatic: z.literal(true).exactOptional() })
+    .object({ path: text, savedBy: z.enum(CHECKPOINT_SAVERS), automatic: z.literal(true).exactOptional() })
     .exactOptional(),
   /** Shell words that are appended to the command of an attempt that restores a checkpoint. Format 3. */
   resumeArgs: text.exactOptional(),

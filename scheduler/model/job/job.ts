@@ -4,7 +4,7 @@ import type { jobSpec } from "./job-spec.ts";
 import type { Used } from "./day-sums.ts";
 import type { Removal } from "./removal.ts";
 import type { Volume } from "./volume.ts";
-import type { SavedStep } from "./saved-step.ts";
+import type { CheckpointRecord } from "./saved-step.ts";
 import type { JobId, NodeId, Session } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
@@ -178,7 +178,7 @@ export interface Attempt {
   /** The newest earlier attempt whose ranks had started: this one can continue from its output. Null for none. */
   readonly previous: number | null;
   /** The saved step with which it begins; absent for none. */
-  readonly from?: SavedStep;
+  readonly from?: CheckpointRecord;
   /** The results of the jobs in `inputsFrom`; absent for none. */
   readonly inputs?: readonly JobResults[];
   /** Absent if its nodes have not looked for a network. */
@@ -249,7 +249,7 @@ export type RetryCause =
   | { readonly kind: "preemption" };
 
 /** What is kept for a queued job on one node: everything that becomes free there, up to these amounts. */
-export interface KeptPart {
+export interface ReservedPart {
   readonly node: NodeId;
   readonly gpus: number;
   readonly slots: number;
@@ -268,7 +268,7 @@ export type JobState =
       readonly notBefore: number | null;
       readonly because: string | null;
       /** The room that is kept for it on each of its nodes, and that other jobs still have to leave. */
-      readonly room?: readonly KeptPart[];
+      readonly room?: readonly ReservedPart[];
       /** When that room is expected to be free (Unix ms), if no job was told to leave. */
       readonly roomFreeAt?: number;
       /** Those of its dependencies that have not ended; absent once the job may begin. */
@@ -367,7 +367,7 @@ export interface JobRecord extends Submission {
   /** This is what `inShort` gives. Only in memory. */
   readonly isShort?: true;
   /** The newest complete steps of its work, the newest last; absent for none. */
-  readonly steps?: readonly SavedStep[];
+  readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
   readonly checkpointProblem?: string;
   /** Newest last, at most `historyLengthMax`. */

@@ -3,20 +3,20 @@ import { count, gangNodesMax, name, time } from "../schema-words.ts";
 import type { Code } from "./job.ts";
 
 /** Which nodes of a gang save a part of each step. */
-export const STEP_SAVERS = ["everyNode", "firstNode"] as const;
+export const CHECKPOINT_SAVERS = ["everyNode", "firstNode"] as const;
 
 /** How a job says what it saves. */
 export interface Checkpoint {
   /** The folder with one entry for each step. */
   readonly path: string;
-  readonly savedBy: (typeof STEP_SAVERS)[number];
+  readonly savedBy: (typeof CHECKPOINT_SAVERS)[number];
 }
 
 /** `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. */
 const SNAPSHOT_KINDS = ["quiet", "marked", "minor"] as const;
 
 /** A checkpoint that is complete and replicated. */
-export interface SavedStep {
+export interface CheckpointRecord {
   /** Unique within the job. */
   readonly name: string;
   /** When it was taken (Unix ms). */
@@ -42,7 +42,7 @@ export type CheckpointChange =
   | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] };
 
 /** As a daemon reports it, and as an attempt's order has it. */
-export const savedStep: z.ZodType<SavedStep> = z.object({
+export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   name,
   at: time,
   attempt: count,

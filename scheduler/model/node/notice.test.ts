@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { NodeFacts, NodeFault } from "./node.ts";
-import { departureOf, endOf } from "./notice.ts";
+import { evictionDeadlineOf, endOf } from "./notice.ts";
 
 const now = 1_800_000_000_000;
 const inAnHour = now + 3_600_000;
@@ -17,20 +17,20 @@ const node = (...faults: readonly NodeFault[]): { readonly facts: NodeFacts } =>
 
 it("jobs leave an evicted machine at once, and one that restarts as late as they can still save their work", () => {
   const jobs = [{}, { stopGrace: "5m" }];
-  expect(departureOf(node(fault("eviction", now + 30_000)), jobs, now)).toEqual({
+  expect(evictionDeadlineOf(node(fault("eviction", now + 30_000)), jobs, now)).toEqual({
     reason: "the eviction",
     at: now,
   });
   const restart = fault("reboot", inAnHour);
-  expect(departureOf(node(restart), jobs, now)?.at).toBe(inAnHour - 306_000);
-  expect(departureOf(node(restart), [], now)?.at).toBe(inAnHour - 6_000);
-  expect(departureOf(node(restart, fault("eviction", null)), jobs, now)?.at).toBe(now);
+  expect(evictionDeadlineOf(node(restart), jobs, now)?.at).toBe(inAnHour - 306_000);
+  expect(evictionDeadlineOf(node(restart), [], now)?.at).toBe(inAnHour - 6_000);
+  expect(evictionDeadlineOf(node(restart, fault("eviction", null)), jobs, now)?.at).toBe(now);
 });
 
 it("jobs stay on a machine that only stands still, that may go soon, or that restarts in some days", () => {
   const faults = [fault("freeze", now), fault("risk", null), fault("reboot", inAnHour * 2, false)];
-  expect(departureOf(node(...faults), [{}], now)).toBeNull();
-  expect(departureOf({ facts: null }, [{}], now)).toBeNull();
+  expect(evictionDeadlineOf(node(...faults), [{}], now)).toBeNull();
+  expect(evictionDeadlineOf({ facts: null }, [{}], now)).toBeNull();
 });
 
 it("a machine ends with the first notice that ends it", () => {

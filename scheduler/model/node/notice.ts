@@ -20,7 +20,7 @@ export const noticeFaults = {
 const orderMsMax = 5_000;
 
 /** When jobs have to leave the machine (Unix ms), and why. */
-export interface Departure {
+export interface EvictionDeadline {
   readonly reason: string;
   readonly at: number;
 }
@@ -31,17 +31,19 @@ export interface Departure {
  *
  * @param jobs what runs there
  */
-export function departureOf(
+export function evictionDeadlineOf(
   { facts }: Pick<NodeRecord, "facts">,
   jobs: readonly Pick<JobSpec, "stopGrace">[],
   now: number,
-): Departure | null {
+): EvictionDeadline | null {
   const saveMs = Math.max(0, ...jobs.map(stopGraceMs)) + lastWordMs + orderMsMax;
-  const departures = (facts?.faults ?? []).flatMap(({ kind, reason, stopsJobs, notice }): Departure[] => {
-    if (!stopsJobs) return [];
-    if (kind === noticeFaults.evict) return [{ reason, at: now }];
-    return kind === noticeFaults.reboot ? [{ reason, at: (notice?.endsAt ?? now) - saveMs }] : [];
-  });
+  const departures = (facts?.faults ?? []).flatMap(
+    ({ kind, reason, stopsJobs, notice }): EvictionDeadline[] => {
+      if (!stopsJobs) return [];
+      if (kind === noticeFaults.evict) return [{ reason, at: now }];
+      return kind === noticeFaults.reboot ? [{ reason, at: (notice?.endsAt ?? now) - saveMs }] : [];
+    },
+  );
   return departures.toSorted((a, b) => a.at - b.at)[0] ?? null;
 }
 

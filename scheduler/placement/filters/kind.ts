@@ -1,5 +1,5 @@
 import { describeGpus } from "../../model/job/gpu-kind.ts";
-import { describeAsked, hasKind, suits } from "../../state/nodes/node-kind.ts";
+import { describeRequestedKind, hasKind, suits } from "../../state/nodes/node-kind.ts";
 import type { Filter } from "../filter.ts";
 
 /**
@@ -16,7 +16,9 @@ export const kind: Filter = {
     const missing = nodeLabels.filter((label) => !labels.includes(label));
     if (sameLabel !== undefined && !domains.has(sameLabel)) missing.push(sameLabel);
     return [
-      ...(hasKind(gpus, spec) ? [] : [`has ${describeGpus(gpus)}, the job asks for ${describeAsked(spec)}`]),
+      ...(hasKind(gpus, spec)
+        ? []
+        : [`has ${describeGpus(gpus)}, the job asks for ${describeRequestedKind(spec)}`]),
       ...(spot === undefined || (spot === "only") === found.spot
         ? []
         : [found.spot ? "is a spot machine" : "is no spot machine"]),

@@ -2,11 +2,11 @@ import { describeGpuPart, gpuPartOf, type GpuPart } from "../../model/job/gpu-pa
 import { describeMemory, isOffered, type Gpu } from "../../model/node/inventory.ts";
 import { memoryForJobs } from "../../model/node/node.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { isEnoughFor, memoryAskedBy, offeredGpus, type Allocation } from "../../state/capacity.ts";
+import { isEnoughFor, memoryRequestedBy, offeredGpus, type Allocation } from "../../state/capacity.ts";
 import type { ResourceRequest } from "../../state/indexes/job-index.ts";
 import { runsUntil } from "../../model/job/time-limits.ts";
 import type { StateView } from "../../state/state-view.ts";
-import { freeFor, gpusFor, type Vacancy } from "../../state/vacancy.ts";
+import { freeFor, gpusFor, type FreeCapacity } from "../../state/vacancy.ts";
 import type { Filter } from "../filter.ts";
 
 /** An explanation names at most this many holders, and counts the rest. */
@@ -24,7 +24,7 @@ export const shape: Filter = {
   explain: (node, { spec }, view) => lacks(node, spec, view).join("; "),
 };
 
-function lacks(node: Vacancy, { shape: wanted }: ResourceRequest, view: StateView): string[] {
+function lacks(node: FreeCapacity, { shape: wanted }: ResourceRequest, view: StateView): string[] {
   const whole = node.holders.filter((holder) => holder.wholeNode);
   if (whole.length > 0) return [`the whole node is held by ${holders(whole, view)}`];
 
@@ -35,14 +35,14 @@ function lacks(node: Vacancy, { shape: wanted }: ResourceRequest, view: StateVie
       ? gpuLack(node, isWhole ? wanted.gpusAtLeast : wanted.gpus, view)
       : partLack(node, part, view);
   if (!isWhole && node.traits.freeSlots < wanted.slots) reasons.push(slotLack(node, view));
-  if (node.traits.freeMemoryMiB < memoryAskedBy(wanted)) reasons.push(memoryLack(node, view));
+  if (node.traits.freeMemoryMiB < memoryRequestedBy(wanted)) reasons.push(memoryLack(node, view));
   return reasons.length === 0 && isWhole
     ? [`not all of it is free: a part is held by ${holders(node.holders, view)}`]
     : reasons;
 }
 
 /** The first of these that is true: the node has, offers, or has free fewer GPUs than wanted. */
-function gpuLack(node: Vacancy, wanted: number, view: StateView): string[] {
+function gpuLack(node: FreeCapacity, wanted: number, view: StateView): string[] {
   if (node.freeGpus.length >= wanted) return [];
   const all = node.record.facts?.inventory.gpus ?? [];
   if (all.length > 0 && all.length < wanted) return [`has ${all.length} ${gpus(all.length)}`];
@@ -57,7 +57,7 @@ function gpuLack(node: Vacancy, wanted: number, view: StateView): string[] {
 }
 
 /** No offered GPU has a free part of this size, or no MIG device of the profile is free. */
-function partLack(node: Vacancy, part: GpuPart, view: StateView): string[] {
+function partLack(node: FreeCapacity, part: GpuPart, view: StateView): string[] {
   if (gpusFor(node, part).length > 0) return [];
   const size = describeGpuPart(part);
   const isHeld = node.holders.filter(({ part: held, gpus: uuids }) =>
@@ -85,7 +85,7 @@ function notOffered(all: readonly Gpu[]): string[] {
   ];
 }
 
-function slotLack(node: Vacancy, view: StateView): string {
+function slotLack(node: FreeCapacity, view: StateView): string {
   const all = node.record.facts?.inventory.slots ?? 0;
   const held = all - node.traits.freeSlots;
   if (held === 0) return `has ${all} CPU slots`;
@@ -96,7 +96,7 @@ function slotLack(node: Vacancy, view: StateView): string {
   return `${held} of ${all} CPU slots ${are(held)} held by ${by}`;
 }
 
-function memoryLack(node: Vacancy, view: StateView): string {
+function memoryLack(node: FreeCapacity, view: StateView): string {
   const all = memoryForJobs(node.record);
   const held = all - node.traits.freeMemoryMiB;
   if (held === 0) return `has ${describeMemory(all)} of memory for jobs`;

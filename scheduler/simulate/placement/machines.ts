@@ -6,7 +6,7 @@ export function shapeOf({ cpuMilli, gpus, gpuMilli, models }: ListedPod): string
 }
 
 /** What nodes of one type have free. Nodes with the same free parts share one object. */
-export interface Room {
+export interface FreeResources {
   readonly model: string;
   readonly cpuMilli: number;
   /** The free thousandths of each GPU. */
@@ -16,7 +16,7 @@ export interface Room {
 const wholeGpu = 1_000;
 
 /** The rooms after the pod was placed, one for each choice of GPUs; empty where it does not fit. Memory is not counted. */
-export function roomsAfter(room: Room, pod: ListedPod): readonly Room[] {
+export function freeAfter(room: FreeResources, pod: ListedPod): readonly FreeResources[] {
   const cpuMilli = room.cpuMilli - pod.cpuMilli;
   if (cpuMilli < 0) return [];
   if (pod.gpus === 0) return [{ ...room, cpuMilli }];
@@ -36,23 +36,23 @@ export function takes(models: string, model: string): boolean {
   return models === "" || models.split("|").includes(model);
 }
 
-export function freeGpuMilli({ gpus }: Room): number {
+export function freeGpuMilli({ gpus }: FreeResources): number {
   return gpus.reduce((sum, free) => sum + free, 0);
 }
 
 /** An empty node of the list. */
-export function emptyRoom({ model, cpuMilli, gpus }: ListedNode): Room {
+export function emptyNode({ model, cpuMilli, gpus }: ListedNode): FreeResources {
   return { model, cpuMilli, gpus: Array<number>(gpus).fill(wholeGpu) };
 }
 
 /** Where one pod could go on a node: the room that it leaves there, and how good that is. Higher is better. */
-export interface Offer {
+export interface ScoredPlacement {
   readonly score: number;
-  readonly after: Room;
+  readonly after: FreeResources;
 }
 
 /** The best offer of a node with this room; null where the pod does not fit. */
-export type Judge = (before: Room, pod: ListedPod) => Offer | null;
+export type Scorer = (before: FreeResources, pod: ListedPod) => ScoredPlacement | null;
 
 /**
  * Places pods by a judge that sees one node alone. Of equally good nodes the one with the lowest name gets the pod, as in
@@ -63,13 +63,13 @@ export class Machines {
   readonly #rooms = new Map<string, Known>();
   /** A number for each shape of the pods seen. */
   readonly #shapes = new Map<string, number>();
-  readonly #judge: Judge;
+  readonly #judge: Scorer;
 
-  constructor(nodes: readonly ListedNode[], judge: Judge) {
+  constructor(nodes: readonly ListedNode[], judge: Scorer) {
     this.#judge = judge;
     this.#nodes = nodes
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-      .map((node) => ({ room: this.#known(emptyRoom(node)), memoryMiB: node.memoryMiB }));
+      .map((node) => ({ room: this.#known(emptyNode(node)), memoryMiB: node.memoryMiB }));
   }
 
   /** Places the pod; false where no node has room for it. */
@@ -98,7 +98,7 @@ export class Machines {
     return offer;
   }
 
-  #known(room: Room): Known {
+  #known(room: FreeResources): Known {
     const key = `${room.model} ${room.cpuMilli} ${room.gpus.join(" ")}`;
     const known = this.#rooms.get(key) ?? { room, offers: [] };
     this.#rooms.set(key, known);
@@ -112,7 +112,7 @@ interface Machine {
 }
 
 interface Known {
-  readonly room: Room;
+  readonly room: FreeResources;
   /** By the number of the shape; null where it does not fit. */
   readonly offers: (KnownOffer | null | undefined)[];
 }

@@ -6,7 +6,7 @@ import type { JobSpec, NodeShape } from "../../model/job/job.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { apply } from "../../state/apply.ts";
 import { createState } from "../../state/state.ts";
-import { jobThatOnlyTakesRoom } from "../plain-job.ts";
+import { placeholderJob } from "../plain-job.ts";
 import type { ListedNode, ListedPod } from "./read-lists.ts";
 
 const wholeGpu = 1_000;
@@ -102,7 +102,7 @@ function specOf({ name, cpuMilli, memoryMiB, gpus, gpuMilli, models }: ListedPod
     name,
     workspace: "default",
     experiment: "default",
-    ...jobThatOnlyTakesRoom,
+    ...placeholderJob,
     nodeCount: 1,
     shape,
     ...(models === "" || gpus === 0 ? {} : { gpu: { kind: "name", name: types } }),

@@ -1,5 +1,13 @@
 import type { Draw } from "./arrivals.ts";
-import { emptyRoom, freeGpuMilli, roomsAfter, shapeOf, takes, type Judge, type Room } from "./machines.ts";
+import {
+  emptyNode,
+  freeGpuMilli,
+  freeAfter,
+  shapeOf,
+  takes,
+  type Scorer,
+  type FreeResources,
+} from "./machines.ts";
 import type { ListedNode, ListedPod } from "./read-lists.ts";
 
 /** The least share of the pods that the typical ones make up. */
@@ -15,17 +23,17 @@ interface Typical {
  * pkg/utils/frag.go of github.com/hkust-adsl/kubernetes-scheduler-simulator have it. It knows the whole list before
  * the first pod arrives.
  */
-export function fgd(listed: readonly ListedPod[]): Judge {
+export function fgd(listed: readonly ListedPod[]): Scorer {
   const typical = typicalOf(listed);
-  const known = new Map<Room, number>();
-  const fragments = (room: Room): number => {
+  const known = new Map<FreeResources, number>();
+  const fragments = (room: FreeResources): number => {
     const sum = known.get(room) ?? fragmentsOf(room, typical);
     known.set(room, sum);
     return sum;
   };
   return (before, pod) => {
-    let best: { readonly score: number; readonly after: Room } | null = null;
-    for (const after of roomsAfter(before, pod)) {
+    let best: { readonly score: number; readonly after: FreeResources } | null = null;
+    for (const after of freeAfter(before, pod)) {
       const gain = (fragments(before) - fragmentsOf(after, typical)) / 1_000;
       const score = Math.floor(100 / (1 + Math.exp(-gain)));
       if (best === null || score > best.score) best = { score, after };
@@ -50,21 +58,21 @@ function typicalOf(listed: readonly ListedPod[]): readonly Typical[] {
 }
 
 /** `NodeGpuShareFragAmountScore`: the free thousandths of GPUs that a typical pod cannot use. */
-function fragmentsOf(room: Room, typical: readonly Typical[]): number {
+function fragmentsOf(room: FreeResources, typical: readonly Typical[]): number {
   const free = freeGpuMilli(room);
   if (free === 0) return 0;
   return typical.reduce((sum, { pod, share }) => sum + share * (free - usableBy(room, pod)), 0);
 }
 
-function usableBy({ model, cpuMilli, gpus }: Room, pod: ListedPod): number {
+function usableBy({ model, cpuMilli, gpus }: FreeResources, pod: ListedPod): number {
   if (pod.gpus === 0 || cpuMilli < pod.cpuMilli || !takes(pod.models, model)) return 0;
   const fitting = gpus.filter((free) => free >= pod.gpuMilli);
   return fitting.length < pod.gpus ? 0 : fitting.reduce((sum, free) => sum + free, 0);
 }
 
 /** `getBestFitScore` of best_fit_score.go, and the GPU with the smallest rest. */
-export const bestFit: Judge = (before, pod) => {
-  const offers = roomsAfter(before, pod).map((after) => ({ after, rest: restOf(before, after) }));
+export const bestFit: Scorer = (before, pod) => {
+  const offers = freeAfter(before, pod).map((after) => ({ after, rest: restOf(before, after) }));
   const [first] = offers.toSorted((a, b) => a.rest - b.rest);
   if (first === undefined) return null;
   const { after } = first;
@@ -73,14 +81,14 @@ export const bestFit: Judge = (before, pod) => {
 };
 
 /** What is left of the GPU of which the pod takes a part. */
-function restOf(before: Room, after: Room): number {
+function restOf(before: FreeResources, after: FreeResources): number {
   const at = after.gpus.findIndex((free, place) => free !== before.gpus[place]);
   return after.gpus[at] ?? 0;
 }
 
 /** Places each pod on any node that has room for it, and on any of its GPUs. */
 export function placeAnywhere(nodes: readonly ListedNode[], draw: Draw): (pod: ListedPod) => boolean {
-  const all = nodes.map((node) => ({ room: emptyRoom(node), memoryMiB: node.memoryMiB }));
+  const all = nodes.map((node) => ({ room: emptyNode(node), memoryMiB: node.memoryMiB }));
   return (pod) => {
     for (let left = all.length; left > 0; left--) {
       const at = draw(left);
@@ -88,7 +96,7 @@ export function placeAnywhere(nodes: readonly ListedNode[], draw: Draw): (pod: L
       if (node === undefined || last === undefined) throw new Error("a draw is outside of the nodes");
       all[at] = last;
       all[left - 1] = node;
-      const rooms = node.memoryMiB < pod.memoryMiB ? [] : roomsAfter(node.room, pod);
+      const rooms = node.memoryMiB < pod.memoryMiB ? [] : freeAfter(node.room, pod);
       const room = rooms[draw(Math.max(1, rooms.length))];
       if (room === undefined) continue;
       node.room = room;

@@ -2,7 +2,7 @@ import type { Cluster } from "../traces/cluster.ts";
 import type { Task, TaskEnd } from "./task.ts";
 
 /** What a policy made of a trace. Times are in seconds. */
-export interface QueueFigures {
+export interface QueueMetrics {
   readonly jobs: number;
   readonly finished: number;
   /** From submission to the end. */
@@ -22,7 +22,7 @@ export interface QueueFigures {
   readonly lostGpuS: number;
 }
 
-export function figuresOf(tasks: readonly Task[], ends: readonly TaskEnd[], cluster: Cluster): QueueFigures {
+export function metricsOf(tasks: readonly Task[], ends: readonly TaskEnd[], cluster: Cluster): QueueMetrics {
   const jcts = ends.map(({ task, endedAt }) => endedAt - task.job.submitMs).toSorted((a, b) => a - b);
   const unfairness = unfairnessOf(ends, cluster);
   const shares = unfairness.map((ftf) => 1 / ftf);

@@ -1,5 +1,5 @@
 import type { JobSpec } from "../../model/job/job.ts";
-import { jobThatOnlyTakesRoom } from "../plain-job.ts";
+import { placeholderJob } from "../plain-job.ts";
 import { simulate, type SimulatedJob, type SimulationOptions } from "../simulate.ts";
 import { machinesOf, type Cluster } from "../traces/cluster.ts";
 import { saveEveryMs, type Task, type TaskEnd } from "./task.ts";
@@ -36,7 +36,7 @@ function specOf({ job, nodeCount, gpusPerNode, limitMs, savesOnNotice }: Task): 
     name: job.name,
     workspace: "default",
     experiment: "default",
-    ...jobThatOnlyTakesRoom,
+    ...placeholderJob,
     nodeCount,
     shape: { kind: "share", gpus: gpusPerNode, slots: gpusPerNode },
     // One second more, because a job that ends at its limit has not reached it.

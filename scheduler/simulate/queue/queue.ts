@@ -2,7 +2,7 @@ import type { SimulationOptions } from "../simulate.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { TraceJob } from "../traces/trace-job.ts";
 import type { DurationRule, QueuePolicy } from "./choices.ts";
-import { figuresOf, type QueueFigures } from "./figures.ts";
+import { metricsOf, type QueueMetrics } from "./figures.ts";
 import { runInMesh } from "./mesh.ts";
 import { rules, type Replica } from "./policies.ts";
 import { replay } from "./replay.ts";
@@ -18,14 +18,14 @@ export function simulateQueue(
   cluster: Cluster,
   policy: QueuePolicy,
   durations: DurationRule,
-  options: Pick<SimulationOptions, "patience"> = {},
-): QueueFigures {
+  options: Pick<SimulationOptions, "ageingFactor"> = {},
+): QueueMetrics {
   const tasks = tasksOf(jobs, cluster, durations);
   const possible = tasks.filter((task) => couldRun(task, cluster));
   const ends = isReplica(policy)
     ? replay(possible, cluster, rules[policy])
     : runInMesh(possible, cluster, { order: policy === "gpumesh" ? "need" : "arrival", ...options });
-  return figuresOf(tasks, ends, cluster);
+  return metricsOf(tasks, ends, cluster);
 }
 
 function isReplica(policy: QueuePolicy): policy is Replica {

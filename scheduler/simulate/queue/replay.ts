@@ -1,10 +1,10 @@
 import type { Cluster } from "../traces/cluster.ts";
 import { Beliefs, type Active, type Rule } from "./policies.ts";
-import { Room } from "./room.ts";
+import { FreeGpus } from "./room.ts";
 import { saveEveryMs, type Task, type TaskEnd } from "./task.ts";
 
 /** The task's present place, and since when it has it. */
-interface Place {
+interface TaskPlacement {
   readonly machines: readonly number[];
   readonly since: number;
 }
@@ -15,7 +15,7 @@ class Entry implements Active {
   turn: number;
   expectedMs = 0;
   rank = 0;
-  place: Place | null = null;
+  place: TaskPlacement | null = null;
   firstStart: number | null = null;
   /** Work that the next start can skip. */
   savedMs = 0;
@@ -96,7 +96,7 @@ function nextEvent(entry: Entry, { steps = [] }: Rule, now: number): number {
 
 /** Gives all places out again. A task stays where it is if nobody who goes before it needs that place. */
 function placeAnew(entries: readonly Entry[], cluster: Cluster, now: number): void {
-  const room = new Room(cluster);
+  const room = new FreeGpus(cluster);
   // What nobody holds, or has got in this pass. Below 0 where somebody who stands further behind has to leave.
   const unused = [...cluster];
   for (const { place, task } of entries)
@@ -126,10 +126,10 @@ function placeAnew(entries: readonly Entry[], cluster: Cluster, now: number): vo
 }
 
 function placeWaiting(entries: readonly Entry[], cluster: Cluster, now: number, rule: Rule): void {
-  const room = new Room(cluster);
+  const room = new FreeGpus(cluster);
   for (const { place, task } of entries) if (place !== null) room.take(place.machines, task.gpusPerNode);
   /** From when on the first task that waits has a place, and what is left beside it then. */
-  let kept: { readonly from: number; readonly beside: Room } | null = null;
+  let kept: { readonly from: number; readonly beside: FreeGpus } | null = null;
   for (const entry of entries) {
     if (entry.place !== null) continue;
     const { task, expectedMs } = entry;
@@ -150,10 +150,10 @@ function placeWaiting(entries: readonly Entry[], cluster: Cluster, now: number, 
 function keptFor(
   { task }: Entry,
   entries: readonly Entry[],
-  room: Room,
+  room: FreeGpus,
   now: number,
-): { readonly from: number; readonly beside: Room } {
-  const beside = new Room(room.free);
+): { readonly from: number; readonly beside: FreeGpus } {
+  const beside = new FreeGpus(room.free);
   const running = entries
     .flatMap((entry) => (entry.place === null ? [] : [{ entry, place: entry.place }]))
     .map(({ entry, place }) => ({ entry, place, at: Math.max(now, place.since + entry.expectedMs) }))

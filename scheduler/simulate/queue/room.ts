@@ -2,7 +2,7 @@ import type { Cluster } from "../traces/cluster.ts";
 import type { Task } from "./task.ts";
 
 /** The free GPUs of each machine, while places are given out. */
-export class Room {
+export class FreeGpus {
   readonly #free: number[];
 
   constructor(free: Cluster) {

@@ -27,12 +27,12 @@ export function readSpotTrace(text: string): SpotTrace {
   return full[0]?.line.startsWith("[") === true ? eventsIn(full) : countsIn(full);
 }
 
-interface Line {
+interface NumberedLine {
   readonly line: string;
   readonly number: number;
 }
 
-function countsIn(lines: readonly Line[]): SpotTrace {
+function countsIn(lines: readonly NumberedLine[]): SpotTrace {
   const rows = lines.map(({ line, number }) => {
     const [, time = "", count = ""] = /^(\d+(?:\.\d+)?),(\d+)$/.exec(line) ?? [];
     if (time === "") throw new TraceFault(number, 1, "expected time,count, such as 3600,8");
@@ -46,7 +46,7 @@ function countsIn(lines: readonly Line[]): SpotTrace {
   return traceOf(rows.map(({ time, count }) => ({ at: Math.round(Number(time) * unitMs), count })));
 }
 
-function eventsIn(lines: readonly Line[]): SpotTrace {
+function eventsIn(lines: readonly NumberedLine[]): SpotTrace {
   let count = 0;
   let endsAt = 0;
   const supply = lines.map(({ line, number }) => {

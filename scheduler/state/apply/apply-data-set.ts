@@ -1,6 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import type { SetDataSet } from "../../model/data-set.ts";
-import { sizeOf } from "../../model/index-set.ts";
+import { countIndexes } from "../../model/index-set.ts";
 import { isTerminal, type JobSpec } from "../../model/job/job.ts";
 import type { JobId } from "../../model/ids.ts";
 import { once } from "../once.ts";
@@ -40,7 +40,7 @@ export function setDataSet(state: State, { requestId, name, content, by, at }: S
 export function* specsInUse(view: StateView): Generator<readonly [JobId, JobSpec]> {
   for (const { id, state, spec } of view.jobs.values()) if (!isTerminal(state)) yield [id, spec];
   for (const { id, cancelled, together, spec } of view.arrays())
-    if (cancelled === null && sizeOf(together) > 0) yield [id, spec];
+    if (cancelled === null && countIndexes(together) > 0) yield [id, spec];
 }
 
 function describe(jobs: readonly JobId[]): string {

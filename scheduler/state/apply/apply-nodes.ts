@@ -4,7 +4,7 @@ import { session, type NodeId, type Session } from "../../model/ids.ts";
 import { whyLeftBehind } from "../../model/node/left-behind.ts";
 import { isOffered } from "../../model/node/inventory.ts";
 import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../../model/node/node.ts";
-import { judgeByPool } from "./apply-pool.ts";
+import { withPoolReadiness } from "./apply-pool.ts";
 import { formatOf, raiseFormat } from "../format.ts";
 import { withGpuHistory } from "../nodes/gpu-history.ts";
 import { keepParts, loseGpus, loseParts, type LossProof } from "../nodes/node-loss.ts";
@@ -36,7 +36,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (node.state.kind === "ready" && isSameBoot) {
     const changed = placementFacts(node.facts) !== placementFacts(facts);
     const placeable = node.placeable + (changed ? 1 : 0);
-    const told = judgeByPool(state.mesh?.pools, {
+    const told = withPoolReadiness(state.mesh?.pools, {
       ...known,
       facts,
       placeable,
@@ -52,7 +52,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (isSameBoot) keepParts(state, node, opened, at);
   else loseParts(state, node, at, "the machine was rebooted", "dead");
   state.putNode(
-    judgeByPool(state.mesh?.pools, {
+    withPoolReadiness(state.mesh?.pools, {
       ...known,
       facts,
       session: opened,

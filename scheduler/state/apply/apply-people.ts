@@ -1,7 +1,7 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { whyNotForPerson, whyUsedUp } from "../../model/join-token.ts";
+import { whyNotForLogin, whyUsedUp } from "../../model/join-token.ts";
 import type { LogIn, RemovePerson, SetPerson } from "../../model/person-command.ts";
-import { peopleMax, type Person } from "../../model/person.ts";
+import { USERS_MAX, type UserRecord } from "../../model/person.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -14,15 +14,15 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
     const people = state.mesh.people ?? [];
     const known = people.find((person) => person.name === name);
     const isNew = known === undefined || known.removed !== undefined;
-    if (known === undefined && people.length >= peopleMax)
+    if (known === undefined && people.length >= USERS_MAX)
       return refused(
         "impossible",
-        `the mesh keeps ${peopleMax} people at most, those that were removed included`,
+        `the mesh keeps ${USERS_MAX} people at most, those that were removed included`,
       );
     if (isNew && state.mesh.apiTokens?.some((one) => one.name === name && one.expiresAt > at) === true)
       return refused("already-exists", `${name} is the name of a token: gpumesh api-token revoke ${name}`);
     const number = isNew ? Math.max(0, ...people.map((person) => person.number)) + 1 : known.number;
-    const before: Person = isNew ? { name, number, role: "contributor", at, by } : known;
+    const before: UserRecord = isNew ? { name, number, role: "contributor", at, by } : known;
     const person = { ...within(before, workspace), role: role ?? before.role };
     if (token !== undefined) {
       const terms = { person: { name, number }, uses: 1, by };
@@ -51,7 +51,7 @@ export function logIn(state: State, { requestId, tokenId, secretHash, at }: LogI
     const known = state.mesh?.people?.find((person) => person.number === token.person?.number);
     const hasAccess = known !== undefined && known.removed === undefined;
     const ended = hasAccess ? null : `the access of ${token.person?.name} to this mesh has ended`;
-    const fault = whyNotForPerson(token, at) ?? whyUsedUp(token) ?? ended;
+    const fault = whyNotForLogin(token, at) ?? whyUsedUp(token) ?? ended;
     if (fault !== null) return refused("not-permitted", fault);
     state.putToken({ ...token, used: (token.used ?? 0) + 1 });
     return APPLIED;
@@ -66,13 +66,13 @@ function endTokensOf(state: State, name: string): void {
 
 /** The person with a role for this workspace only. Null is for all, undefined for the present one. */
 function within(
-  { workspace: present, ...person }: Person,
+  { workspace: present, ...person }: UserRecord,
   workspace: SetPerson["workspace"] = present,
-): Person {
+): UserRecord {
   return workspace ? { ...person, workspace } : person;
 }
 
-function put(state: State, person: Person): ApplyResult {
+function put(state: State, person: UserRecord): ApplyResult {
   const { mesh } = state;
   if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
   const others = (mesh.people ?? []).filter(({ name }) => name !== person.name);

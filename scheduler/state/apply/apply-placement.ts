@@ -7,19 +7,19 @@ import type { JobRecord, NodeLossRule, NodeShape, Part, PastAttempt } from "../.
 import { describeHolder, permits, quotaKey, quotasOf } from "../../model/quota.ts";
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
-import { demandOn, memoryAskedBy } from "../capacity.ts";
+import { demandOn, memoryRequestedBy } from "../capacity.ts";
 import { formatOf } from "../format.ts";
 import { areTogether } from "../nodes/domains.ts";
 import { nodeToLeave } from "../nodes/drain.ts";
-import { restsUntil } from "../interruption.ts";
+import { backoffUntil } from "../interruption.ts";
 import { kindOf, suits } from "../nodes/node-kind.ts";
 import { nextAttempt } from "../numbering.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import { reservedForOthers } from "../reservation.ts";
-import { nextStep } from "../saved-steps.ts";
+import { nextCheckpoint } from "../saved-steps.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
-import { gpusFor, type Vacancy } from "../vacancy.ts";
+import { gpusFor, type FreeCapacity } from "../vacancy.ts";
 import { locateInputs } from "../files/results.ts";
 
 /**
@@ -33,7 +33,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
-  const restEnds = restsUntil(job, command.at);
+  const restEnds = backoffUntil(job, command.at);
   if (restEnds !== null) return stale(`job ${job.id} rests until ${formatInstant(restEnds)}`);
   const next = nextAttempt(state, job);
   if (command.attempt !== next) {
@@ -54,7 +54,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   }
   const { sameLabel } = job.spec;
   if (sameLabel !== undefined) {
-    const nodes = parts.flatMap(({ node }) => state.vacancyOf(node) ?? []);
+    const nodes = parts.flatMap(({ node }) => state.freeCapacityOf(node) ?? []);
     if (!areTogether(nodes, sameLabel)) return stale(`the nodes of the plan do not share one ${sameLabel}`);
   }
 
@@ -67,7 +67,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
     return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
 
   const volumes = state.mesh?.pools?.[job.spec.pool]?.volumes;
-  const from = nextStep(state, job);
+  const from = nextCheckpoint(state, job);
   moveJob(state, {
     ...job,
     attempts: command.attempt,
@@ -153,9 +153,10 @@ function verifyPart(state: State, job: JobRecord, planned: PlannedPart): Part | 
   if (node.facts.pool !== spec.pool) return `node ${node.id} is in pool ${node.facts.pool}, not ${spec.pool}`;
   if (!suits(kindOf(node.facts), spec)) return `node ${node.id} is not of the kind that the job asks for`;
 
-  const vacancy = state.vacancyOf(node.id);
-  if (vacancy === null) throw new Error(`node ${node.id} is not in the index`);
-  const fault = capacityFault(vacancy, planned, spec.shape) ?? shapeFault(spec.shape, vacancy, planned);
+  const freeCapacity = state.freeCapacityOf(node.id);
+  if (freeCapacity === null) throw new Error(`node ${node.id} is not in the index`);
+  const fault =
+    capacityFault(freeCapacity, planned, spec.shape) ?? shapeFault(spec.shape, freeCapacity, planned);
   if (fault !== null) return fault;
 
   const { address, inventory, network } = node.facts;
@@ -173,20 +174,20 @@ function verifyPart(state: State, job: JobRecord, planned: PlannedPart): Part | 
 }
 
 /** Finds GPUs, slots or memory of the plan that the node does not have free. */
-function capacityFault(vacancy: Vacancy, planned: PlannedPart, shape: NodeShape): string | null {
-  const { record: node, holders, traits } = vacancy;
+function capacityFault(freeCapacity: FreeCapacity, planned: PlannedPart, shape: NodeShape): string | null {
+  const { record: node, holders, traits } = freeCapacity;
   const whole = holders.find((allocation) => allocation.wholeNode);
   if (whole !== undefined) return `job ${whole.job} holds the whole of node ${node.id}`;
 
   if (new Set(planned.gpus).size !== planned.gpus.length)
     return `a GPU of node ${node.id} stands twice in the plan`;
-  const free = gpusFor(vacancy, gpuPartOf(shape));
+  const free = gpusFor(freeCapacity, gpuPartOf(shape));
   const taken = planned.gpus.find((uuid) => !free.includes(uuid));
-  if (taken !== undefined) return `GPU ${taken} of node ${node.id} ${whyNotFree(vacancy, taken)}`;
+  if (taken !== undefined) return `GPU ${taken} of node ${node.id} ${whyNotFree(freeCapacity, taken)}`;
   if (planned.slots > traits.freeSlots) {
     return `node ${node.id} has ${traits.freeSlots} free slots, the plan takes ${planned.slots}`;
   }
-  const memoryMiB = memoryAskedBy(shape);
+  const memoryMiB = memoryRequestedBy(shape);
   if (memoryMiB > traits.freeMemoryMiB)
     return `node ${node.id} has ${traits.freeMemoryMiB} MiB of free memory, the job needs ${memoryMiB}`;
   return null;
@@ -195,7 +196,7 @@ function capacityFault(vacancy: Vacancy, planned: PlannedPart, shape: NodeShape)
 /** Finds a plan that takes more or less than the job asks of one node. */
 function shapeFault(
   shape: NodeShape,
-  { record: node, holders }: Vacancy,
+  { record: node, holders }: FreeCapacity,
   planned: PlannedPart,
 ): string | null {
   const [holder] = holders;
@@ -213,7 +214,7 @@ function shapeFault(
   return null;
 }
 
-function whyNotFree({ record: node, holders }: Vacancy, uuid: string): string {
+function whyNotFree({ record: node, holders }: FreeCapacity, uuid: string): string {
   const holder = holders.find((allocation) => allocation.gpus.includes(uuid));
   if (holder !== undefined) return `is held by job ${holder.job}`;
   const known = node.facts?.inventory.gpus.find((gpu) => gpu.uuid === uuid);

@@ -43,7 +43,7 @@ export function secretsOfPool({ setupTask, volumes = [] }: Pick<SetPool, "setupT
 export function putPools(state: State, mesh: Mesh): void {
   state.setMesh(mesh);
   for (const node of state.nodes.values()) {
-    const judged = judgeByPool(mesh.pools, node);
+    const judged = withPoolReadiness(mesh.pools, node);
     if (judged.awaitsSetup !== node.awaitsSetup || judged.lacksVolumes !== node.lacksVolumes)
       state.putNode({ ...judged, placeable: node.placeable + 1 });
   }
@@ -61,7 +61,7 @@ function versioned(
 }
 
 /** The node's record, marked if it still has to run its pool's set-up task, or cannot mount the pool's volumes. */
-export function judgeByPool(pools: PoolsSettings | undefined, node: NodeRecord): NodeRecord {
+export function withPoolReadiness(pools: PoolsSettings | undefined, node: NodeRecord): NodeRecord {
   const { awaitsSetup: _, lacksVolumes: __, ...rest } = node;
   if (node.facts === null) return rest;
   const { pool, setup } = node.facts;

@@ -1,16 +1,16 @@
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
 import { hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
 import { cutOffPart } from "../../model/node/network-survey.ts";
-import type { SavedStep } from "../../model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../model/job/saved-step.ts";
 import { partHasTasks } from "../../model/job/ranks.ts";
 import type { Attempt, ReportedExit, JobRecord, JobState, Outcome, Part } from "../../model/job/job.ts";
 import { isGone, settle, terminating, withAttempt, withProgress, type ActiveState } from "../finish.ts";
 import { formatOf } from "../format.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
-import { judgeExits, ownFailure, partToBlame, refusedPreparation } from "../outcome.ts";
+import { classifyExits, ownFailure, partToBlame, refusedPreparation } from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
-import { isProgress, withChange, withStep } from "../saved-steps.ts";
+import { isProgress, withChange, withCheckpoint } from "../saved-steps.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { startGang } from "./apply-placement.ts";
@@ -94,11 +94,11 @@ export function noteCheckpoint(state: State, { job: id, at, step, change }: Note
 }
 
 /** The job may be about to end: then the step was its last act. */
-function takeStep(state: State, job: JobRecord, step: SavedStep, at: number): ApplyResult {
+function takeStep(state: State, job: JobRecord, step: CheckpointRecord, at: number): ApplyResult {
   const { state: current } = job;
   if (!("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
-  const { checkpointProblem: _, ...next } = { ...job, steps: withStep(job, step) };
+  const { checkpointProblem: _, ...next } = { ...job, steps: withCheckpoint(job, step) };
   const savedAt = Math.min(step.at, at);
   moveJob(
     state,
@@ -183,7 +183,7 @@ function takeExited(context: Context, exits: readonly ReportedExit[]): ApplyResu
     settle(state, job, endingStill(context, attempt, exits), at);
     return APPLIED;
   }
-  const verdict = judgeExits(job, at, part.node, exits);
+  const verdict = classifyExits(job, at, part.node, exits);
   if (verdict.kind === "bad") {
     settle(state, job, terminating(current, attempt, unlessGpuFailed(context, attempt, verdict.outcome)), at);
   } else if (allTasksDone(job, attempt))

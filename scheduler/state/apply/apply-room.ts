@@ -1,17 +1,17 @@
 import { specBy } from "../../model/job/alternatives.ts";
-import type { ApplyResult, MakeRoom } from "../../model/command.ts";
+import type { ApplyResult, Preempt } from "../../model/command.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { ownerOf } from "../../model/need.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
-import { givesWay, mayYield, ranUntil } from "../preemption.ts";
+import { isPreemptibleBy, mayYield, ranUntil } from "../preemption.ts";
 import { letsSmallerGo } from "../queue-order.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 
 /** Ends the victims, and keeps what they leave for the job. */
-export function makeRoom(state: State, command: MakeRoom): ApplyResult {
+export function preempt(state: State, command: Preempt): ApplyResult {
   const job = state.job(command.job);
   if (job === undefined) return stale(`there is no job ${command.job}`);
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
@@ -25,7 +25,7 @@ export function makeRoom(state: State, command: MakeRoom): ApplyResult {
     if (victim === undefined || !("attempt" in victim.state) || victim.state.attempt.number !== attempt) {
       return stale(`attempt ${attempt} of job ${id} is over`);
     }
-    if (!givesWay(victim, job) && !yields(victim))
+    if (!isPreemptibleBy(victim, job) && !yields(victim))
       return stale(`job ${id} need not give way to job ${job.id}`);
     victims.push({ job: victim, current: victim.state });
   }

@@ -68,7 +68,10 @@ export function isOnItsWay({ name, state }: Machine, view: Pick<PlanView, "nodes
 }
 
 /** How many further machines of each kind the pool may have. Machines that the provider still has count. */
-export function roomIn(plan: PoolPlan, view: Pick<PlanView, "cloud">): { dedicated: number; spot: number } {
+export function machineHeadroom(
+  plan: PoolPlan,
+  view: Pick<PlanView, "cloud">,
+): { dedicated: number; spot: number } {
   if (plan.leaving !== undefined) return { dedicated: 0, spot: 0 };
   const own = [...view.cloud.machines.values()].filter(({ pool }) => pool === plan.pool);
   const spot = own.filter((machine) => machine.spot).length;
@@ -86,7 +89,7 @@ export function possibleNodes(
   const coming = [...view.cloud.machines.values()].filter(
     (machine) => machine.pool === plan.pool && (view.nodes.get(machine.name)?.facts ?? null) === null,
   );
-  const { dedicated, spot } = roomIn(plan, view);
+  const { dedicated, spot } = machineHeadroom(plan, view);
   const name = nodeId(`a machine of pool ${plan.pool}`);
   return [
     ...coming.map((machine) => expectedNode(plan, name, machine.spot)),

@@ -1,9 +1,9 @@
 import sortedBTree from "sorted-btree";
-import { sizeOf } from "../../model/index-set.ts";
+import { countIndexes } from "../../model/index-set.ts";
 import type { JobId } from "../../model/ids.ts";
 import { memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
 import { isTerminal, type JobRecord, type JobState } from "../../model/job/job.ts";
-import { requestOf, type QueueLine } from "./job-index.ts";
+import { requestOf, type JobClass } from "./job-index.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -51,7 +51,7 @@ export class ArrayIndex {
 
   counts(array: JobArray): MemberCounts {
     const counts = new Map(this.#apart.get(array.id));
-    add(counts, array.cancelled === null ? "queued" : "cancelled", sizeOf(array.together));
+    add(counts, array.cancelled === null ? "queued" : "cancelled", countIndexes(array.together));
     return counts;
   }
 
@@ -65,7 +65,7 @@ export class ArrayIndex {
   }
 
   /** The members that may start now, one line for each array. */
-  *lines(): Generator<QueueLine> {
+  *lines(): Generator<JobClass> {
     for (const array of this.#open.values()) {
       const places = this.placesLeft(array);
       if (places <= 0) continue;

@@ -12,7 +12,7 @@ import { nameOfKind } from "../../model/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
 import { movesUpFrom, runsUntil } from "../../model/job/time-limits.ts";
 import { mayYield } from "../preemption.ts";
-import { stakeOf, type Stake } from "../stake.ts";
+import { preemptionCostOf, type PreemptionCost } from "../stake.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -35,7 +35,7 @@ export type ResourceRequest = Pick<
  * Queued jobs of one user, workspace and priority that ask for the same. If one of them does not fit, no other does.
  * A job for which a place is kept has a line of its own.
  */
-export interface QueueLine {
+export interface JobClass {
   readonly priority: Priority;
   /** Equal for jobs that ask for the same, whatever their time limits. */
   readonly request: string;
@@ -47,25 +47,25 @@ export interface QueueLine {
 
 /** Jobs sorted by what the scheduler has to do with them. */
 export class JobIndex {
-  readonly #lines = new Map<string, Line>();
+  readonly #lines = new Map<string, IndexedJobClass>();
   readonly #active = new Map<JobId, JobRecord>();
   readonly #prepared = new Map<JobId, JobRecord>();
-  readonly #resting = new Map<JobId, JobRecord>();
+  readonly #inBackoff = new Map<JobId, JobRecord>();
   readonly #ending = new Map<JobId, JobRecord>();
   readonly #rising = new Map<JobId, JobRecord>();
   readonly #yielding = new Map<JobId, JobRecord>();
   readonly #limited = new BTree<Limited, JobRecord>([], (a, b) => a.untilMs - b.untilMs || a.id - b.id);
-  readonly #stakes = new Map<JobId, Stake>();
+  readonly #preemptionCosts = new Map<JobId, PreemptionCost>();
   /** For each pool and priority (in points), how many jobs hold resources and are not about to end. */
   readonly #holding = new Map<PoolId, Map<number, number>>();
-  readonly #onChange: (line: QueueLine) => void;
+  readonly #onChange: (line: JobClass) => void;
 
   /** @param onChange is called after a job has joined or left a line */
-  constructor(onChange: (line: QueueLine) => void = () => {}) {
+  constructor(onChange: (line: JobClass) => void = () => {}) {
     this.#onChange = onChange;
   }
 
-  lines(): Iterable<QueueLine> {
+  lines(): Iterable<JobClass> {
     return this.#lines.values();
   }
 
@@ -77,8 +77,8 @@ export class JobIndex {
     return this.#prepared.values();
   }
 
-  resting(): Iterable<JobRecord> {
-    return this.#resting.values();
+  inBackoff(): Iterable<JobRecord> {
+    return this.#inBackoff.values();
   }
 
   ending(): Iterable<JobRecord> {
@@ -98,8 +98,8 @@ export class JobIndex {
     return this.#limited.values();
   }
 
-  get stakes(): ReadonlyMap<JobId, Stake> {
-    return this.#stakes;
+  get preemptionCosts(): ReadonlyMap<JobId, PreemptionCost> {
+    return this.#preemptionCosts;
   }
 
   pointsIn(pool: PoolId): Iterable<number> {
@@ -121,10 +121,10 @@ export class JobIndex {
     keep(this.#ending, id, state.kind === "terminating" ? job : null);
     keep(this.#rising, id, movesUpFrom(job) !== null || mayLeaveSpot(job) ? job : null);
     keep(this.#yielding, id, mayYield(job) ? job : null);
-    keep(this.#stakes, id, stakeOf(job));
+    keep(this.#preemptionCosts, id, preemptionCostOf(job));
     if (before !== undefined) this.#count(before, -1);
     this.#count(job, 1);
-    keep(this.#resting, id, state.kind === "queued" && state.notBefore !== null ? job : null);
+    keep(this.#inBackoff, id, state.kind === "queued" && state.notBefore !== null ? job : null);
   }
 
   #count({ state, spec }: JobRecord, change: number): void {
@@ -139,7 +139,7 @@ export class JobIndex {
   #queue(job: JobRecord): void {
     const request = lineOf(job);
     const key = keyOf(job);
-    const line = this.#lines.get(key) ?? new Line(job.spec.priority, request);
+    const line = this.#lines.get(key) ?? new IndexedJobClass(job.spec.priority, request);
     line.tree.set(job.id, job);
     this.#lines.set(key, line);
     this.#onChange(line);
@@ -164,7 +164,7 @@ function limitOf(job: JobRecord): Limited | null {
   return untilMs === null ? null : { untilMs, id: job.id };
 }
 
-class Line implements QueueLine {
+class IndexedJobClass implements JobClass {
   readonly priority: Priority;
   readonly request: string;
   readonly tree = new BTree<JobId, JobRecord>([], (a, b) => a - b);
@@ -202,7 +202,7 @@ export function lineOf({ id, spec, state }: JobRecord): string {
   return state.kind === "queued" && state.room !== undefined ? `room of job ${id}` : requestOf(spec);
 }
 
-/** See `QueueLine`. */
+/** See `JobClass`. */
 export function requestOf(request: ResourceRequest): string {
   const { pool, nodeCount, shape, gpu, spot, nodeLabels, sameLabel, volumes, alternatives } = request;
   const part = gpuPartOf(shape);

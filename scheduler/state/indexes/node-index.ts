@@ -1,15 +1,15 @@
 import sortedBTree from "sorted-btree";
 import type { NodeId } from "../../model/ids.ts";
-import type { Traits, Vacancy } from "../vacancy.ts";
+import type { Traits, FreeCapacity } from "../vacancy.ts";
 
 const { default: BTree } = sortedBTree;
-type Nodes = InstanceType<typeof BTree<NodeId, Vacancy>>;
+type Nodes = InstanceType<typeof BTree<NodeId, FreeCapacity>>;
 
 /** Nodes that are equal to every job, sorted by name. Never empty. */
 export interface NodeGroup {
   readonly traits: Traits;
   readonly size: number;
-  nodes(): Iterable<Vacancy>;
+  nodes(): Iterable<FreeCapacity>;
 }
 
 /** All nodes with what they can give. A copy is cheap, because it shares everything that neither of the two changes. */
@@ -29,12 +29,12 @@ export class NodeIndex {
     return new NodeIndex(this.#byName.clone(), new Map(this.#groups));
   }
 
-  get(node: NodeId): Vacancy | undefined {
+  get(node: NodeId): FreeCapacity | undefined {
     return this.#byName.get(node);
   }
 
   /** Sorted by name. */
-  nodes(): Iterable<Vacancy> {
+  nodes(): Iterable<FreeCapacity> {
     return this.#byName.values();
   }
 
@@ -43,7 +43,7 @@ export class NodeIndex {
   }
 
   /** Replaces what the index knows of this node. */
-  put(node: Vacancy): void {
+  put(node: FreeCapacity): void {
     const { id } = node.record;
     if (this.#byName.get(id)?.group !== node.group) this.remove(id);
     this.#byName.set(id, node);
@@ -61,7 +61,7 @@ export class NodeIndex {
     this.#own.delete(group);
   }
 
-  #groupToChange({ group: key, traits }: Vacancy): Group {
+  #groupToChange({ group: key, traits }: FreeCapacity): Group {
     const known = this.#groups.get(key);
     if (known !== undefined && this.#own.has(known)) return known;
     const group = known?.copy() ?? new Group(traits);
@@ -84,7 +84,7 @@ class Group implements NodeGroup {
     return this.tree.size;
   }
 
-  nodes(): Iterable<Vacancy> {
+  nodes(): Iterable<FreeCapacity> {
     return this.tree.values();
   }
 
@@ -94,5 +94,5 @@ class Group implements NodeGroup {
 }
 
 function newTree(): Nodes {
-  return new BTree<NodeId, Vacancy>([], (a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  return new BTree<NodeId, FreeCapacity>([], (a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }

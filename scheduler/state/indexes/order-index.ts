@@ -2,7 +2,7 @@ import { wayFromSpot } from "../../model/job/alternatives.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { kindOf, needOf, ownerOf, workOf } from "../../model/need.ts";
 import type { DurationIndex } from "./duration-index.ts";
-import type { QueueLine } from "./job-index.ts";
+import type { JobClass } from "./job-index.ts";
 import { SummaryTree, type Subtree, type TreeRules } from "./summary-tree.ts";
 
 /** Lines of one owner that ask for the same nodes, and differ in how long their jobs run. */
@@ -17,12 +17,12 @@ export interface LineGroup {
   readonly split: () => readonly QueueBranch[];
 }
 
-export type QueueBranch = QueueLine | LineGroup;
+export type QueueBranch = JobClass | LineGroup;
 
 /** Each line of the queue is in one of the two. */
 export interface IndexedQueue {
   readonly index: Pick<OrderIndex, "branches" | "needs" | "newestUnknown"> | null;
-  readonly unindexed: readonly QueueLine[];
+  readonly unindexed: readonly JobClass[];
 }
 
 export function allBranches({ index, unindexed }: IndexedQueue): readonly QueueBranch[] {
@@ -49,7 +49,7 @@ export interface Needs {
 
 /** A line as it was when it was indexed. */
 interface Entry {
-  readonly line: QueueLine;
+  readonly line: JobClass;
   readonly first: JobRecord;
   /** GPU-ms, or `UNKNOWN`. */
   readonly work: number;
@@ -65,7 +65,7 @@ const UNKNOWN = -1;
  */
 export class OrderIndex {
   readonly #durations: Pick<DurationIndex, "meanOf">;
-  readonly #entries = new Map<QueueLine, Entry>();
+  readonly #entries = new Map<JobClass, Entry>();
   readonly #groups = new Forest(BOUNDS);
   /** By owner, the lines whose need is known, and the others. */
   readonly #known = new Forest(NEEDS);
@@ -78,7 +78,7 @@ export class OrderIndex {
   }
 
   /** Call it after each change of the line, also when it has become empty. */
-  update(line: QueueLine): void {
+  update(line: JobClass): void {
     const before = this.#entries.get(line);
     if (before !== undefined) this.#edit("delete", before);
     this.#entries.delete(line);

@@ -8,7 +8,7 @@ import { hasKind } from "../nodes/node-kind.ts";
 const shapesPerPoolMax = 500;
 
 /** What jobs ask of each of their nodes, memory aside. */
-export class AskedShape {
+export class RequestedShape {
   readonly shape: NodeShape;
   /** How many nodes the jobs of this shape have asked for. Only the index changes it. */
   count = 0;
@@ -31,9 +31,9 @@ export class AskedShape {
 }
 
 /** What the jobs of one pool have asked for. */
-export interface AskedShapes {
+export interface RequestedShapes {
   /** Each keeps its place in the list. */
-  readonly shapes: readonly AskedShape[];
+  readonly shapes: readonly RequestedShape[];
   /** The sum of their counts. */
   readonly count: number;
   /** CPU slots for each thousandth of a GPU, over all jobs; 0 if they asked for none. */
@@ -48,7 +48,7 @@ export interface AskedShapes {
 export class ShapeIndex {
   readonly #pools = new Map<PoolId, PoolShapes>();
 
-  in(pool: PoolId): AskedShapes {
+  in(pool: PoolId): RequestedShapes {
     return this.#pools.get(pool) ?? new PoolShapes();
   }
 
@@ -66,12 +66,12 @@ export class ShapeIndex {
   }
 }
 
-class PoolShapes implements AskedShapes {
-  readonly shapes: AskedShape[] = [];
+class PoolShapes implements RequestedShapes {
+  readonly shapes: RequestedShape[] = [];
   count = 0;
   #slots = 0;
   #thousandths = 0;
-  readonly #byKey = new Map<string, AskedShape>();
+  readonly #byKey = new Map<string, RequestedShape>();
 
   get slotsPerThousandth(): number {
     return this.#thousandths === 0 ? 0 : this.#slots / this.#thousandths;
@@ -79,7 +79,7 @@ class PoolShapes implements AskedShapes {
 
   add(spec: JobSpec, nodes: number): void {
     const key = keyOf(spec);
-    const asked = this.#byKey.get(key) ?? new AskedShape(spec);
+    const asked = this.#byKey.get(key) ?? new RequestedShape(spec);
     if (!this.#byKey.has(key)) {
       if (this.shapes.length >= shapesPerPoolMax) return;
       this.#byKey.set(key, asked);

@@ -12,10 +12,10 @@ import { formatOf } from "../format.ts";
 import { nextJob } from "../numbering.ts";
 import type { StateView } from "../state-view.ts";
 
-type Asked = Pick<SubmitJob, "at" | "requestId" | "submittedBy">;
+type JobRequest = Pick<SubmitJob, "at" | "requestId" | "submittedBy">;
 
 /** The record of a job or an array that is submitted now. */
-export function submissionOf(view: StateView, asked: Asked & { readonly spec: JobSpec }): Submission {
+export function submissionOf(view: StateView, asked: JobRequest & { readonly spec: JobSpec }): Submission {
   const { at, requestId, submittedBy, spec } = asked;
   const queuedFrom = Math.max(at, view.newestQueuedFrom);
   const confined = isConfined(view.mesh, submittedBy) && ({ confined: true } as const);

@@ -68,7 +68,7 @@ export function hasKind(gpus: GpuTraits, { shape, gpu }: Pick<JobSpec, "shape" |
 }
 
 /** As written in a job file: `A100`, `1g.10gb`. Empty if the job asks for no kind. */
-export function describeAsked({ shape, gpu }: Pick<JobSpec, "shape" | "gpu">): string {
+export function describeRequestedKind({ shape, gpu }: Pick<JobSpec, "shape" | "gpu">): string {
   const part = gpuPartOf(shape);
   return [
     ...(gpu === undefined ? [] : [describeGpuKind(gpu)]),

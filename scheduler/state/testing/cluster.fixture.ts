@@ -15,13 +15,13 @@ import {
 import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
 import { apply } from "../apply.ts";
 import { demandOn } from "../capacity.ts";
-import { restsUntil } from "../interruption.ts";
+import { backoffUntil } from "../interruption.ts";
 import { nextAttempt } from "../numbering.ts";
 import { checkStep } from "../check-step.ts";
 import { checkInvariants } from "../invariants.ts";
 import { recordsOf } from "../records.ts";
 import { createState, type State } from "../state.ts";
-import { gpusFor, vacancyOf } from "../vacancy.ts";
+import { gpusFor, freeCapacityOf } from "../vacancy.ts";
 
 /** The properties of a machine that a test cares about; defaults fill in the rest. */
 export interface TestMachine {
@@ -164,7 +164,7 @@ export class TestCluster {
 
   /** Places the gang on these nodes, on the first free GPUs of each. If the job rests, the clock moves on first. */
   place(job: JobId, ...names: string[]): void {
-    this.skip((restsUntil(this.job(job), this.now) ?? this.now) - this.now);
+    this.skip((backoffUntil(this.job(job), this.now) ?? this.now) - this.now);
     this.must(this.plan(job, ...names));
   }
 
@@ -248,7 +248,7 @@ export class TestCluster {
 
   #plannedPart(node: NodeRecord, { shape }: JobSpec): PlannedPart {
     const { gpus, slots } = demandOn(shape, node);
-    const free = gpusFor(vacancyOf(node, this.state.allocationsOf(node.id)), gpuPartOf(shape));
+    const free = gpusFor(freeCapacityOf(node, this.state.allocationsOf(node.id)), gpuPartOf(shape));
     const { id, session: current, placeable } = node;
     return { node: id, session: current, placeable, gpus: free.slice(0, gpus), slots };
   }

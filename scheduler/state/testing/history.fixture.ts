@@ -26,7 +26,7 @@ import { testExit, testFacts, testSpec, type TestCluster, type TestMachine } fro
  * One step of a random history: a verb, and numbers that choose its objects. The command is made from the state at
  * that step. So most steps do something, and they still do after shrinking.
  */
-export interface Step {
+export interface HistoryAction {
   readonly verb: Verb;
   readonly a: number;
   readonly b: number;
@@ -60,7 +60,7 @@ type Verb =
   | "report";
 
 /** Random histories. The verbs that move a job forward are the most frequent. */
-export function histories(stepsMax: number): fc.Arbitrary<readonly Step[]> {
+export function histories(stepsMax: number): fc.Arbitrary<readonly HistoryAction[]> {
   const verb = fc.oneof(
     { weight: 3, arbitrary: fc.constant<Verb>("register") },
     { weight: 1, arbitrary: fc.constant<Verb>("expire") },
@@ -99,7 +99,7 @@ export function bringUp(cluster: TestCluster): void {
 }
 
 /** The command for this step in the present state. About one in ten contains a false fact. */
-export function commandOf(cluster: TestCluster, { verb, a, b, c, d }: Step): Command {
+export function commandOf(cluster: TestCluster, { verb, a, b, c, d }: HistoryAction): Command {
   const at = cluster.now;
   const wrong = c % 10 === 9;
   switch (verb) {

@@ -11,13 +11,13 @@ import { loadMesh } from "../../../proto/load.ts";
 import type { TestMesh } from "../../cluster/test-mesh.ts";
 import { Dialer } from "./dialer.ts";
 import { LightPeers } from "./light-peers.ts";
-import { PlayedNode } from "./played-node.ts";
+import { SimulatedNode } from "./played-node.ts";
 
 type Key = Awaited<ReturnType<typeof createKeyAndRequest>>;
 
 /** The played nodes of a mesh. Each joins with the token, and has a certificate and connections of its own. */
 export class Crowd {
-  readonly nodes: PlayedNode[] = [];
+  readonly nodes: SimulatedNode[] = [];
   readonly #dialer: Dialer;
   readonly #token: JoinToken;
   readonly #authorityPem: string;
@@ -67,7 +67,7 @@ export class Crowd {
     // It lists only the real daemons, but the node must behave as in a mesh of this size.
     const size = (): number => real.length + this.nodes.length;
     const known = Object.assign(new Directory(meshId, real, witnessesOf(directory)), { size });
-    const node = new PlayedNode(name, known, peers);
+    const node = new SimulatedNode(name, known, peers);
     this.nodes.push(node);
     await node.leased;
   }

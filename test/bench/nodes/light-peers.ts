@@ -1,5 +1,5 @@
 import type { SecureContext } from "node:tls";
-import type { PeerLine, Peers } from "../../../daemon/mesh/peers.ts";
+import type { PeerConnection, Peers } from "../../../daemon/mesh/peers.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import type { Dialer } from "./dialer.ts";
@@ -10,7 +10,7 @@ const { Session, Hold } = loadMesh().Peer.service;
 let lastDirectory: { readonly bytes: Buffer; readonly message: FromLeader__Output } | null = null;
 
 /** One node's connections to the real daemons, for sessions and pings. */
-export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> {
+export class LightPeers implements Pick<Peers, "connection" | "connectionThrough" | "drop"> {
   readonly #dialer: Dialer;
   readonly #secureContext: SecureContext;
   readonly #connections = new Map<string, LightConnection>();
@@ -20,16 +20,16 @@ export class LightPeers implements Pick<Peers, "line" | "lineThrough" | "drop"> 
     this.#secureContext = secureContext;
   }
 
-  line(name: string): PeerLine | null {
+  connection(name: string): PeerConnection | null {
     const connection = this.#connect(name);
     if (connection === null) return null;
     const session = { ...Session, responseDeserialize: (bytes: Buffer) => this.#withoutPlayed(bytes) };
     const peer = { session: () => connection.call(session), hold: () => connection.call(Hold) };
     // Links and holds use nothing else.
-    return { peer } as unknown as PeerLine;
+    return { peer } as unknown as PeerConnection;
   }
 
-  lineThrough(): Promise<null> {
+  connectionThrough(): Promise<null> {
     return Promise.resolve(null);
   }
 

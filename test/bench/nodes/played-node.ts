@@ -7,7 +7,7 @@ import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { LightPeers } from "./light-peers.ts";
 
 /** A spot machine with 8 GPUs that runs nothing. It has the daemon's own link to the leader, pings and lease. */
-export class PlayedNode {
+export class SimulatedNode {
   /** Resolves when it has its first lease. */
   readonly leased: Promise<void>;
   /** The term of the leader that has last extended its lease; 0 before the first. */

@@ -2,7 +2,7 @@ import { AgentFolder } from "../../agent-folder.ts";
 import { ticksOf, ticksPerSecond } from "../process-use.ts";
 import type { Contender } from "./contender.ts";
 import type { Nomad } from "./nomad.ts";
-import { typed, untilEmpty, type Figures } from "./trials.ts";
+import { typed, untilEmpty, type Metrics } from "./trials.ts";
 
 const LOOP_COMMANDS = 20;
 const WARM_UP_COMMANDS = 10;
@@ -17,7 +17,7 @@ export async function* commandLoops(
   systems: readonly Contender[],
   nomad: Nomad | null,
   rounds: number,
-): AsyncGenerator<readonly [system: string, figures: Figures], void, void> {
+): AsyncGenerator<readonly [system: string, figures: Metrics], void, void> {
   const agents = new AgentFolder();
   const agentMs = (): number =>
     (agents.pids().reduce((sum, pid) => sum + ticksOf(pid), 0) * 1_000) / ticksPerSecond;

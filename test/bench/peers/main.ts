@@ -11,7 +11,7 @@ import type { Contender } from "./contender.ts";
 import { startGpumesh } from "./gpumesh.ts";
 import { hasNomad, startNomad } from "./nomad.ts";
 import { slurmMissing, startSlurm } from "./slurm.ts";
-import { afterCrash, atRest, onFreeNodes, onFullNodes, typed, type Figures } from "./trials.ts";
+import { afterCrash, atRest, onFreeNodes, onFullNodes, typed, type Metrics } from "./trials.ts";
 
 /** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events, the number of rounds, and `all` or `commands`. */
 const [rawFile = "", rounds = "", scope = ""] = process.argv.slice(2);
@@ -21,7 +21,7 @@ const listedJobs = 10_000;
 const waitingJob = JSON.stringify({ slotsPerNode: 1, customToolkitSettings: { commandLine: "true" } });
 
 const raw = new RawLog(rawFile);
-const keep = (system: string, figures: Figures): void => {
+const keep = (system: string, figures: Metrics): void => {
   for (const [figure, value] of Object.entries(figures)) raw.add("stop", { system, figure, value });
 };
 const folder = mkdtempSync(join(tmpdir(), "gpumesh-peers-"));

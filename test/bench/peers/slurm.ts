@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { environmentCarriers } from "../../../daemon/executor/processes/carriers.ts";
+import { findTaggedProcesses } from "../../../daemon/executor/processes/carriers.ts";
 import { sendSignal } from "../../../daemon/executor/processes/processes.ts";
 import { untilOrThrow } from "../../cluster/test-daemon.ts";
 import { startTied, type TiedProcess } from "../raft/tied-process.ts";
@@ -70,7 +70,7 @@ export async function startSlurm(folder: string): Promise<Contender> {
     async stop() {
       await Promise.all([controller, ...agents, munge].map((each) => each.stop()));
       // Steps leave their parents, and those of jobs that a killed controller has forgotten run on.
-      for (const pid of await environmentCarriers(`SLURM_CONF=${environment.SLURM_CONF}`))
+      for (const pid of await findTaggedProcesses(`SLURM_CONF=${environment.SLURM_CONF}`))
         sendSignal(pid, "SIGKILL");
     },
   };

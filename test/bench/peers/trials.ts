@@ -9,7 +9,7 @@ import { ownTicks, residentMb, ticksPerSecond } from "../process-use.ts";
 import type { Contender } from "./contender.ts";
 
 /** What one trial has measured, by the names of the table's rows. */
-export type Figures = Readonly<Record<string, number>>;
+export type Metrics = Readonly<Record<string, number>>;
 
 const emptyJobs = 100;
 const acknowledgedJobs = 20;
@@ -30,7 +30,7 @@ export async function typed(
   return { wallMs, processorMs: user + system, output: stdout.trim() };
 }
 
-export async function atRest(system: Contender): Promise<Figures> {
+export async function atRest(system: Contender): Promise<Metrics> {
   const pid = await system.controller();
   await sleep(restS * 1_000);
   const before = ownTicks(pid);
@@ -40,7 +40,7 @@ export async function atRest(system: Contender): Promise<Figures> {
 }
 
 /** Each job adds a byte to a file. The processor time is that of the whole machine: Slurm's steps leave their parents. */
-export async function onFreeNodes(system: Contender): Promise<Figures> {
+export async function onFreeNodes(system: Contender): Promise<Metrics> {
   const { wallMs } = await typed(system, system.run, 3);
   await untilEmpty(system);
   const folder = mkdtempSync(join(tmpdir(), "gm-"));
@@ -61,7 +61,7 @@ export async function onFreeNodes(system: Contender): Promise<Figures> {
 }
 
 /** The jobs wait behind one that holds all nodes. */
-export async function onFullNodes(system: Contender): Promise<Figures> {
+export async function onFullNodes(system: Contender): Promise<Metrics> {
   await typed(system, system.hold);
   const submit = system.submit("true");
   const one = await typed(system, submit, 5);
@@ -81,7 +81,7 @@ export async function onFullNodes(system: Contender): Promise<Figures> {
 }
 
 /** Leaves the nodes full. */
-export async function afterCrash(system: Contender): Promise<Figures> {
+export async function afterCrash(system: Contender): Promise<Metrics> {
   await typed(system, system.hold);
   await typed(system, system.submit("true"), acknowledgedJobs - 1);
   const begun = performance.now();

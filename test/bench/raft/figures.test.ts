@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { RawLog } from "../raw-log.ts";
-import { figuresOf } from "./figures.ts";
+import { metricsOf } from "./figures.ts";
 
 let folder = "";
 beforeEach(() => {
@@ -36,11 +36,11 @@ it("returns each system's median round and the ratio of the two", () => {
     { system: "gpumesh", commands: [3000, 9000, 2000] },
     { system: "etcd", commands: [2000, 100, 4000] },
   ]);
-  const { result, table } = figuresOf(path);
+  const { result, table } = metricsOf(path);
   expect(result).toEqual({ gpumesh64: 1500, etcd64: 1000, ratio64: 1.5 });
   expect(table).toContain("gpumesh 64: 1500, 4500, 1000 per s in each round");
 });
 
 it("returns no ratio if only one system was measured", () => {
-  expect(figuresOf(rawOf([{ system: "gpumesh", commands: [1000] }])).result).toEqual({ gpumesh64: 500 });
+  expect(metricsOf(rawOf([{ system: "gpumesh", commands: [1000] }])).result).toEqual({ gpumesh64: 500 });
 });

@@ -16,7 +16,7 @@ interface Round {
 }
 
 /** The median of each system for each number of puts in flight, and the ratio of our rate to etcd's. */
-export function figuresOf(rawFile: string): BenchResult {
+export function metricsOf(rawFile: string): BenchResult {
   const rounds = roundsOf(rawFile);
   const result: Record<string, number> = {};
   const lines = [

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "../../../daemon/api/api.fixture.ts";
 import type { ApiContext } from "../../../daemon/api/api-context.ts";
-import { answerPeople } from "../../../daemon/http/batch-ai/answer-people.ts";
+import { answerBatchAi } from "../../../daemon/http/batch-ai/answer-people.ts";
 import { createAuthority } from "../../../daemon/security/ca.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
 import { FORMAT } from "../../../scheduler/model/format.ts";
@@ -64,7 +64,7 @@ it("takes the request of every published example, and gives an answer that the d
   // The node makes the folder of the file server.
   const said = [{ data: Buffer.from("/mnt/data/files") }, { exit: { code: 0 } }];
   const tunnel = (): unknown => Object.assign(said.values(), { write() {}, end() {} });
-  const peers = { line: () => ({ peer: { tunnel } }) } as unknown as ApiContext["peers"];
+  const peers = { connection: () => ({ peer: { tunnel } }) } as unknown as ApiContext["peers"];
   const context = contextOf(store, { ownProviders: ["local"], peers });
 
   expect(examples).toHaveLength(29);
@@ -81,7 +81,7 @@ it("takes the request of every published example, and gives an answer that the d
     if (typeof parameters["outputdirectoryid"] === "string")
       query.set("outputdirectoryid", parameters["outputdirectoryid"]);
     const body = parameters["parameters"] === undefined ? "" : JSON.stringify(parameters["parameters"]);
-    const answer = await answerPeople(
+    const answer = await answerBatchAi(
       { context, self: "one" },
       {
         method: verb.toUpperCase(),

@@ -14,7 +14,7 @@ interface Question {
 }
 
 /** Finds the sessions that have certainly run out. */
-export class Judge {
+export class ExpiryDetector {
   readonly #daemon: Daemon;
   readonly #leader: Leader;
   readonly #electedAtMs: number;

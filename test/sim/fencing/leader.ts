@@ -1,5 +1,5 @@
 import type { Daemon } from "./daemon.ts";
-import { Judge } from "./judge.ts";
+import { ExpiryDetector } from "./judge.ts";
 import type { Answer, Order, Renewal } from "./node.ts";
 import type { Command, State } from "./state.ts";
 import { isFree } from "./state.ts";
@@ -10,7 +10,7 @@ const BEAT_MS = 200;
 export class Leader {
   readonly term: number;
   readonly #daemon: Daemon;
-  readonly #judge: Judge;
+  readonly #judge: ExpiryDetector;
   /** The newest state that it knows to be committed; null until its first round has confirmed its term. */
   #state: State | null = null;
   /** The number of the newest heartbeat round to the voters. */
@@ -25,7 +25,7 @@ export class Leader {
   constructor(daemon: Daemon, term: number) {
     this.term = term;
     this.#daemon = daemon;
-    this.#judge = new Judge(daemon, this);
+    this.#judge = new ExpiryDetector(daemon, this);
     const { raft } = daemon.world;
     raft.elect(term);
     const opening = raft.newest;

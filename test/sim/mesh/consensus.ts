@@ -66,7 +66,7 @@ export class Consensus {
     readonly roundMs: number;
     readonly voters: readonly number[];
     /** The commands committed before the run. */
-    readonly founding: readonly Command[];
+    readonly meshBootstrap: readonly Command[];
     /** Called when a member that believes that it leads proposes a command, with the state that it sees. */
     readonly onProposed: (view: StateView, command: Command) => void;
     /** Called for each committed command. It must call `apply`, and can check the effect. */
@@ -81,7 +81,7 @@ export class Consensus {
     this.#onCommand = options.onCommand;
     this.#onElected = options.onElected;
     this.#members = { voters: options.voters, learners: [], joint: false };
-    for (const command of options.founding) apply(this.#state, command, ++this.#index);
+    for (const command of options.meshBootstrap) apply(this.#state, command, ++this.#index);
     this.#tick();
   }
 

@@ -48,7 +48,7 @@ export interface MeshNodeOptions extends Pick<
   /** Called when the mesh refuses its daemon for good. */
   readonly onLeftBehind: (reason: string) => void;
   /** Called when a leader asks the witnesses about this node. */
-  readonly onQuestion: (name: string) => void;
+  readonly onInquiry: (name: string) => void;
   readonly log: (line: string) => void;
 }
 
@@ -270,13 +270,13 @@ export class MeshNode {
       store,
       directory,
       inquire: (witnesses, nodes) => {
-        for (const node of nodes) this.#options.onQuestion(node);
+        for (const node of nodes) this.#options.onInquiry(node);
         return inquire(inquiry, witnesses, nodes);
       },
       now: () => Date.now(),
       maker: this.#options.makerFor(process),
       ...(this.#options.copiesResults && { peers }),
-      founding: null,
+      meshBootstrap: null,
       log: (line) => this.#log(line),
     });
   }

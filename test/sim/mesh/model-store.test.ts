@@ -21,7 +21,7 @@ storeContract("ModelStore", async () => {
     isOpen: () => !isCut,
     roundMs: 1,
     voters: VOTERS,
-    founding: [],
+    meshBootstrap: [],
     onProposed: () => undefined,
     onCommand: (_command, apply) => apply(),
     onElected: () => undefined,

@@ -56,7 +56,7 @@ export class MeshNetwork {
     };
     const peers = {
       drop,
-      line: (to: string) => {
+      connection: (to: string) => {
         let connection = open.get(to);
         if (connection === undefined || connection.isOver) {
           connection = this.#connect(process, [name, to]);
@@ -64,7 +64,7 @@ export class MeshNetwork {
         }
         return { peer: this.#client(process, connection) };
       },
-      lineThrough: (through: string, to: string) => {
+      connectionThrough: (through: string, to: string) => {
         if (!this.#relays) return Promise.reject(new Error("12 UNIMPLEMENTED"));
         const connection = this.#connect(process, [name, through, to]);
         this.#verdict.mark("leader called through another member");

@@ -74,7 +74,7 @@ export async function simulate(
     isOpen: (from, to) => network.links.isOpen(`n${from}`, `n${to}`),
     roundMs: 2 * scenario.delayMs + scenario.disk.fsyncMs,
     voters: members.filter(({ raftRole }) => raftRole === "voter").map(({ number }) => number),
-    founding: founding(members),
+    meshBootstrap: meshBootstrap(members),
     onProposed: (view, command) => {
       if (command.kind === "placeGang" || command.kind === "makeRoom") priorities.proposed(view, command);
     },
@@ -111,7 +111,7 @@ export async function simulate(
       onLeftBehind: (reason) => {
         if (!cloud.isGivenUp(name)) verdict.fail("nobody is left behind", `${name}: ${reason}`);
       },
-      onQuestion: (name) => faults.questioned(name),
+      onInquiry: (name) => faults.questioned(name),
       log,
     });
   };
@@ -165,7 +165,7 @@ function summaryOf(command: Command): string {
 }
 
 /** The first commands of a mesh that has admitted all these members. */
-function founding(members: readonly Member[]): readonly Command[] {
+function meshBootstrap(members: readonly Member[]): readonly Command[] {
   const token = { id: "token", secretHash: "hash" };
   const authority = { certificatePem: "certificate", privateKeyPem: "key" };
   const [founder, ...others] = members.map(({ name }) => nodeId(name));

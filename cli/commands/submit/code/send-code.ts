@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import { bytesText } from "../../../output/bytes.ts";
+import { formatBytes } from "../../../output/bytes.ts";
 import type { FolderFile } from "./files-of-folder.ts";
 
 const GIB_MAX = 1;
@@ -58,7 +58,7 @@ function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
   const largest = files
     .toSorted((one, other) => other.size - one.size)
     .slice(0, LARGEST_NAMED)
-    .map(({ path, size }) => `  ${bytesText(size)}  ${path}`);
+    .map(({ path, size }) => `  ${formatBytes(size)}  ${path}`);
   const lines = [
     `${folder} has more than ${GIB_MAX} GiB of files, the limit of an upload. The largest so far are`,
     ...largest,

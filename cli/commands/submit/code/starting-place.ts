@@ -66,7 +66,7 @@ type Start =
   /** In a copy that each of its nodes gets. */
   | { readonly kind: "copy"; readonly code: StoredContent };
 
-export type StartingPlace = Start & {
+export type WorkingDirectory = Start & {
   /** The checkpoint directory, if it is proven that the job's nodes share it. */
   readonly sharedCheckpoint?: string;
 };
@@ -75,7 +75,11 @@ export type StartingPlace = Start & {
  * Sends the folder to the mesh if the user says so, if the job needs it and a node may lack it or its environment, or
  * if a checkpoint or inputs would have to be restored into it.
  */
-export async function startingPlace(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<StartingPlace> {
+export async function findWorkingDirectory(
+  cli: Cli,
+  mesh: Mesh,
+  request: PlaceRequest,
+): Promise<WorkingDirectory> {
   const { nodes, checkpoint, inContainer } = request;
   const workdir = request.workdir ?? filePath(".", cli.cwd);
   if (checkpoint === undefined) return chooseStart(cli, mesh, request);
@@ -155,7 +159,7 @@ async function allRunIn(mesh: Mesh, jobs: readonly string[], workdir: string): P
 }
 
 /** Says that the job runs in place, and that its checkpoints stay where they are. `sendCode` speaks for a copy. */
-export function notePlace(cli: Cli, place: StartingPlace): void {
+export function notePlace(cli: Cli, place: WorkingDirectory): void {
   if (place.kind === "there") note(cli, `it runs in place, in ${shownPath(place.workdir)} on its nodes`);
   const { sharedCheckpoint: path } = place;
   if (path === undefined) return;

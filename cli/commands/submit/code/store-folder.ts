@@ -2,7 +2,7 @@ import type { PutProgress } from "../../../client/calls/content-calls.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import { bytesText } from "../../../output/bytes.ts";
+import { formatBytes } from "../../../output/bytes.ts";
 import { Progress } from "../../../output/progress.ts";
 import type { Listing } from "./files-of-folder.ts";
 import { estimatePackedBytes, packFolder, type PackOptions } from "./pack-folder.ts";
@@ -76,7 +76,7 @@ async function upload(
   return {
     content,
     fileCount,
-    amount: `${fileCount} ${fileCount === 1 ? "file" : "files"}, ${bytesText(bytes)}`,
-    sent: before.sentBytes === 0 ? null : `sent ${bytesText(toFileBytes(before.sentBytes))}`,
+    amount: `${fileCount} ${fileCount === 1 ? "file" : "files"}, ${formatBytes(bytes)}`,
+    sent: before.sentBytes === 0 ? null : `sent ${formatBytes(toFileBytes(before.sentBytes))}`,
   };
 }

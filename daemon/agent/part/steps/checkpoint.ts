@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { checkpointMarkName, tmpFolderName } from "../../../../scheduler/launch/layout.ts";
 import type { AssignedEntry } from "../../ledger.ts";
-import type { CheckpointPlace } from "../job-storage.ts";
+import type { CheckpointLocation } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
-import { ready, type Step } from "./step.ts";
+import { ready, type PreparationHook } from "./step.ts";
 
 /** The attempt's checkpoint directory on this node; null for a job without one. */
-export function checkpointPlace(entry: AssignedEntry, plan: PartPlan): CheckpointPlace | null {
+export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): CheckpointLocation | null {
   const { handle, setup, launch, checkpointDir } = plan;
   if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
   return {
@@ -25,11 +25,11 @@ export function checkpointPlace(entry: AssignedEntry, plan: PartPlan): Checkpoin
 export function checkpointOf(
   { storage: { checkpoints } }: Pick<PartContext, "storage">,
   plan: PartPlan,
-): Step {
+): PreparationHook {
   let activity: string | null = null;
   return {
     begin: async (entry, signal) => {
-      const place = checkpointPlace(entry, plan);
+      const place = checkpointLocation(entry, plan);
       if (place === null) return ready;
       const all = entry.attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
       const counter = (verb: string): ((more: number) => void) => {
@@ -44,7 +44,7 @@ export function checkpointOf(
     },
     activity: () => activity,
     save: async (entry) => {
-      const place = checkpointPlace(entry, plan);
+      const place = checkpointLocation(entry, plan);
       if (place === null) return null;
       if (!place.isShared) activity = "replicates the last checkpoint";
       await checkpoints.finish(place).finally(() => (activity = null));

@@ -4,12 +4,15 @@ import { unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
-import { ready, readyUnless, type Step } from "./step.ts";
+import { ready, readyUnless, type PreparationHook } from "./step.ts";
 
 const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
 
 /** Brings the folder that travels with the job, or makes an empty one for a job that needs a folder of its own. */
-export function codeOf({ storage }: Pick<PartContext, "storage">, { handle, setup }: PartPlan): Step {
+export function codeOf(
+  { storage }: Pick<PartContext, "storage">,
+  { handle, setup }: PartPlan,
+): PreparationHook {
   /** Null while none is on its way. */
   let bytes: number | null = null;
   const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);

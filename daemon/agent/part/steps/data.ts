@@ -6,12 +6,12 @@ import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../files/files.ts";
 import type { PartContext } from "../part-context.ts";
-import { ready, readyUnless, type Step } from "./step.ts";
+import { ready, readyUnless, type PreparationHook } from "./step.ts";
 
 const LOOK_MS_MAX = 5_000;
 
 /** Brings the data sets that the job reads. */
-export function dataOf({ storage }: Pick<PartContext, "storage">): Step {
+export function dataOf({ storage }: Pick<PartContext, "storage">): PreparationHook {
   let activity: string | null = null;
   return {
     begin: async ({ spec: { data = [], container }, attempt }, signal) => {

@@ -1,10 +1,10 @@
 import { whyNotInEnvironment } from "../../../../scheduler/model/job/uploaded-environment.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
-import { ready, readyUnless, type Step } from "./step.ts";
+import { ready, readyUnless, type PreparationHook } from "./step.ts";
 
 /** Brings the folders of an uploaded environment into the node's cache. */
-export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Step {
+export function bringEnvironment({ storage }: Pick<PartContext, "storage">): PreparationHook {
   /** Null while none is on its way. */
   let bytes: number | null = null;
   const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);

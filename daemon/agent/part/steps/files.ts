@@ -15,7 +15,7 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
 import { cleanUp } from "./clean-up.ts";
-import { ready, type Step } from "./step.ts";
+import { ready, type PreparationHook } from "./step.ts";
 
 /** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
 export function filesOf(
@@ -23,7 +23,7 @@ export function filesOf(
   { handle, setup, owner, jobFolder }: PartPlan,
   launch: PartLaunch,
   login: () => RegistryLogin | undefined,
-): Step {
+): PreparationHook {
   const moveBack = (): void => {
     if (jobFolder !== undefined) moveFromJobFolder(handle.dir, jobFolder);
   };

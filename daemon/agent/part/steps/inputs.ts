@@ -5,7 +5,7 @@ import { INPUTS_MARK, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
-import { ready, readyUnless, type Step } from "./step.ts";
+import { ready, readyUnless, type PreparationHook } from "./step.ts";
 
 const IN_PLACE =
   "inputs are only laid over a copy, and the job runs in place: submit it without a working directory";
@@ -14,7 +14,7 @@ const IN_PLACE =
 export function inputsOf(
   { storage }: Pick<PartContext, "storage">,
   { handle, setup: { user } }: PartPlan,
-): Step {
+): PreparationHook {
   let activity: string | null = null;
   return {
     begin: async ({ spec, attempt: { inputs } }, signal) => {

@@ -9,7 +9,7 @@ import type { PartContext } from "../part-context.ts";
 import { outputFilesOf, type PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
 import { toCommandSpec, type Command } from "../command-spec.ts";
-import { readyUnless, type Readiness, type Step } from "./step.ts";
+import { readyUnless, type Readiness, type PreparationHook } from "./step.ts";
 
 /** The command that checks whether the programs of a job exist. */
 export const programCheck = "programs";
@@ -22,7 +22,7 @@ done
  * The commands that run on each node before any rank: the set-up of what its code needs, the job's own preparation, and a check for the programs that the job
  * runs. Each runs once, even if an earlier daemon of this node began it.
  */
-export class JobCommands implements Step {
+export class JobCommands implements PreparationHook {
   readonly #context: Pick<PartContext, "executor" | "deadlineMs">;
   readonly #plan: PartPlan;
   readonly #launch: PartLaunch;

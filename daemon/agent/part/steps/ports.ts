@@ -1,9 +1,9 @@
 import { createServer } from "node:net";
 import { parseAddress } from "../../../../scheduler/model/text/address.ts";
-import { readyUnless, type Step } from "./step.ts";
+import { readyUnless, type PreparationHook } from "./step.ts";
 
 /** Proves that the ports are free on which ranks will listen. The leader chose them, and cannot know what else listens here. */
-export function freePorts(ports: readonly number[]): Step {
+export function freePorts(ports: readonly number[]): PreparationHook {
   return {
     begin: async ({ attempt, partIndex }) => {
       const host = parseAddress(attempt.parts[partIndex]?.address ?? "")?.host;

@@ -1,9 +1,11 @@
 import { writtenFolders } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
-import { ready, type Step } from "./step.ts";
+import { ready, type PreparationHook } from "./step.ts";
 
 /** Copies what the job has written to other nodes, if its file asks for that. */
-export function resultsOf(context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs">): Step {
+export function resultsOf(
+  context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs">,
+): PreparationHook {
   let bytes: number | null = null;
   let problem = "";
   return {

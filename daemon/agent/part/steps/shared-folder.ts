@@ -8,10 +8,13 @@ import { files } from "../../../files/files.ts";
 import { readMounts } from "../../../files/place.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
-import { ready, type Step } from "./step.ts";
+import { ready, type PreparationHook } from "./step.ts";
 
 /** Makes the folder on the first node that the job's nodes share. The others wait for it, so it comes before all that takes long. */
-export function offerFolder({ executor }: Pick<PartContext, "executor">, { handle, setup }: PartPlan): Step {
+export function offerFolder(
+  { executor }: Pick<PartContext, "executor">,
+  { handle, setup }: PartPlan,
+): PreparationHook {
   return {
     begin: async ({ spec, attempt, partIndex }) => {
       if (partIndex > 0 || !isFolderOfFirstNode(spec, attempt)) return ready;
@@ -30,7 +33,7 @@ export function offerFolder({ executor }: Pick<PartContext, "executor">, { handl
 export function linkFolder(
   { executor }: Pick<PartContext, "executor">,
   { handle, setup, mountRoot }: PartPlan,
-): Step {
+): PreparationHook {
   const mounted = join(mountRoot, gangFolder);
   return {
     begin: async () => {

@@ -5,7 +5,7 @@ import type { AssignedEntry } from "../../ledger.ts";
 export type Readiness = Extract<PartReport, { readonly kind: "prepared" | "refused" }>;
 
 /** One thing that a node does for a part before any rank starts, and undoes after the last one has ended. */
-export interface Step {
+export interface PreparationHook {
   /** Safe to repeat, also by the next daemon. If it throws, it is called again with the next lease. */
   readonly begin: (entry: AssignedEntry, signal: AbortSignal) => Promise<Readiness>;
   /** What it does now that may take long, such as `pulls IMAGE`; null if nothing does. */
@@ -28,7 +28,7 @@ export function readyUnless(reason: string | null): Readiness {
 
 /** Begins the steps of a group side by side, and the next group when all are done. The first refusal in the list counts. */
 export async function beginAll(
-  groups: readonly (readonly Step[])[],
+  groups: readonly (readonly PreparationHook[])[],
   entry: AssignedEntry,
   signal: AbortSignal,
 ): Promise<Readiness> {

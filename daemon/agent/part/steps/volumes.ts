@@ -6,7 +6,7 @@ import { NEVER_MS } from "../../link/lease.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
-import { ready, type Readiness, type Step } from "./step.ts";
+import { ready, type Readiness, type PreparationHook } from "./step.ts";
 
 /** The volumes of one part. */
 export interface PartVolumes {
@@ -57,7 +57,7 @@ export interface VolumeMounts {
  * Mounts the job's volumes. They have the lease of the node, like ranks: what a lost attempt has written must not reach
  * its volumes while the next attempt runs.
  */
-export class VolumesStep implements Step {
+export class VolumesHook implements PreparationHook {
   readonly #context: Pick<PartContext, "storage" | "deadlineMs">;
   readonly #plan: PartPlan;
   readonly #wanted: PartVolumes;

@@ -1,10 +1,10 @@
-import type { MakeRoom, PlaceGang } from "../../../../scheduler/model/command.ts";
+import type { Preempt, PlaceGang } from "../../../../scheduler/model/command.ts";
 import type { JobRecord } from "../../../../scheduler/model/job/job.ts";
 import { Draft } from "../../../../scheduler/placement/draft.ts";
 import { keepFree } from "../../../../scheduler/placement/kept-room.ts";
 import { findPlacement } from "../../../../scheduler/placement/gang.ts";
 import { lagsAt } from "../../../../scheduler/state/fair-share.ts";
-import { restsUntil } from "../../../../scheduler/state/interruption.ts";
+import { backoffUntil } from "../../../../scheduler/state/interruption.ts";
 import type { StateView } from "../../../../scheduler/state/state-view.ts";
 import type { Verdict } from "../../verdict.ts";
 
@@ -13,7 +13,7 @@ interface Plan {
   readonly view: StateView;
   readonly version: number;
   readonly gangs: PlaceGang[];
-  readonly rooms: MakeRoom[];
+  readonly rooms: Preempt[];
 }
 
 /** Checks that no job is placed while another one with a higher place in the queue would fit. */
@@ -26,7 +26,7 @@ export class Priorities {
   }
 
   /** Call this when a leader proposes, with the state that it sees. */
-  proposed(view: StateView, command: PlaceGang | MakeRoom): void {
+  proposed(view: StateView, command: PlaceGang | Preempt): void {
     if (this.#plan?.view !== view || this.#plan.version !== view.version) {
       this.#plan = { view, version: view.version, gangs: [], rooms: [] };
     }
@@ -44,7 +44,7 @@ export class Priorities {
     const lagOf = lagsAt(view, gang.at);
     for (const job of [...view.queuedJobs()].toSorted(inOrder(lagOf))) {
       if (job.id === gang.job) break;
-      if (gangs.some((other) => other.job === job.id) || restsUntil(job, gang.at) !== null) continue;
+      if (gangs.some((other) => other.job === job.id) || backoffUntil(job, gang.at) !== null) continue;
       if (findPlacement(draft, job).kind === "waits") {
         // The free part of the room that others make for this job is not available to the jobs behind it.
         const made = rooms.find((room) => room.job === job.id)?.room;
