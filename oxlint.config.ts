@@ -1,6 +1,6 @@
 import { defineConfig, type OxlintOverride } from "oxlint";
 import { filesOf, importPatterns } from "./test/tidy/room-lint.ts";
-import { impureGlobals, impureMethods, layers, type Layer } from "./test/tidy/rooms.ts";
+import { IMPURE_GLOBALS, IMPURE_METHODS, layers, type Layer } from "./test/tidy/rooms.ts";
 
 export default defineConfig({
   options: { typeAware: true, denyWarnings: true, reportUnusedDisableDirectives: "error" },
@@ -87,11 +87,11 @@ function purityRules(layer: Layer): OxlintOverride {
     excludeFiles: ["**/*.{test,fixture}.ts"],
     rules: {
       "no-restricted-imports": ["error", { patterns: [builtins, ...importPatterns(layer, layers)] }],
-      "no-restricted-globals": ["error", ...impureGlobals],
+      "no-restricted-globals": ["error", ...IMPURE_GLOBALS],
       "no-restricted-properties": [
         "error",
         { object: "Math", property: "random", message: "Take a seed as an argument." },
-        ...impureMethods.map((property) => ({ property, message: "Its answer depends on the machine." })),
+        ...IMPURE_METHODS.map((property) => ({ property, message: "Its answer depends on the machine." })),
       ],
     },
   };

@@ -1,10 +1,10 @@
 import { defineConfig } from "vitest/config";
-import { reporters, reportsVariable } from "./test/runner/reports.ts";
+import { reporters, REPORTS_VARIABLE } from "./test/runner/reports.ts";
 import { testSuites } from "./test/suites.ts";
 
 export default defineConfig({
   test: {
-    reporters: reporters(process.env[reportsVariable]),
+    reporters: reporters(process.env[REPORTS_VARIABLE]),
     projects: testSuites.map((suite, groupOrder) => ({
       test: {
         name: suite.name,

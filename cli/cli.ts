@@ -105,14 +105,14 @@ interface Patience {
   readonly unanswered: number;
 }
 
-const patienceDefault: Patience = { answered: 30, unanswered: 30 };
+const PATIENCE_DEFAULT: Patience = { answered: 30, unanswered: 30 };
 
 /** Runs `work` with a connection to the mesh, and then closes it. gRPC is loaded only here. */
 export async function withMesh<T>(
   cli: Cli,
   options: GlobalOptions,
   work: (mesh: Mesh, folder: string) => Promise<T>,
-  patience = patienceDefault,
+  patience = PATIENCE_DEFAULT,
 ): Promise<T> {
   const { connectMesh, contextFolder, readContext } = await import("./client/client.ts");
   const { renewContext } = await import("./client/renew-context.ts");

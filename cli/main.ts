@@ -17,7 +17,7 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
  * `timeout` and service managers send SIGTERM. As Ctrl-C, it also ends what the command has begun, such as a job. A
  * lost terminal ends only the command.
  */
-const interrupts = ["SIGINT", "SIGTERM"] as const;
+const INTERRUPTS = ["SIGINT", "SIGTERM"] as const;
 
 const shownNotes = new Set<string>();
 const cli: Cli = {
@@ -32,8 +32,8 @@ const cli: Cli = {
   stderr: process.stderr,
   environment: process.env,
   onInterrupt(handler) {
-    for (const signal of interrupts) process.on(signal, handler);
-    return () => interrupts.forEach((signal) => process.off(signal, handler));
+    for (const signal of INTERRUPTS) process.on(signal, handler);
+    return () => INTERRUPTS.forEach((signal) => process.off(signal, handler));
   },
   shownNotes,
 };

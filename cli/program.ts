@@ -38,7 +38,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
 
 const DEFAULTS: GlobalOptions = { output: "table" };
 const HELP_COLUMNS = 80;
-const timeoutSecondsMax = 86_400;
+const TIMEOUT_SECONDS_MAX = 86_400;
 
 function emptyProgram(cli: Cli): Command {
   return addGlobalOptions(new Command("gpumesh"))
@@ -84,7 +84,9 @@ function addGlobalOptions(command: Command): Command {
 
 function seconds(text: string): number {
   const value = /^\d+(?:\.\d+)?$/.test(text) ? Number(text) : durationSeconds(text);
-  if (value === null || value > timeoutSecondsMax)
-    throw new InvalidArgumentError(`give seconds, from 0 to ${timeoutSecondsMax}, or a duration such as 5m`);
+  if (value === null || value > TIMEOUT_SECONDS_MAX)
+    throw new InvalidArgumentError(
+      `give seconds, from 0 to ${TIMEOUT_SECONDS_MAX}, or a duration such as 5m`,
+    );
   return value;
 }

@@ -3,8 +3,8 @@ import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import { call } from "./calls.ts";
 
 /** Each role may do all that those before it may. Those after the contributor change what all workspaces share. */
-const roles = ["reader", "contributor", "operator", "owner"] as const;
-type Role = (typeof roles)[number];
+const ROLES = ["reader", "contributor", "operator", "owner"] as const;
+type Role = (typeof ROLES)[number];
 
 let access: Pick<Mesh, "role" | "workspace"> = { role: "reader", workspace: "" };
 
@@ -16,7 +16,7 @@ export async function learnRole(): Promise<void> {
 function may(needed: Role): boolean {
   const { role, workspace } = access;
   if (workspace !== "" && needed !== "contributor") return false;
-  return roles.findIndex((each) => each === role) >= roles.indexOf(needed);
+  return ROLES.findIndex((each) => each === role) >= ROLES.indexOf(needed);
 }
 
 export interface Action {

@@ -21,25 +21,25 @@ export async function call<Reply>(name: string, request: object = {}): Promise<R
   return (await (await post(name, request)).json()) as Reply;
 }
 
-const headBytes = 5;
-const isLast = 0b10;
+const HEAD_BYTES = 5;
+const IS_LAST = 0b10;
 
 /** Makes a call that answers with a stream, and returns its messages when it has ended. */
 export async function messagesOf<Message>(name: string, request: object): Promise<readonly Message[]> {
   const bytes = await (await post(name, request)).arrayBuffer();
   const heads = new DataView(bytes);
   const messages: Message[] = [];
-  for (let at = 0; at + headBytes <= bytes.byteLength;) {
+  for (let at = 0; at + HEAD_BYTES <= bytes.byteLength;) {
     const length = heads.getUint32(at + 1);
-    const text = new TextDecoder().decode(new Uint8Array(bytes, at + headBytes, length));
+    const text = new TextDecoder().decode(new Uint8Array(bytes, at + HEAD_BYTES, length));
     const message: unknown = JSON.parse(text);
-    if (heads.getUint8(at) === isLast) {
+    if (heads.getUint8(at) === IS_LAST) {
       const { error } = message as { readonly error?: Fault };
       if (error !== undefined) throw new Refusal(error);
       return messages;
     }
     messages.push(message as Message);
-    at += headBytes + length;
+    at += HEAD_BYTES + length;
   }
   throw new Refusal({ code: "unavailable", message: "the answer broke off" });
 }

@@ -15,8 +15,8 @@ interface Axes {
   readonly yMost?: number;
 }
 
-const width = 600;
-const height = 150;
+const WIDTH = 600;
+const HEIGHT = 150;
 
 /** Lines over time or steps, with their values where the pointer is, or else at the end. */
 export class Chart extends Component<Axes, { at: number | null }> {
@@ -27,8 +27,8 @@ export class Chart extends Component<Axes, { at: number | null }> {
     if (lines.every(({ points }) => points.length < 2)) return null;
     const [left, right] = rangeOf(all.map(([x]) => x));
     const [bottom, top] = rangeOf([0, yMost, ...all.map(([, y]) => y)]);
-    const across = (x: number): number => ((x - left) / (right - left || 1)) * width;
-    const up = (y: number): number => height - ((y - bottom) / (top - bottom || 1)) * height;
+    const across = (x: number): number => ((x - left) / (right - left || 1)) * WIDTH;
+    const up = (y: number): number => HEIGHT - ((y - bottom) / (top - bottom || 1)) * HEIGHT;
     const shownX = at === null ? right : left + at * (right - left);
     const follow = (event: PointerEvent): void => {
       const box = (event.currentTarget as Element).getBoundingClientRect();
@@ -39,7 +39,7 @@ export class Chart extends Component<Axes, { at: number | null }> {
       return h("polyline", { key: name, class: "line", style: hueOf(index), points: path });
     });
     const marker =
-      at !== null && h("line", { class: "marker", x1: across(shownX), x2: across(shownX), y2: height });
+      at !== null && h("line", { class: "marker", x1: across(shownX), x2: across(shownX), y2: HEIGHT });
     const legend = lines.map(({ name, points }, index) => {
       const value = valueAt(points, shownX);
       return h(
@@ -58,7 +58,7 @@ export class Chart extends Component<Axes, { at: number | null }> {
       h(
         "svg",
         {
-          viewBox: `0 0 ${width} ${height}`,
+          viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
           preserveAspectRatio: "none",
           role: "img",
           "aria-label": title,

@@ -9,7 +9,7 @@ interface FileList {
 }
 
 /** A file comes through the memory of the browser. */
-const bytesMax = 50_000_000;
+const BYTES_MAX = 50_000_000;
 
 /** What a job has written on its nodes. Nodes are asked only when the user wants to see it. */
 export class JobFiles {
@@ -54,7 +54,7 @@ export class JobFiles {
   }
 
   #saveButton(node: string, path: string, bytes: number): ComponentChild {
-    if (bytes > bytesMax) return h("code", null, `gpumesh job files get ${this.#jobId}`);
+    if (bytes > BYTES_MAX) return h("code", null, `gpumesh job files get ${this.#jobId}`);
     const save = (): void => this.#do(() => this.#save(node, path));
     return h("button", { onClick: save, "aria-label": `Save ${path}` }, "Save");
   }

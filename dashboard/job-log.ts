@@ -6,8 +6,8 @@ interface Chunk {
 }
 
 /** What is read of a log that is there already. */
-const tailBytes = 65_536;
-const charactersMax = 262_144;
+const TAIL_BYTES = 65_536;
+const CHARACTERS_MAX = 262_144;
 
 /** The end of what one command of an attempt writes. */
 export class JobLog {
@@ -33,7 +33,7 @@ class LogEnd {
   text = "";
   readonly #log: object;
   readonly #decoder = new TextDecoder();
-  #offset = -tailBytes;
+  #offset = -TAIL_BYTES;
 
   constructor(log: object) {
     this.#log = log;
@@ -44,7 +44,7 @@ class LogEnd {
     for (const { offset, data } of await messagesOf<Chunk>("ReadLog", request).catch(nothingYet)) {
       const bytes = bytesOf(data);
       this.#offset = offset + bytes.length;
-      this.text = (this.text + this.#decoder.decode(bytes, { stream: true })).slice(-charactersMax);
+      this.text = (this.text + this.#decoder.decode(bytes, { stream: true })).slice(-CHARACTERS_MAX);
     }
   }
 }

@@ -5,8 +5,8 @@ import { Chart, type Series } from "./chart.ts";
 import { size } from "./words.ts";
 
 /** The nodes write a line into their file each 10 s. */
-const everyMs = 10_000;
-const nodesMax = 16;
+const EVERY_MS = 10_000;
+const NODES_MAX = 16;
 
 type Row = ReadonlyMap<string, number>;
 
@@ -19,10 +19,10 @@ export class JobUsage {
   async readOn({ id, attempts }: Job): Promise<void> {
     const newest = attempts.at(-1);
     const now = performance.now();
-    if (newest === undefined || (newest.number === this.#attempt && now - this.#readAtMs < everyMs)) return;
+    if (newest === undefined || (newest.number === this.#attempt && now - this.#readAtMs < EVERY_MS)) return;
     this.#readAtMs = now;
     this.#attempt = newest.number;
-    const nodes = newest.parts.slice(0, nodesMax).map(({ node }) => node);
+    const nodes = newest.parts.slice(0, NODES_MAX).map(({ node }) => node);
     const read = async (node: string): Promise<readonly [string, readonly Row[]]> => {
       const request = { jobId: id, attempt: newest.number, node, path: "usage/usage.csv" };
       return [node, rowsIn(await textOf(request))];

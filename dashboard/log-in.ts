@@ -1,16 +1,16 @@
 import { h, type ComponentChild } from "preact";
 
 /** The token stays in this tab, until the tab is closed. */
-const key = "gpumesh-token";
+const KEY = "gpumesh-token";
 
 /** The header with which the page calls a daemon's HTTPS port; none before somebody has given a token. */
 export function authorization(): Readonly<Record<string, string>> {
-  const token = sessionStorage.getItem(key);
+  const token = sessionStorage.getItem(KEY);
   return token === null ? {} : { authorization: `Bearer ${token}` };
 }
 
 export function keepToken(token: string): void {
-  sessionStorage.setItem(key, token);
+  sessionStorage.setItem(KEY, token);
 }
 
 /** @param refusal what the mesh said of the last token */
@@ -46,8 +46,8 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
 
 export function logOutButton(): ComponentChild {
   const onClick = (): void => {
-    sessionStorage.removeItem(key);
+    sessionStorage.removeItem(KEY);
     location.reload();
   };
-  return sessionStorage.getItem(key) !== null && h("button", { onClick }, "Log out");
+  return sessionStorage.getItem(KEY) !== null && h("button", { onClick }, "Log out");
 }

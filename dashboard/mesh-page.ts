@@ -79,12 +79,12 @@ const versionColumns: readonly Column<readonly [string, readonly Node[]]>[] = [
   { title: "Which", of: ([, nodes]) => namesOf(nodes), look: "reason" },
 ];
 
-const namesMax = 20;
+const NAMES_MAX = 20;
 
 function namesOf(nodes: readonly Node[]): ComponentChild {
   const names = nodes.map(({ name }) => name);
   return [
-    linksTo("node", names.slice(0, namesMax)),
-    names.length > namesMax && ` and ${names.length - namesMax} more`,
+    linksTo("node", names.slice(0, NAMES_MAX)),
+    names.length > NAMES_MAX && ` and ${names.length - NAMES_MAX} more`,
   ];
 }

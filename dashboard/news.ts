@@ -1,6 +1,6 @@
 import { listen } from "./calls.ts";
 
-const retryMs = 2_000;
+const RETRY_MS = 2_000;
 
 /** The one stream by which the mesh says that something has changed. */
 export class MeshWatch {
@@ -25,7 +25,7 @@ export class MeshWatch {
     const ended = (): void => {
       this.isLive = false;
       this.#ending = null;
-      this.#notBeforeMs = performance.now() + retryMs;
+      this.#notBeforeMs = performance.now() + RETRY_MS;
     };
     listen("WatchMesh", heard, this.#ending.signal).then(ended, ended);
   }

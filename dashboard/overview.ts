@@ -12,12 +12,12 @@ import { gpuLegend, nodeList, byName } from "./node-list.ts";
 import { progressOf } from "./sweep-page.ts";
 import { tableSection, type Column } from "./table.ts";
 
-const jobsMax = 50;
-const sweepsMax = 10;
-const peopleMax = 20;
-const weekMs = 7 * 86_400_000;
+const JOBS_MAX = 50;
+const SWEEPS_MAX = 10;
+const PEOPLE_MAX = 20;
+const WEEK_MS = 7 * 86_400_000;
 /** Adding up the use takes all jobs. */
-const usageEveryMs = 60_000;
+const USAGE_EVERY_MS = 60_000;
 
 /** The GPUs, what runs and what waits, and who has used the mesh. Of a large mesh it shows the nodes of one reply. */
 export class Overview {
@@ -31,11 +31,11 @@ export class Overview {
 
   async readOn(): Promise<void> {
     const jobs = (states: readonly string[]): Promise<JobList> =>
-      call("ListJobs", { states, limit: jobsMax });
+      call("ListJobs", { states, limit: JOBS_MAX });
     const [mesh, { nodes }, { sweeps }, running, waiting, ended] = await Promise.all([
       call<Mesh>("GetMesh"),
       call<NodePage>("ListNodes"),
-      call<SweepList>("ListSweeps", { limit: sweepsMax }),
+      call<SweepList>("ListSweeps", { limit: SWEEPS_MAX }),
       jobs(["starting", "running", "terminating"]),
       jobs(["queued"]),
       jobs(["succeeded", "failed", "cancelled"]),
@@ -52,11 +52,11 @@ export class Overview {
   }
 
   async #readUsage(): Promise<void> {
-    if (performance.now() - this.#usageAtMs < usageEveryMs) return;
-    const { lines } = await call<Usage>("GetUsage", { by: ["user"], sinceMs: Date.now() - weekMs });
+    if (performance.now() - this.#usageAtMs < USAGE_EVERY_MS) return;
+    const { lines } = await call<Usage>("GetUsage", { by: ["user"], sinceMs: Date.now() - WEEK_MS });
     this.#usage = lines
       .toSorted((a, b) => b.gpuHours - a.gpuHours || b.slotHours - a.slotHours)
-      .slice(0, peopleMax);
+      .slice(0, PEOPLE_MAX);
     this.#usageAtMs = performance.now();
   }
 

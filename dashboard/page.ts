@@ -29,12 +29,12 @@ const pages: Readonly<Record<Kind, (name: string, changed: () => void) => Page>>
 };
 
 /** How often a page asks for output, and for everything while the stream of news is broken. */
-const askEveryMs = 700;
+const ASK_EVERY_MS = 700;
 /** How often it reads without news: times and the use of GPUs change without any. */
-const refreshEveryMs = 5_000;
+const REFRESH_EVERY_MS = 5_000;
 /** A viewer takes at most a tenth of the mesh's time in the long run, and so much at once. */
-const pausePerWork = 9;
-const burstMs = 300;
+const PAUSE_PER_WORK = 9;
+const BURST_MS = 300;
 
 let page = pageAt(location.hash);
 /** A screen reader begins at the heading of a page that somebody has opened. */
@@ -52,7 +52,7 @@ const news = new MeshWatch(() => {
 });
 
 function debtMs(): number {
-  return Math.max(0, paidUntilMs - pausePerWork * burstMs - performance.now());
+  return Math.max(0, paidUntilMs - PAUSE_PER_WORK * BURST_MS - performance.now());
 }
 
 function pageAt(hash: string): Page {
@@ -121,11 +121,11 @@ for (;;) {
     isKnown &&= !needsToken;
     trouble = error instanceof Error ? error.message : String(error);
   }
-  paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + pausePerWork) * (performance.now() - begunMs);
+  paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + PAUSE_PER_WORK) * (performance.now() - begunMs);
   if (asked !== page) continue;
   draw();
   if (isNew) document.querySelector("h1")?.focus({ preventScroll: true });
   isNew = false;
   const isTold = news.isLive && trouble === "" && page.isFlowing !== true;
-  await rest(Math.max(debtMs(), hasNews ? 0 : isTold ? refreshEveryMs : askEveryMs));
+  await rest(Math.max(debtMs(), hasNews ? 0 : isTold ? REFRESH_EVERY_MS : ASK_EVERY_MS));
 }

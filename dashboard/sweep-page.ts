@@ -8,7 +8,7 @@ import { linkTo, withLinks } from "./links.ts";
 import { facts, table, type Column } from "./table.ts";
 import { count, span, time } from "./words.ts";
 
-const trialsMax = 500;
+const TRIALS_MAX = 500;
 
 /** A sweep: how far it is, and its trials with their parameters. */
 export class SweepPage {
@@ -26,7 +26,7 @@ export class SweepPage {
 
   async readOn(): Promise<void> {
     const sweepId = this.#id;
-    const trials = call<JobList>("ListJobs", { sweepId, limit: trialsMax });
+    const trials = call<JobList>("ListJobs", { sweepId, limit: TRIALS_MAX });
     [this.#sweep, this.#trials] = await Promise.all([call<Sweep>("GetSweep", { sweepId }), trials]);
   }
 

@@ -1,7 +1,7 @@
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import type { Trial__Output as Trial } from "../proto/gen/gpumesh/v1/Trial.ts";
 
-const units = [
+const UNITS = [
   ["d", 86_400],
   ["h", 3_600],
   ["m", 60],
@@ -11,12 +11,11 @@ const units = [
 /** A time span in its two largest units, e.g. `2h 5m`; never negative. */
 export function span(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1_000));
-  const first = units.findIndex(([, size]) => seconds >= size);
+  const first = UNITS.findIndex(([, size]) => seconds >= size);
   if (first < 0) return "0s";
-  return units
-    .slice(first, first + 2)
+  return UNITS.slice(first, first + 2)
     .map(([unit, size], index) => [
-      Math.floor((index === 0 ? seconds : seconds % (units[first]?.[1] ?? 1)) / size),
+      Math.floor((index === 0 ? seconds : seconds % (UNITS[first]?.[1] ?? 1)) / size),
       unit,
     ])
     .filter(([count]) => count !== 0)

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 const folder = join(import.meta.dirname, "../dashboard");
 
-const types: Readonly<Record<string, string>> = {
+const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".css": "text/css; charset=utf-8",
   ".js": "text/javascript; charset=utf-8",
@@ -13,7 +13,7 @@ const types: Readonly<Record<string, string>> = {
 };
 
 /** The page uses only itself, and no other page can show it or learn its address. */
-export const pageHeaders = {
+export const PAGE_HEADERS = {
   "cache-control": "no-store",
   "content-security-policy":
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
@@ -41,7 +41,7 @@ export function pageFile(asked: string): PageFile | null {
 }
 
 function read(name: string): PageFile | null {
-  const type = /^[a-z][a-z-]*\.[a-z]+$/.test(name) ? types[extname(name)] : undefined;
+  const type = /^[a-z][a-z-]*\.[a-z]+$/.test(name) ? TYPES[extname(name)] : undefined;
   if (type === undefined) return null;
   if (existsSync(join(folder, name)) && !name.endsWith(".ts"))
     return { type, content: readFileSync(join(folder, name), "utf8") };

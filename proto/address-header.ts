@@ -1,15 +1,15 @@
 import { Metadata } from "@grpc/grpc-js";
 
-const key = "gpumesh-addresses-bin";
+const KEY = "gpumesh-addresses-bin";
 
 /** The header of a reply that tells a client where else it reaches the mesh. */
 export function addressHeader(addresses: readonly string[]): Metadata {
   const header = new Metadata();
-  header.set(key, Buffer.from(addresses.join(" ")));
+  header.set(KEY, Buffer.from(addresses.join(" ")));
   return header;
 }
 
 /** Empty for the replies of older daemons. */
 export function addressesIn(header: Metadata): readonly string[] {
-  return header.get(key)[0]?.toString().match(/\S+/g) ?? [];
+  return header.get(KEY)[0]?.toString().match(/\S+/g) ?? [];
 }

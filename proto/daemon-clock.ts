@@ -2,10 +2,10 @@ import { X509Certificate } from "node:crypto";
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 
-const timeoutMs = 3_000;
+const TIMEOUT_MS = 3_000;
 
 /** Clocks that differ by less need no word: certificates are valid from an hour before they are issued. */
-const differenceMsMax = 300_000;
+const DIFFERENCE_MS_MAX = 300_000;
 
 /**
  * The wall clock of the daemon at this address, to the second. Null if no daemon of this mesh answers. Works while
@@ -17,7 +17,7 @@ export async function clockOf(
   { host, port }: { readonly host: string; readonly port: number },
   authorityPem: string,
 ): Promise<Date | null> {
-  const signal = AbortSignal.timeout(timeoutMs);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
   const socket = connectTls({
     host,
     port,
@@ -52,7 +52,7 @@ export async function clockOf(
 
 /** What to tell a person about two clocks that differ; null if they do not. */
 export function clockAdvice(now: Date, theirs: Date, whose: string): string | null {
-  if (Math.abs(now.getTime() - theirs.getTime()) < differenceMsMax) return null;
+  if (Math.abs(now.getTime() - theirs.getTime()) < DIFFERENCE_MS_MAX) return null;
   return (
     `this machine's clock shows ${now.toISOString()}, and that of ${whose} ${theirs.toISOString()}. ` +
     "Set the wrong one, for example with: sudo timedatectl set-ntp true"

@@ -8,7 +8,7 @@ import { jobId } from "./model/ids.ts";
 import { memberId } from "./model/job/job-array.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 
 function cluster(): TestCluster {
   const made = new TestCluster();
@@ -27,7 +27,7 @@ function goOn(on: TestCluster): readonly Command[] {
 describe("a job with a deadline", () => {
   it("is ended at its deadline, even if its ranks have not started, and is not tried again", () => {
     const c = cluster();
-    const deadline = c.now + hourMs;
+    const deadline = c.now + HOUR_MS;
     const spec = { deadline, maxRunSeconds: 60, maxRetries: 3 };
     const [running, starting, short] = [c.submit({ deadline }), c.submit({ deadline }), c.submit(spec)];
     c.run(running, "dev1");
@@ -48,15 +48,15 @@ describe("a job with a deadline", () => {
   it("waits while it can still meet its deadline, and says so; then it is cancelled and others go on", () => {
     const c = cluster();
     c.run(c.submit({ shape: { kind: "wholeNode", gpusAtLeast: 1 } }), "dev1");
-    const deadline = c.now + 2 * hourMs;
+    const deadline = c.now + 2 * HOUR_MS;
     const late = c.submit({ deadline, maxRunSeconds: 3_600 });
     const [onSuccess, onFailure] = (["afterok", "afternotok"] as const).map((rule) =>
-      c.submit({ after: [{ rule, job: late }], deadline: deadline + hourMs }),
+      c.submit({ after: [{ rule, job: late }], deadline: deadline + HOUR_MS }),
     );
-    const latest = formatInstant(deadline - hourMs);
+    const latest = formatInstant(deadline - HOUR_MS);
     expect(explainWait(c.state, late, c.now)?.summary).toMatch(`has to start before ${latest}; needs 1 node`);
     expect(plan(c)).toEqual([]);
-    expect(goOn(c)).toEqual([{ kind: "cancelLate", at: deadline - hourMs }]);
+    expect(goOn(c)).toEqual([{ kind: "cancelLate", at: deadline - HOUR_MS }]);
     expect(c.job(late).state).toMatchObject({
       kind: "cancelled",
       reason: `it could not be over by its deadline, ${formatInstant(deadline)}: it may run for 3600 s (maxWallClockTime)`,
@@ -67,12 +67,12 @@ describe("a job with a deadline", () => {
 
   it("may be an array: one command cancels the queued members, and running ones go on to the deadline", () => {
     const c = cluster();
-    const deadline = c.now + 2 * hourMs;
+    const deadline = c.now + 2 * HOUR_MS;
     const array = c.submitArray(1_000, 1, { deadline, maxRunSeconds: 3_600, maxRetries: 1 });
     const next = c.submit({ after: [{ rule: "after", job: memberId(array, 999) }] });
-    c.skip(hourMs - 60_000);
+    c.skip(HOUR_MS - 60_000);
     c.run(memberId(array, 0), "dev1");
-    expect(goOn(c)).toEqual([{ kind: "cancelLate", at: deadline - hourMs }]);
+    expect(goOn(c)).toEqual([{ kind: "cancelLate", at: deadline - HOUR_MS }]);
     expect(c.state.jobs.size).toBe(2);
     expect(c.job(memberId(array, 0)).state.kind).toBe("running");
     expect(c.job(memberId(array, 1)).state.kind).toBe("cancelled");
@@ -81,7 +81,7 @@ describe("a job with a deadline", () => {
 
   it("leaves the rest to the next command if very many jobs are late at the same time", () => {
     const c = cluster();
-    const first = c.submit({ deadline: c.now + hourMs });
+    const first = c.submit({ deadline: c.now + HOUR_MS });
     for (let id = first + 1; id <= 1_500; id++)
       c.state.putJob({ ...c.job(first), id: jobId(id), requestId: `late-${id}` });
     const queued = () => [...c.state.queuedJobs()].length;

@@ -6,7 +6,7 @@ import { activeAttempt } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { bringUp, commandOf, histories } from "./state/testing/history.fixture.ts";
 
-const dayMs = 24 * 3_600_000;
+const DAY_MS = 24 * 3_600_000;
 
 describe("the accounts", () => {
   it("are the sums of what each attempt has held, and are halved at each midnight", () => {
@@ -35,7 +35,7 @@ describe("the accounts", () => {
                 );
                 return to - from;
               };
-              const day = Math.floor(command.at / dayMs);
+              const day = Math.floor(command.at / DAY_MS);
               const gpus = held(
                 attempt.parts.map((part) => part.gpus.length),
                 thousandthsEach(job.spec.shape),

@@ -5,8 +5,8 @@ import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { lagsAt } from "./state/fair-share.ts";
 
 const whole = { shape: { kind: "share", gpus: 4, slots: 1 } } as const;
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
+const HOUR_MS = 3_600_000;
+const dayMs = 24 * HOUR_MS;
 
 /** One node, at the start of a day. Accounts are halved at midnight. */
 function cluster(): TestCluster {
@@ -36,7 +36,7 @@ function runAll(on: TestCluster): string {
       on.prepare(id);
       on.start(id);
     }
-    on.skip(hourMs);
+    on.skip(HOUR_MS);
     for (const { id } of running) {
       on.exit(id, "dev1");
       on.stop(id);

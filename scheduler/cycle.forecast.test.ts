@@ -6,7 +6,7 @@ import { changesThatStart, type Change } from "./explain/changes.ts";
 import { Forecast, respecified } from "./explain/decision.ts";
 import { specBy } from "./model/job/alternatives.ts";
 import type { Command } from "./model/command.ts";
-import { gpuPartOf, wholeGpu } from "./model/job/gpu-part.ts";
+import { gpuPartOf, WHOLE_GPU } from "./model/job/gpu-part.ts";
 import { poolId } from "./model/ids.ts";
 import {
   activeAttempt,
@@ -106,7 +106,7 @@ function made(change: Change, cluster: TestCluster, job: JobRecord): (state: Sta
 
 function withGpus(shape: NodeShape, gpus: number): NodeShape {
   if (shape.kind === "wholeNode") return { ...shape, gpusAtLeast: gpus };
-  const thousandths = Math.round(gpus * wholeGpu);
+  const thousandths = Math.round(gpus * WHOLE_GPU);
   return gpuPartOf(shape)?.kind === "fraction"
     ? { ...shape, part: { kind: "fraction", thousandths } }
     : { ...shape, gpus };
@@ -134,9 +134,9 @@ function smaller(
       const part = gpuPartOf(shape);
       if (part?.kind !== "fraction") return below(shape.kind === "share" ? shape.gpus : shape.gpusAtLeast);
       return [1, 10, 100, 300]
-        .map((more) => more + (found?.kind === kind ? Math.round(found.to * wholeGpu) : 0))
+        .map((more) => more + (found?.kind === kind ? Math.round(found.to * WHOLE_GPU) : 0))
         .filter((thousandths) => thousandths < part.thousandths)
-        .map((thousandths) => ({ kind, to: thousandths / wholeGpu }));
+        .map((thousandths) => ({ kind, to: thousandths / WHOLE_GPU }));
     }
     case "slotsPerNode":
       return shape.kind === "share" ? below(shape.slots) : [];

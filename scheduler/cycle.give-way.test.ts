@@ -6,10 +6,10 @@ import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { LENDING_FACTOR } from "./model/need.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
-import { preemptionsMax } from "./state/preemption.ts";
+import { PREEMPTIONS_MAX } from "./state/preemption.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 const sized = (gpus: number): Partial<JobSpec> => ({ shape: { kind: "share", gpus, slots: 1 } });
 
 /** Carries out what the scheduler wants. Jobs start and leave at once. Returns those that run. */
@@ -45,7 +45,7 @@ describe("a job without a time limit", () => {
     const startedAt = on.now;
     const small = on.submit({ ...short, maxRunSeconds: 1_800 }, undefined, "alice");
     const due = nextDue(on.state, on.now) ?? 0;
-    expect((due - startedAt) / hourMs).toBeCloseTo(2, 2);
+    expect((due - startedAt) / HOUR_MS).toBeCloseTo(2, 2);
     on.skip(due - on.now - 60_000);
     expect(settle(on)).toEqual([long]);
     on.skip(60_000);
@@ -61,16 +61,16 @@ describe("a job without a time limit", () => {
   it("gives way to a job of which nothing is known, as if that ran for an hour", () => {
     const { on, long } = filledBy({ savesOnNotice: true });
     const fresh = on.submit({ name: "fresh", ...sized(4) }, undefined, "alice");
-    on.skip(3.9 * hourMs);
+    on.skip(3.9 * HOUR_MS);
     expect(settle(on)).toEqual([long]);
-    on.skip(0.2 * hourMs);
+    on.skip(0.2 * HOUR_MS);
     expect(settle(on)).toEqual([fresh]);
   });
 
   it("waits for its next save if it does not save on notice", () => {
     const { on, long } = filledBy({});
     on.must({ kind: "noteCheckpoint", at: on.now + 1, job: long });
-    on.skip(10 * hourMs);
+    on.skip(10 * HOUR_MS);
     const small = on.submit(short, undefined, "alice");
     expect(settle(on)).toEqual([long]);
     on.must({ kind: "noteCheckpoint", at: on.now, job: long });
@@ -79,11 +79,11 @@ describe("a job without a time limit", () => {
 
   it("gives way only so often", () => {
     const { on, long } = filledBy({ savesOnNotice: true });
-    for (let round = 0; round <= preemptionsMax; round++) {
-      on.skip(4 ** round * 5 * hourMs);
+    for (let round = 0; round <= PREEMPTIONS_MAX; round++) {
+      on.skip(4 ** round * 5 * HOUR_MS);
       const small = on.submit(short, undefined, "alice");
-      expect(settle(on)).toEqual([round < preemptionsMax ? small : long]);
-      if (round < preemptionsMax) finish(on, small);
+      expect(settle(on)).toEqual([round < PREEMPTIONS_MAX ? small : long]);
+      if (round < PREEMPTIONS_MAX) finish(on, small);
       settle(on);
     }
   });
@@ -98,13 +98,13 @@ describe("a job without a time limit", () => {
     const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], order };
     on.must({ kind: "setPool", at: on.now, requestId: "order", ...settings });
     on.submit(short, undefined, user);
-    on.skip(100 * hourMs);
+    on.skip(100 * HOUR_MS);
     expect(settle(on)).toEqual([long]);
   });
 
   it("lends a place that is kept for it to its owner's jobs, for a limited time", () => {
     const { on, long: first } = filledBy({ name: "wide" });
-    on.skip(hourMs);
+    on.skip(HOUR_MS);
     finish(on, first);
     const holder = on.submit({ name: "holder", ...sized(1) }, undefined, "alice");
     settle(on);
@@ -113,7 +113,7 @@ describe("a job without a time limit", () => {
     settle(on);
     const own = on.submit({ name: "own", ...sized(1) }, undefined, "alice");
     expect(settle(on)).toEqual([holder, own]);
-    on.skip(LENDING_FACTOR * 4 * 1.01 * hourMs);
+    on.skip(LENDING_FACTOR * 4 * 1.01 * HOUR_MS);
     on.submit({ name: "late", ...sized(1) }, undefined, "alice");
     expect(settle(on)).toEqual([holder, own]);
   });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
-import { joinMsMax, type Machine } from "./model/cloud/machine.ts";
+import { JOIN_MS_MAX, type Machine } from "./model/cloud/machine.ts";
 import type { PoolPlan } from "./model/cloud/pool-plan.ts";
 import { poolId, type JobId, type NodeId } from "./model/ids.ts";
 import { TestCluster, testFacts, testSpec } from "./state/testing/cluster.fixture.ts";
@@ -220,7 +220,7 @@ describe("a pool", () => {
     cloud.settle();
     cloud.must({ kind: "noteMachine", at: cloud.now, machine: cloud.machines[0]!.name, is: "made" });
     cloud.settle();
-    cloud.skip(joinMsMax);
+    cloud.skip(JOIN_MS_MAX);
     cloud.settle();
     expect(cloud.machines).toMatchObject([{ state: { kind: "unwanted", reason: "it did not join" } }]);
     expect(cloud.state.cloud.plans.get(gpus)?.trouble).toMatchObject({ kind: "passing", times: 1 });

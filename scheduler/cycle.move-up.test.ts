@@ -6,7 +6,7 @@ import type { JobId } from "./model/ids.ts";
 import { activeAttempt, type JobSpec } from "./model/job/job.ts";
 import { testSpec, type TestCluster } from "./state/testing/cluster.fixture.ts";
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 
 /** All GPUs of three nodes, or of two. After an hour on two nodes it may move up to three. */
 function elastic(more: Partial<JobSpec> = {}): JobSpec {
@@ -45,8 +45,8 @@ describe("a job that moves up", () => {
     expect(step(cluster)).toEqual([]);
     const { state } = cluster.job(job);
     const startedAt = state.kind === "running" ? state.startedAt : 0;
-    expect(nextDue(cluster.state, cluster.now)).toBe(startedAt + hourMs);
-    cluster.skip(hourMs);
+    expect(nextDue(cluster.state, cluster.now)).toBe(startedAt + HOUR_MS);
+    cluster.skip(HOUR_MS);
     expect(step(cluster)).toEqual([`moveGang ${job}`]);
     // No job that comes in the meantime gets the free node that is kept for it.
     const late = cluster.submit(gpus(8));
@@ -69,7 +69,7 @@ describe("a job that moves up", () => {
     ["has a deadline", elastic({ deadline: Date.UTC(2100, 0) })],
   ])("is none that %s", (_, spec) => {
     const { cluster } = onTwoOfThree(spec);
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     expect(step(cluster)).toEqual([]);
   });
 
@@ -81,7 +81,7 @@ describe("a job that moves up", () => {
     begin(cluster, elastic());
     cluster.cancel(holder);
     cluster.stop(holder);
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     step(cluster);
     expect(step(cluster)).toEqual([]);
     cluster.cancel(first);
@@ -90,7 +90,7 @@ describe("a job that moves up", () => {
 
   it("keeps nothing from jobs that are served before it", () => {
     const { cluster } = onTwoOfThree(elastic());
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     step(cluster);
     const urgent = cluster.submit({ ...gpus(8), priority: "high" });
     expect(step(cluster)).toEqual([`placeGang ${urgent}`]);
@@ -99,7 +99,7 @@ describe("a job that moves up", () => {
 
   it("moves up only once if its new node cannot prepare it", () => {
     const { cluster, job } = onTwoOfThree(elastic());
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     step(cluster);
     cluster.stop(job);
     step(cluster);
@@ -109,7 +109,7 @@ describe("a job that moves up", () => {
     expect(nodesOf(cluster, job)).toEqual(["a", "b"]);
     cluster.prepare(job);
     cluster.start(job);
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     expect(step(cluster)).toEqual([]);
   });
 
@@ -126,7 +126,7 @@ describe("a job that moves up", () => {
       cluster.stop(holder);
       return job;
     });
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     const [first, second] = jobs as [JobId, JobId];
     expect(step(cluster)).toEqual([`moveGang ${first}`]);
     expect(step(cluster)).toEqual([]);
@@ -149,7 +149,7 @@ describe("a job that moves up", () => {
     const second = begin(cluster, elastic());
     cluster.cancel(holder);
     cluster.stop(holder);
-    cluster.skip(hourMs);
+    cluster.skip(HOUR_MS);
     expect(step(cluster)).toEqual([`moveGang ${second}`]);
   });
 
@@ -165,7 +165,7 @@ describe("a job that moves up", () => {
       }
       cluster.cancel(holder);
       cluster.stop(holder);
-      cluster.skip(hourMs);
+      cluster.skip(HOUR_MS);
       step(cluster);
       const looks = vi.spyOn(cluster.state, "jobClasses");
       expect(plan(cluster)).toEqual([]);

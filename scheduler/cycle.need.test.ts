@@ -6,7 +6,7 @@ import type { JobSpec } from "./model/job/job.ts";
 import type { QueueOrder } from "./model/need.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 
 /** A node with 4 GPUs, in a pool with this order. */
 function cluster(order?: QueueOrder): TestCluster {
@@ -38,7 +38,7 @@ function runAll(on: TestCluster): string {
     begun.push(job.spec.name);
     on.prepare(job.id);
     on.start(job.id);
-    on.skip(hourMs);
+    on.skip(HOUR_MS);
     on.exit(job.id, "dev1");
     on.stop(job.id);
   }
@@ -85,7 +85,7 @@ describe("a pool that serves its queue by need", () => {
     const on = cluster();
     submit(on, "alice", lasting("ten", 10));
     // 4 times 10 h x 4 GPUs.
-    on.skip(4 * 40 * hourMs);
+    on.skip(4 * 40 * HOUR_MS);
     expect(describeTurn(on.state, on.job(1), on.now)).toContain("submitted from now on goes first");
     submit(on, "alice", lasting("two", 2));
     expect(runAll(on)).toBe("ten two");
@@ -106,7 +106,7 @@ describe("a pool that serves its queue by need", () => {
 
   it("lets nobody go before a job with a deadline", () => {
     const on = cluster();
-    const deadline = on.now + 11 * hourMs;
+    const deadline = on.now + 11 * HOUR_MS;
     submit(on, "alice", lasting("ten", 10, { deadline }), lasting("two", 2), lasting("one", 1));
     expect(runAll(on)).toBe("ten one two");
   });
@@ -124,11 +124,11 @@ describe("a pool that serves its queue by need", () => {
 
   it("keeps reserved nodes for the large jobs of those they are for", () => {
     const on = cluster();
-    on.reserve(["dev1"], ["bob"], { forMs: 25 * hourMs });
+    on.reserve(["dev1"], ["bob"], { forMs: 25 * HOUR_MS });
     submit(on, "alice", lasting("one", 1), lasting("two", 2));
     submit(on, "bob", lasting("bob-day", 24));
     expect(runAll(on)).toBe("bob-day");
-    on.skip(25 * hourMs);
+    on.skip(25 * HOUR_MS);
     expect(runAll(on)).toBe("one two");
   });
 });

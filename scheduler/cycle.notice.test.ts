@@ -3,7 +3,7 @@ import { plan } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
 import type { Command } from "./model/command.ts";
 import { formatInstant } from "./model/text/instant.ts";
-import { noticeMs } from "./model/job/job.ts";
+import { NOTICE_MS } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 function cluster(format: number): TestCluster {
@@ -26,7 +26,7 @@ it("a job gets its notice early enough to save its work by its deadline, even if
   const limited = c.submit({ maxRunSeconds: 3_580 });
   const due = c.submit({ deadline });
   for (const job of [limited, due]) c.run(job, "dev1");
-  const at = deadline - noticeMs - 1_000;
+  const at = deadline - NOTICE_MS - 1_000;
   expect(goOn(c)).toEqual([{ kind: "endOverdue", at, job: due, attempt: 1, withNotice: true }]);
   expect(goOn(c)).toMatchObject([{ kind: "endOverdue", job: limited, withNotice: true }]);
   const both = c.submit({ deadline: c.now + 100_000, maxRunSeconds: 90 });
@@ -36,7 +36,7 @@ it("a job gets its notice early enough to save its work by its deadline, even if
     outcome: { reason: expect.stringContaining("by its deadline") },
   });
   for (const job of [limited, due]) {
-    expect(c.job(job).state).toMatchObject({ kind: "terminating", graceMs: noticeMs });
+    expect(c.job(job).state).toMatchObject({ kind: "terminating", graceMs: NOTICE_MS });
     c.stop(job);
   }
   const reason = `it was not over by its deadline, ${formatInstant(deadline)}`;

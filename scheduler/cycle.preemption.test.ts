@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { clusterOf, gpus, runFor, step } from "./cycle.fixture.ts";
 import { jobId, type JobId } from "./model/ids.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
-import { preemptionsMax } from "./state/preemption.ts";
+import { PREEMPTIONS_MAX } from "./state/preemption.ts";
 
 const MINUTE = 60_000;
 
@@ -200,7 +200,7 @@ describe("a job that does not fit", () => {
   it("does not preempt the same job for ever", () => {
     const cluster = clusterOf("dev1");
     const victim = cluster.submit(gpus(8, { priority: "low" }));
-    for (let time = 0; time < preemptionsMax; time++) {
+    for (let time = 0; time < PREEMPTIONS_MAX; time++) {
       cluster.run(victim, "dev1");
       const urgent = cluster.submit(gpus(8));
       expect(step(cluster)).toHaveLength(1);

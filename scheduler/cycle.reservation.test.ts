@@ -8,7 +8,7 @@ import type { JobSpec } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 const whole = { shape: { kind: "wholeNode", gpusAtLeast: 1 } } as const;
-const hour = 3_600_000;
+const HOUR = 3_600_000;
 
 /** Carries out all commands that are due now, and returns what became of the jobs. */
 function settle(cluster: TestCluster): readonly string[] {
@@ -39,7 +39,7 @@ function submitBy(cluster: TestCluster, user: string, spec: Partial<JobSpec> = w
 describe("a reserved node", () => {
   it("takes jobs of its people at once, even if earlier jobs of others ask for the same", () => {
     const cluster = clusterOf("dev1", "dev2");
-    cluster.reserve(["dev2"], ["alice", "workspace:vision"], { forMs: hour });
+    cluster.reserve(["dev2"], ["alice", "workspace:vision"], { forMs: HOUR });
     const bobs = [submitBy(cluster, "bob"), submitBy(cluster, "bob")];
     const alices = submitBy(cluster, "alice");
     expect(settle(cluster)).toEqual([`placeGang ${bobs[0]} on dev1`, `placeGang ${alices} on dev2`]);
@@ -57,14 +57,14 @@ describe("a reserved node", () => {
 
   it("is the first choice for its people, so that others have the rest", () => {
     const cluster = clusterOf("dev1", "dev2");
-    cluster.reserve(["dev2"], ["workspace:vision"], { forMs: hour });
+    cluster.reserve(["dev2"], ["workspace:vision"], { forMs: HOUR });
     const job = submitBy(cluster, "bob", { workspace: "vision" });
     expect(settle(cluster)).toEqual([`placeGang ${job} on dev2`]);
   });
 
   it("is open to all before its time; jobs that are there then are moved, and may come back after it", () => {
     const cluster = clusterOf("dev1");
-    cluster.reserve(["dev1"], ["alice"], { fromMs: hour, forMs: hour });
+    cluster.reserve(["dev1"], ["alice"], { fromMs: HOUR, forMs: HOUR });
     const { from = 0, until = 0 } = cluster.node("dev1").reservation ?? {};
     const bobs = submitBy(cluster, "bob");
     expect(settle(cluster)).toEqual([`placeGang ${bobs} on dev1`]);

@@ -9,7 +9,7 @@ import type { JobSpec } from "./model/job/job.ts";
 import { testPlan } from "./state/testing/machines.fixture.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
-const minute = 60_000;
+const MINUTE = 60_000;
 
 function specOf(file: object): JobSpec {
   const command = { customToolkitSettings: { commandLine: "train" } };
@@ -84,7 +84,7 @@ describe("spot", () => {
       /needs 1 spot node with 8 free GPUs; .*; from \S+ on, dedicated machines will do$/,
     );
     const due = nextDue(mesh.state, mesh.now) ?? 0;
-    expect(due).toBe(mesh.job(second).queuedFrom + 30 * minute);
+    expect(due).toBe(mesh.job(second).queuedFrom + 30 * MINUTE);
     mesh.skip(due - mesh.now);
     expect(mesh.begin(second)).toBe("dedicated");
   });
@@ -109,7 +109,7 @@ describe("spot", () => {
     mesh.must({ kind: "giveUpMachine", at: mesh.now, machine, reason: "idle" });
     mesh.settle();
     expect(machines()).toEqual([true]);
-    mesh.skip(30 * minute);
+    mesh.skip(30 * MINUTE);
     mesh.settle();
     expect(machines()).toEqual([true, false]);
   });
@@ -124,33 +124,33 @@ describe("spot", () => {
   });
 
   it("prefer stays with spot machines as long as its deadline allows, however often it loses them", () => {
-    const deadline = new Date(mesh.now + 20 * 60 * minute).toISOString();
+    const deadline = new Date(mesh.now + 20 * 60 * MINUTE).toISOString();
     const job = mesh.submit(specOf({ spot: "prefer", deadline, constraints: { maxWallClockTime: "PT3H" } }));
     for (let evictions = 0; evictions < 5; evictions += 1) {
       expect(mesh.begin(job)).toBe("spot");
       mesh.evict(job);
     }
     mesh.drain(["spot"]);
-    mesh.skip(60 * minute);
+    mesh.skip(60 * MINUTE);
     expect(mesh.begin(job)).toBeUndefined();
     mesh.skip((nextDue(mesh.state, mesh.now) ?? 0) - mesh.now);
     expect(mesh.begin(job)).toBe("dedicated");
   });
 
   it("prefer leaves spot machines in time for the deadline, later if its work is saved", () => {
-    const hour = 60 * minute;
+    const hour = 60 * MINUTE;
     const deadline = new Date(mesh.now + 5 * hour).toISOString();
     const job = mesh.submit(specOf({ spot: "prefer", deadline, constraints: { maxWallClockTime: "PT3H" } }));
     expect(mesh.begin(job)).toBe("spot");
     const latest = Date.parse(deadline) - 3 * hour;
     const due = nextDue(mesh.state, mesh.now) ?? 0;
-    expect(latest - due).toBeGreaterThan(minute);
-    expect(latest - due).toBeLessThan(3 * minute);
+    expect(latest - due).toBeGreaterThan(MINUTE);
+    expect(latest - due).toBeLessThan(3 * MINUTE);
     mesh.skip(hour);
     mesh.must({ kind: "noteCheckpoint", at: mesh.now, job });
     const later = nextDue(mesh.state, mesh.now) ?? 0;
     // The job has to begin again, which takes some of that hour.
-    expect(Math.abs(later - due - (hour - 2 * minute))).toBeLessThan(minute);
+    expect(Math.abs(later - due - (hour - 2 * MINUTE))).toBeLessThan(MINUTE);
     mesh.skip(later - mesh.now);
     mesh.settle();
     expect(mesh.job(job).state).toMatchObject({
@@ -161,7 +161,7 @@ describe("spot", () => {
     expect(mesh.begin(job)).toBe("dedicated");
     // One hour was saved, and the rest has to be done again.
     const { savedRunMs = 0, lostRunMs = 0, used } = mesh.job(job);
-    expect(Math.abs(savedRunMs - hour)).toBeLessThan(minute);
+    expect(Math.abs(savedRunMs - hour)).toBeLessThan(MINUTE);
     expect(savedRunMs + lostRunMs).toBe((used?.runSeconds ?? 0) * 1_000);
   });
 
@@ -170,19 +170,19 @@ describe("spot", () => {
     ["takes none that it would have to leave before its next save", {}, 25, "dedicated"],
     ["takes them all the same for a job that saves on notice", { savesOnNotice: true }, 25, "spot"],
   ])("prefer, with an hour to spare and 40 minutes between saves, %s", (_, more, waited, node) => {
-    const deadline = new Date(mesh.now + 240 * minute).toISOString();
+    const deadline = new Date(mesh.now + 240 * MINUTE).toISOString();
     const limits = { deadline, constraints: { maxWallClockTime: "PT3H" } };
     const job = mesh.submit(specOf({ spot: "prefer", ...limits, ...more }));
     expect(mesh.begin(job)).toBe("spot");
-    mesh.skip(40 * minute);
+    mesh.skip(40 * MINUTE);
     mesh.must({ kind: "noteCheckpoint", at: mesh.now, job });
     mesh.evict(job);
-    mesh.skip(waited * minute);
+    mesh.skip(waited * MINUTE);
     expect(mesh.begin(job)).toBe(node);
   });
 
   it("prefer lets a job that saves on notice stay, and its deadline counts only the work that is left", () => {
-    const hour = 60 * minute;
+    const hour = 60 * MINUTE;
     const deadline = new Date(mesh.now + 4 * hour).toISOString();
     const limits = { deadline, constraints: { maxWallClockTime: "PT3H" } };
     const job = mesh.submit(specOf({ spot: "prefer", savesOnNotice: true, ...limits }));

@@ -5,7 +5,7 @@ import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import { alternativesOf, specBy } from "./model/job/alternatives.ts";
 import type { Command, PlaceGang } from "./model/command.ts";
-import { gpuPartOf, thousandthsEach, wholeGpu } from "./model/job/gpu-part.ts";
+import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "./model/job/gpu-part.ts";
 import { jobId } from "./model/ids.ts";
 import { activeAttempt, PRIORITIES, priorityPoints, type JobRecord, type JobSpec } from "./model/job/job.ts";
 import type { NodeRecord } from "./model/node/node.ts";
@@ -273,10 +273,10 @@ function isWithin(view: StateView, quota: Quota, { spec }: JobRecord, own: Place
   const gpusOf = (
     { shape }: Pick<JobSpec, "shape">,
     parts: readonly { readonly gpus: readonly string[] }[],
-  ): number => parts.reduce((sum, { gpus }) => sum + gpus.length * thousandthsEach(shape), 0) / wholeGpu;
+  ): number => parts.reduce((sum, { gpus }) => sum + gpus.length * thousandthsEach(shape), 0) / WHOLE_GPU;
   const held = others.reduce((sum, job) => sum + gpusOf(job.spec, activeAttempt(job)?.parts ?? []), 0);
   const { shape, nodeCount } = spec;
-  const most = nodeCount * (shape.kind === "share" ? (shape.gpus * thousandthsEach(shape)) / wholeGpu : 2);
+  const most = nodeCount * (shape.kind === "share" ? (shape.gpus * thousandthsEach(shape)) / WHOLE_GPU : 2);
   const asked = own !== undefined && own.alternative === spec.alternative ? gpusOf(spec, own.parts) : most;
   return held + asked <= (quota.gpus ?? Infinity) && others.length < (quota.jobs ?? Infinity);
 }
@@ -310,7 +310,7 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
   const heldOf = (uuid: string): number =>
     here
       .filter(({ part }) => part.gpus.includes(uuid))
-      .reduce((sum, { job }) => sum + (fractionOf(job.spec) ?? wholeGpu), 0);
+      .reduce((sum, { job }) => sum + (fractionOf(job.spec) ?? WHOLE_GPU), 0);
   const healthy = inventory.gpus.filter((gpu) => gpu.healthy);
   const whole = healthy.filter((gpu) => gpu.mig === undefined);
   const free = whole.filter((gpu) => heldOf(gpu.uuid) === 0);
@@ -326,7 +326,7 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
     const places =
       part.kind === "mig"
         ? devices.filter(({ uuid, profile }) => profile === part.profile && heldOf(uuid) === 0)
-        : whole.filter(({ uuid }) => heldOf(uuid) + part.thousandths <= wholeGpu);
+        : whole.filter(({ uuid }) => heldOf(uuid) + part.thousandths <= WHOLE_GPU);
     return places.length > 0 && slots >= shape.slots;
   }
   return shape.kind === "wholeNode"

@@ -4,7 +4,7 @@ import type { Command, EndOverdue, Preempt, MoveGang, PlaceGang, StartGang } fro
 import type { JobId, NodeId } from "./model/ids.ts";
 import type { JobRecord } from "./model/job/job.ts";
 import { gpusRequestedBy } from "./model/quota.ts";
-import { movesUpFrom, runsUntil, startsBefore, stopLeadMsMax, stopsAt } from "./model/job/time-limits.ts";
+import { movesUpFrom, runsUntil, startsBefore, STOP_LEAD_MS_MAX, stopsAt } from "./model/job/time-limits.ts";
 import { Draft } from "./placement/draft.ts";
 import { findPlacement, placeInReservation, type Placement } from "./placement/gang.ts";
 import { spotFallbackAfterWait, spotFallbackAfterLosses, leavingSpotDue } from "./placement/leave-spot.ts";
@@ -32,7 +32,7 @@ export interface CycleOptions {
   readonly token: () => string;
   /** What it costs to end a job at `now` (Unix ms). The cheapest jobs are preempted first. Default: `costOfLeaving`. */
   readonly price?: (stake: PreemptionCost, now: number) => number;
-  /** For how long a job lets smaller ones go first, as a multiple of its need. Default: `patienceDefault`. */
+  /** For how long a job lets smaller ones go first, as a multiple of its need. Default: `PATIENCE_DEFAULT`. */
   readonly ageingFactor?: number;
 }
 
@@ -128,7 +128,7 @@ export function nextDue(view: StateView, now: number): number | null {
   for (const { drain } of view.drainedNodes()) consider(drain?.deadline ?? null);
   for (const node of view.reservedNodes()) consider(turnsAt(node));
   for (const job of view.limitedJobs()) {
-    if ((runsUntil(job) ?? Infinity) - stopLeadMsMax > next) break;
+    if ((runsUntil(job) ?? Infinity) - STOP_LEAD_MS_MAX > next) break;
     consider(endsAt(view, job));
   }
   // A job for which a place is kept has a branch of its own.
@@ -161,7 +161,7 @@ function jobsToMove(view: PlanView, now: number): ReadonlySet<JobRecord> {
 function* overdueJobs(view: PlanView, now: number): Generator<JobRecord> {
   // Sorted by limit, the earliest first.
   for (const job of view.limitedJobs()) {
-    if ((runsUntil(job) ?? Infinity) - stopLeadMsMax > now) return;
+    if ((runsUntil(job) ?? Infinity) - STOP_LEAD_MS_MAX > now) return;
     if ((endsAt(view, job) ?? Infinity) <= now) yield job;
   }
 }

@@ -4,13 +4,13 @@ import { plan } from "./cycle.fixture.ts";
 import type { ApplyResult, Command } from "./model/command.ts";
 import { DEFAULT_POOL } from "./model/ids.ts";
 import { activeAttempt, PRIORITIES, type JobSpec } from "./model/job/job.ts";
-import { needOf, ageingLimitMs, queueOrders, type QueueOrder } from "./model/need.ts";
-import { stepMs } from "./model/queue-place.ts";
+import { needOf, ageingLimitMs, QUEUE_ORDERS, type QueueOrder } from "./model/need.ts";
+import { STEP_MS } from "./model/queue-place.ts";
 import { apply } from "./state/apply.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
+const HOUR_MS = 3_600_000;
+const dayMs = 24 * HOUR_MS;
 const people = ["alice", "bob"];
 const nodes = ["dev1", "dev2", "dev3"];
 
@@ -42,7 +42,7 @@ interface Rules {
 }
 
 const rules: fc.Arbitrary<Rules> = fc.record({
-  order: fc.constantFrom(...queueOrders),
+  order: fc.constantFrom(...QUEUE_ORDERS),
   quota: fc.constantFrom(null, 6, 8),
   reservedDays: fc.integer({ min: 0, max: 5 }),
 });
@@ -98,7 +98,7 @@ it("no job waits for ever, whoever comes after it", () => {
           const need = needOf(on.job(id), dayMs);
           const latest = on.now + (need === null ? 0 : ageingLimitMs(need));
           // Two steps of priority, and less than one for fair share. The rest is for the jobs that came before.
-          return [id, latest + 3 * stepMs + (given.reservedDays + 10) * dayMs];
+          return [id, latest + 3 * STEP_MS + (given.reservedDays + 10) * dayMs];
         }),
       );
       for (let round = 0; waiting.size > 0; round++) {

@@ -12,16 +12,16 @@ export const sharedData = join(repositoryRoot, "../shared/data");
 const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules");
 
 /** The conda environment that test/set-up.sh makes from test/journeys/environment.yml. */
-export const frameworksPrefix = "/var/cache/gpumesh-tests/frameworks";
+export const FRAMEWORKS_PREFIX = "/var/cache/gpumesh-tests/frameworks";
 
 /** The commit of each released version. Programs written against it, and data stored with it, have to go on working. */
-export const releasedCommits = {
+export const RELEASED_COMMITS = {
   "0.1.0": "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e",
   "0.2.0": "3c444b59223a7cdb3ba0aba0ef6937d099d001a5",
 };
 
 /** The distribution's Python, which has its mpi4py and numpy; another python3 may stand before it on PATH. */
-export const systemPython = "/usr/bin/python3";
+export const SYSTEM_PYTHON = "/usr/bin/python3";
 
 /** Why this machine does not meet `need`, as a phrase that says what to do; undefined when it does. */
 export function whyNot(need: Need): string | undefined {
@@ -38,19 +38,19 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
   mpi: () => {
     if (!works("mpirun.openmpi", ["--version"])) return "no Open MPI (install openmpi-bin)";
     if (!works("mpicc.mpich", ["-v"])) return "no MPICH to compile with (install mpich libmpich-dev gcc)";
-    const hasModules = works(systemPython, ["-c", "import mpi4py, numpy"]);
+    const hasModules = works(SYSTEM_PYTHON, ["-c", "import mpi4py, numpy"]);
     return hasModules
       ? undefined
-      : `${systemPython} lacks mpi4py or numpy (install python3-mpi4py python3-numpy)`;
+      : `${SYSTEM_PYTHON} lacks mpi4py or numpy (install python3-mpi4py python3-numpy)`;
   },
   torch: () =>
-    works(systemPython, ["-c", "import torch"])
+    works(SYSTEM_PYTHON, ["-c", "import torch"])
       ? undefined
-      : `${systemPython} lacks torch (install python3-torch)`,
+      : `${SYSTEM_PYTHON} lacks torch (install python3-torch)`,
   frameworks: () => {
     if (!works("micromamba", ["--version"]))
       return "no micromamba to install the training frameworks with (install micromamba)";
-    const files = [join(repositoryRoot, "test/journeys"), frameworksPrefix].map((folder) =>
+    const files = [join(repositoryRoot, "test/journeys"), FRAMEWORKS_PREFIX].map((folder) =>
       join(folder, "environment.yml"),
     );
     return works("cmp", files)
@@ -90,7 +90,7 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
   },
   "shared data": () => (existsSync(sharedData) ? undefined : "no folder ../shared/data beside the checkout"),
   release: () =>
-    Object.values(releasedCommits).every((commit) =>
+    Object.values(RELEASED_COMMITS).every((commit) =>
       works("git", ["-C", repositoryRoot, "cat-file", "-e", `${commit}^{commit}`]),
     )
       ? undefined

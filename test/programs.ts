@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { repositoryRoot } from "./machine.ts";
 
 /** The variable that names a folder with a bundle of this repository. */
-export const bundleVariable = "GPUMESH_TEST_BUNDLE";
+export const BUNDLE_VARIABLE = "GPUMESH_TEST_BUNDLE";
 
-const { [bundleVariable]: bundle } = process.env;
+const { [BUNDLE_VARIABLE]: bundle } = process.env;
 
 /**
  * The programs that tests start as processes: those of a bundle that `npm test` makes, because they start in half of the time,

@@ -1,39 +1,39 @@
 import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
-const lastingFiles =
+const LASTING_FILES =
   "test/cluster/{adoption,archive,array,azure,checkpoints,data,evictions,installed-package,lost-shim,machines,moved-folder,removal,results,room,set-up,sweep}.test.ts";
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
-const timerFiles = "daemon/leader/{leases,scheduling,voters}.test.ts";
-const ciFiles = "test/cluster/**/*.ci.test.ts";
-const ciJourneyFiles = "test/journeys/**/*.ci.test.ts";
-const mpiFiles = "test/cluster/**/*.mpi.test.ts";
-const torchFiles = "test/cluster/**/*.torch.test.ts";
+const TIMER_FILES = "daemon/leader/{leases,scheduling,voters}.test.ts";
+const CI_FILES = "test/cluster/**/*.ci.test.ts";
+const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
+const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
+const TORCH_FILES = "test/cluster/**/*.torch.test.ts";
 /** Disks that are full or broken. */
-const storageFiles = "{daemon,test}/**/*.storage.test.ts";
+const STORAGE_FILES = "{daemon,test}/**/*.storage.test.ts";
 /** Volumes on real servers, which the tests start for themselves. */
-const volumeFiles = "{daemon,test}/**/*.volumes.test.ts";
+const VOLUME_FILES = "{daemon,test}/**/*.volumes.test.ts";
 /** Containers of a real Docker, which the tests start for themselves. */
-const containerFiles = "{daemon,test}/**/*.docker.test.ts";
+const CONTAINER_FILES = "{daemon,test}/**/*.docker.test.ts";
 /** Real processes, deadlines and kills: right beside the code, too slow for every commit. */
-const processFiles = [
+const PROCESS_FILES = [
   "daemon/{executor,agent}/process-*.test.ts",
   "daemon/agent/{remote-shell/shell,tunnel/tunnel-service}.test.ts",
   "daemon/main/daemon.test.ts",
 ];
 /** Hundreds of random histories, which have to get everywhere, and plans compared with what then happens: too slow as well. */
-const historyFiles = "scheduler/**/*.{histories,forecast}.test.ts";
+const HISTORY_FILES = "scheduler/**/*.{histories,forecast}.test.ts";
 /** Five hundred times a GPU changes hands: a fifth of a second each, and more where the machine does much else. */
-const raceFiles = "daemon/agent/process-races.test.ts";
+const RACE_FILES = "daemon/agent/process-races.test.ts";
 
 /** Public workloads, and the results that were published for them. */
-const traceFiles = "test/conformance/traces.test.ts";
+const TRACE_FILES = "test/conformance/traces.test.ts";
 
 /** As many jobs as a busy mesh runs in months: their folders are real. */
-const manyJobFiles = "test/room/{hundred-thousand,real}-jobs.test.ts";
+const MANY_JOB_FILES = "test/room/{hundred-thousand,real}-jobs.test.ts";
 
 /** Further kinds of losses, networks, installations and calls. CI has one of each, and the simulators. */
-const variantFiles = [
+const VARIANT_FILES = [
   "test/faults/{mpi-makes,node-loss,on-node-lost,recovery,stall,upgrade,witnesses}.test.ts",
   "test/hosts/{addresses,mpi-faults,network,torch,*.docker}.test.ts",
   "test/install/{install,systemd}.test.ts",
@@ -41,7 +41,7 @@ const variantFiles = [
   "test/{cluster/lost-daemon,recipes/recipes}.docker.test.ts",
 ];
 
-const projects: readonly Omit<TestSuite, "kind">[] = [
+const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "unit",
     stage: "test",
@@ -50,7 +50,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
       "test/*.test.ts",
       "test/{tidy,runner,bench}/**/*.test.ts",
     ],
-    exclude: [...processFiles, timerFiles, historyFiles, storageFiles, volumeFiles, containerFiles],
+    exclude: [...PROCESS_FILES, TIMER_FILES, HISTORY_FILES, STORAGE_FILES, VOLUME_FILES, CONTAINER_FILES],
     needs: [],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -59,7 +59,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "traces",
     stage: "test",
-    include: [traceFiles],
+    include: [TRACE_FILES],
     needs: ["shared data"],
     workers: 1,
     testTimeoutMs: 120_000,
@@ -68,8 +68,8 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "processes",
     stage: "ci",
-    include: processFiles,
-    exclude: [raceFiles],
+    include: PROCESS_FILES,
+    exclude: [RACE_FILES],
     needs: [],
     workers: 2,
     testTimeoutMs: 30_000,
@@ -78,7 +78,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "races",
     stage: "long",
-    include: [raceFiles],
+    include: [RACE_FILES],
     needs: [],
     workers: 1,
     testTimeoutMs: 560_000,
@@ -87,7 +87,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "sim",
     stage: "test",
-    include: ["test/{contract,sim}/**/*.test.ts", historyFiles],
+    include: ["test/{contract,sim}/**/*.test.ts", HISTORY_FILES],
     needs: [],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -96,16 +96,16 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "cluster",
     stage: "test",
-    include: ["test/cluster/**/*.test.ts", timerFiles],
+    include: ["test/cluster/**/*.test.ts", TIMER_FILES],
     exclude: [
-      ...variantFiles,
-      lastingFiles,
-      ciFiles,
-      mpiFiles,
-      torchFiles,
-      storageFiles,
-      volumeFiles,
-      containerFiles,
+      ...VARIANT_FILES,
+      LASTING_FILES,
+      CI_FILES,
+      MPI_FILES,
+      TORCH_FILES,
+      STORAGE_FILES,
+      VOLUME_FILES,
+      CONTAINER_FILES,
     ],
     needs: [],
     workers: 2,
@@ -115,7 +115,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "meshes",
     stage: "ci",
-    include: [lastingFiles, ciFiles],
+    include: [LASTING_FILES, CI_FILES],
     needs: [],
     workers: 2,
     testTimeoutMs: 120_000,
@@ -126,7 +126,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     beside: "hosts",
     stage: "ci",
     include: ["test/faults/**/*.test.ts"],
-    exclude: variantFiles,
+    exclude: VARIANT_FILES,
     needs: ["mpi"],
     workers: 1,
     testTimeoutMs: 120_000,
@@ -164,7 +164,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     name: "install",
     stage: "ci",
     include: ["test/install/**/*.test.ts"],
-    exclude: variantFiles,
+    exclude: VARIANT_FILES,
     needs: ["root", "network namespaces", "debootstrap", "faketime"],
     workers: 1,
     testTimeoutMs: 300_000,
@@ -173,7 +173,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "journeys",
     stage: "ci",
-    include: [ciJourneyFiles],
+    include: [CI_JOURNEY_FILES],
     needs: ["root", "network namespaces", "debootstrap", "frameworks"],
     workers: 1,
     testTimeoutMs: 900_000,
@@ -183,7 +183,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     name: "long journeys",
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
-    exclude: [ciJourneyFiles],
+    exclude: [CI_JOURNEY_FILES],
     needs: ["root", "network namespaces", "debootstrap", "frameworks"],
     workers: 1,
     testTimeoutMs: 900_000,
@@ -194,7 +194,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     beside: "containers",
     stage: "ci",
     include: ["test/room/**/*.test.ts"],
-    exclude: [manyJobFiles],
+    exclude: [MANY_JOB_FILES],
     needs: [],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -203,7 +203,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "many jobs",
     stage: "long",
-    include: [manyJobFiles],
+    include: [MANY_JOB_FILES],
     needs: [],
     workers: 1,
     testTimeoutMs: 7_000_000,
@@ -257,7 +257,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "storage",
     stage: "long",
-    include: [storageFiles],
+    include: [STORAGE_FILES],
     needs: ["root", "strace"],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -266,7 +266,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "volumes",
     stage: "ci",
-    include: [volumeFiles],
+    include: [VOLUME_FILES],
     needs: ["root", "storage servers"],
     workers: 2,
     testTimeoutMs: 120_000,
@@ -275,7 +275,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "mpi",
     stage: "test",
-    include: [mpiFiles],
+    include: [MPI_FILES],
     needs: ["mpi"],
     workers: 2,
     testTimeoutMs: 180_000,
@@ -284,7 +284,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "torch",
     stage: "ci",
-    include: [torchFiles],
+    include: [TORCH_FILES],
     needs: ["torch"],
     // PyTorch listens on all addresses, and the first jobs of two meshes get the same port.
     workers: 1,
@@ -295,7 +295,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     name: "hosts",
     stage: "ci",
     include: ["test/hosts/**/*.test.ts"],
-    exclude: variantFiles,
+    exclude: VARIANT_FILES,
     needs: ["root", "network namespaces", "mpi", "torch"],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -313,8 +313,8 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "containers",
     stage: "ci",
-    include: [containerFiles],
-    exclude: variantFiles,
+    include: [CONTAINER_FILES],
+    exclude: VARIANT_FILES,
     needs: ["root", "network namespaces", "mpi", "docker"],
     workers: 1,
     testTimeoutMs: 120_000,
@@ -323,7 +323,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "variants",
     stage: "long",
-    include: variantFiles,
+    include: VARIANT_FILES,
     needs: [
       "root",
       "network namespaces",
@@ -342,7 +342,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     name: "recipes",
     stage: "long",
     include: ["test/recipes/**/*.test.ts"],
-    exclude: [containerFiles],
+    exclude: [CONTAINER_FILES],
     needs: ["root", "network namespaces", "mpi", "docker", "storage servers", "shared data"],
     workers: 1,
     testTimeoutMs: 900_000,
@@ -353,7 +353,7 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
     beside: "containers",
     stage: "ci",
     include: ["test/{peers,conformance}/**/*.test.ts"],
-    exclude: [traceFiles],
+    exclude: [TRACE_FILES],
     needs: ["shared data"],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -362,9 +362,9 @@ const projects: readonly Omit<TestSuite, "kind">[] = [
 ];
 
 /** The suites of vitest, in the order in which they run. vitest.config.ts makes one project out of each. */
-export const testSuites: readonly TestSuite[] = projects.map((suite) => ({ kind: "tests", ...suite }));
+export const testSuites: readonly TestSuite[] = PROJECTS.map((suite) => ({ kind: "tests", ...suite }));
 
-const simulators: readonly (readonly [name: string, script: string, seeds: number])[] = [
+const SIMULATORS: readonly (readonly [name: string, script: string, seeds: number])[] = [
   ["simulator", "sim", 5_000],
   ["mesh simulator", "sim:mesh", 5_000],
   ["machines simulator", "sim:machines", 2_000],
@@ -377,7 +377,7 @@ const today = Math.floor(Date.now() / 86_400_000) * 10_000;
 export const suites: readonly Suite[] = [
   program("checks", "test", "check:static", [], 6),
   ...testSuites,
-  ...simulators.map(([name, script]) => program(name, "test", script, ["--seeds", "200", "--from", "1"], 10)),
+  ...SIMULATORS.map(([name, script]) => program(name, "test", script, ["--seeds", "200", "--from", "1"], 10)),
   program("conformance", "ci", "conformance:raft", ["../shared/data/etcd-raft"], 3, ["shared data"]),
   {
     ...program("nvidia-smi", "ci", "fuzz:nvidia-smi", ["--runs", "100000", "--from", "1"], 8, [
@@ -385,7 +385,7 @@ export const suites: readonly Suite[] = [
     ]),
     beside: "containers",
   },
-  ...simulators.map(([name, script, seeds]) =>
+  ...SIMULATORS.map(([name, script, seeds]) =>
     program(`long ${name}`, "long", script, ["--seeds", String(seeds), "--from", String(today)], 90),
   ),
   program("commands through the agent", "long", "test:agent", [], 10),

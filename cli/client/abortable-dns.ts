@@ -1,7 +1,7 @@
 import { experimental, type ChannelOptions } from "@grpc/grpc-js";
 
 /** As gRPC's scheme `dns`, but the channel's sockets end with the `AbortSignal` in the option of this name. */
-export const abortableDns = "gpumesh-dns";
+export const ABORTABLE_DNS = "gpumesh-dns";
 
 /**
  * grpc-js forgets a socket that is still connecting when its channel closes, and that socket keeps the process alive
@@ -16,7 +16,7 @@ class AbortableResolver implements experimental.Resolver {
     listener: experimental.ResolverListener,
     options: ChannelOptions,
   ) {
-    const signal = options[abortableDns] as AbortSignal;
+    const signal = options[ABORTABLE_DNS] as AbortSignal;
     const withSignal = ({ addresses }: experimental.Endpoint): experimental.Endpoint => ({
       addresses: addresses.map((address) => ({ ...address, signal })),
     });
@@ -41,4 +41,4 @@ class AbortableResolver implements experimental.Resolver {
   }
 }
 
-experimental.registerResolver(abortableDns, AbortableResolver);
+experimental.registerResolver(ABORTABLE_DNS, AbortableResolver);

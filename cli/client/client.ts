@@ -215,11 +215,11 @@ export interface Mesh
   close(): void;
 }
 
-const retryForMsDefault = 30_000;
+const RETRY_FOR_MS_DEFAULT = 30_000;
 
 /** Reads the context and makes a client for its mesh. The first call connects. Rejects with `ContextError`. */
 export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
-  const { context, retryForMs = retryForMsDefault } = options;
+  const { context, retryForMs = RETRY_FOR_MS_DEFAULT } = options;
   const found =
     typeof context === "object" ? context : await readContext(contextFolder(context, process.env));
   const connection = new Connection(found, { ...options, retryForMs });

@@ -15,7 +15,7 @@ interface Rule {
 }
 
 /** Compared in turn with the details of a status. grpc-js keeps parts of a Node or OpenSSL error there. */
-const rules: readonly Rule[] = [
+const RULES: readonly Rule[] = [
   {
     pattern: /ENOTFOUND|EAI_AGAIN|Name resolution failed/,
     error: "the host name is not known here",
@@ -73,15 +73,15 @@ const rules: readonly Rule[] = [
  * daemon checks the client's certificate. So a daemon that refuses the certificate cannot tell the client. Only its log
  * has the reason.
  */
-const silentRefusal =
+const SILENT_REFUSAL =
   /^No connection established\. Last error: Failed to connect(?: \([^)]*\))?\.(?: Resolution note: ?)?$/;
 
 /** The fault behind the status of a call that did not get through. */
 export function callFaultOf(details: string): CallFault {
-  const rule = rules.find(({ pattern }) => pattern.test(details));
+  const rule = RULES.find(({ pattern }) => pattern.test(details));
   if (rule !== undefined) return { error: rule.error, answered: false, permanent: rule.permanent };
   const line = details.split("\n", 1)[0]?.trim() ?? "";
-  if (silentRefusal.test(line)) {
+  if (SILENT_REFUSAL.test(line)) {
     const error =
       "the daemon closed the connection; its log says why: most likely it does not take this context";
     return { error, answered: false, permanent: false };

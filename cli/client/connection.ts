@@ -40,14 +40,14 @@ interface Connecting {
 }
 
 /** A connection attempt or TLS handshake that takes longer fails. grpc-js itself has no such limit. */
-const connectTimeoutMs = 3_000;
+const CONNECT_TIMEOUT_MS = 3_000;
 /** A handshake takes three round trips, and each of them may take a third of a second. */
-const connectTimeoutLeastMs = 1_000;
+const CONNECT_TIMEOUT_LEAST_MS = 1_000;
 /** The head start of a connection attempt before others begin beside it, as in RFC 8305, section 5. */
-const headStartMs = 250;
+const HEAD_START_MS = 250;
 /** The longest time that one daemon may take for a unary call before the client asks another one. */
-const tryTimeoutMs = 5_000;
-const tryTimeoutLeastMs = 500;
+const TRY_TIMEOUT_MS = 5_000;
+const TRY_TIMEOUT_LEAST_MS = 500;
 
 /**
  * Connections to all daemons of one mesh. Calls go to the current daemon. After a failure the next daemon becomes the
@@ -196,7 +196,7 @@ export class Connection {
     const signal = this.#stopped.signal;
     if (signal.aborted) throw abortReason(signal);
     const line = this.#line(address);
-    const timeoutMs = Math.min(tryTimeoutMs, Math.max(tryTimeoutLeastMs, remainingMs));
+    const timeoutMs = Math.min(TRY_TIMEOUT_MS, Math.max(TRY_TIMEOUT_LEAST_MS, remainingMs));
     return new Promise((resolve, reject) => {
       const begun = performance.now();
       const call = send(line.api, { deadline: Date.now() + timeoutMs }, (error, reply) => {
@@ -241,7 +241,7 @@ export class Connection {
       connecting.stop();
       connecting.failure = this.#stuck(address, begun);
       hangUp();
-    }, headStartMs);
+    }, HEAD_START_MS);
     const connecting: Connecting = { failure: null, stop: () => clearInterval(timer) };
     return connecting;
   }
@@ -255,7 +255,7 @@ export class Connection {
   /** Short enough to try every address before the time is over, if that is possible. */
   #connectTimeoutMs(): number {
     const fairMs = this.retryForMs / this.addresses.length;
-    return Math.min(connectTimeoutMs, Math.max(connectTimeoutLeastMs, fairMs));
+    return Math.min(CONNECT_TIMEOUT_MS, Math.max(CONNECT_TIMEOUT_LEAST_MS, fairMs));
   }
 
   /** Closes the channel, so that the next call connects anew instead of waiting for the attempt that hangs. */

@@ -20,10 +20,10 @@ export class ContextError extends Error {
   override readonly name = "ContextError";
 }
 
-const addressesMax = 64;
-const clocksAskedMax = 3;
-const contextFile = "context.json";
-export const CONTEXT_FILES = [contextFile, "ca.pem", "client.pem", "client.key"];
+const ADDRESSES_MAX = 64;
+const CLOCKS_ASKED_MAX = 3;
+const CONTEXT_FILE = "context.json";
+export const CONTEXT_FILES = [CONTEXT_FILE, "ca.pem", "client.pem", "client.key"];
 export const REPLACEMENT_FOLDER = "replacement";
 
 /** The folder of the context: the one given, else `$GPUMESH_CONTEXT`, else `~/.config/gpumesh`. */
@@ -57,7 +57,7 @@ export async function readContext(folder: string, now = new Date()): Promise<Cli
   };
   const credentials = { ...parts, key: present(folder, "client.key", key) };
   const { validToDate: end } = checkCredentials(folder, credentials);
-  const context = { ...parseContextFile(folder, present(folder, contextFile, json)), ...credentials };
+  const context = { ...parseContextFile(folder, present(folder, CONTEXT_FILE, json)), ...credentials };
   if (end < now) throw new ContextError(await whyEnded(join(folder, "client.pem"), context, end, now));
   return context;
 }
@@ -71,10 +71,13 @@ export async function readContext(folder: string, now = new Date()): Promise<Cli
 export async function updateAddresses(folder: string, addresses: readonly string[]): Promise<boolean> {
   const wanted = usableAddresses(addresses);
   if (wanted.length === 0) return false;
-  const old = parseContextFile(folder, present(folder, contextFile, await readIfThere(folder, contextFile)));
+  const old = parseContextFile(
+    folder,
+    present(folder, CONTEXT_FILE, await readIfThere(folder, CONTEXT_FILE)),
+  );
   if (old.addresses.join() === wanted.join()) return false;
   await replaceFile(
-    join(folder, contextFile),
+    join(folder, CONTEXT_FILE),
     `${JSON.stringify({ meshId: old.meshId, addresses: wanted }, null, 2)}\n`,
   );
   return true;
@@ -82,12 +85,12 @@ export async function updateAddresses(folder: string, addresses: readonly string
 
 /** The first 64 different addresses that are well-formed. */
 export function usableAddresses(addresses: readonly string[]): readonly string[] {
-  return [...new Set(addresses)].filter((address) => parseAddress(address) !== null).slice(0, addressesMax);
+  return [...new Set(addresses)].filter((address) => parseAddress(address) !== null).slice(0, ADDRESSES_MAX);
 }
 
 /** Puts these addresses before the others of a context. Leaves another user's file alone, who could not read a new one. */
 export async function preferAddresses(folder: string, addresses: readonly string[]): Promise<void> {
-  const path = join(folder, contextFile);
+  const path = join(folder, CONTEXT_FILE);
   if ((await stat(path)).uid !== process.geteuid?.()) return;
   const known = parseContextFile(folder, await readFile(path, "utf8")).addresses;
   await updateAddresses(folder, [...addresses, ...known]);
@@ -116,25 +119,25 @@ export function addressesOf(nodes: readonly KnownNode[]): readonly string[] {
     .map(({ address }) => address);
 }
 
-const getNew = `for new ones, type on a machine of the mesh: sudo gpumesh credentials`;
-const fetchAgain = `fetch the context again with "gpumesh join TOKEN", or copy it from a machine of the mesh`;
+const GET_NEW = `for new ones, type on a machine of the mesh: sudo gpumesh credentials`;
+const FETCH_AGAIN = `fetch the context again with "gpumesh join TOKEN", or copy it from a machine of the mesh`;
 
 /** Checked by hand: to load zod would take a tenth of the time of a command. */
 function parseContextFile(folder: string, text: string): Pick<ClientContext, "meshId" | "addresses"> {
-  const path = join(folder, contextFile);
+  const path = join(folder, CONTEXT_FILE);
   let document: unknown;
   try {
     document = JSON.parse(text);
   } catch {
-    throw new ContextError(`${path}: it is not JSON; ${fetchAgain}`);
+    throw new ContextError(`${path}: it is not JSON; ${FETCH_AGAIN}`);
   }
   const { meshId, addresses } = Object(document) as Record<string, unknown>;
   if (typeof meshId !== "string" || meshId.length === 0 || meshId.length > 63)
-    throw new ContextError(`${path}: meshId: it is a text of 1 to 63 characters; ${fetchAgain}`);
-  if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > addressesMax)
-    throw new ContextError(`${path}: addresses: it is a list of 1 to ${addressesMax}; ${fetchAgain}`);
+    throw new ContextError(`${path}: meshId: it is a text of 1 to 63 characters; ${FETCH_AGAIN}`);
+  if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > ADDRESSES_MAX)
+    throw new ContextError(`${path}: addresses: it is a list of 1 to ${ADDRESSES_MAX}; ${FETCH_AGAIN}`);
   const odd = addresses.findIndex((each) => typeof each !== "string" || parseAddress(each) === null);
-  if (odd >= 0) throw new ContextError(`${path}: addresses.${odd}: each is host:port; ${fetchAgain}`);
+  if (odd >= 0) throw new ContextError(`${path}: addresses.${odd}: each is host:port; ${FETCH_AGAIN}`);
   return { meshId, addresses: addresses as string[] };
 }
 
@@ -148,7 +151,7 @@ function checkCredentials(
   const keyPath = join(folder, "client.key");
   const key = parsedPem(keyPath, "private key", () => createPrivateKey(pems.key));
   if (!certificate.checkPrivateKey(key)) {
-    throw new ContextError(`${keyPath}: it is not the key of ${certificatePath}; ${fetchAgain}`);
+    throw new ContextError(`${keyPath}: it is not the key of ${certificatePath}; ${FETCH_AGAIN}`);
   }
   return certificate;
 }
@@ -157,26 +160,26 @@ function checkCredentials(
 async function whyEnded(path: string, context: ClientContext, end: Date, now: Date): Promise<string> {
   const { clockAdvice, clockOf } = await import("../../proto/daemon-clock.ts");
   const addresses = context.addresses
-    .slice(0, clocksAskedMax)
+    .slice(0, CLOCKS_ASKED_MAX)
     .flatMap((address) => parseAddress(address) ?? []);
   const clocks = await Promise.all(addresses.map((address) => clockOf(address, context.ca)));
   const theirs = clocks.find((clock) => clock !== null) ?? null;
   const advice = theirs === null || theirs >= end ? null : clockAdvice(now, theirs, "the mesh");
   const ended = `${path}: it expired on ${end.toISOString()}`;
-  return advice === null ? `${ended}; ${getNew}` : `${ended} only by a wrong clock: ${advice}`;
+  return advice === null ? `${ended}; ${GET_NEW}` : `${ended} only by a wrong clock: ${advice}`;
 }
 
 function parsedPem<T>(path: string, what: string, parse: () => T): T {
   try {
     return parse();
   } catch {
-    throw new ContextError(`${path}: it is not a ${what} in PEM; ${fetchAgain}`);
+    throw new ContextError(`${path}: it is not a ${what} in PEM; ${FETCH_AGAIN}`);
   }
 }
 
 function present(folder: string, name: string, text: string | null | undefined): string {
   if (typeof text === "string") return text;
-  throw new ContextError(`${join(folder, name)}: it is missing; ${fetchAgain}`);
+  throw new ContextError(`${join(folder, name)}: it is missing; ${FETCH_AGAIN}`);
 }
 
 /**

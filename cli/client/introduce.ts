@@ -4,7 +4,7 @@ import type { ClientContext } from "./context.ts";
 import { openDaemonChannel } from "./line.ts";
 
 /** Busy machines take seconds for a handshake. */
-const timeoutMs = 15_000;
+const TIMEOUT_MS = 15_000;
 
 /**
  * Tells the daemon at `address` where to look for the others. Returns null, or else in one line why the daemon did not
@@ -17,7 +17,7 @@ export async function introduce(
 ): Promise<string | null> {
   const line = openDaemonChannel(address, context);
   const peerDiscovery = line.of(loadMesh().Acquaintance);
-  const deadline = Date.now() + timeoutMs;
+  const deadline = Date.now() + TIMEOUT_MS;
   const error = await new Promise<unknown>((resolve) => {
     peerDiscovery.meet({ address: "", others: [...others] }, { deadline }, (failure) => resolve(failure));
   });

@@ -27,7 +27,7 @@ export interface LogsOptions {
 }
 
 /** The most logs that are read at the same time. The others follow as the first ones are complete. */
-const logsOpenMax = 256;
+const LOGS_OPEN_MAX = 256;
 
 /** The job's logs as they come. See `Mesh.logs`. */
 export async function* readJobLogs(
@@ -89,7 +89,7 @@ async function* readAttempt(
     const start = defined({ tail, sinceMs: options.sinceMs });
     return readLog(source, target, { follow, over, signal, ...start });
   });
-  yield* merge(sources, logsOpenMax, outer);
+  yield* merge(sources, LOGS_OPEN_MAX, outer);
 }
 
 /** Opens the log on the current daemon. If that fails, the next try uses another daemon. */

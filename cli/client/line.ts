@@ -5,7 +5,7 @@ import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { loadApi } from "../../proto/load.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { ClientContext } from "./context.ts";
-import { abortableDns } from "./abortable-dns.ts";
+import { ABORTABLE_DNS } from "./abortable-dns.ts";
 
 /** A channel to one daemon. It connects on first use and again after a loss. */
 export interface DaemonChannel {
@@ -26,19 +26,19 @@ type ServiceConstructor<Client> = new (
 ) => Client;
 
 /** The time for a connection to close in good order, before its socket is destroyed. */
-const closingMs = 100;
-const replyBytesMax = 16 * 1024 * 1024;
+const CLOSING_MS = 100;
+const REPLY_BYTES_MAX = 16 * 1024 * 1024;
 /** The same as between daemons. */
-const windowBytes = 262_144;
+const WINDOW_BYTES = 262_144;
 
 /**
  * gRPC does not retry: the caller does, because it knows which calls may be repeated. Keepalive finds daemons that
  * vanished without closing the connection.
  */
-const channelOptions: grpc.ClientOptions = {
+const CHANNEL_OPTIONS: grpc.ClientOptions = {
   "grpc.ssl_target_name_override": "daemon.gpumesh",
-  "grpc.max_receive_message_length": replyBytesMax,
-  "grpc-node.flow_control_window": windowBytes,
+  "grpc.max_receive_message_length": REPLY_BYTES_MAX,
+  "grpc-node.flow_control_window": WINDOW_BYTES,
   "grpc.keepalive_time_ms": 10_000,
   "grpc.keepalive_timeout_ms": 5_000,
   "grpc.initial_reconnect_backoff_ms": 50,
@@ -62,8 +62,8 @@ export function openDaemonChannel(address: string, context: ClientContext): Daem
   const sockets = new AbortController();
   setMaxListeners(0, sockets.signal);
   const api = new Api(grpcTarget(address), credentials, {
-    ...channelOptions,
-    [abortableDns]: sockets.signal,
+    ...CHANNEL_OPTIONS,
+    [ABORTABLE_DNS]: sockets.signal,
   });
   return {
     api,
@@ -72,7 +72,7 @@ export function openDaemonChannel(address: string, context: ClientContext): Daem
     connect: () => void api.getChannel().getConnectivityState(true),
     close() {
       api.close();
-      setTimeout(() => sockets.abort(), closingMs).unref();
+      setTimeout(() => sockets.abort(), CLOSING_MS).unref();
     },
   };
 }
@@ -83,5 +83,5 @@ function grpcTarget(address: string): string {
   const parsed = parseAddress(address);
   if (parsed === null) throw new Error(`${JSON.stringify(address)} is not host:port`);
   const { host, port } = parsed;
-  return `${abortableDns}:${host.includes(":") ? `[${host}]` : host}:${port}`;
+  return `${ABORTABLE_DNS}:${host.includes(":") ? `[${host}]` : host}:${port}`;
 }

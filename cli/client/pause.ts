@@ -19,13 +19,13 @@ export function abortReason(signal: AbortSignal): Error {
   return reason instanceof Error ? reason : new Error("stopped");
 }
 
-const firstMs = 50;
-const longestMs = 1_000;
+const FIRST_MS = 50;
+const LONGEST_MS = 1_000;
 
 /**
  * 50 ms, doubled with each failure up to 1 s, less a random part of up to half. So clients do not all retry at once.
  */
 export function retryDelayMs(failures: number): number {
-  const full = Math.min(longestMs, firstMs * 2 ** Math.min(failures, 10));
+  const full = Math.min(LONGEST_MS, FIRST_MS * 2 ** Math.min(failures, 10));
   return full * (1 - Math.random() / 2);
 }

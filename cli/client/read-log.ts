@@ -40,7 +40,7 @@ export interface ReadOptions {
 }
 
 /** After this time without success, the log of an attempt that has ended counts as lost. */
-const lostAfterMs = 10_000;
+const LOST_AFTER_MS = 10_000;
 
 /**
  * Reads one log to its end: each byte once and in order, however often the stream breaks. If the node has dropped some
@@ -139,7 +139,7 @@ function givesUp(
     case "absent":
       return over || !follow;
     case "broken":
-      if (over) return failingMs >= Math.min(lostAfterMs, retryForMs);
+      if (over) return failingMs >= Math.min(LOST_AFTER_MS, retryForMs);
       return !follow && failingMs >= retryForMs;
   }
 }

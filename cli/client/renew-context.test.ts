@@ -16,7 +16,7 @@ import {
   type TestServer,
 } from "./test-mesh.fixture.ts";
 
-const minuteMs = 60_000;
+const MINUTE_MS = 60_000;
 let folder: string;
 let mesh: TestMesh;
 let server: TestServer;
@@ -26,7 +26,7 @@ let answer: CertificatesHandlers["Renew"];
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "gm-renew-"));
   // It began two hours ago, so two thirds of its life are over.
-  mesh = await makeTestMesh(new Date(Date.now() + 30 * minuteMs));
+  mesh = await makeTestMesh(new Date(Date.now() + 30 * MINUTE_MS));
   asked = [];
   const renewed = await mesh.renewed();
   answer = (_, callback) => callback(null, { certificate: renewed });
@@ -49,7 +49,7 @@ afterEach(async () => {
 it("renews the certificate of a context after two thirds of its life, and nothing else", async () => {
   const before = await readContext(folder);
   await renewContext(folder, before);
-  const after = await readContext(folder, new Date(Date.now() + 300 * 24 * 60 * minuteMs));
+  const after = await readContext(folder, new Date(Date.now() + 300 * 24 * 60 * MINUTE_MS));
   expect(asked).toEqual([before.certificate]);
   expect(after.certificate).not.toBe(before.certificate);
   expect({ ...after, certificate: before.certificate }).toEqual(before);

@@ -9,7 +9,7 @@ import { replaceFile, type ClientContext } from "./context.ts";
 import { openDaemonChannel } from "./line.ts";
 
 /** A command that has done its work ends this long after it began at the latest. */
-const timeoutMs = 2_000;
+const TIMEOUT_MS = 2_000;
 
 /**
  * Renews the certificate of a context after two thirds of its life, beside the calls of the same command. Never rejects:
@@ -21,7 +21,7 @@ export async function renewContext(folder: string, context: ClientContext, now =
   if (now < lifeOf(context.certificate).dueAt) return;
   try {
     await access(folder, constants.W_OK);
-    const deadline = Date.now() + timeoutMs;
+    const deadline = Date.now() + TIMEOUT_MS;
     for (const address of context.addresses) {
       if (Date.now() >= deadline) return;
       const renewed = await ask(address, context, deadline).catch(() => null);

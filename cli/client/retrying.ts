@@ -16,7 +16,7 @@ export interface Rotation {
 }
 
 /** A change of leader takes less time. */
-const troubleAfterMs = 3_000;
+const TROUBLE_AFTER_MS = 3_000;
 
 /** A series of failures without a success in between. It knows what was tried, and when to give up. */
 export class Retrying {
@@ -56,7 +56,7 @@ export class Retrying {
     const nobodyThere = addresses.every((known) => this.#faults.get(known)?.answered === false);
     const isOver = nobodyThere && this.#elapsedMs >= this.#rotation.unansweredForMs;
     if (hopeless || isOver || this.remainingMs <= 0) throw this.#unreachable();
-    if (this.#elapsedMs >= troubleAfterMs) this.#rotation.reportTrouble(this.remainingMs);
+    if (this.#elapsedMs >= TROUBLE_AFTER_MS) this.#rotation.reportTrouble(this.remainingMs);
     this.#rotation.moveOnFrom(address);
     // The first failure may mean that the leader has died. The next daemon holds the call until there is a new leader,
     // so ask it at once.

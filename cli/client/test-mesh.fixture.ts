@@ -34,23 +34,23 @@ export interface TestServer {
   stop(): Promise<void>;
 }
 
-const signing = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
-const hourMs = 3_600_000;
+const SIGNING = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
+const HOUR_MS = 3_600_000;
 
 /** @param clientEnds by default so late that no command renews the client's certificate */
-export async function makeTestMesh(clientEnds = new Date(Date.now() + 24 * hourMs)): Promise<TestMesh> {
-  const keys = await webcrypto.subtle.generateKey(signing, true, ["sign", "verify"]);
-  const notBefore = new Date(Date.now() - 2 * hourMs);
+export async function makeTestMesh(clientEnds = new Date(Date.now() + 24 * HOUR_MS)): Promise<TestMesh> {
+  const keys = await webcrypto.subtle.generateKey(SIGNING, true, ["sign", "verify"]);
+  const notBefore = new Date(Date.now() - 2 * HOUR_MS);
   const authority = await x509.X509CertificateGenerator.createSelfSigned({
     name: "CN=test authority",
     keys,
-    signingAlgorithm: signing,
+    signingAlgorithm: SIGNING,
     notBefore,
-    notAfter: new Date(Date.now() + hourMs),
+    notAfter: new Date(Date.now() + HOUR_MS),
     extensions: [new x509.BasicConstraintsExtension(true, 0, true)],
   });
   const newPair = (): Promise<webcrypto.CryptoKeyPair> =>
-    webcrypto.subtle.generateKey(signing, true, ["sign", "verify"]);
+    webcrypto.subtle.generateKey(SIGNING, true, ["sign", "verify"]);
   const clientKeys = await newPair();
   const issue = async (name: string, notAfter: Date, own: webcrypto.CryptoKeyPair): Promise<Credentials> => {
     const certificate = await x509.X509CertificateGenerator.create({
@@ -58,7 +58,7 @@ export async function makeTestMesh(clientEnds = new Date(Date.now() + 24 * hourM
       issuer: authority.subject,
       publicKey: own.publicKey,
       signingKey: keys.privateKey,
-      signingAlgorithm: signing,
+      signingAlgorithm: SIGNING,
       notBefore,
       notAfter,
       extensions: [
@@ -75,10 +75,10 @@ export async function makeTestMesh(clientEnds = new Date(Date.now() + 24 * hourM
   const client = await issue("client", clientEnds, clientKeys);
   return {
     ca,
-    daemon: await issue("daemon.gpumesh", new Date(Date.now() + hourMs), await newPair()),
+    daemon: await issue("daemon.gpumesh", new Date(Date.now() + HOUR_MS), await newPair()),
     client,
     renewed: async () =>
-      (await issue("client", new Date(Date.now() + 365 * 24 * hourMs), clientKeys)).certificate,
+      (await issue("client", new Date(Date.now() + 365 * 24 * HOUR_MS), clientKeys)).certificate,
     context: (addresses) => ({ meshId: "test-mesh", addresses, ca, ...client }),
   };
 }

@@ -40,7 +40,7 @@ interface Piece {
 }
 
 /** The most input that may be on its way before the command takes it. */
-const inputAheadBytesMax = 262_144;
+const INPUT_AHEAD_BYTES_MAX = 262_144;
 
 /**
  * A command that the user runs in a job or on a node. If the connection to it breaks, the client connects again,
@@ -96,7 +96,7 @@ export class StreamedCommand implements UserCommand {
 
   async write(data: Uint8Array): Promise<void> {
     this.#give(data, false);
-    while (!this.#hasEnded && this.#given - this.#taken > inputAheadBytesMax) await this.#room.promise;
+    while (!this.#hasEnded && this.#given - this.#taken > INPUT_AHEAD_BYTES_MAX) await this.#room.promise;
   }
 
   end(): void {

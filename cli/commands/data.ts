@@ -6,7 +6,7 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { formatBytes } from "../output/bytes.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
-import { namePattern, nameAllowed } from "../../scheduler/model/text/resource-name.ts";
+import { NAME_PATTERN, NAME_ALLOWED } from "../../scheduler/model/text/resource-name.ts";
 import { FOLLOW_LINKS_HELP } from "./submit/common-options.ts";
 
 const JOBS_SHOWN = 4;
@@ -24,8 +24,8 @@ export function addDataCommands(program: Command, bind: Bind): void {
     .argument("<folder>", "a folder of this machine; .gpumeshignore says what to leave out")
     .option("--follow-links", FOLLOW_LINKS_HELP);
   bind<{ readonly followLinks?: true }>(put, async (cli, options, [name = "", given = ""]) => {
-    if (!namePattern.test(name))
-      throw new CliError(`${JSON.stringify(name)} cannot be the name: give ${nameAllowed}`, EXIT.usage);
+    if (!NAME_PATTERN.test(name))
+      throw new CliError(`${JSON.stringify(name)} cannot be the name: give ${NAME_ALLOWED}`, EXIT.usage);
     const folder = resolve(given);
     if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw new CliError(`${folder} is not a folder of this machine`, EXIT.usage);

@@ -5,7 +5,7 @@ import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { keepAddresses } from "./node/keep-addresses.ts";
 
-const defaultPort = 7480;
+const DEFAULT_PORT = 7480;
 
 /** `gpumesh mesh find`: the way back when all machines have new addresses. */
 export function addFindCommand(group: Command, bind: Bind): void {
@@ -14,7 +14,7 @@ export function addFindCommand(group: Command, bind: Bind): void {
     .description("bring the daemons together again after their machines got new addresses")
     .argument(
       "<address...>",
-      `present addresses of the machines, as HOST or HOST:PORT (port ${defaultPort})`,
+      `present addresses of the machines, as HOST or HOST:PORT (port ${DEFAULT_PORT})`,
     );
   bind(command, async (cli, options, words) => {
     const addresses = words.map(addressOf);
@@ -48,7 +48,7 @@ export function addFindCommand(group: Command, bind: Bind): void {
 
 function addressOf(word: string): string {
   const host = isIPv6(word) ? `[${word}]` : word;
-  const address = /:\d+$/.test(host) ? host : `${host}:${defaultPort}`;
+  const address = /:\d+$/.test(host) ? host : `${host}:${DEFAULT_PORT}`;
   if (parseAddress(address) === null)
     throw new CliError(`${JSON.stringify(word)} is not an address: give HOST or HOST:PORT`, EXIT.usage);
   return address;

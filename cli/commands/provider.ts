@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { azureSecret } from "../../scheduler/model/cloud/provider.ts";
+import { AZURE_SECRET } from "../../scheduler/model/cloud/provider.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
@@ -88,7 +88,7 @@ function addAzureCommand(group: Command, bind: Bind): void {
       throw new CliError(`${options.sshKey} is a private key: give ${options.sshKey}.pub`, EXIT.usage);
     const diskGib = wholeNumber("--disk", options.disk) ?? 0;
     return withMesh(cli, options, async (mesh) => {
-      const secrets = { [azureSecret]: options.secret };
+      const secrets = { [AZURE_SECRET]: options.secret };
       await mesh.setProvider(name, { azure: { ...options, sshKey, diskGib }, secrets });
       await present(cli, options, { name }, () => "");
       return EXIT.ok;

@@ -9,7 +9,7 @@ import { keepAddresses } from "./node/keep-addresses.ts";
 
 /** `status` says soon that the mesh is down, but waits for a change of leader to finish. */
 const PATIENCE = { answered: 10, unanswered: 1 };
-const idleJobsShown = 5;
+const IDLE_JOBS_SHOWN = 5;
 
 /** `gpumesh status` */
 export function addStatusCommand(program: Command, bind: Bind): void {
@@ -40,7 +40,7 @@ function describeMesh(mesh: MeshStatus, nodes: readonly Node[]): string {
     ["nodes", counts(mesh.nodesByState)],
     ["jobs", counts(mesh.jobsByState)],
     ["GPUs", `${mesh.gpusUsed} of ${mesh.gpus} used`],
-    ...mesh.idleJobs.slice(0, idleJobsShown).map(describeIdle),
+    ...mesh.idleJobs.slice(0, IDLE_JOBS_SHOWN).map(describeIdle),
     ["slots", `${mesh.exactSlotsUsed ?? mesh.slotsUsed} of ${mesh.slots} used`],
     ["version", mesh.version],
   ]);

@@ -9,7 +9,7 @@ import { jobTable } from "./job/job-table.ts";
 import { nodeTable } from "./node/node.ts";
 
 /** More do not fit on a screen. */
-const jobsMax = 100;
+const JOBS_MAX = 100;
 
 /** `gpumesh top` */
 export function addTopCommand(program: Command, bind: Bind): void {
@@ -22,7 +22,7 @@ export function addTopCommand(program: Command, bind: Bind): void {
         const [status, nodes, { jobs }] = await Promise.all([
           mesh.status(),
           mesh.nodes(),
-          mesh.jobs({ states: UNENDED, limit: jobsMax }),
+          mesh.jobs({ states: UNENDED, limit: JOBS_MAX }),
         ]);
         return { status, nodes, jobs };
       };

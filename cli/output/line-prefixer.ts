@@ -1,5 +1,5 @@
 /** The most bytes that the unfinished lines of all streams may hold together, unless a caller gives another number. */
-const heldBytesMax = 128 * 1024 * 1024;
+const HELD_BYTES_MAX = 128 * 1024 * 1024;
 const LINE_FEED = 0x0a;
 const NEW_LINE = Buffer.from("\n");
 
@@ -7,7 +7,7 @@ const NEW_LINE = Buffer.from("\n");
 export class LineBudget {
   #freeBytes: number;
 
-  constructor(bytes = heldBytesMax) {
+  constructor(bytes = HELD_BYTES_MAX) {
     this.#freeBytes = bytes;
   }
 

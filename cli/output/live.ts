@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { print, requireOwnProcess, type Cli } from "../cli.ts";
 
 /** How long a picture stays. */
-const pictureMs = 2_000;
+const PICTURE_MS = 2_000;
 
 /** Control sequences of xterm: another screen without a cursor, and back to the first one. */
 const ENTER = "\x1b[?1049h\x1b[?25l";
@@ -37,7 +37,7 @@ export async function live(
       if (picture === null) break;
       const lines = picture.trimEnd().split("\n").slice(0, rows);
       await print(cli, `${TOP}${lines.join(`${END_OF_LINE}\r\n`)}${END_OF_LINE}${REST_OF_SCREEN}`);
-      await Promise.race([setTimeout(pictureMs, null, { signal }).catch(() => null), interrupted]);
+      await Promise.race([setTimeout(PICTURE_MS, null, { signal }).catch(() => null), interrupted]);
     }
   } finally {
     release();

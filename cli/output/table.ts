@@ -18,13 +18,13 @@ export function fitted(
   dispensable: readonly string[],
   width: number,
 ): readonly (readonly string[])[] {
-  if (width >= wideTerminal) return rows;
+  if (width >= WIDE_TERMINAL) return rows;
   const isShown = (_: string, column: number): boolean => !dispensable.includes(rows[0]?.[column] ?? "");
   return rows.map((row) => row.filter(isShown));
 }
 
 /** With this width, a row fits except for the end of a long reason. */
-const wideTerminal = 120;
+const WIDE_TERMINAL = 120;
 
 /** The text with each line cut to `width`. */
 export function cutLines(text: string, width: number): string {
@@ -43,25 +43,25 @@ function layOut(rows: readonly (readonly string[])[], width: number): string {
   for (const row of cells)
     for (const [column, cell] of row.slice(0, -1).entries())
       widths[column] = Math.max(widths[column] ?? 0, columnsOf(cell));
-  const indent = widths.reduce((sum, columns) => sum + columns + gap, 0);
+  const indent = widths.reduce((sum, columns) => sum + columns + GAP, 0);
   const lines: string[] = [];
   for (const row of cells) {
     const [first = "", ...more] = folded(row.at(-1) ?? "", width - indent).split("\n");
-    const before = widths.map((columns, column) => padded(row[column] ?? "", columns + gap));
+    const before = widths.map((columns, column) => padded(row[column] ?? "", columns + GAP));
     lines.push(`${before.join("")}${first}`.trimEnd(), ...more.map((line) => " ".repeat(indent) + line));
   }
   return lines.map((line) => `${line}\n`).join("");
 }
 
 /** Spaces between columns. */
-const gap = 2;
+const GAP = 2;
 
 function padded(cell: string, columns: number): string {
   return cell + " ".repeat(columns - columnsOf(cell));
 }
 
 /** The characters that a terminal shows two columns wide. */
-const wide =
+const WIDE =
   /[\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\p{Emoji_Presentation}\uff01-\uff60]/u;
 /** Made when it is needed, because that takes 30 ms. */
 let segmenter: Intl.Segmenter | undefined;
@@ -71,7 +71,7 @@ function columnsOf(text: string): number {
   if (/^[ -~]*$/.test(text)) return text.length;
   segmenter ??= new Intl.Segmenter("en");
   let columns = 0;
-  for (const { segment } of segmenter.segment(text)) columns += wide.test(segment) ? 2 : 1;
+  for (const { segment } of segmenter.segment(text)) columns += WIDE.test(segment) ? 2 : 1;
   return columns;
 }
 

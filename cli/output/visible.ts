@@ -2,11 +2,11 @@
  * Characters that a terminal acts on or hides: control characters of both sets, directional overrides, and characters
  * without width. A name with such characters could rewrite the screen or look like another name.
  */
-const unsafe = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Zl}\p{Zp}]/gu;
+const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Zl}\p{Zp}]/gu;
 
 /** The text with every unsafe character written out, e.g. `\x1b`; safe to send to a terminal, on one line. */
 export function visible(text: string): string {
-  return text.replaceAll(unsafe, (character) => {
+  return text.replaceAll(UNSAFE, (character) => {
     const code = character.codePointAt(0) ?? 0;
     return code < 0x100 ? `\\x${code.toString(16).padStart(2, "0")}` : `\\u{${code.toString(16)}}`;
   });

@@ -5,16 +5,16 @@ import { GpuNode } from "./testing/gpu-node.fixture.ts";
 
 afterEach(cleanUp);
 
-const races = 500;
+const RACES = 500;
 /** Leaves two kinds of processes on the GPU: those that only KILL ends, and one that has left its session. */
 const stubborn =
   "( ( trap '' TERM; exec sleep 1000 ) & ) & setsid sleep 1000 & trap '' TERM; exec sleep 1000";
 
-it(`of ${races} attempts that follow each other on a GPU, none ever meets the one before it there`, async () => {
+it(`of ${RACES} attempts that follow each other on a GPU, none ever meets the one before it there`, async () => {
   const node = await GpuNode.start("n1", new ProcessHarness("auto"));
   let running = await node.prepare(1, stubborn);
   await node.start(running);
-  for (let number = 2; number <= races + 1; number += 1) {
+  for (let number = 2; number <= RACES + 1; number += 1) {
     const next = await node.prepare(number, stubborn);
     const started = node.start(next);
     // Some attempts take longer to end than the next one takes to begin.
@@ -23,5 +23,5 @@ it(`of ${races} attempts that follow each other on a GPU, none ever meets the on
     running = next;
   }
   await node.stop(running);
-  expect(node.recorded()).toEqual(Array.from({ length: races + 1 }, (_, at) => String(at + 1)));
+  expect(node.recorded()).toEqual(Array.from({ length: RACES + 1 }, (_, at) => String(at + 1)));
 });

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
-import { nameAllowed, namePattern } from "../../scheduler/model/text/resource-name.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../http/join-line.ts";
 import type { Directory } from "../mesh/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
@@ -57,9 +57,9 @@ export function checkRequestId(requestId: string): void {
 
 /** Throws a CallError if the text cannot be the name of a pool or workspace. */
 export function checkName(name: string): void {
-  if (namePattern.test(name)) return;
+  if (NAME_PATTERN.test(name)) return;
   const shown = JSON.stringify(name.slice(0, 70));
-  throw new CallError(status.INVALID_ARGUMENT, `${shown} is not a valid name: give ${nameAllowed}`);
+  throw new CallError(status.INVALID_ARGUMENT, `${shown} is not a valid name: give ${NAME_ALLOWED}`);
 }
 
 export function storeOf(context: Pick<ApiContext, "store">): Store {

@@ -19,7 +19,7 @@ import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-
 import type { LeaderCalls } from "./leader-calls.ts";
 import { heldUntil, LeaderWait } from "./leader-wait.ts";
 import {
-  commandOnNode,
+  COMMAND_ON_NODE,
   isConfinedCaller,
   isDaemonItself,
   needRole,
@@ -250,7 +250,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
       answerStream(call, async () => {
         const user = userOf(call, options.store);
         const open = await readTunnelRequest(call);
-        if (open.node !== "") needRole(options.directory, call, commandOnNode);
+        if (open.node !== "") needRole(options.directory, call, COMMAND_ON_NODE);
         const job = open.node === "" ? await findJob(call, { jobId: open.jobId }) : null;
         if (job !== null && open.command && isConfinedCaller(options.directory, call)) mustBeConfined(job);
         const place =

@@ -9,7 +9,7 @@ import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { ReadHeldLogRequest__Output } from "../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
 import type { SubmitJobRequest__Output } from "../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
-import { openChannel, serverOptions } from "../mesh/channels.ts";
+import { openChannel, SERVER_OPTIONS } from "../mesh/channels.ts";
 import { Directory } from "../mesh/directory.ts";
 import type { Member } from "../mesh/directory.ts";
 import { createListener } from "../mesh/listener.ts";
@@ -150,7 +150,7 @@ export class TestDaemons {
       openChannel({ address: peer.address, peerName: peer.name, identity }),
     );
     const context = contextOf(store, { directory: this.directory, peers });
-    const mutual = new grpc.Server(serverOptions);
+    const mutual = new grpc.Server(SERVER_OPTIONS);
     const leaderName = (): string | null => leader;
     mutual.addService(
       loadApi().Api.service,
@@ -180,7 +180,7 @@ export class TestDaemons {
         );
       },
     });
-    const joining = new grpc.Server(serverOptions);
+    const joining = new grpc.Server(SERVER_OPTIONS);
     joining.addService(loadMesh().Join.service, { Join: joinHandler(context, leaderName) });
     const listener: Listener = createListener({
       host: "127.0.0.1",

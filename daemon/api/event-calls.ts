@@ -7,14 +7,14 @@ import type { ApiContext } from "./api-context.ts";
 import { freshStore } from "./api-context.ts";
 import { seenBy } from "./people/reach.ts";
 
-const eventsMax = 1_000;
+const EVENTS_MAX = 1_000;
 
 export const listEventsOf =
   (trail: Pick<EventTrail, "all">) =>
   async (context: ApiContext, request: ListEventsRequest__Output, user: string): Promise<ListEventsReply> => {
     const isSeen = seenBy((await freshStore(context)).view(), user);
     const all = trail.all();
-    const limit = request.limit > 0 ? Math.min(request.limit, eventsMax) : eventsMax;
+    const limit = request.limit > 0 ? Math.min(request.limit, EVENTS_MAX) : EVENTS_MAX;
     const found = all.filter((event) => isSeen(event.workspace) && isWanted(event, request)).slice(-limit);
     return { events: found.map(present), newest: all.at(-1)?.id ?? "" };
   };

@@ -6,7 +6,7 @@ import type { JoinReply } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinReply__Output } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinRequest__Output } from "../../proto/gen/gpumesh/v1/JoinRequest.ts";
 import { directoryMessage } from "../mesh/directory-wire.ts";
-import { certificateDays, certifyKey, nodeNameSchema, verifiedRequest } from "../security/ca.ts";
+import { CERTIFICATE_DAYS, certifyKey, nodeNameSchema, verifiedRequest } from "../security/ca.ts";
 import type { Role } from "../security/ca.ts";
 import { hashSecret, secretMatches } from "../security/join-token.ts";
 import type { Store } from "../store/store.ts";
@@ -82,7 +82,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   if (result.kind !== "node") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   const { mesh, tokens } = store.view();
   if (mesh === null) throw new Error("a join token was taken before the mesh was made");
-  const grant = { meshId: mesh.id, name: name.data, days: certificateDays, now: new Date(context.now()) };
+  const grant = { meshId: mesh.id, name: name.data, days: CERTIFICATE_DAYS, now: new Date(context.now()) };
   const member = numbered ? { member: result.number } : {};
   const issue = async (role: Role, key: Uint8Array): Promise<string> =>
     (await certifyKey(mesh.authority, key, { ...grant, ...member, role })).certificatePem;

@@ -12,7 +12,7 @@ import { presentMesh, presentNode } from "./present-mesh.ts";
 
 /** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
 const NODES_LISTED_MAX = 200;
-const idleJobsMax = 100;
+const IDLE_JOBS_MAX = 100;
 
 export async function listNodes(
   context: ApiContext,
@@ -40,7 +40,7 @@ export async function getMesh(
   const isSeen = seenBy(view, user);
   const idle = idleJobs(view.activeJobs(), context.activityOf)
     .filter(({ job }) => isSeen(job.spec.workspace))
-    .slice(0, idleJobsMax);
+    .slice(0, IDLE_JOBS_MAX);
   return {
     ...presentMesh(view, consensusOf(context), context.version),
     ...accessOf(context.directory.people(), { name: user }),

@@ -13,7 +13,7 @@ import { validateJob } from "./jobs/submit-calls.ts";
 import { planNamed, storeWithPlans } from "./plan-calls.ts";
 
 /** Of a longer array, only the first jobs count. */
-const membersMax = 1_000;
+const MEMBERS_MAX = 1_000;
 
 export const planPoolBy =
   (planScaling: PlanScaling) =>
@@ -34,7 +34,7 @@ export const planPoolBy =
           `the job runs in pool ${spec.pool}: write pool: ${plan.pool} into its file, or run gpumesh pool plan ${spec.pool}`,
         );
       const count =
-        array === null ? 1 : Math.min(countIndexes(array.indexes), array.atOnce ?? Infinity, membersMax);
+        array === null ? 1 : Math.min(countIndexes(array.indexes), array.atOnce ?? Infinity, MEMBERS_MAX);
       for (let nth = 0; nth < count; nth += 1) supposed.push({ ...first, id: jobId(first.id + nth) });
     }
     const { machines = [], unserved = [] } = planScaling(view, plan.pool, now, supposed) ?? {};

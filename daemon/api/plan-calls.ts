@@ -2,8 +2,8 @@ import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import { unknownName } from "../../scheduler/jobfile/nearest-name.ts";
 import { describeTrouble } from "../../scheduler/explain/supply.ts";
-import { machinesMax, type Machine } from "../../scheduler/model/cloud/machine.ts";
-import { nameAllowed, namePattern } from "../../scheduler/model/text/resource-name.ts";
+import { MACHINES_MAX, type Machine } from "../../scheduler/model/cloud/machine.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import type { PlanChange, PoolPlan as Plan, Range } from "../../scheduler/model/cloud/pool-plan.ts";
 import { poolId } from "../../scheduler/model/ids.ts";
 import type { ChangePoolReply } from "../../proto/gen/gpumesh/v1/ChangePoolReply.ts";
@@ -22,11 +22,11 @@ import { CallError } from "./call-error.ts";
 /** Voters of an older format do not know machines that the mesh makes. */
 const PLANS_FROM_FORMAT = 2;
 
-const count = z.int().min(0).max(machinesMax);
+const count = z.int().min(0).max(MACHINES_MAX);
 /** What people may say of a pool; the names are those of the command line. */
 const words = z.object({
   provider: z.string().min(1).max(64),
-  workspace: z.string().regex(namePattern, nameAllowed),
+  workspace: z.string().regex(NAME_PATTERN, NAME_ALLOWED),
   size: z.string().max(200),
   gpus: z.int().min(0).max(64),
   gpuName: z.string().max(200),

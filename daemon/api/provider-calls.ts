@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { azureAccountOf } from "../../scheduler/model/cloud/azure-account.ts";
 import {
-  azureSecret,
-  localProvider,
+  AZURE_SECRET,
+  LOCAL_PROVIDER,
   PROVIDER_TASKS,
   type ProviderRecord,
 } from "../../scheduler/model/cloud/provider.ts";
@@ -24,7 +24,7 @@ export async function setProvider(
 ): Promise<SetProviderReply> {
   checkRequestId(requestId);
   checkName(name);
-  if (name === localProvider)
+  if (name === LOCAL_PROVIDER)
     throw new CallError(
       status.INVALID_ARGUMENT,
       `${name} is the provider of development meshes: give another name`,
@@ -40,10 +40,10 @@ function recordOf(name: string, given: Provider__Output): ProviderRecord {
   if (given.azure !== null) {
     const azure = azureAccountOf(given.azure);
     if ("fault" in azure) throw new CallError(status.INVALID_ARGUMENT, azure.fault);
-    if (!(azureSecret in given.secrets))
+    if (!(AZURE_SECRET in given.secrets))
       throw new CallError(
         status.INVALID_ARGUMENT,
-        `name the secret of the service principal as ${azureSecret}`,
+        `name the secret of the service principal as ${AZURE_SECRET}`,
       );
     return { name, azure, secrets };
   }

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { sharesOf } from "../../scheduler/explain/shares.ts";
-import { wholeGpu } from "../../scheduler/model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../../scheduler/model/job/gpu-part.ts";
 import { poolId } from "../../scheduler/model/ids.ts";
 import type { Quota } from "../../scheduler/model/quota.ts";
 import type { ListQuotasReply } from "../../proto/gen/gpumesh/v1/ListQuotasReply.ts";
@@ -63,7 +63,7 @@ export async function listQuotas(
     quotas: quotas.map(([key, { gpus, jobs, ...holder }]) => {
       const used = view.usageOf(key);
       const limits = { ...(gpus === null ? {} : { gpus }), ...(jobs === null ? {} : { jobs }) };
-      return { ...holder, ...limits, gpusUsed: used.gpuThousandths / wholeGpu, jobsUsed: used.jobs };
+      return { ...holder, ...limits, gpusUsed: used.gpuThousandths / WHOLE_GPU, jobsUsed: used.jobs };
     }),
   };
 }

@@ -1,14 +1,14 @@
 import { status } from "@grpc/grpc-js";
 import { CallError } from "./call-error.ts";
 
-const nestingMax = 32;
+const NESTING_MAX = 32;
 
 /** The document in a body; undefined for an empty one. Throws a CallError for what is not JSON, or nested too deep. */
 export function readJson(body: Uint8Array): unknown {
   const text = Buffer.from(body).toString("utf8");
   if (text.trim() === "") return undefined;
-  if (nestingOf(text) > nestingMax)
-    throw new CallError(status.INVALID_ARGUMENT, `the body is nested deeper than ${nestingMax} levels`);
+  if (nestingOf(text) > NESTING_MAX)
+    throw new CallError(status.INVALID_ARGUMENT, `the body is nested deeper than ${NESTING_MAX} levels`);
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -1,11 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import { workspaceOf } from "../../scheduler/model/confinement.ts";
-import { secretNamePattern } from "../../scheduler/model/secret.ts";
+import { SECRET_NAME_PATTERN } from "../../scheduler/model/secret.ts";
 import type { ListSecretsReply } from "../../proto/gen/gpumesh/v1/ListSecretsReply.ts";
 import type { ListSecretsRequest__Output } from "../../proto/gen/gpumesh/v1/ListSecretsRequest.ts";
 import type { SetSecretReply } from "../../proto/gen/gpumesh/v1/SetSecretReply.ts";
 import type { SetSecretRequest__Output } from "../../proto/gen/gpumesh/v1/SetSecretRequest.ts";
-import { keptOwner, seal } from "../security/sealing.ts";
+import { KEPT_OWNER, seal } from "../security/sealing.ts";
 import type { ApiContext } from "./api-context.ts";
 import {
   authorityKeyOf,
@@ -27,7 +27,7 @@ export async function setSecret(
 ): Promise<SetSecretReply> {
   checkRequestId(requestId);
   const issue = secretValueSchema.safeParse(value ?? "").error?.issues[0];
-  const allowed = secretNamePattern.test(name)
+  const allowed = SECRET_NAME_PATTERN.test(name)
     ? issue?.message
     : "1 to 127 letters, digits, - and _ as the name of a secret";
   if (allowed !== undefined) throw new CallError(status.INVALID_ARGUMENT, `give ${allowed}`);
@@ -44,7 +44,7 @@ export async function setSecret(
     );
   const workspace = given || (only ?? "");
   if (workspace !== "") needFormat(context, "keep secrets for one workspace");
-  const label = { owner: keptOwner, name };
+  const label = { owner: KEPT_OWNER, name };
   const sealed = value === undefined ? null : seal(authorityKeyOf(store), label, value);
   const command = {
     kind: "setSecret",

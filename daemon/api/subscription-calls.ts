@@ -10,7 +10,7 @@ import type { ListSubscriptionsReply } from "../../proto/gen/gpumesh/v1/ListSubs
 import type { ListSubscriptionsRequest__Output } from "../../proto/gen/gpumesh/v1/ListSubscriptionsRequest.ts";
 import type { SetSubscriptionReply } from "../../proto/gen/gpumesh/v1/SetSubscriptionReply.ts";
 import type { SetSubscriptionRequest__Output } from "../../proto/gen/gpumesh/v1/SetSubscriptionRequest.ts";
-import { seal, subscriptionOwner } from "../security/sealing.ts";
+import { seal, SUBSCRIPTION_OWNER } from "../security/sealing.ts";
 import type { ApiContext } from "./api-context.ts";
 import {
   authorityKeyOf,
@@ -23,7 +23,7 @@ import {
 } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
 
-const placeLengthMax = 4_096;
+const PLACE_LENGTH_MAX = 4_096;
 
 export async function setSubscription(
   context: ApiContext,
@@ -70,10 +70,10 @@ function wishOf(
   const unknown = on.find((topic) => !SUBSCRIPTION_TOPICS.includes(topic));
   if (unknown !== undefined) throw unfit(unknownName("kind of event", unknown, SUBSCRIPTION_TOPICS));
   if (on.length === 0) throw unfit("name the events, such as job.failed or node");
-  if (place.length > placeLengthMax || /[\0\r\n]/.test(place))
-    throw unfit(`give one line of at most ${placeLengthMax} characters`);
+  if (place.length > PLACE_LENGTH_MAX || /[\0\r\n]/.test(place))
+    throw unfit(`give one line of at most ${PLACE_LENGTH_MAX} characters`);
   const shown = shownOf(way, place);
-  const sealed = seal(authorityKey, { owner: subscriptionOwner, name }, place);
+  const sealed = seal(authorityKey, { owner: SUBSCRIPTION_OWNER, name }, place);
   return { on: [...new Set(on)], ...(user === "" ? {} : { user }), way, sealed, shown };
 }
 

@@ -1,12 +1,12 @@
 import { status } from "@grpc/grpc-js";
 import type { GetUsageReply } from "../../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { GetUsageRequest__Output } from "../../proto/gen/gpumesh/v1/GetUsageRequest.ts";
-import { usageBy, usageWords, type UsageWord } from "../../scheduler/explain/usage.ts";
+import { usageBy, USAGE_WORDS, type UsageWord } from "../../scheduler/explain/usage.ts";
 import { freshStore, type ApiContext } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
 import { seenBy } from "./people/reach.ts";
 
-const linesMax = 10_000;
+const LINES_MAX = 10_000;
 
 export async function getUsage(
   context: ApiContext,
@@ -16,10 +16,10 @@ export async function getUsage(
   const words = by.map(wordOf);
   const view = (await freshStore(context)).view();
   const lines = usageBy(view, words, { since: sinceMs, now: context.now(), counts: seenBy(view, user) });
-  if (lines.length > linesMax)
+  if (lines.length > LINES_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `these are ${lines.length} sums, and ${linesMax} is the most: ask for a shorter time, or add up by less`,
+      `these are ${lines.length} sums, and ${LINES_MAX} is the most: ask for a shorter time, or add up by less`,
     );
   return {
     lines: lines.map(({ gpuSeconds, slotSeconds, by: values, ...counts }) => ({
@@ -32,11 +32,11 @@ export async function getUsage(
 }
 
 function wordOf(text: string): UsageWord {
-  const word = usageWords.find((known) => known === text);
+  const word = USAGE_WORDS.find((known) => known === text);
   if (word !== undefined) return word;
   const shown = JSON.stringify(text.slice(0, 40));
   throw new CallError(
     status.INVALID_ARGUMENT,
-    `nothing is added up by ${shown}: give ${usageWords.join(", ")}`,
+    `nothing is added up by ${shown}: give ${USAGE_WORDS.join(", ")}`,
   );
 }

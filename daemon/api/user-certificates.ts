@@ -6,7 +6,7 @@ import type {
 import type { IssueToUserRequest__Output } from "../../proto/gen/gpumesh/v1/IssueToUserRequest.ts";
 import type { UserCertificatesHandlers } from "../../proto/gen/gpumesh/v1/UserCertificates.ts";
 import { peerIdentity } from "../mesh/channels.ts";
-import { certificateDays, issueCertificate } from "../security/ca.ts";
+import { CERTIFICATE_DAYS, issueCertificate } from "../security/ca.ts";
 import { freshStore, type ApiContext } from "./api-context.ts";
 import { askLeader } from "./ask-leader.ts";
 import { callErrorOf, CallError } from "./call-error.ts";
@@ -49,7 +49,7 @@ async function issue(context: ApiContext, request: IssueToUserRequest__Output): 
       role: "client",
       name: request.name,
       requestPem: request.certificateRequest,
-      days: certificateDays,
+      days: CERTIFICATE_DAYS,
       now: new Date(context.now()),
     },
   );

@@ -4,7 +4,7 @@ import type { WatchMeshRequest__Output } from "../../proto/gen/gpumesh/v1/WatchM
 import { freshStore, type ApiContext } from "./api-context.ts";
 import { CallError } from "./call-error.ts";
 
-const pauseMs = 100;
+const PAUSE_MS = 100;
 
 /** Says that the state has changed, until this daemon no longer leads. Nothing piles up for a slow reader. */
 export async function watchMesh(
@@ -20,7 +20,7 @@ export async function watchMesh(
     if (version === toldVersion) return;
     toldVersion = version;
     if (!call.writableNeedDrain) call.write({});
-    pause = setTimeout(tell, pauseMs);
+    pause = setTimeout(tell, PAUSE_MS);
   };
   const deposed = (): void => {
     stop();

@@ -1,5 +1,5 @@
 import type { AzureAccount } from "../../scheduler/model/cloud/azure-account.ts";
-import { azureSecret, localProvider, type ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
+import { AZURE_SECRET, LOCAL_PROVIDER, type ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
 import { CommandProvider } from "./providers/command-provider.ts";
 import { LocalProvider } from "./providers/local-provider.ts";
 import { failed, type Provider } from "./providers/provider.ts";
@@ -35,12 +35,12 @@ export class Providers {
     record: ProviderRecord | null,
     variables: Readonly<Record<string, string>>,
   ): Promise<Provider | null> {
-    if (record === null) return name === localProvider ? this.#local : null;
+    if (record === null) return name === LOCAL_PROVIDER ? this.#local : null;
     if ("programs" in record) return new CommandProvider({ folder: this.#folder, record, variables });
     const settings = JSON.stringify([record, variables]);
     const known = this.#azure.get(name);
     if (known?.settings === settings) return known.provider;
-    const provider = await openAzure(record.azure, variables[azureSecret] ?? "");
+    const provider = await openAzure(record.azure, variables[AZURE_SECRET] ?? "");
     this.#azure.set(name, { settings, provider });
     return provider;
   }

@@ -7,7 +7,7 @@ import { openSync, readFileSync, readSync } from "node:fs";
  */
 export function bootClockMs(): number {
   // The file stays open: opening it takes longer than reading it, and it is read several times a second.
-  uptimeFd ??= openSync(uptimeFile, "r");
+  uptimeFd ??= openSync(UPTIME_FILE, "r");
   return parseUptimeMs(buffer.toString("latin1", 0, readSync(uptimeFd, buffer, 0, buffer.length, 0)));
 }
 
@@ -16,7 +16,7 @@ export function parseUptimeMs(text: string): number {
   const match = /^(\d{1,12})\.(\d{2})(?:\s|$)/.exec(text);
   if (match === null) {
     throw new Error(
-      `${uptimeFile} holds ${JSON.stringify(text.slice(0, 64))}, which is no uptime: is /proc mounted?`,
+      `${UPTIME_FILE} holds ${JSON.stringify(text.slice(0, 64))}, which is no uptime: is /proc mounted?`,
     );
   }
   return Number(match[1]) * 1000 + Number(match[2]) * 10;
@@ -24,16 +24,16 @@ export function parseUptimeMs(text: string): number {
 
 /** Names this boot of the kernel. Another id proves that everything that was started before is gone. */
 export function readBootId(): string {
-  const id = readFileSync(bootIdFile, "utf8").trim();
+  const id = readFileSync(BOOT_ID_FILE, "utf8").trim();
   if (!/^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) {
     throw new Error(
-      `${bootIdFile} holds ${JSON.stringify(id.slice(0, 64))}, which is no boot id: is /proc mounted?`,
+      `${BOOT_ID_FILE} holds ${JSON.stringify(id.slice(0, 64))}, which is no boot id: is /proc mounted?`,
     );
   }
   return id;
 }
 
-const bootIdFile = "/proc/sys/kernel/random/boot_id";
-const uptimeFile = "/proc/uptime";
+const BOOT_ID_FILE = "/proc/sys/kernel/random/boot_id";
+const UPTIME_FILE = "/proc/uptime";
 const buffer = Buffer.alloc(64);
 let uptimeFd: number | undefined;

@@ -152,7 +152,7 @@ export interface CommandSpec {
   readonly termGraceMs?: number;
 }
 
-export const termGraceMsDefault = 1_000;
+export const TERM_GRACE_MS_DEFAULT = 1_000;
 
 export interface StartedCommand {
   readonly name: string;

@@ -31,7 +31,7 @@ import { linkView, unlinkView } from "./job-view.ts";
 import { findLaunchTools, renderLaunch, type LaunchTools } from "./shim/launch-file.ts";
 import { defaultPidsMax, LimitGroups } from "./processes/limit-groups.ts";
 import { withNameless } from "./shim/nameless-file.ts";
-import { askUnguarded, endProcesses, isPartGone, killMsMax } from "./processes/part-ending.ts";
+import { askUnguarded, endProcesses, isPartGone, KILL_MS_MAX } from "./processes/part-ending.ts";
 import {
   existingCommand,
   PartFolder,
@@ -55,10 +55,10 @@ export interface ProcessExecutorOptions {
 }
 
 /** Interval for changes that no watch reported, and for shims that died. */
-const lookIntervalMs = 1_000;
-const startLookIntervalMs = 100;
+const LOOK_INTERVAL_MS = 1_000;
+const START_LOOK_INTERVAL_MS = 100;
 /** How long a shim that another daemon spawned may take to appear. */
-const shimAppearMsMax = 10_000;
+const SHIM_APPEAR_MS_MAX = 10_000;
 
 /**
  * Runs commands as processes of this machine, each under a shim (shim/shim.sh). The shim lives outside the daemon,
@@ -150,13 +150,14 @@ export class ProcessExecutor implements Executor {
           }
           return undefined;
         case "not-started":
-          if (this.#starting.has(folder.path) || bootClockMs() - beganMs < shimAppearMsMax) return undefined;
+          if (this.#starting.has(folder.path) || bootClockMs() - beganMs < SHIM_APPEAR_MS_MAX)
+            return undefined;
           return this.#giveUp(part, folder, "no shim took the command up", signal);
         case "shim-lost":
           return this.#giveUp(part, folder, "the shim was gone; the daemon ended the command", signal);
       }
     };
-    return untilFolderShows(folder.path, read, { pollMs: lookIntervalMs, signal });
+    return untilFolderShows(folder.path, read, { pollMs: LOOK_INTERVAL_MS, signal });
   }
 
   async cpuMs(part: PartHandle, name: string): Promise<number> {
@@ -298,7 +299,7 @@ export class ProcessExecutor implements Executor {
     const startedAtMs = await untilFolderShows(
       folder.path,
       async () => this.#startedAt(part, folder, spawned),
-      { pollMs: startLookIntervalMs },
+      { pollMs: START_LOOK_INTERVAL_MS },
     );
     return { name: command.name, startedAtMs, adopted };
   }
@@ -362,7 +363,7 @@ export class ProcessExecutor implements Executor {
 
   /** Makes sure that a command of a part that is gone has its exit on record. */
   async #settle(part: PartHandle, folder: CommandFolder): Promise<void> {
-    const giveUpAtMs = bootClockMs() + killMsMax;
+    const giveUpAtMs = bootClockMs() + KILL_MS_MAX;
     for (;;) {
       const state = this.#state(folder);
       if (state.kind === "exited") return;

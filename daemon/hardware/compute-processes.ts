@@ -1,5 +1,9 @@
 import { isComplete, whyNothing } from "./nvidia-smi-answer.ts";
-import { type ComputeProcess, computeAppsQuery, parseComputeApps } from "./nvidia-smi-parser/compute-apps.ts";
+import {
+  type ComputeProcess,
+  COMPUTE_APPS_QUERY,
+  parseComputeApps,
+} from "./nvidia-smi-parser/compute-apps.ts";
 import { type CommandOptions, runCommand } from "./run-command.ts";
 
 /** The compute processes on the GPUs of this machine. `unknown` proves nothing: a GPU may be in use or free. */
@@ -16,7 +20,7 @@ const TIMEOUT_MS = 30_000;
 export async function computeProcesses(
   options: CommandOptions = { timeoutMs: TIMEOUT_MS },
 ): Promise<GpuProcesses> {
-  const end = await runCommand("nvidia-smi", computeAppsQuery, options);
+  const end = await runCommand("nvidia-smi", COMPUTE_APPS_QUERY, options);
   // An incomplete list could make a busy GPU look free.
   if (end.kind !== "exited" || !isComplete(end.exitCode)) {
     const { reason, nextStep } = whyNothing(end, null);

@@ -12,7 +12,7 @@ export interface DeviceHolder {
  * So many processes are examined in one turn of the event loop. With a hundred open files each, that takes about a
  * millisecond.
  */
-const processesAtOnceMax = 5;
+const PROCESSES_AT_ONCE_MAX = 5;
 
 /**
  * Finds the holders among all processes whose open files this user may see. A monitor, such as nvidia-persistenced or an
@@ -26,7 +26,7 @@ export async function deviceHolders(prefix = "/dev/nvidia"): Promise<readonly De
   const holders: DeviceHolder[] = [];
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
   for (const [at, pid] of pids.entries()) {
-    if (at % processesAtOnceMax === 0) await turn();
+    if (at % PROCESSES_AT_ONCE_MAX === 0) await turn();
     const names = new Set(openFiles(pid).map((path) => nameAfter(prefix, path)));
     const minorNumbers = [...names].filter((name) => /^\d+$/.test(name)).map(Number);
     if (minorNumbers.length > 0 && (!needsMemory || names.has("-uvm"))) holders.push({ pid, minorNumbers });

@@ -3,7 +3,7 @@ import {
   type GpuSample,
   healthDiffers,
   sampleColumnsIn,
-  sampleFields,
+  SAMPLE_FIELDS,
   sampleIn,
 } from "./nvidia-smi-parser/samples.ts";
 
@@ -66,7 +66,7 @@ export class GpuSampler {
   readonly #timing: SamplerTiming;
   readonly #latest = new Map<string, Latest>();
   #state: State = { kind: "stopped" };
-  #fields = sampleFields;
+  #fields = SAMPLE_FIELDS;
   /** The GPUs of the last complete round. */
   #present: ReadonlySet<string> | null = null;
   #isSilent = false;

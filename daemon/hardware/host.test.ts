@@ -1,6 +1,6 @@
 import { hostname, networkInterfaces, totalmem } from "node:os";
 import { describe, expect, it } from "vitest";
-import { hostLimits, interfacesOf, readHost } from "./host.ts";
+import { HOST_LIMITS, interfacesOf, readHost } from "./host.ts";
 
 describe("readHost", () => {
   it("agrees with the operating system", async () => {
@@ -66,9 +66,9 @@ describe("interfacesOf", () => {
   });
 
   it("skips an address without a subnet, and stops at the limit", () => {
-    const many = Array.from({ length: hostLimits.interfacesMax + 1 }, () => info("10.0.0.7", "10.0.0.7/24"));
+    const many = Array.from({ length: HOST_LIMITS.interfacesMax + 1 }, () => info("10.0.0.7", "10.0.0.7/24"));
     expect(interfacesOf({ eth0: [info("10.0.0.7", null), ...many] }, new Map())).toHaveLength(
-      hostLimits.interfacesMax,
+      HOST_LIMITS.interfacesMax,
     );
   });
 });

@@ -33,7 +33,7 @@ export interface HostInterface {
   readonly virtual: boolean;
 }
 
-export const hostLimits = { interfacesMax: 256 } as const;
+export const HOST_LIMITS = { interfacesMax: 256 } as const;
 
 /**
  * Reads the facts of this machine, except its GPUs. The addresses come from the operating system, because
@@ -77,7 +77,7 @@ export function interfacesOf(
     const adapter = adapters.get(name);
     for (const { address, cidr } of infos ?? []) {
       const subnet = cidr === null ? null : subnetOf(address, Number(cidr.slice(cidr.indexOf("/") + 1)));
-      if (subnet === null || interfaces.length === hostLimits.interfacesMax) continue;
+      if (subnet === null || interfaces.length === HOST_LIMITS.interfacesMax) continue;
       const speed = adapter?.speed ?? null;
       interfaces.push({
         name,

@@ -29,14 +29,14 @@ export interface Disk {
 }
 
 /** The least free share of a disk, for MiB and for files. With less, a job could soon fail to write its output. */
-const freeShareMin = 0.05;
-const freeMin = 1_024;
-const hangingToldMax = 8;
-const kindLengthMax = 256;
+const FREE_SHARE_MIN = 0.05;
+const FREE_MIN = 1_024;
+const HANGING_TOLD_MAX = 8;
+const KIND_LENGTH_MAX = 256;
 /** A full disk counts as full until its free space is this many times the minimum. */
-const relief = 1.5;
+const RELIEF = 1.5;
 /** Programs that compare times or sign requests fail if a clock is minutes off. This limit warns before that. */
-const clockOffMaxMs = 30_000;
+const CLOCK_OFF_MAX_MS = 30_000;
 
 /**
  * Finds the faults of the machine as a whole, each with its next step. Returns none for a healthy machine.
@@ -55,16 +55,16 @@ export function checkMachineHealth(
   if (folderProblem !== null) found.push({ kind: "folder", stopsJobs: true, reason: folderProblem });
   if (gpuProblem !== null) found.push({ kind: "gpus", stopsJobs: true, reason: gpuProblem });
   if (diskProblem !== null) found.push({ kind: "disk", stopsJobs: true, reason: diskProblem });
-  if (Math.abs(clockAheadMs) > clockOffMaxMs) {
+  if (Math.abs(clockAheadMs) > CLOCK_OFF_MAX_MS) {
     const off = `${Math.round(Math.abs(clockAheadMs) / 1_000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
     const reason = `its clock is ${off} the leader's: let chronyd or systemd-timesyncd set both`;
     // Jobs may go on, because the wrong clock may be the leader's. Then all other machines seem to be off.
     found.push({ kind: "clock", stopsJobs: false, reason });
   }
   // Jobs that do not use this file system go on. New jobs that would use it are refused.
-  for (const mount of hanging.slice(0, hangingToldMax)) {
+  for (const mount of hanging.slice(0, HANGING_TOLD_MAX)) {
     const reason = `the file system on ${mount} does not answer: check its server, or unmount it with umount -f -l`;
-    found.push({ kind: `hangs ${mount}`.slice(0, kindLengthMax), stopsJobs: false, reason });
+    found.push({ kind: `hangs ${mount}`.slice(0, KIND_LENGTH_MAX), stopsJobs: false, reason });
   }
   return found.map((fault) => known.find(({ kind }) => kind === fault.kind) ?? { ...fault, since: now });
 }
@@ -89,7 +89,8 @@ export function missingOn(
   { freeMiB, totalMiB, freeFiles, totalFiles }: Disk,
   wasFull: boolean,
 ): { readonly mib: number; readonly files: number } {
-  const wanted = (total: number): number => (wasFull ? relief : 1) * Math.min(freeMin, freeShareMin * total);
+  const wanted = (total: number): number =>
+    (wasFull ? RELIEF : 1) * Math.min(FREE_MIN, FREE_SHARE_MIN * total);
   return { mib: wanted(totalMiB) - freeMiB, files: wanted(totalFiles) - freeFiles };
 }
 
@@ -117,9 +118,9 @@ async function isReadOnly(path: string): Promise<boolean> {
   return error instanceof Error && "code" in error && error.code === "EROFS";
 }
 
-const nvidia = "0x10de";
+const NVIDIA = "0x10de";
 /** The PCI classes of display controllers: VGA and 3D. */
-const displayClass = /^0x030[02]/;
+const DISPLAY_CLASS = /^0x030[02]/;
 
 /**
  * Whether the PCI bus has an NVIDIA GPU, whatever the driver says. An installed driver proves no GPU, because images for
@@ -130,7 +131,7 @@ export async function hasNvidiaGpu(devices = "/sys/bus/pci/devices"): Promise<bo
   for (const name of names) {
     const read = (file: string): Promise<string> =>
       readFile(join(devices, name, file), "utf8").catch(() => "");
-    if ((await read("vendor")).trim() === nvidia && displayClass.test(await read("class"))) return true;
+    if ((await read("vendor")).trim() === NVIDIA && DISPLAY_CLASS.test(await read("class"))) return true;
   }
   return false;
 }

@@ -4,10 +4,10 @@ import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { files } from "../files/files.ts";
 
 /** NVIDIA's daemon for virtual machines writes this file, and NCCL looks for it at this path by itself. */
-const topologydFile = "/var/run/nvidia-topologyd/virtualTopology.xml";
+const TOPOLOGYD_FILE = "/var/run/nvidia-topologyd/virtualTopology.xml";
 
 /** Azure's images for GPU machines have a file for each VM size. The number and model of the GPUs tell the size. */
-const azureFiles: readonly { readonly gpus: number; readonly model: RegExp; readonly file: string }[] = [
+const AZURE_FILES: readonly { readonly gpus: number; readonly model: RegExp; readonly file: string }[] = [
   { gpus: 8, model: /V100-SXM2-32GB/, file: "/opt/microsoft/ndv2-topo.xml" },
   { gpus: 8, model: /A100-SXM4/, file: "/opt/microsoft/ndv4-topo.xml" },
   { gpus: 8, model: /H100 80GB HBM3|H200/, file: "/opt/microsoft/ndv5-topo.xml" },
@@ -31,10 +31,10 @@ export async function findTopologyFile(
   root = "/",
 ): Promise<string | null> {
   const conf = await readNcclConf(root);
-  const ofSize = azureFiles.find(
+  const ofSize = AZURE_FILES.find(
     (size) => gpus.length === size.gpus && gpus.every(({ name }) => size.model.test(name)),
   );
-  for (const file of [conf.get("NCCL_TOPO_FILE"), topologydFile, ofSize?.file]) {
+  for (const file of [conf.get("NCCL_TOPO_FILE"), TOPOLOGYD_FILE, ofSize?.file]) {
     if (file?.startsWith("/") !== true) continue;
     const found = await files.look(join(root, file)).catch(() => null);
     if (found !== null) return file;

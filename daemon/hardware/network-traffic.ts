@@ -7,7 +7,7 @@ export interface Traffic {
   readonly sent: number;
 }
 
-const rdmaWordBytes = 4;
+const RDMA_WORD_BYTES = 4;
 
 /**
  * What has gone through the machine's network cards. Virtual interfaces, such as bridges, would count it again. The kernel
@@ -23,7 +23,7 @@ export function networkTraffic(root = "/sys/class"): Traffic {
   const rdma = namesIn(join(root, "infiniband")).flatMap((name) => {
     const ports = join(root, "infiniband", name, "ports");
     const files = ["port_rcv_data", "port_xmit_data"] as const;
-    return namesIn(ports).map((port) => traffic(join(ports, port, "counters"), files, rdmaWordBytes));
+    return namesIn(ports).map((port) => traffic(join(ports, port, "counters"), files, RDMA_WORD_BYTES));
   });
   const all = [...seen, ...rdma];
   return {

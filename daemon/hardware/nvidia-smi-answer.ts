@@ -40,8 +40,8 @@ export function whyNothing(end: CommandEnd, problem: string | null): NoGpus | Fa
       };
     case "exited": {
       const { exitCode } = end;
-      if (exitCode === 6 || (isComplete(exitCode) && problem === null)) return noDevices;
-      if (isComplete(exitCode)) return { kind: "failed", exitCode, reason: problem ?? "", nextStep: byHand };
+      if (exitCode === 6 || (isComplete(exitCode) && problem === null)) return NO_DEVICES;
+      if (isComplete(exitCode)) return { kind: "failed", exitCode, reason: problem ?? "", nextStep: BY_HAND };
       const said = `${end.stdout}\n${end.stderr}`;
       const { what, nextStep } = meaningOf(exitCode, said);
       return {
@@ -66,9 +66,9 @@ export function warningOf(end: CommandEnd): string | null {
   return `nvidia-smi exited ${end.exitCode}, ${what}: ${nextStep}`;
 }
 
-const byHand = "run nvidia-smi by hand and look for Xid messages in the kernel log";
+const BY_HAND = "run nvidia-smi by hand and look for Xid messages in the kernel log";
 
-const noDevices: NoGpus = {
+const NO_DEVICES: NoGpus = {
   kind: "none",
   isInstalled: true,
   reason: "nvidia-smi found no devices",
@@ -81,7 +81,7 @@ interface Meaning {
 }
 
 function meaningOf(exitCode: number, said: string): Meaning {
-  const known = exitCodeMeanings.get(exitCode);
+  const known = EXIT_CODE_MEANINGS.get(exitCode);
   if (known !== undefined) return known;
   if (said.includes("Failed to initialize NVML: Unknown Error")) {
     return {
@@ -89,11 +89,11 @@ function meaningOf(exitCode: number, said: string): Meaning {
       nextStep: "create the container again",
     };
   }
-  return { what: "an unknown error", nextStep: byHand };
+  return { what: "an unknown error", nextStep: BY_HAND };
 }
 
 /** The exit codes are values of nvmlReturn_t. Source: the section RETURN VALUE in the manual page of nvidia-smi. */
-const exitCodeMeanings: ReadonlyMap<number, Meaning> = new Map([
+const EXIT_CODE_MEANINGS: ReadonlyMap<number, Meaning> = new Map([
   [2, { what: "an argument is unknown to this driver", nextStep: "install driver 384 or newer" }],
   [
     3,

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { commandLimits, runCommand } from "./run-command.ts";
+import { COMMAND_LIMITS, runCommand } from "./run-command.ts";
 
 let dir: string;
 
@@ -64,13 +64,13 @@ describe("runCommand", () => {
     const end = await runCommand("yes", [], { timeoutMs: 30_000 });
     expect(end).toEqual({
       kind: "failed",
-      reason: `it wrote more than ${commandLimits.outputBytesMax} bytes`,
+      reason: `it wrote more than ${COMMAND_LIMITS.outputBytesMax} bytes`,
     });
   });
 
   it("starts any number of commands, but none while too many killed ones are still there", async () => {
     const abort = new AbortController();
-    const running = Array.from({ length: commandLimits.abandonedMax * 2 }, () =>
+    const running = Array.from({ length: COMMAND_LIMITS.abandonedMax * 2 }, () =>
       sh("sleep 60", { timeoutMs: 30_000, signal: abort.signal }),
     );
     expect(await sh("exit 0")).toMatchObject({ kind: "exited" });

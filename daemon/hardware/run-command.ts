@@ -14,7 +14,7 @@ export type CommandEnd =
   | { readonly kind: "absent" }
   | { readonly kind: "failed"; readonly reason: string };
 
-export const commandLimits = { outputBytesMax: 8 * 1024 * 1024, abandonedMax: 4 } as const;
+export const COMMAND_LIMITS = { outputBytesMax: 8 * 1024 * 1024, abandonedMax: 4 } as const;
 
 /**
  * Runs a program with arguments, without a shell. Always resolves within `timeoutMs`, and never rejects.
@@ -31,7 +31,7 @@ export function runCommand(
   if (options.signal?.aborted === true) {
     return Promise.resolve({ kind: "failed", reason: "it was cancelled" });
   }
-  if (abandoned.size >= commandLimits.abandonedMax) {
+  if (abandoned.size >= COMMAND_LIMITS.abandonedMax) {
     const reason = `${abandoned.size} earlier commands were killed and are still there, stuck in the kernel`;
     return Promise.resolve({ kind: "failed", reason });
   }
@@ -68,8 +68,8 @@ export function runCommand(
     };
     const collect = (chunks: Buffer[], chunk: Buffer): void => {
       bytes += chunk.length;
-      if (bytes <= commandLimits.outputBytesMax) chunks.push(chunk);
-      else giveUp(`it wrote more than ${commandLimits.outputBytesMax} bytes`);
+      if (bytes <= COMMAND_LIMITS.outputBytesMax) chunks.push(chunk);
+      else giveUp(`it wrote more than ${COMMAND_LIMITS.outputBytesMax} bytes`);
     };
     const onAbort = (): void => giveUp("it was cancelled");
     const deadline = setTimeout(

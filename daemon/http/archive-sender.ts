@@ -4,12 +4,12 @@ import { basename, dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
 
 /** Packing keeps a processor busy for some seconds. Further requests wait for their turn. */
-const archivesAtOnce = 8;
+const ARCHIVES_AT_ONCE = 8;
 /** 40 MB in this time is 70 kB/s. A slower reader is cut off, because others may wait for its turn. */
-const archiveTimeoutMs = 600_000;
+const ARCHIVE_TIMEOUT_MS = 600_000;
 /** A reader that takes nothing for so long is cut off. */
-const idleTimeoutMs = 30_000;
-const errorLengthMax = 500;
+const IDLE_TIMEOUT_MS = 30_000;
+const ERROR_LENGTH_MAX = 500;
 
 /** Sends a folder as tar.gz. It packs the folder for each request, so that no disk holds it twice. */
 export class ArchiveSender {
@@ -33,7 +33,7 @@ export class ArchiveSender {
 
   #next(): void {
     const [response] = this.#waiting;
-    if (response === undefined || this.#running === archivesAtOnce) return;
+    if (response === undefined || this.#running === ARCHIVES_AT_ONCE) return;
     this.#waiting.delete(response);
     this.#running += 1;
     void this.#pack(response)
@@ -54,15 +54,15 @@ export class ArchiveSender {
     const packing = spawn("sh", ["-c", script, "sh", ...folder], { stdio: ["ignore", "pipe", "pipe"] });
     let said = "";
     packing.stderr.setEncoding("utf8").on("data", (text: string) => {
-      said = (said + text).slice(0, errorLengthMax);
+      said = (said + text).slice(0, ERROR_LENGTH_MAX);
     });
     const ended = new Promise<number | null>((resolve, reject) => {
       packing.once("error", reject);
       packing.once("close", resolve);
     });
-    response.setTimeout(idleTimeoutMs);
+    response.setTimeout(IDLE_TIMEOUT_MS);
     response.writeHead(200, { "content-type": "application/gzip" }).flushHeaders();
-    const signal = AbortSignal.timeout(archiveTimeoutMs);
+    const signal = AbortSignal.timeout(ARCHIVE_TIMEOUT_MS);
     const [code] = await Promise.all([ended, pipeline(packing.stdout, response, { signal, end: false })]);
     if (code !== 0) throw new Error(`cannot pack ${this.#folder}: ${said.trim()}`);
     response.end();

@@ -1,17 +1,17 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { headersPassed, textResponse, type PortResponse, type PortRequest } from "./http-question.ts";
+import { HEADERS_PASSED, textResponse, type PortResponse, type PortRequest } from "./http-question.ts";
 import { RequestRate } from "./request-rate.ts";
 
 /** Asks the leader, wherever it is. */
 export type AskLeader = (question: PortRequest, signal: AbortSignal) => Promise<PortResponse>;
 
-const bodyBytesMax = 1024 * 1024;
+const BODY_BYTES_MAX = 1024 * 1024;
 /** Of all requests that are being read or answered. */
-const allBytesMax = 64 * 1024 * 1024;
+const ALL_BYTES_MAX = 64 * 1024 * 1024;
 /** Until an answer begins. How long it then takes is up to its reader. */
-const answerMsMax = 60_000;
+const ANSWER_MS_MAX = 60_000;
 
 /** Takes people's requests, each within its limits, and hands the answers out at the pace of their readers. */
 export class RequestLimiter {
@@ -54,18 +54,18 @@ export class RequestLimiter {
     if (!this.#rate.permits(request.socket.remoteAddress ?? ""))
       return textResponse(429, "too many requests; wait some seconds");
     const parts: Buffer[] = [];
-    const tooLong = textResponse(413, `a body may have at most ${bodyBytesMax} bytes`);
-    if (Number(request.headers["content-length"] ?? 0) > bodyBytesMax) return tooLong;
+    const tooLong = textResponse(413, `a body may have at most ${BODY_BYTES_MAX} bytes`);
+    if (Number(request.headers["content-length"] ?? 0) > BODY_BYTES_MAX) return tooLong;
     for await (const part of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
       held.bytes += part.length;
       this.#bytes += part.length;
-      if (held.bytes > bodyBytesMax) return tooLong;
-      if (this.#bytes > allBytesMax)
+      if (held.bytes > BODY_BYTES_MAX) return tooLong;
+      if (this.#bytes > ALL_BYTES_MAX)
         return textResponse(429, "this daemon has too many requests at a time; try again");
       parts.push(part);
     }
     const { method = "GET", url: path = "/", headers } = request;
-    const passed = headersPassed.flatMap((name) => {
+    const passed = HEADERS_PASSED.flatMap((name) => {
       const value = headers[name];
       return typeof value === "string" ? [[name, value] as const] : [];
     });
@@ -78,7 +78,7 @@ export class RequestLimiter {
       from: request.socket.remoteAddress ?? "",
     };
     const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error("the leader does not answer")), answerMsMax);
+    const timer = setTimeout(() => late.abort(new Error("the leader does not answer")), ANSWER_MS_MAX);
     return this.#ask(question, AbortSignal.any([gone, late.signal])).finally(() => clearTimeout(timer));
   }
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
-import { pageFile, pageHeaders } from "../../package/page-files.ts";
+import { pageFile, PAGE_HEADERS } from "../../package/page-files.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { RequestLimiter, type AskLeader } from "./front-desk.ts";
@@ -35,17 +35,17 @@ export type HttpPortOptions = {
   readonly log: (line: string) => void;
 };
 
-const connectionsMax = 512;
-const headerBytesMax = 8 * 1024;
+const CONNECTIONS_MAX = 512;
+const HEADER_BYTES_MAX = 8 * 1024;
 /** For the TLS handshake, and again for a whole request. */
-const requestTimeoutMs = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 /** A connection on which nothing moves for so long ends. */
-const idleTimeoutMs = 30_000;
-const retryMs = 10_000;
-const renewMs = 24 * 3_600_000;
-const signAgainMs = 500;
-const signedMsMax = 15_000;
-const minVersion = "TLSv1.2";
+const IDLE_TIMEOUT_MS = 30_000;
+const RETRY_MS = 10_000;
+const RENEW_MS = 24 * 3_600_000;
+const SIGN_AGAIN_MS = 500;
+const SIGNED_MS_MAX = 15_000;
+const MIN_VERSION = "TLSv1.2";
 
 /** The daemon's HTTPS port. Callers show a token, except for the installer and the files of the dashboard, which anybody may have. */
 export class HttpPort {
@@ -89,25 +89,25 @@ export class HttpPort {
     this.#server = createServer(
       {
         ...identity,
-        minVersion,
+        minVersion: MIN_VERSION,
         // Join lines and tokens name the host, and their users expect the port's own key there.
         SNICallback: (name, done) =>
           done(
             null,
             name !== options.host && this.#operators?.isFor(name) ? this.#operators.context : undefined,
           ),
-        handshakeTimeout: requestTimeoutMs,
-        headersTimeout: requestTimeoutMs,
-        requestTimeout: requestTimeoutMs,
-        maxHeaderSize: headerBytesMax,
+        handshakeTimeout: REQUEST_TIMEOUT_MS,
+        headersTimeout: REQUEST_TIMEOUT_MS,
+        requestTimeout: REQUEST_TIMEOUT_MS,
+        maxHeaderSize: HEADER_BYTES_MAX,
       },
       (request, response) => void this.#answer(routes, request, response),
     );
-    this.#server.maxConnections = connectionsMax;
-    this.#server.timeout = idleTimeoutMs;
+    this.#server.maxConnections = CONNECTIONS_MAX;
+    this.#server.timeout = IDLE_TIMEOUT_MS;
     this.#server.on("clientError", refuse);
     this.#signed = this.#untilSigned();
-    this.#renewal = setInterval(() => void this.#renew(), renewMs).unref();
+    this.#renewal = setInterval(() => void this.#renew(), RENEW_MS).unref();
   }
 
   /** Where new machines get the installer; null while they cannot. */
@@ -117,7 +117,7 @@ export class HttpPort {
 
   /** Where scripts call, once they can trust the port. Null if it is not open, or has no certificate after some seconds. */
   async url(): Promise<string | null> {
-    const late = new Promise<boolean>((resolve) => setTimeout(resolve, signedMsMax, false).unref());
+    const late = new Promise<boolean>((resolve) => setTimeout(resolve, SIGNED_MS_MAX, false).unref());
     const isSigned = await Promise.race([this.#signed.then(() => true), late]);
     return isSigned && this.#server.listening ? this.#place.url : null;
   }
@@ -137,7 +137,7 @@ export class HttpPort {
       this.#server.on("error", (error) => {
         if (!told) log(`cannot serve on ${this.#place.url}, and goes on trying: ${error.message}`);
         told = true;
-        this.#retry = setTimeout(() => this.#server.listen({ host, port }), retryMs).unref();
+        this.#retry = setTimeout(() => this.#server.listen({ host, port }), RETRY_MS).unref();
         resolve();
       });
       this.#server.on("listening", () => {
@@ -154,7 +154,7 @@ export class HttpPort {
       try {
         return await this.#sign();
       } catch {
-        await new Promise((resolve) => setTimeout(resolve, signAgainMs).unref());
+        await new Promise((resolve) => setTimeout(resolve, SIGN_AGAIN_MS).unref());
       }
     }
   }
@@ -164,7 +164,7 @@ export class HttpPort {
     const keyPem = this.#keyPem;
     const wish = { keyPem, authorityPem, hosts: ownHosts(host), now: now() };
     const cert = await signedCertificate(signedFolder(this.#options), wish, certify);
-    this.#server.setSecureContext({ key: keyPem, cert, minVersion });
+    this.#server.setSecureContext({ key: keyPem, cert, minVersion: MIN_VERSION });
   }
 
   /** After a failure the port goes on with the certificate that it has. */
@@ -211,7 +211,7 @@ function pageAt(path: string): Answer | undefined {
   const file = pageFile(path.slice(1));
   if (file === null) return undefined;
   return (response) =>
-    void response.writeHead(200, { ...pageHeaders, "content-type": file.type }).end(file.content);
+    void response.writeHead(200, { ...PAGE_HEADERS, "content-type": file.type }).end(file.content);
 }
 
 async function sendPythonClient(response: ServerResponse): Promise<void> {
@@ -234,9 +234,9 @@ function refuse(error: Error & { readonly code?: string }, socket: Duplex): void
   if (!socket.writable) return void socket.destroy();
   const [status, line] =
     error.code === "HPE_HEADER_OVERFLOW"
-      ? ["431 Request Header Fields Too Large", `the request's head is longer than ${headerBytesMax} bytes`]
+      ? ["431 Request Header Fields Too Large", `the request's head is longer than ${HEADER_BYTES_MAX} bytes`]
       : error.code === "ERR_HTTP_REQUEST_TIMEOUT"
-        ? ["408 Request Timeout", `the request took longer than ${requestTimeoutMs / 1_000} s`]
+        ? ["408 Request Timeout", `the request took longer than ${REQUEST_TIMEOUT_MS / 1_000} s`]
         : ["400 Bad Request", "this is not a valid HTTP request"];
   socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-type: text/plain\r\n\r\n${line}\n`);
 }

@@ -1,8 +1,8 @@
 /** Before the name of a call of the users' service, as gRPC has it too. */
-export const callsPath = "/gpumesh.v1.Api/";
+export const CALLS_PATH = "/gpumesh.v1.Api/";
 
 /** Where Prometheus reads the mesh's figures. */
-export const metricsPath = "/metrics";
+export const METRICS_PATH = "/metrics";
 
 /** A request of the HTTPS port, as the leader answers it. */
 export interface PortRequest {
@@ -11,7 +11,7 @@ export interface PortRequest {
   readonly path: string;
   /** How the caller reached the mesh, such as `https://10.0.0.4:7481`. */
   readonly origin: string;
-  /** Those of `headersPassed` that the caller sent. */
+  /** Those of `HEADERS_PASSED` that the caller sent. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   /** The address of the caller. */
@@ -24,7 +24,7 @@ export interface PortResponse {
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
 }
 
-export const headersPassed = ["authorization", "range", "x-ms-client-request-id"] as const;
+export const HEADERS_PASSED = ["authorization", "range", "x-ms-client-request-id"] as const;
 
 /** The answer for people: one line of text. */
 export function textResponse(status: number, line: string): PortResponse {

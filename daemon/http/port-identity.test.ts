@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { portIdentity } from "./port-identity.ts";
 
 const now = Date.parse("2026-03-01T12:00:00Z");
-const dayMs = 86_400_000;
+const DAY_MS = 86_400_000;
 let folder: string;
 
 beforeEach(() => {
@@ -16,9 +16,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 it("makes a new certificate for the same key, in time and for a new address", async () => {
   const first = await portIdentity(folder, "10.0.0.4", now);
-  expect(await portIdentity(folder, "10.0.0.4", now + 300 * dayMs)).toEqual(first);
+  expect(await portIdentity(folder, "10.0.0.4", now + 300 * DAY_MS)).toEqual(first);
   for (const [host, at] of [
-    ["10.0.0.4", now + 340 * dayMs],
+    ["10.0.0.4", now + 340 * DAY_MS],
     ["gpu-1.example", now],
     ["fd00::1", now],
   ] as const) {
@@ -27,7 +27,7 @@ it("makes a new certificate for the same key, in time and for a new address", as
     expect(next.pin).toBe(first.pin);
     const certificate = new X509Certificate(next.certificatePem);
     expect(certificate.checkHost(host) ?? certificate.checkIP(host)).toBe(host);
-    expect(certificate.validToDate.getTime()).toBe(at + 365 * dayMs);
+    expect(certificate.validToDate.getTime()).toBe(at + 365 * DAY_MS);
   }
   expect(statSync(join(folder, "port.key")).mode & 0o777).toBe(0o600);
 });

@@ -19,13 +19,13 @@ export type PortIdentity = {
   readonly pin: string;
 };
 
-const keyFile = "port.key";
-const certificateFile = "port.pem";
-const dayMs = 86_400_000;
-const hourMs = 3_600_000;
-const certificateDays = 365;
+const KEY_FILE = "port.key";
+const CERTIFICATE_FILE = "port.pem";
+const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+const CERTIFICATE_DAYS = 365;
 /** A certificate is replaced when it ends within this time. */
-const renewDays = 30;
+const RENEW_DAYS = 30;
 
 /**
  * Reads the identity in this folder, and makes what is missing. The key is made once and never changes, because printed
@@ -35,14 +35,14 @@ const renewDays = 30;
  */
 export async function portIdentity(folder: string, host: string, now: number): Promise<PortIdentity> {
   await finishReplacement(folder);
-  const kept = await readIfThere(join(folder, keyFile));
-  const key = kept === null ? newKey() : readKey(kept, join(folder, keyFile));
+  const kept = await readIfThere(join(folder, KEY_FILE));
+  const key = kept === null ? newKey() : readKey(kept, join(folder, KEY_FILE));
   const privateKeyPem = kept ?? key.export({ type: "pkcs8", format: "pem" }).toString();
   const pin = pinOf(key);
-  const old = await readIfThere(join(folder, certificateFile));
+  const old = await readIfThere(join(folder, CERTIFICATE_FILE));
   if (old !== null && isGood(old, key, host, now)) return { privateKeyPem, certificatePem: old, pin };
   const certificatePem = await newCertificate(key, host, now);
-  await replaceFiles(folder, { [keyFile]: privateKeyPem, [certificateFile]: certificatePem });
+  await replaceFiles(folder, { [KEY_FILE]: privateKeyPem, [CERTIFICATE_FILE]: certificatePem });
   return { privateKeyPem, certificatePem, pin };
 }
 
@@ -71,7 +71,7 @@ function isGood(pem: string, key: KeyObject, host: string, now: number): boolean
     const named = isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
     const isNow =
       certificate.validFromDate.getTime() <= now &&
-      certificate.validToDate.getTime() > now + renewDays * dayMs;
+      certificate.validToDate.getTime() > now + RENEW_DAYS * DAY_MS;
     return isNow && named !== undefined && certificate.checkPrivateKey(key);
   } catch {
     return false;
@@ -91,8 +91,8 @@ async function newCertificate(key: KeyObject, host: string, now: number): Promis
     },
     signingAlgorithm: { ...algorithm, hash: "SHA-256" },
     // An hour earlier, for browsers whose clock is slow.
-    notBefore: new Date(now - hourMs),
-    notAfter: new Date(now + certificateDays * dayMs),
+    notBefore: new Date(now - HOUR_MS),
+    notAfter: new Date(now + CERTIFICATE_DAYS * DAY_MS),
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),

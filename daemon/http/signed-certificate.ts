@@ -7,15 +7,15 @@ import { replaceFiles } from "../security/atomic-files.ts";
 /** Has the mesh's authority sign a certificate for this key and these hosts. Resolves to PEM, rejects if it cannot now. */
 export type CertifyPort = (publicKey: Uint8Array, hosts: readonly string[]) => Promise<string>;
 
-const signedFile = "signed.pem";
-const renewMs = 30 * 86_400_000;
+const SIGNED_FILE = "signed.pem";
+const RENEW_MS = 30 * 86_400_000;
 
 /** The certificate that this folder keeps, if it still fits; null otherwise. */
 export async function keptCertificate(
   folder: string,
   { keyPem, authorityPem, hosts, now }: CertificateWish,
 ): Promise<string | null> {
-  const pem = await readFile(join(folder, signedFile), "utf8").catch(() => null);
+  const pem = await readFile(join(folder, SIGNED_FILE), "utf8").catch(() => null);
   if (pem === null) return null;
   try {
     const certificate = new X509Certificate(pem);
@@ -24,7 +24,7 @@ export async function keptCertificate(
     const fits =
       certificate.verify(new X509Certificate(authorityPem).publicKey) &&
       certificate.publicKey.equals(createPublicKey(keyPem)) &&
-      certificate.validToDate.getTime() > now + renewMs &&
+      certificate.validToDate.getTime() > now + RENEW_MS &&
       hosts.every(names);
     return fits ? pem : null;
   } catch {
@@ -49,6 +49,6 @@ export async function signedCertificate(
   if (kept !== null) return kept;
   const publicKey = createPublicKey(wish.keyPem).export({ type: "spki", format: "der" });
   const made = await certify(publicKey, wish.hosts);
-  await replaceFiles(folder, { [signedFile]: made });
+  await replaceFiles(folder, { [SIGNED_FILE]: made });
   return made;
 }

@@ -4,9 +4,9 @@ import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../store/store.ts";
 
-const checkIntervalMs = 250;
+const CHECK_INTERVAL_MS = 250;
 /** The name under which the mesh drains nodes that their cloud takes away or restarts. */
-const drainer = "gpumesh";
+const DRAINER = "gpumesh";
 
 export interface EvictionsOptions {
   readonly store: Store;
@@ -38,7 +38,7 @@ export function startEvictions({ store, now, log }: EvictionsOptions): () => voi
     check()
       .catch((error: unknown) => log(`jobs were not moved off an evicted node: ${String(error)}`))
       .finally(() => (busy = false));
-  }, checkIntervalMs);
+  }, CHECK_INTERVAL_MS);
   return () => clearInterval(timer);
 }
 
@@ -56,10 +56,10 @@ export function drainFor(
   const jobs = view.allocationsOf(node.id).flatMap(({ job }) => view.jobs.get(job)?.spec ?? []);
   const departure = evictionDeadlineOf(node, jobs, now);
   const { drain, leaving } = node;
-  if (departure === null) return drain?.by === drainer && leaving === undefined ? "resume" : null;
+  if (departure === null) return drain?.by === DRAINER && leaving === undefined ? "resume" : null;
   const deadline = Math.max(now, departure.at);
-  if (drain === null) return { by: drainer, reason: departure.reason, deadline };
+  if (drain === null) return { by: DRAINER, reason: departure.reason, deadline };
   if (jobs.length === 0 || (drain.deadline ?? Infinity) <= deadline) return null;
   // People's own drain stays when the notice is over.
-  return { by: drain.by, reason: drain.by === drainer ? departure.reason : drain.reason, deadline };
+  return { by: drain.by, reason: drain.by === DRAINER ? departure.reason : drain.reason, deadline };
 }

@@ -11,7 +11,7 @@ import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
 import { machineSteps } from "./machine-steps.ts";
 
-const settleMs = 60_000;
+const SETTLE_MS = 60_000;
 
 /** A machine at the provider. Lists may have it later than it exists, and for longer. */
 interface Vm {
@@ -74,7 +74,7 @@ class World {
   rest(): void {
     for (const late of this.#late.splice(0)) late();
     for (let rounds = 0; rounds < 30; rounds += 1) {
-      this.cluster.skip(settleMs);
+      this.cluster.skip(SETTLE_MS);
       this.round(0);
       this.join();
       this.decide();
@@ -114,7 +114,14 @@ class World {
     );
     for (const [name, vm] of this.vms) if (vm.listedUntil <= at) this.vms.delete(name);
     const missed = leads ? this.#missed : new Map<string, number>();
-    for (const step of machineSteps({ view, provider: "test", listed, listedAt: at, settleMs, missed })) {
+    for (const step of machineSteps({
+      view,
+      provider: "test",
+      listed,
+      listedAt: at,
+      settleMs: SETTLE_MS,
+      missed,
+    })) {
       if (step.kind === "delete") this.#delete(step.name, how);
       else if (step.kind === "create") this.#create(step.machine.name, how, leads);
       else if (leads) this.#propose(step.command);
@@ -156,7 +163,7 @@ class World {
     const { now } = this.cluster;
     const make = (): void => {
       if (!this.vms.has(name))
-        this.vms.set(name, { listedFrom: this.cluster.now + (how % settleMs), listedUntil: Infinity });
+        this.vms.set(name, { listedFrom: this.cluster.now + (how % SETTLE_MS), listedUntil: Infinity });
     };
     if (how % 4 === 1) this.#late.push(make);
     else if (how % 4 !== 2) make();

@@ -22,7 +22,7 @@ export interface Look {
 }
 
 /** A machine is gone if so many lists in a row do not have it. */
-const missesMax = 2;
+const MISSES_MAX = 2;
 
 /**
  * Compares the provider's list with the state.
@@ -89,6 +89,6 @@ function withoutMachine({ listedAt, settleMs, missed }: Look, machine: Machine):
   if (!isDeleted && listedAt - state.since < settleMs) return [];
   const misses = (before ?? 0) + 1;
   missed.set(name, misses);
-  if (misses < missesMax) return [];
+  if (misses < MISSES_MAX) return [];
   return [{ kind: "propose", command: { kind: "forgetMachine", at: listedAt, machine: name } }];
 }

@@ -34,10 +34,10 @@ export interface MachinesOptions {
 }
 
 /** At most this many machines of a provider are created or deleted at the same time. */
-const changesMax = 16;
+const CHANGES_MAX = 16;
 /** How often a provider without machines is asked for those that came late. */
-const idleListEveryMs = 300_000;
-const tokenValidMs = 3_600_000;
+const IDLE_LIST_EVERY_MS = 300_000;
+const TOKEN_VALID_MS = 3_600_000;
 
 /** Has providers make and delete what the state says, while this daemon leads. Returns the stop function. */
 export function startMachines(options: MachinesOptions): () => void {
@@ -85,7 +85,7 @@ class Rounds {
 
   /** Begins a round at once if a machine is to be created. */
   wake(): void {
-    if (this.#signal.aborted || this.#running || this.#isTroubled || this.#changing.size >= changesMax)
+    if (this.#signal.aborted || this.#running || this.#isTroubled || this.#changing.size >= CHANGES_MAX)
       return;
     if (this.#own().some(({ name, state }) => state.kind === "asked" && !this.#changing.has(name)))
       this.#start();
@@ -102,7 +102,7 @@ class Rounds {
     this.#round()
       .catch((error: unknown) => {
         if (!this.#signal.aborted) this.#options.log(`provider ${this.#name}: ${String(error)}`);
-        return idleListEveryMs / 10;
+        return IDLE_LIST_EVERY_MS / 10;
       })
       .then((pauseMs) => {
         this.#running = false;
@@ -115,7 +115,7 @@ class Rounds {
   async #round(): Promise<number> {
     const { store, maker, now } = this.#options;
     const { mesh, cloud } = store.view();
-    if (mesh === null) return idleListEveryMs;
+    if (mesh === null) return IDLE_LIST_EVERY_MS;
     const record = cloud.providers.get(this.#name) ?? null;
     const variables = record === null ? {} : secretsOfProvider(store.view(), record);
     const provider = await maker.provider(this.#name, record, variables);
@@ -135,11 +135,11 @@ class Rounds {
         this.#change(step.machine.name, () => this.#create(provider, step.machine));
       else this.#change(step.name, () => this.#delete(provider, step.name, mesh.id));
     }
-    return this.#own().length > 0 || listing.machines.length > 0 ? listEveryMs : idleListEveryMs;
+    return this.#own().length > 0 || listing.machines.length > 0 ? listEveryMs : IDLE_LIST_EVERY_MS;
   }
 
   #change(name: string, work: () => Promise<void>): void {
-    if (this.#changing.has(name) || this.#changing.size >= changesMax) return;
+    if (this.#changing.has(name) || this.#changing.size >= CHANGES_MAX) return;
     this.#changing.add(name);
     work()
       .finally(() => this.#changing.delete(name))
@@ -164,7 +164,7 @@ class Rounds {
       at,
       id: token.id,
       secretHash: hashSecret(token.secret),
-      expiresAt: at + tokenValidMs,
+      expiresAt: at + TOKEN_VALID_MS,
       terms: { pool, node: name, uses: 1, by: "gpumesh", ...(spot ? { spot } : {}) },
     });
     log(`pool ${pool}: asking ${plan.provider} for machine ${name}`);
@@ -199,7 +199,7 @@ class Rounds {
     const { store, now } = this.#options;
     this.#isTroubled = true;
     const { plans } = store.view().cloud;
-    let until = now() + idleListEveryMs;
+    let until = now() + IDLE_LIST_EVERY_MS;
     for (const { provider, pool, trouble } of plans.values()) {
       if (provider !== this.#name) continue;
       if ((trouble?.until ?? 0) <= now())

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { nodeId } from "../../scheduler/model/ids.ts";
-import { registryPassword } from "../../scheduler/model/secret.ts";
+import { REGISTRY_PASSWORD } from "../../scheduler/model/secret.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { keptOwner, seal } from "../security/sealing.ts";
+import { KEPT_OWNER, seal } from "../security/sealing.ts";
 import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
 import { ordersFor } from "./orders.ts";
 
@@ -14,7 +14,7 @@ function placed() {
   cluster.register("n1");
   const key = cluster.state.mesh?.authority.privateKeyPem ?? "";
   const secrets = [{ name, sealed: seal(key, { owner, name }, "hunter2") }];
-  const sealed = seal(key, { owner, name: registryPassword }, "hunter3");
+  const sealed = seal(key, { owner, name: REGISTRY_PASSWORD }, "hunter3");
   const id = cluster.submit(
     { secrets, container: { image: "i", login: { username: "ann", password: { sealed } } } },
     owner,
@@ -44,7 +44,7 @@ it("a job gets the value that a secret of the mesh has at its start, or the reas
   const spec = { ...job.spec, secrets: [{ name: "TOKEN", kept: "team-key" }] };
   const opened = () => secretsOfJob(cluster.state, { ...job, spec });
   const set = (value: string | null) => {
-    const label = { owner: keptOwner, name: "team-key" };
+    const label = { owner: KEPT_OWNER, name: "team-key" };
     const sealed =
       value === null ? null : seal(cluster.state.mesh?.authority.privateKeyPem ?? "", label, value);
     const requestId = `secret-${cluster.log.length}`;

@@ -2,7 +2,7 @@ import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import type { ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
 import type { PoolSettings } from "../../scheduler/model/pool.ts";
 import {
-  registryPassword,
+  REGISTRY_PASSWORD,
   secretsIn,
   type Secret,
   isVolumeSecret,
@@ -10,7 +10,7 @@ import {
 } from "../../scheduler/model/secret.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
-import { keptOwner, unseal } from "../security/sealing.ts";
+import { KEPT_OWNER, unseal } from "../security/sealing.ts";
 
 /** The present values of the job's secrets, for its nodes only; null for a job without secrets. */
 export function secretsOfJob(view: StateView, { requestId, spec }: JobRecord): Secrets | null {
@@ -24,7 +24,7 @@ export function secretsOfJob(view: StateView, { requestId, spec }: JobRecord): S
     if (value === null) return { fault: whyMissing(secret) };
     values[secret.name] = value;
   }
-  const { [registryPassword]: password = "", ...others } = values;
+  const { [REGISTRY_PASSWORD]: password = "", ...others } = values;
   const ofVolumes = (spec.volumes ?? []).map((volume) => [
     volume.path,
     others[volumeSecretName(volume)] ?? "",
@@ -46,7 +46,7 @@ export function settingsForNodes(view: StateView, settings: PoolSettings): PoolS
   const { secrets, ...setupTask } = settings.setupTask;
   const variables = secrets.map((secret) => ({
     name: secret.name,
-    value: valueOf(view, secret, keptOwner) ?? "",
+    value: valueOf(view, secret, KEPT_OWNER) ?? "",
   }));
   return {
     ...settings,
@@ -59,14 +59,14 @@ export function secretsOfProvider(
   view: StateView,
   { secrets }: ProviderRecord,
 ): Readonly<Record<string, string>> {
-  return Object.fromEntries(secrets.map((secret) => [secret.name, valueOf(view, secret, keptOwner) ?? ""]));
+  return Object.fromEntries(secrets.map((secret) => [secret.name, valueOf(view, secret, KEPT_OWNER) ?? ""]));
 }
 
 function valueOf({ mesh }: StateView, secret: Secret, owner: string): string | null {
   const key = mesh?.authority.privateKeyPem ?? "";
   if ("sealed" in secret) return unseal(key, { owner, name: secret.name }, secret.sealed);
   const kept = mesh?.secrets?.find(({ name }) => name === secret.kept);
-  return kept === undefined ? null : unseal(key, { owner: keptOwner, name: kept.name }, kept.sealed);
+  return kept === undefined ? null : unseal(key, { owner: KEPT_OWNER, name: kept.name }, kept.sealed);
 }
 
 function whyMissing(secret: Secret): string {

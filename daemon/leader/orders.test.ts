@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { noticeMs, type JobState, type PartProgress } from "../../scheduler/model/job/job.ts";
+import { NOTICE_MS, type JobState, type PartProgress } from "../../scheduler/model/job/job.ts";
 import { jobId, nodeId, session, type JobId, type NodeId } from "../../scheduler/model/ids.ts";
 import { parseInterfaces, parseJobSpec } from "../../scheduler/model/schemas.ts";
 import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
@@ -7,7 +7,7 @@ import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 
 const node = nodeId("n1");
-const term = 7;
+const TERM = 7;
 
 /** Job 1, placed on nodes n1 and n2. */
 function placed(): TestCluster {
@@ -20,7 +20,7 @@ function placed(): TestCluster {
 
 function ordersOf(cluster: TestCluster, name = "n1"): readonly string[] {
   const { id, session: current } = cluster.node(name);
-  return ordersFor(cluster.state, id, current, { term, now: cluster.now }).map((order) => order.key);
+  return ordersFor(cluster.state, id, current, { term: TERM, now: cluster.now }).map((order) => order.key);
 }
 
 const job = jobId(1);
@@ -86,7 +86,7 @@ describe("orders", () => {
 
   it("are only for the session on which the part was placed", () => {
     const cluster = placed();
-    expect(ordersFor(cluster.state, node, session(999), { term, now: cluster.now })).toEqual([]);
+    expect(ordersFor(cluster.state, node, session(999), { term: TERM, now: cluster.now })).toEqual([]);
     cluster.expire("n1");
     cluster.register("n1");
     expect(ordersOf(cluster)).toEqual([]);
@@ -98,8 +98,11 @@ describe("orders", () => {
     const urgent = cluster.submit({ priority: "high" });
     const victims = [{ job, attempt: 1 }];
     cluster.must({ kind: "makeRoom", at: cluster.now, job: urgent, victims, room: [], freeAt: null });
-    const [stop] = ordersFor(cluster.state, node, cluster.node("n1").session, { term, now: cluster.now });
-    expect(stop?.message().stop?.graceMs).toBe(noticeMs);
+    const [stop] = ordersFor(cluster.state, node, cluster.node("n1").session, {
+      term: TERM,
+      now: cluster.now,
+    });
+    expect(stop?.message().stop?.graceMs).toBe(NOTICE_MS);
   });
 
   it("give a job 30 s to save its work, less before its deadline, and none if it failed or is killed", () => {
@@ -111,7 +114,7 @@ describe("orders", () => {
       cluster.run(id, "n1");
       end(id);
       const { session: current } = cluster.node("n1");
-      const orders = ordersFor(cluster.state, node, current, { term, now: cluster.now });
+      const orders = ordersFor(cluster.state, node, current, { term: TERM, now: cluster.now });
       cluster.stop(id);
       return orders.map(({ key, message }) => [key.split(" ", 1)[0], message().stop?.graceMs]);
     };
@@ -119,7 +122,7 @@ describe("orders", () => {
       const request = { requestId: "at-once", by: "bob", now: true } as const;
       cluster.must({ kind: "cancelJob", at: cluster.now, job: id, ...request });
     };
-    expect(told((id) => cluster.cancel(id))).toEqual([["stop", noticeMs]]);
+    expect(told((id) => cluster.cancel(id))).toEqual([["stop", NOTICE_MS]]);
     expect(told((id) => cluster.exit(id, "n1", 1))).toEqual([["stop", STOP_GRACE_MS]]);
     expect(told(kill)).toEqual([["kill", 0]]);
     cluster.skip(deadline - 20_000 - cluster.now);
@@ -139,8 +142,9 @@ describe("orders", () => {
     cluster.must({ kind: "registerNode", at: cluster.now, facts: { ...testFacts("n2"), faults: [fault] } });
     cluster.cancel(job);
     const graceAt = (now: number): unknown =>
-      ordersFor(cluster.state, node, cluster.node("n1").session, { term, now })[0]?.message().stop?.graceMs;
-    expect(graceAt(endsAt - 60_000)).toBe(noticeMs);
+      ordersFor(cluster.state, node, cluster.node("n1").session, { term: TERM, now })[0]?.message().stop
+        ?.graceMs;
+    expect(graceAt(endsAt - 60_000)).toBe(NOTICE_MS);
     expect(graceAt(endsAt - 20_000)).toBe(19_000);
   });
 
@@ -151,11 +155,11 @@ describe("orders", () => {
     const orderOf = (name: string): unknown => {
       const { id, session: current } = cluster.node(name);
       const haveRanksEnded = (on: NodeId): boolean => ended.has(on);
-      const [order] = ordersFor(cluster.state, id, current, { term, now: cluster.now, haveRanksEnded });
+      const [order] = ordersFor(cluster.state, id, current, { term: TERM, now: cluster.now, haveRanksEnded });
       return [order?.key, order?.message().stop?.graceMs];
     };
     ended.add("n1");
-    expect(orderOf("n1")).toEqual(["stop 1.1", noticeMs]);
+    expect(orderOf("n1")).toEqual(["stop 1.1", NOTICE_MS]);
     ended.add("n2");
     for (const name of ["n1", "n2"]) expect(orderOf(name)).toEqual(["end 1.1", STOP_GRACE_MS]);
     ended.delete("n2");
@@ -168,16 +172,22 @@ describe("orders", () => {
 
   it("carry the term, the fence and the documents of job and attempt", () => {
     const cluster = placed();
-    const [order] = ordersFor(cluster.state, node, cluster.node("n1").session, { term, now: cluster.now });
+    const [order] = ordersFor(cluster.state, node, cluster.node("n1").session, {
+      term: TERM,
+      now: cluster.now,
+    });
     const { prepare } = order?.message() ?? {};
-    expect(prepare).toMatchObject({ term, jobId: 1 });
+    expect(prepare).toMatchObject({ term: TERM, jobId: 1 });
     expect(parseJobSpec(prepare?.specJson ?? "")).toEqual({ kind: "value", value: cluster.job(job).spec });
     expect(JSON.parse(prepare?.attemptJson ?? "")).toEqual(cluster.attempt(job));
     const { fence } = cluster.attempt(job);
     cluster.cancel(job);
-    const [stop] = ordersFor(cluster.state, node, cluster.node("n1").session, { term, now: cluster.now });
+    const [stop] = ordersFor(cluster.state, node, cluster.node("n1").session, {
+      term: TERM,
+      now: cluster.now,
+    });
     expect(stop?.message()).toEqual({
-      stop: { term, jobId: 1, attempt: 1, fence, graceMs: noticeMs },
+      stop: { term: TERM, jobId: 1, attempt: 1, fence, graceMs: NOTICE_MS },
     });
   });
 });
@@ -192,7 +202,7 @@ it("an order to start names the network that the gang's first node has found", (
   cluster.prepare(job, "n2");
   cluster.start(job);
   const [order] = ordersFor(cluster.state, nodeId("n2"), cluster.node("n2").session, {
-    term,
+    term: TERM,
     now: cluster.now,
   });
   expect(parseInterfaces(order?.message().start?.interfacesJson ?? "")).toMatchObject({ value: interfaces });

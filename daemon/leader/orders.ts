@@ -2,7 +2,7 @@ import type { Attempt, JobRecord, JobState, Outcome, PartProgress } from "../../
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import { hasFailedSince, type PartReport } from "../../scheduler/model/job/part-report.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
-import { lastWordMs, stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
+import { LAST_WORD_MS, stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import { withPoolVolumes } from "../../scheduler/model/job/volume.ts";
 import { endOf } from "../../scheduler/model/node/notice.ts";
 import { withoutSealed } from "../../scheduler/model/secret.ts";
@@ -140,7 +140,7 @@ function graceMsOf(view: StateView, { spec }: JobRecord, state: Terminating, now
   const ends = state.attempt.parts
     .filter((part) => !isGone(part))
     .map(({ node }) => endOf(view.nodes.get(node) ?? { facts: null }));
-  const leftMs = Math.min(spec.deadline ?? Infinity, ...ends) - lastWordMs - now;
+  const leftMs = Math.min(spec.deadline ?? Infinity, ...ends) - LAST_WORD_MS - now;
   return Math.min(graceMs, leftMs > 0 ? leftMs : STOP_GRACE_MS);
 }
 

@@ -13,7 +13,7 @@ import { startScheduling } from "./scheduling.ts";
 import { Sessions } from "./sessions.ts";
 import { LEASE_MS } from "./timing.ts";
 
-const term = 1;
+const TERM = 1;
 const exits = [testExit(0)];
 
 let store: MemoryStore;
@@ -31,7 +31,7 @@ beforeEach(async () => {
   lines = [];
   const log = (line: string): number => lines.push(line);
   leases = new Leases({ store, inquire: async () => new Map(), now: () => NOW, log });
-  sessions = new Sessions({ store, directory, leases, term, now: () => NOW, log });
+  sessions = new Sessions({ store, directory, leases, term: TERM, now: () => NOW, log });
   leases.start();
   sessions.start();
   server = new SessionServer();
@@ -78,7 +78,7 @@ describe("a connection", () => {
     const daemon = await welcomed("n2");
     await until(() => daemon.kinds.includes("directory"));
     const session = store.view().nodes.get(nodeId("n2"))?.session;
-    expect(daemon.received[0]).toMatchObject({ welcome: { session, term, leaseMs: LEASE_MS } });
+    expect(daemon.received[0]).toMatchObject({ welcome: { session, term: TERM, leaseMs: LEASE_MS } });
     expect(daemon.received[1]).toMatchObject({ directory: { meshId: "mesh", nodes: [{ name: "n1" }] } });
   });
 
@@ -307,7 +307,7 @@ describe("orders and reports", () => {
     const fence = { epoch: 0, index: 1 };
     daemon.report(77, 1, fence, { kind: "prepared" });
     await until(() => daemon.kinds.includes("stop"));
-    expect(daemon.received.at(-1)).toMatchObject({ stop: { term, jobId: 77, attempt: 1, fence } });
+    expect(daemon.received.at(-1)).toMatchObject({ stop: { term: TERM, jobId: 77, attempt: 1, fence } });
     daemon.report(77, 1, fence, { kind: "stopped", exits: [] });
     await until(() => settledOf(daemon).includes("stopped"));
   });

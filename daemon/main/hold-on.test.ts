@@ -11,7 +11,7 @@ import { bootClockMs } from "../executor/boot-clock.ts";
 import { cgroupFolders, removeCgroup } from "../executor/processes/cgroup.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { ProcessExecutor } from "../executor/process-executor.ts";
-import { serverOptions } from "../mesh/channels.ts";
+import { SERVER_OPTIONS } from "../mesh/channels.ts";
 import { Directory } from "../mesh/directory.ts";
 import { createListener } from "../mesh/listener.ts";
 import { makeMesh, type TestMesh } from "../mesh/listener.fixture.ts";
@@ -23,8 +23,8 @@ import { processesOf } from "./processes-of.ts";
 
 /** Keeps the names of cgroups apart if several runs of this test share the machine. */
 const meshId = `m${randomBytes(6).toString("hex")}`;
-const leaseMs = 20_000;
-const leftMs = 10_000;
+const LEASE_MS = 20_000;
+const LEFT_MS = 10_000;
 
 /** The node of a killed daemon. One part still runs there, and its lease lasts for `leftMs` more. */
 let folder: DataFolder;
@@ -51,7 +51,7 @@ beforeEach(async () => {
   executor = new ProcessExecutor(processes);
   const part = { id: "1.1", dir: join(folder.path, "part"), token: "token-of-the-test" };
   await executor.openPart(part);
-  await executor.setDeadline(part, bootClockMs() + leftMs);
+  await executor.setDeadline(part, bootClockMs() + LEFT_MS);
 });
 
 afterEach(async () => {
@@ -64,7 +64,7 @@ afterEach(async () => {
 it("has extended the lease before the rest of the daemon is loaded", async () => {
   await hasWitnessAt(await startWitness());
   const letGo = await holdOn(folder, new Lease());
-  expect(await leftNowMs()).toBeGreaterThan(leftMs);
+  expect(await leftNowMs()).toBeGreaterThan(LEFT_MS);
   letGo();
 });
 
@@ -77,7 +77,7 @@ it("does not wait for a witness that is down", async () => {
 
 async function hasWitnessAt(port: number): Promise<void> {
   const member = { name: "witness", number: 1, address: `127.0.0.1:${port}`, raftRole: "voter" } as const;
-  const witnesses = { generation: 1, members: ["witness"], leaseMs };
+  const witnesses = { generation: 1, members: ["witness"], leaseMs: LEASE_MS };
   await folder.writeDirectory(new Directory(meshId, [member], witnesses));
 }
 
@@ -91,14 +91,14 @@ async function startWitness(): Promise<number> {
   const witness = new Witness();
   witness.open();
   const handlers: Partial<PeerHandlers> = { Hold: (call) => answerPings(witness, "killed", call) };
-  const mutual = new grpc.Server(serverOptions);
+  const mutual = new grpc.Server(SERVER_OPTIONS);
   mutual.addService(loadMesh().Peer.service, handlers as grpc.UntypedServiceImplementation);
   const listener = createListener({
     host: "127.0.0.1",
     port: 0,
     identity: await mesh.issue("daemon", "witness"),
     mutual,
-    joining: new grpc.Server(serverOptions),
+    joining: new grpc.Server(SERVER_OPTIONS),
     limits: { drainMs: 0 },
     onRefused: () => undefined,
   });

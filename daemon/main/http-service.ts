@@ -12,9 +12,9 @@ import { abortedBy } from "../api/jobs/read-log.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { installedFolder } from "../http/installed-folder.ts";
 import {
-  callsPath,
+  CALLS_PATH,
   textResponse,
-  metricsPath,
+  METRICS_PATH,
   type PortResponse,
   type PortRequest,
 } from "../http/http-question.ts";
@@ -22,12 +22,12 @@ import type { HttpPort } from "../http/http-port.ts";
 import { certifyServer } from "../security/ca.ts";
 import type { DaemonConfig, DataFolder } from "../setup/data-folder.ts";
 
-const portDays = 365;
-const certifyMsMax = 10_000;
+const PORT_DAYS = 365;
+const CERTIFY_MS_MAX = 10_000;
 /** How long a request waits for a leader. */
-const leaderMsMax = 15_000;
-const askAgainMs = 100;
-const pieceBytesMax = 256 * 1024;
+const LEADER_MS_MAX = 15_000;
+const ASK_AGAIN_MS = 100;
+const PIECE_BYTES_MAX = 256 * 1024;
 
 export interface HttpServiceOptions {
   readonly self: string;
@@ -48,7 +48,7 @@ export class HttpService {
 
   /** Repeats the request until a leader has taken it, which is safe: see `x-ms-client-request-id` in the answers. */
   async ask(question: PortRequest, signal: AbortSignal): Promise<PortResponse> {
-    const until = performance.now() + leaderMsMax;
+    const until = performance.now() + LEADER_MS_MAX;
     for (;;) {
       try {
         if (this.#leads()) return await this.#answer(question, signal);
@@ -60,14 +60,14 @@ export class HttpService {
       signal.throwIfAborted();
       if (performance.now() > until)
         return textResponse(503, "the mesh has no leader at the moment; try again shortly");
-      await sleep(askAgainMs);
+      await sleep(ASK_AGAIN_MS);
     }
   }
 
   async certify(publicKey: Uint8Array, hosts: readonly string[]): Promise<string> {
     const authority = this.#options.context.store()?.view().mesh?.authority;
     if (authority !== undefined) {
-      const issued = await certifyServer(authority, publicKey, { hosts, days: portDays, now: new Date() });
+      const issued = await certifyServer(authority, publicKey, { hosts, days: PORT_DAYS, now: new Date() });
       if (issued.kind === "issued") return issued.certificatePem;
       throw new CallError(status.INVALID_ARGUMENT, issued.message);
     }
@@ -77,7 +77,7 @@ export class HttpService {
     return new Promise((resolve, reject) => {
       const done = (error: Error | null, reply?: CertifyPortReply__Output): void =>
         error === null ? resolve(reply?.certificate ?? "") : reject(error);
-      line.certifyPort(request, { deadline: Date.now() + certifyMsMax }, done);
+      line.certifyPort(request, { deadline: Date.now() + CERTIFY_MS_MAX }, done);
     });
   }
 
@@ -130,11 +130,11 @@ export class HttpService {
 
   async #answer(question: PortRequest, signal: AbortSignal): Promise<PortResponse> {
     // Most daemons never lead while somebody calls.
-    if (question.path.startsWith(callsPath)) {
+    if (question.path.startsWith(CALLS_PATH)) {
       const { answerCall } = await import("../http/connect/answer-call.ts");
       return answerCall(this.#options, question, signal);
     }
-    if (question.path.split("?", 1)[0] === metricsPath) {
+    if (question.path.split("?", 1)[0] === METRICS_PATH) {
       const { answerMetrics } = await import("../http/metrics/answer-metrics.ts");
       return answerMetrics(this.#options, question);
     }
@@ -169,7 +169,7 @@ async function* piecesOf(body: PortResponse["body"]): AsyncGenerator<Uint8Array>
     for await (const piece of body) yield piece;
     return;
   }
-  for (let at = 0; at < body.length; at += pieceBytesMax) yield body.subarray(at, at + pieceBytesMax);
+  for (let at = 0; at < body.length; at += PIECE_BYTES_MAX) yield body.subarray(at, at + PIECE_BYTES_MAX);
 }
 
 /** Opens the HTTPS port of this daemon; null if it has none, or cannot open it. */

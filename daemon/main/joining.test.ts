@@ -7,7 +7,7 @@ import type { Command } from "../../scheduler/model/command.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
 import { loadMesh } from "../../proto/load.ts";
 import { joinHandler } from "../api/join-service.ts";
-import { serverOptions } from "../mesh/channels.ts";
+import { SERVER_OPTIONS } from "../mesh/channels.ts";
 import { Directory } from "../mesh/directory.ts";
 import type { Member } from "../mesh/directory.ts";
 import { createListener } from "../mesh/listener.ts";
@@ -76,13 +76,13 @@ beforeEach(async () => {
     httpUrl: () => Promise.resolve(null),
     ownProviders: [],
   };
-  const joining = new grpc.Server(serverOptions);
+  const joining = new grpc.Server(SERVER_OPTIONS);
   joining.addService(loadMesh().Join.service, { Join: joinHandler(context, () => null) });
   const listener = createListener({
     host: "127.0.0.1",
     port,
     identity: credentials.credentials,
-    mutual: new grpc.Server(serverOptions),
+    mutual: new grpc.Server(SERVER_OPTIONS),
     joining,
     limits: { drainMs: 0 },
     onRefused: () => undefined,

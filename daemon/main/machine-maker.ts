@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { localProvider } from "../../scheduler/model/cloud/provider.ts";
+import { LOCAL_PROVIDER } from "../../scheduler/model/cloud/provider.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { Providers } from "../cloud/providers.ts";
 import { joinLine } from "../http/join-line.ts";
@@ -35,5 +35,5 @@ export function machineMaker(
 
 /** The providers that need no programs: see `ApiContext`. */
 export function ownProviders({ machines }: Pick<DaemonConfig, "machines">): readonly string[] {
-  return machines === undefined ? [] : [localProvider];
+  return machines === undefined ? [] : [LOCAL_PROVIDER];
 }

@@ -12,7 +12,7 @@ import {
 import { readIssued, renewed } from "../security/renewal.ts";
 import { OwnCertificate } from "./own-certificate.ts";
 
-const day = 86_400_000;
+const DAY = 86_400_000;
 const start = Date.parse("2026-03-01T12:00:00Z");
 let now: number;
 let folder: string;
@@ -55,7 +55,7 @@ async function renewedByMesh(certificatePem: string): Promise<RenewalAnswer> {
 }
 
 async function after(days: number): Promise<void> {
-  now += days * day;
+  now += days * DAY;
   vi.advanceTimersByTime(10_000);
   await own.check();
 }
@@ -72,7 +72,7 @@ describe("a daemon's own certificate", () => {
     expect(used).toHaveLength(2);
     expect(await readDaemonCredentials(folder)).toMatchObject({
       credentials: { certificatePem: used[1]?.certificatePem },
-      notAfter: new Date(start + (544 + 365) * day),
+      notAfter: new Date(start + (544 + 365) * DAY),
     });
   });
 

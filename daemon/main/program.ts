@@ -149,16 +149,16 @@ async function dev(options: DevOptions): Promise<void> {
 }
 
 const program = new Command(NAME).description("the gpumesh daemon").version(VERSION);
-const noStart = ["--no-start", "only set up; start it later with gpumeshd run"] as const;
+const NO_START = ["--no-start", "only set up; start it later with gpumeshd run"] as const;
 program.addCommand(
   nodeCommand("init")
-    .option(...noStart)
+    .option(...NO_START)
     .description("make a new mesh")
     .action(init),
 );
 program.addCommand(
   nodeCommand("join")
-    .option(...noStart)
+    .option(...NO_START)
     .description("join a mesh")
     .argument("<token>", "from gpumesh init or join-token")
     .action(joinExisting),

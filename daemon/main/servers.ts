@@ -24,7 +24,7 @@ import type { ApiContext } from "../api/api-context.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { abortedBy, writeChunks } from "../api/jobs/read-log.ts";
 import type { PeerDiscovery } from "../mesh/acquaintance.ts";
-import { peerIdentity, serverOptions } from "../mesh/channels.ts";
+import { peerIdentity, SERVER_OPTIONS } from "../mesh/channels.ts";
 import { serveRelay } from "../mesh/relay.ts";
 import { answerPings } from "../mesh/witness.ts";
 import type { Witness } from "../mesh/witness.ts";
@@ -80,7 +80,7 @@ export function createServers(options: ServersOptions): {
 } {
   const { context, leaderName, self } = options;
   const mesh = loadMesh();
-  const mutual = new grpc.Server(serverOptions);
+  const mutual = new grpc.Server(SERVER_OPTIONS);
   const heldLogs = (request: ReadHeldLogRequest, signal: AbortSignal): AsyncIterable<HeldLogChunk> =>
     heldLog(options, request, signal);
   const leaderCalls = (): LeaderCalls | null => options.replica()?.calls ?? null;
@@ -110,7 +110,7 @@ export function createServers(options: ServersOptions): {
     brokenOff: (number) => options.replica()?.brokenOff(number),
   });
   raft.addTo(mutual);
-  const joining = new grpc.Server(serverOptions);
+  const joining = new grpc.Server(SERVER_OPTIONS);
   joining.addService(mesh.Join.service, { Join: inTurn(joinHandler(context, leaderName)) });
   const certificates = certificatesService(context, leaderName);
   for (const server of [mutual, joining]) server.addService(mesh.Certificates.service, certificates);

@@ -2,7 +2,7 @@ import * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { loadMesh } from "../../proto/load.ts";
 import { PeerDiscovery } from "./acquaintance.ts";
-import { openChannel, serverOptions, unusedCredentials } from "./channels.ts";
+import { openChannel, SERVER_OPTIONS, unusedCredentials } from "./channels.ts";
 import { Directory } from "./directory.ts";
 import { createListener } from "./listener.ts";
 import { makeMesh, type TestMesh } from "./listener.fixture.ts";
@@ -39,13 +39,13 @@ async function run(name: string): Promise<Running> {
       ({ name: each, number: index + 1, address: `127.0.0.1:${index + 1}`, raftRole: "voter" }) as const,
   );
   const directory = new Directory("mesh", members);
-  const mutual = new grpc.Server(serverOptions);
+  const mutual = new grpc.Server(SERVER_OPTIONS);
   // The port is known only once the listener runs.
   let peerDiscovery: PeerDiscovery | null = null;
   mutual.addService(loadMesh().Acquaintance.service, {
     Meet: (...call: Parameters<PeerDiscovery["handlers"]["Meet"]>) => peerDiscovery?.handlers.Meet(...call),
   });
-  const joining = new grpc.Server(serverOptions);
+  const joining = new grpc.Server(SERVER_OPTIONS);
   const limits = { drainMs: 0 };
   const onRefused = (): void => undefined;
   const listener = createListener({

@@ -23,11 +23,11 @@ export class ChannelError extends Error {
     super(message, { cause });
     this.name = "ChannelError";
     this.code = code;
-    this.retryable = retryableCodes.has(code);
+    this.retryable = RETRYABLE_CODES.has(code);
   }
 }
 
-const retryableCodes: ReadonlySet<ChannelFaultCode> = new Set([
+const RETRYABLE_CODES: ReadonlySet<ChannelFaultCode> = new Set([
   "unknown-host",
   "refused",
   "unreachable",

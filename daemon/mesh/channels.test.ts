@@ -7,7 +7,7 @@ import {
   ChannelError,
   channelErrorOf,
   fetchAuthority,
-  messageBytesMax,
+  MESSAGE_BYTES_MAX,
   openChannel,
   openJoiningChannel,
   watchConnecting,
@@ -127,12 +127,14 @@ describe("openChannel", () => {
     const to = await daemon(alpha);
     const open = () => openJoiningChannel(to.address, mesh.authority.certificatePem);
     // The test service answers with a few bytes more than it receives.
-    const longest = "x".repeat(messageBytesMax - 64);
-    expect(await callOnce(open(), "ask", longest)).toHaveLength(messageBytesMax - 64 + " from null".length);
-    await expect(callOnce(open(), "ask", "x".repeat(messageBytesMax + 1))).rejects.toThrow(
+    const longest = "x".repeat(MESSAGE_BYTES_MAX - 64);
+    expect(await callOnce(open(), "ask", longest)).toHaveLength(MESSAGE_BYTES_MAX - 64 + " from null".length);
+    await expect(callOnce(open(), "ask", "x".repeat(MESSAGE_BYTES_MAX + 1))).rejects.toThrow(
       /RESOURCE_EXHAUSTED: Attempted to send message/,
     );
-    await expect(callOnce(open(), "ask", "x".repeat(messageBytesMax))).rejects.toThrow(/RESOURCE_EXHAUSTED/);
+    await expect(callOnce(open(), "ask", "x".repeat(MESSAGE_BYTES_MAX))).rejects.toThrow(
+      /RESOURCE_EXHAUSTED/,
+    );
   });
 
   it("connects again within a second after its daemon comes back", async () => {

@@ -9,30 +9,30 @@ import {
 import * as grpc from "@grpc/grpc-js";
 import { identityOf, spkiDigestOf, type Identity } from "../security/ca.ts";
 import type { Credentials } from "../security/credentials-store.ts";
-import { anyDaemonServerName, daemonServerName } from "../security/identity.ts";
+import { ANY_DAEMON_SERVER_NAME, daemonServerName } from "../security/identity.ts";
 import { ChannelError, channelErrorOf } from "./channels-faults.ts";
 
 export { ChannelError, channelErrorOf } from "./channels-faults.ts";
 export { watchConnecting } from "./channels-watch.ts";
 
 /** The server name (SNI) that selects the joining door. No certificate contains it. */
-export const joinServerName = "join.gpumesh";
+export const JOIN_SERVER_NAME = "join.gpumesh";
 
 /** The size limit of a message, in both directions. Larger data travels in chunks. */
-export const messageBytesMax = 4 * 1024 * 1024;
+export const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
-const keepaliveTimeMs = 10_000;
-const keepaliveTimeoutMs = 5_000;
-const reconnectInitialMs = 50;
-const reconnectMaxMs = 1_000;
-const resolveAgainMs = 1_000;
-const fetchAuthorityTimeoutMs = 10_000;
-const hangUpTimeoutMs = 1_000;
+const KEEPALIVE_TIME_MS = 10_000;
+const KEEPALIVE_TIMEOUT_MS = 5_000;
+const RECONNECT_INITIAL_MS = 50;
+const RECONNECT_MAX_MS = 1_000;
+const RESOLVE_AGAIN_MS = 1_000;
+const FETCH_AUTHORITY_TIMEOUT_MS = 10_000;
+const HANG_UP_TIMEOUT_MS = 1_000;
 /**
  * How much of a stream may be in flight to a reader: 5 MB/s for 50 ms. With more, a user would wait longer between
  * Ctrl-C and the prompt.
  */
-const windowBytes = 262_144;
+const WINDOW_BYTES = 262_144;
 
 /**
  * Credentials for clients that use an existing channel. grpc-js requires them there too but ignores them. These trust
@@ -47,33 +47,33 @@ export const unusedCredentials = grpc.ChannelCredentials.createFromSecureContext
  * Options of every channel and server. Nobody reads grpc-js's own statistics (channelz), and each call would pay for
  * them.
  */
-const commonOptions = {
+const COMMON_OPTIONS = {
   "grpc.enable_channelz": 0,
-  "grpc.max_send_message_length": messageBytesMax,
-  "grpc.max_receive_message_length": messageBytesMax,
+  "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
+  "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
 } as const;
 
 /** The options of every grpc server in the mesh, so that both ends of a stream have the same limits. */
-export const serverOptions: grpc.ServerOptions = {
-  ...commonOptions,
-  "grpc.keepalive_time_ms": keepaliveTimeMs,
-  "grpc.keepalive_timeout_ms": keepaliveTimeoutMs,
+export const SERVER_OPTIONS: grpc.ServerOptions = {
+  ...COMMON_OPTIONS,
+  "grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
+  "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
 };
 
 /**
  * With a separate subchannel pool each channel owns its connection, so the peer notices at once when the channel is
  * closed. There are no automatic retries: only the callers know which calls are safe to repeat.
  */
-const channelOptions: grpc.ChannelOptions = {
-  ...commonOptions,
-  "grpc.keepalive_time_ms": keepaliveTimeMs,
-  "grpc.keepalive_timeout_ms": keepaliveTimeoutMs,
+const CHANNEL_OPTIONS: grpc.ChannelOptions = {
+  ...COMMON_OPTIONS,
+  "grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
+  "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
   "grpc.keepalive_permit_without_calls": 1,
-  "grpc.initial_reconnect_backoff_ms": reconnectInitialMs,
-  "grpc.max_reconnect_backoff_ms": reconnectMaxMs,
-  "grpc.dns_min_time_between_resolutions_ms": resolveAgainMs,
+  "grpc.initial_reconnect_backoff_ms": RECONNECT_INITIAL_MS,
+  "grpc.max_reconnect_backoff_ms": RECONNECT_MAX_MS,
+  "grpc.dns_min_time_between_resolutions_ms": RESOLVE_AGAIN_MS,
   "grpc.enable_retries": 0,
-  "grpc-node.flow_control_window": windowBytes,
+  "grpc-node.flow_control_window": WINDOW_BYTES,
   "grpc.enable_http_proxy": 0,
   "grpc.service_config_disable_resolution": 1,
   "grpc.use_local_subchannel_pool": 1,
@@ -100,11 +100,11 @@ export function openChannel(target: ChannelTarget): grpc.Channel {
     key: privateKeyPem,
     minVersion: "TLSv1.3",
   });
-  const serverName = target.peerName === null ? anyDaemonServerName : daemonServerName(target.peerName);
+  const serverName = target.peerName === null ? ANY_DAEMON_SERVER_NAME : daemonServerName(target.peerName);
   return new grpc.Channel(
     grpcTarget(target.address),
     grpc.ChannelCredentials.createFromSecureContext(context),
-    { ...channelOptions, "grpc.ssl_target_name_override": serverName },
+    { ...CHANNEL_OPTIONS, "grpc.ssl_target_name_override": serverName },
   );
 }
 
@@ -119,7 +119,7 @@ export function openJoiningChannel(address: string, authorityPem: string): grpc.
     grpc.ChannelCredentials.createFromSecureContext(context, {
       checkServerIdentity: checkDaemon,
     }),
-    { ...channelOptions, "grpc.ssl_target_name_override": joinServerName },
+    { ...CHANNEL_OPTIONS, "grpc.ssl_target_name_override": JOIN_SERVER_NAME },
   );
 }
 
@@ -132,7 +132,7 @@ export function openJoiningChannel(address: string, authorityPem: string): grpc.
 export async function fetchAuthority(
   address: string,
   digest: string,
-  timeoutMs = fetchAuthorityTimeoutMs,
+  timeoutMs = FETCH_AUTHORITY_TIMEOUT_MS,
 ): Promise<string> {
   const socket = await connectUnverified(address, timeoutMs);
   try {
@@ -166,7 +166,7 @@ const identities = new WeakMap<PeerCertificate, Identity | null>();
  * daemon.
  */
 function checkDaemon(_serverName: string, certificate: PeerCertificate): Error | undefined {
-  return checkServerIdentity(anyDaemonServerName, certificate);
+  return checkServerIdentity(ANY_DAEMON_SERVER_NAME, certificate);
 }
 
 function grpcTarget(address: string): string {
@@ -194,7 +194,7 @@ function connectUnverified(address: string, timeoutMs: number): Promise<TLSSocke
     const socket = connect({
       host,
       port,
-      servername: joinServerName,
+      servername: JOIN_SERVER_NAME,
       ALPNProtocols: ["h2"],
       minVersion: "TLSv1.3",
       // The join token's digest is the trust anchor. It is checked against the chain after the handshake.
@@ -221,7 +221,7 @@ function connectUnverified(address: string, timeoutMs: number): Promise<TLSSocke
  * refusal.
  */
 function hangUp(socket: TLSSocket): void {
-  socket.setTimeout(hangUpTimeoutMs, () => socket.destroy());
+  socket.setTimeout(HANG_UP_TIMEOUT_MS, () => socket.destroy());
   socket.resume().end();
 }
 

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
-import { clientHelloBytesMax, readServerName } from "./client-hello.ts";
+import { CLIENT_HELLO_BYTES_MAX, readServerName } from "./client-hello.ts";
 import { captureHello } from "./listener.fixture.ts";
 
-const recordHeaderBytes = 5;
+const RECORD_HEADER_BYTES = 5;
 const hellos = new Map<string, Buffer>();
 
 beforeAll(async () => {
@@ -20,7 +20,7 @@ function hello(which: "named" | "tls12" | "unnamed"): Buffer {
 
 /** The same handshake message, split into records of `size` payload bytes each, as RFC 8446, 5.1 allows. */
 function refragmented(bytes: Buffer, size: number): Buffer {
-  const message = bytes.subarray(recordHeaderBytes);
+  const message = bytes.subarray(RECORD_HEADER_BYTES);
   const records: Buffer[] = [];
   for (let at = 0; at < message.length; at += size) {
     const payload = message.subarray(at, at + size);
@@ -126,14 +126,14 @@ describe("readServerName on other bytes", () => {
   it("stops asking for more at its limit", () => {
     const oneByteRecord = Buffer.from([22, 3, 1, 0, 1, 0]);
     const head = refragmented(
-      Buffer.concat([Buffer.alloc(recordHeaderBytes), Buffer.from([1, 0, 0x3f, 0x00])]),
+      Buffer.concat([Buffer.alloc(RECORD_HEADER_BYTES), Buffer.from([1, 0, 0x3f, 0x00])]),
       4,
     );
     const endless = Buffer.concat([
       head,
-      ...Array.from({ length: clientHelloBytesMax }, () => oneByteRecord),
+      ...Array.from({ length: CLIENT_HELLO_BYTES_MAX }, () => oneByteRecord),
     ]);
-    expect(readServerName(endless.subarray(0, clientHelloBytesMax - 1))).toEqual({ kind: "need-more" });
-    expect(readServerName(endless.subarray(0, clientHelloBytesMax))).toEqual({ kind: "not-tls" });
+    expect(readServerName(endless.subarray(0, CLIENT_HELLO_BYTES_MAX - 1))).toEqual({ kind: "need-more" });
+    expect(readServerName(endless.subarray(0, CLIENT_HELLO_BYTES_MAX))).toEqual({ kind: "not-tls" });
   });
 });

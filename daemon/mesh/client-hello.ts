@@ -11,23 +11,23 @@ export type ServerNameResult =
 /**
  * The longest ClientHello that is read, including record headers. Those with post-quantum key shares take about 2 KiB.
  */
-export const clientHelloBytesMax = 16 * 1024;
+export const CLIENT_HELLO_BYTES_MAX = 16 * 1024;
 
-const recordHeaderBytes = 5;
-const recordPayloadBytesMax = 16 * 1024;
-const handshakeHeaderBytes = 4;
-const handshakeRecord = 22;
-const tlsMajorVersion = 3;
-const clientHelloMessage = 1;
-const randomBytesLength = 32;
-const serverNameExtension = 0;
-const hostNameType = 0;
+const RECORD_HEADER_BYTES = 5;
+const RECORD_PAYLOAD_BYTES_MAX = 16 * 1024;
+const HANDSHAKE_HEADER_BYTES = 4;
+const HANDSHAKE_RECORD = 22;
+const TLS_MAJOR_VERSION = 3;
+const CLIENT_HELLO_MESSAGE = 1;
+const RANDOM_BYTES_LENGTH = 32;
+const SERVER_NAME_EXTENSION = 0;
+const HOST_NAME_TYPE = 0;
 /** One more than a DNS name may have, so that a longer name fails the pattern and is not cut to fit. */
-const hostNameBytesMax = 256;
-const hostNamePattern = /^[A-Za-z0-9_](?:[A-Za-z0-9_.-]{0,253}[A-Za-z0-9_])?$/;
+const HOST_NAME_BYTES_MAX = 256;
+const HOST_NAME_PATTERN = /^[A-Za-z0-9_](?:[A-Za-z0-9_.-]{0,253}[A-Za-z0-9_])?$/;
 
-const needMore: ServerNameResult = { kind: "need-more" };
-const notTls: ServerNameResult = { kind: "not-tls" };
+const NEED_MORE: ServerNameResult = { kind: "need-more" };
+const NOT_TLS: ServerNameResult = { kind: "not-tls" };
 
 /**
  * Reads the server name of a ClientHello (RFC 8446, 4.1.2 and 5.1; RFC 6066, 3) from the first bytes of a connection.
@@ -35,18 +35,18 @@ const notTls: ServerNameResult = { kind: "not-tls" };
  */
 export function readServerName(bytes: Uint8Array): ServerNameResult {
   const message = handshakeBytes(bytes);
-  if (message === null) return notTls;
-  if (message.length > 0 && message[0] !== clientHelloMessage) return notTls;
-  if (message.length < handshakeHeaderBytes) return moreOrNot(bytes);
+  if (message === null) return NOT_TLS;
+  if (message.length > 0 && message[0] !== CLIENT_HELLO_MESSAGE) return NOT_TLS;
+  if (message.length < HANDSHAKE_HEADER_BYTES) return moreOrNot(bytes);
   const length = messageLength(message);
-  if (length > clientHelloBytesMax) return notTls;
+  if (length > CLIENT_HELLO_BYTES_MAX) return NOT_TLS;
   return message.length < length
     ? moreOrNot(bytes)
-    : serverNameOf(message.subarray(handshakeHeaderBytes, length));
+    : serverNameOf(message.subarray(HANDSHAKE_HEADER_BYTES, length));
 }
 
 function moreOrNot(bytes: Uint8Array): ServerNameResult {
-  return bytes.length < clientHelloBytesMax ? needMore : notTls;
+  return bytes.length < CLIENT_HELLO_BYTES_MAX ? NEED_MORE : NOT_TLS;
 }
 
 /**
@@ -58,13 +58,13 @@ function handshakeBytes(bytes: Uint8Array): Uint8Array | null {
   let message: Uint8Array = bytes.subarray(0, 0);
   let at = 0;
   while (at < bytes.length && message.length < messageLength(message)) {
-    if (bytes[at] !== handshakeRecord) return null;
-    if (at + 1 < bytes.length && bytes[at + 1] !== tlsMajorVersion) return null;
-    if (at + recordHeaderBytes > bytes.length) break;
+    if (bytes[at] !== HANDSHAKE_RECORD) return null;
+    if (at + 1 < bytes.length && bytes[at + 1] !== TLS_MAJOR_VERSION) return null;
+    if (at + RECORD_HEADER_BYTES > bytes.length) break;
     const length = bigEndian(bytes.subarray(at + 3, at + 5));
-    if (length === 0 || length > recordPayloadBytesMax) return null;
-    const payload = bytes.subarray(at + recordHeaderBytes, at + recordHeaderBytes + length);
-    at += recordHeaderBytes + length;
+    if (length === 0 || length > RECORD_PAYLOAD_BYTES_MAX) return null;
+    const payload = bytes.subarray(at + RECORD_HEADER_BYTES, at + RECORD_HEADER_BYTES + length);
+    at += RECORD_HEADER_BYTES + length;
     if (message.length === 0) {
       message = payload;
       continue;
@@ -83,8 +83,8 @@ function handshakeBytes(bytes: Uint8Array): Uint8Array | null {
  * The length of the handshake message that starts here, including its header. Infinity while the header is incomplete.
  */
 function messageLength(message: Uint8Array): number {
-  if (message.length < handshakeHeaderBytes) return Infinity;
-  return handshakeHeaderBytes + bigEndian(message.subarray(1, 4));
+  if (message.length < HANDSHAKE_HEADER_BYTES) return Infinity;
+  return HANDSHAKE_HEADER_BYTES + bigEndian(message.subarray(1, 4));
 }
 
 /**
@@ -93,19 +93,19 @@ function messageLength(message: Uint8Array): number {
  */
 function serverNameOf(body: Uint8Array): ServerNameResult {
   const hello = new Fields(body);
-  hello.skip(2 + randomBytesLength);
+  hello.skip(2 + RANDOM_BYTES_LENGTH);
   hello.vector(1);
   hello.vector(2);
   hello.vector(1);
-  if (hello.failed) return notTls;
+  if (hello.failed) return NOT_TLS;
   if (hello.done) return { kind: "none" };
   const extensions = hello.vector(2);
-  if (hello.failed || !hello.done) return notTls;
+  if (hello.failed || !hello.done) return NOT_TLS;
   while (!extensions.done) {
     const type = extensions.number(2);
     const data = extensions.vector(2);
-    if (extensions.failed) return notTls;
-    if (type === serverNameExtension) return hostNameOf(data);
+    if (extensions.failed) return NOT_TLS;
+    if (type === SERVER_NAME_EXTENSION) return hostNameOf(data);
   }
   return { kind: "none" };
 }
@@ -114,8 +114,8 @@ function hostNameOf(extension: Fields): ServerNameResult {
   const list = extension.vector(2);
   const type = list.number(1);
   const name = list.vector(2).text();
-  const wellFormed = !extension.failed && extension.done && !list.failed && type === hostNameType;
-  return wellFormed && hostNamePattern.test(name) ? { kind: "name", name: name.toLowerCase() } : notTls;
+  const wellFormed = !extension.failed && extension.done && !list.failed && type === HOST_NAME_TYPE;
+  return wellFormed && HOST_NAME_PATTERN.test(name) ? { kind: "name", name: name.toLowerCase() } : NOT_TLS;
 }
 
 /**
@@ -160,7 +160,7 @@ class Fields {
   }
 
   text(): string {
-    return String.fromCharCode(...this.#bytes.subarray(0, hostNameBytesMax));
+    return String.fromCharCode(...this.#bytes.subarray(0, HOST_NAME_BYTES_MAX));
   }
 }
 

@@ -18,7 +18,7 @@ export type ListenerLimits = {
   readonly drainMs: number;
 };
 
-export const defaultListenerLimits: ListenerLimits = {
+export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
   helloBytesMax: 16 * 1024,
   helloTimeoutMs: 5_000,
   handshakeTimeoutMs: 5_000,

@@ -34,14 +34,14 @@ export function refusalOfHandshake(error: Error, handshakeTimeoutMs: number): st
   if (code === "ERR_TLS_HANDSHAKE_TIMEOUT")
     return `it did not finish its TLS handshake within ${handshakeTimeoutMs} ms`;
   if (code === "ERR_SSL_UNSUPPORTED_PROTOCOL") return "it offers no TLS 1.3; use a newer client";
-  if (code === "ERR_SSL_NO_APPLICATION_PROTOCOL") return notHttp2;
+  if (code === "ERR_SSL_NO_APPLICATION_PROTOCOL") return NOT_HTTP2;
   if (code.includes("ALERT"))
     return `it refused this daemon's certificate (${code}); check that it is of this mesh`;
   return `its TLS handshake failed (${code})`;
 }
 
 /** Why a client that negotiated another protocol than `h2` is refused. */
-export const notHttp2 = "it does not speak HTTP/2; use a gpumesh client";
+export const NOT_HTTP2 = "it does not speak HTTP/2; use a gpumesh client";
 
 /** A client that does not trust a daemon's certificate often just closes the connection, without a TLS alert. */
-export const endedInHandshake = "it ended during its TLS handshake; it may trust another mesh's authority";
+export const ENDED_IN_HANDSHAKE = "it ended during its TLS handshake; it may trust another mesh's authority";

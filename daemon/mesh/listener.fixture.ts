@@ -10,7 +10,7 @@ import {
   type Role,
 } from "../security/ca.ts";
 import type { Credentials } from "../security/credentials-store.ts";
-import { peerIdentity, serverOptions } from "./channels.ts";
+import { peerIdentity, SERVER_OPTIONS } from "./channels.ts";
 import { createListener, type Listener, type ListenerLimits } from "./listener.ts";
 
 /** A mesh made for one test: its authority, and credentials for any name that the test chooses. */
@@ -40,7 +40,7 @@ export async function makeMesh(meshId: string): Promise<TestMesh> {
  * One unary call for each door. `Members/WhoAmI` returns the caller's identity after the requested number of ms.
  * `Join/Ask` returns what it was sent.
  */
-const methods = { whoAmI: "/test.Members/WhoAmI", ask: "/test.Join/Ask" } as const;
+const METHODS = { whoAmI: "/test.Members/WhoAmI", ask: "/test.Join/Ask" } as const;
 
 export type RunningDaemon = {
   readonly address: string;
@@ -59,15 +59,15 @@ export async function runDaemon(
   port = 0,
   whyRevoked?: (identity: Identity) => string | null,
 ): Promise<RunningDaemon> {
-  const mutual = new grpc.Server(serverOptions);
-  mutual.addService(definition(methods.whoAmI), {
+  const mutual = new grpc.Server(SERVER_OPTIONS);
+  mutual.addService(definition(METHODS.whoAmI), {
     call: (call: grpc.ServerUnaryCall<Buffer, Buffer>, reply: grpc.sendUnaryData<Buffer>) => {
       const identity = Buffer.from(JSON.stringify(peerIdentity(call)));
       setTimeout(() => reply(null, identity), Number(call.request));
     },
   });
-  const joining = new grpc.Server(serverOptions);
-  joining.addService(definition(methods.ask), {
+  const joining = new grpc.Server(SERVER_OPTIONS);
+  joining.addService(definition(METHODS.ask), {
     call: (call: grpc.ServerUnaryCall<Buffer, Buffer>, reply: grpc.sendUnaryData<Buffer>) =>
       reply(null, Buffer.from(`${String(call.request)} from ${JSON.stringify(peerIdentity(call))}`)),
   });
@@ -112,14 +112,14 @@ export async function callOnce(...args: Parameters<typeof call>): Promise<string
 /** Calls one of the two test methods. Rejects with the grpc error. */
 export function call(
   channel: grpc.Channel,
-  method: keyof typeof methods,
+  method: keyof typeof METHODS,
   text = "",
   timeoutMs = 5_000,
 ): Promise<string> {
   const client = new grpc.Client("unused", grpc.credentials.createInsecure(), { channelOverride: channel });
   const deadline = new Date(Date.now() + timeoutMs);
   return new Promise((resolve, reject) => {
-    client.makeUnaryRequest(methods[method], asIs, asIs, Buffer.from(text), { deadline }, (error, reply) => {
+    client.makeUnaryRequest(METHODS[method], asIs, asIs, Buffer.from(text), { deadline }, (error, reply) => {
       if (error === null) resolve(String(reply));
       else reject(error);
     });

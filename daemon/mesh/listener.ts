@@ -10,10 +10,10 @@ import * as grpc from "@grpc/grpc-js";
 import { TRANSFER_SERVER_NAME } from "../../transfer/stream.ts";
 import { identityOf, type Identity } from "../security/ca.ts";
 import type { Credentials } from "../security/credentials-store.ts";
-import { joinServerName } from "./channels.ts";
+import { JOIN_SERVER_NAME } from "./channels.ts";
 import { peekHello } from "./listener-hello.ts";
-import { defaultListenerLimits, type ListenerLimits } from "./listener-limits.ts";
-import { endedInHandshake, notHttp2, refusalOfHandshake, refusalOfMember } from "./listener-refusals.ts";
+import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from "./listener-limits.ts";
+import { ENDED_IN_HANDSHAKE, NOT_HTTP2, refusalOfHandshake, refusalOfMember } from "./listener-refusals.ts";
 import { refuseCalls } from "./refuse-calls.ts";
 
 export type { ListenerLimits } from "./listener-limits.ts";
@@ -103,7 +103,7 @@ class TwoDoorListener implements Listener {
 
   constructor(options: ListenerOptions) {
     this.#options = options;
-    this.#limits = { ...defaultListenerLimits, ...options.limits };
+    this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#meshId = meshIdOf(options.identity);
     this.#doors = {
       mutual: this.#makeDoor("mutual", options.mutual),
@@ -210,7 +210,7 @@ class TwoDoorListener implements Listener {
     this.#connections.set(endpoints, connection);
     this.#handshaking.add(connection);
     socket.once("close", () => {
-      if (connection.stage === "handshake") this.#refuse(connection, endedInHandshake);
+      if (connection.stage === "handshake") this.#refuse(connection, ENDED_IN_HANDSHAKE);
       this.#connections.delete(endpoints);
       this.#handshaking.delete(connection);
       this.#joining.delete(connection);
@@ -227,7 +227,7 @@ class TwoDoorListener implements Listener {
           if (hello.serverName === TRANSFER_SERVER_NAME && this.#options.onTransfer)
             return this.#options.onTransfer(socket);
           connection.stage = "handshake";
-          this.#doors[hello.serverName === joinServerName ? "joining" : "mutual"].tls.emit(
+          this.#doors[hello.serverName === JOIN_SERVER_NAME ? "joining" : "mutual"].tls.emit(
             "connection",
             socket,
           );
@@ -257,7 +257,7 @@ class TwoDoorListener implements Listener {
       refuseCalls(socket, barred);
       return this.#report(barred, connection.remoteAddress);
     }
-    if (socket.alpnProtocol !== "h2") return this.#refuse(connection, notHttp2);
+    if (socket.alpnProtocol !== "h2") return this.#refuse(connection, NOT_HTTP2);
     connection.stage = "open";
     this.#handshaking.delete(connection);
     if (kind === "joining") this.#limitJoining(connection);

@@ -3,7 +3,7 @@ import { createServer } from "node:http2";
 import type { TLSSocket } from "node:tls";
 
 /** Long enough for a caller to make its first call. */
-const answeringMs = 5_000;
+const ANSWERING_MS = 5_000;
 
 /**
  * Answers every gRPC call on this connection with PERMISSION_DENIED and the reason, and soon ends it. A caller whose
@@ -23,7 +23,7 @@ export function refuseCalls(socket: TLSSocket, reason: string): void {
       { endStream: true },
     );
   });
-  const timer = setTimeout(() => socket.destroy(), answeringMs);
+  const timer = setTimeout(() => socket.destroy(), ANSWERING_MS);
   socket.once("close", () => clearTimeout(timer));
   server.emit("connection", socket);
 }

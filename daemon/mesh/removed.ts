@@ -10,11 +10,11 @@ export interface Removed {
 
 export const NOBODY: Removed = { numbers: [], names: [] };
 
-const wasRemoved = "was removed from this mesh, which accepts nothing from its machine any more";
+const WAS_REMOVED = "was removed from this mesh, which accepts nothing from its machine any more";
 
 /** Whether this is a text of `whyRemoved`. */
 export function saysRemoved(text: string): boolean {
-  return text.startsWith(wasRemoved, text.indexOf(" ") + 1);
+  return text.startsWith(WAS_REMOVED, text.indexOf(" ") + 1);
 }
 
 /** Why the mesh refuses a certificate with this identity, as text for its owner; null if nobody has removed the node. */
@@ -22,7 +22,7 @@ export function whyRemoved(removed: Removed, { name, member }: Identity): string
   const isGone = member === undefined ? removed.names.includes(name) : contains(removed.numbers, member);
   if (!isGone) return null;
   return (
-    `${name} ${wasRemoved}. To clean up the machine, or ` +
+    `${name} ${WAS_REMOVED}. To clean up the machine, or ` +
     "before it joins again: sudo sh /opt/gpumesh/current/install.sh uninstall --purge"
   );
 }

@@ -4,9 +4,9 @@ import { join } from "node:path";
 /**
  * Holds a complete replacement that is not yet moved into place. Once this folder exists, the replacement is committed.
  */
-const decidedFolder = "replacement";
+const DECIDED_FOLDER = "replacement";
 /** Holds a replacement that is still being written. After a crash it is discarded. */
-const draftFolder = "replacement.draft";
+const DRAFT_FOLDER = "replacement.draft";
 
 /**
  * Replaces several files of one folder together. A reader that first calls `finishReplacement` sees either all old
@@ -19,19 +19,19 @@ export async function replaceFiles(folder: string, files: Readonly<Record<string
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await chmod(folder, 0o700);
   await finishReplacement(folder);
-  const draft = join(folder, draftFolder);
+  const draft = join(folder, DRAFT_FOLDER);
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { mode: 0o700 });
   for (const [name, text] of Object.entries(files)) await writeSynced(join(draft, name), text);
   await syncFolder(draft);
-  await rename(draft, join(folder, decidedFolder));
+  await rename(draft, join(folder, DECIDED_FOLDER));
   await syncFolder(folder);
   await finishReplacement(folder);
 }
 
 /** Moves a committed replacement into place, if there is one. Safe to call at any time and repeatedly. */
 export async function finishReplacement(folder: string): Promise<void> {
-  const decided = join(folder, decidedFolder);
+  const decided = join(folder, DECIDED_FOLDER);
   const names = await listIfThere(decided);
   if (names === null) return;
   for (const name of names) await rename(join(decided, name), join(folder, name));

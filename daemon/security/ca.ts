@@ -9,7 +9,7 @@ import {
 import { isIP } from "node:net";
 import type * as X509 from "@peculiar/x509";
 import {
-  anyDaemonServerName,
+  ANY_DAEMON_SERVER_NAME,
   daemonServerName,
   identityUri,
   memberName,
@@ -53,15 +53,15 @@ export type Issued = { readonly kind: "issued"; readonly certificatePem: string;
 export type IssueResult = Issued | { readonly kind: "fault"; readonly message: string };
 
 /** How long the certificates of daemons and clients are valid. They renew themselves long before, see `renewal.ts`. */
-export const certificateDays = 365;
-const authorityYears = 20;
-const requestCharactersMax = 8192;
-const hostsMax = 64;
-const hostPattern = /^(?=.{1,253}$)[A-Za-z0-9](?:[-.A-Za-z0-9]*[A-Za-z0-9])?$/;
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
+export const CERTIFICATE_DAYS = 365;
+const AUTHORITY_YEARS = 20;
+const REQUEST_CHARACTERS_MAX = 8192;
+const HOSTS_MAX = 64;
+const HOST_PATTERN = /^(?=.{1,253}$)[A-Za-z0-9](?:[-.A-Za-z0-9]*[A-Za-z0-9])?$/;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 /** Certificates are valid from an hour ago, so that a node whose clock is slow accepts them at once. */
-const backdateMs = hourMs;
+const BACKDATE_MS = HOUR_MS;
 
 /** Loaded on first use: the library takes 10 MB of memory, and an idle daemon issues no certificates. */
 async function loadX509(): Promise<typeof X509> {
@@ -69,7 +69,7 @@ async function loadX509(): Promise<typeof X509> {
   return import("@peculiar/x509");
 }
 
-const signing = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
+const SIGNING = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 /**
  * DER of the AlgorithmIdentifier {ecPublicKey, prime256v1}, the only kind of key that is accepted (RFC 5480, 2.1.1).
  */
@@ -83,10 +83,10 @@ export async function createAuthority(meshId: string, now = new Date()): Promise
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name,
     keys,
-    signingAlgorithm: signing,
+    signingAlgorithm: SIGNING,
     serialNumber: randomSerial(),
-    notBefore: new Date(now.getTime() - backdateMs),
-    notAfter: new Date(now.getTime() + authorityYears * 365.25 * dayMs),
+    notBefore: new Date(now.getTime() - BACKDATE_MS),
+    notAfter: new Date(now.getTime() + AUTHORITY_YEARS * 365.25 * DAY_MS),
     extensions: [
       new x509.BasicConstraintsExtension(true, 0, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
@@ -129,7 +129,7 @@ export async function certifyKey(
 ): Promise<Issued> {
   const uri = identityUri({ meshId: meshIdSchema.parse(meshId), role, name });
   const hosts = [
-    ...(role === "daemon" ? [daemonServerName(name), anyDaemonServerName] : []),
+    ...(role === "daemon" ? [daemonServerName(name), ANY_DAEMON_SERVER_NAME] : []),
     ...(member === undefined ? [] : [memberName(member)]),
     ...(person === undefined ? [] : [personName(person)]),
   ];
@@ -152,9 +152,9 @@ export async function certifyServer(
 ): Promise<IssueResult> {
   if (!Buffer.from(publicKey).includes(p256Algorithm)) return fault("the key of the port is no P-256 key");
   const odd = hosts.find(
-    (host) => isIP(host) === 0 && !(hostPattern.test(host) && !host.endsWith(".gpumesh")),
+    (host) => isIP(host) === 0 && !(HOST_PATTERN.test(host) && !host.endsWith(".gpumesh")),
   );
-  if (odd !== undefined || hosts.length === 0 || hosts.length > hostsMax)
+  if (odd !== undefined || hosts.length === 0 || hosts.length > HOSTS_MAX)
     return fault(
       `${JSON.stringify(odd?.slice(0, 70) ?? hosts.length)} cannot be in the certificate of a port`,
     );
@@ -174,15 +174,15 @@ async function sign(authority: Signer, spki: Uint8Array, content: Content): Prom
     lastIssuer = await readIssuer(authority);
   const { issuer, signingKey, extensions } = lastIssuer;
   const publicKey = new x509.PublicKey(new Uint8Array(spki));
-  const notAfter = new Date(now.getTime() + days * dayMs);
+  const notAfter = new Date(now.getTime() + days * DAY_MS);
   const certificate = await x509.X509CertificateGenerator.create({
     subject: `CN=${name}`,
     issuer,
     publicKey,
     signingKey,
-    signingAlgorithm: signing,
+    signingAlgorithm: SIGNING,
     serialNumber: randomSerial(),
-    notBefore: new Date(now.getTime() - backdateMs),
+    notBefore: new Date(now.getTime() - BACKDATE_MS),
     notAfter,
     extensions: [
       ...extensions,
@@ -227,7 +227,7 @@ export async function createKeyAndRequest(name: string): Promise<KeyAndRequest> 
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
     name: `CN=${nodeNameSchema.parse(name)}`,
     keys,
-    signingAlgorithm: signing,
+    signingAlgorithm: SIGNING,
   });
   return { privateKeyPem: privateKeyPemOf(keys.privateKey), requestPem: pemOf(request) };
 }
@@ -245,9 +245,9 @@ type VerifiedRequest =
 
 /** The key of a request (SPKI in DER), if it is a P-256 key and has signed the request. */
 export async function verifiedRequest(requestPem: string): Promise<VerifiedRequest> {
-  if (requestPem.length > requestCharactersMax) {
+  if (requestPem.length > REQUEST_CHARACTERS_MAX) {
     return fault(
-      `the certificate request is longer than ${requestCharactersMax} characters; send a P-256 request`,
+      `the certificate request is longer than ${REQUEST_CHARACTERS_MAX} characters; send a P-256 request`,
     );
   }
   const x509 = await loadX509();
@@ -270,12 +270,12 @@ function fault(message: string): { readonly kind: "fault"; readonly message: str
 }
 
 function newKeys(): Promise<webcrypto.CryptoKeyPair> {
-  return webcrypto.subtle.generateKey(signing, true, ["sign", "verify"]);
+  return webcrypto.subtle.generateKey(SIGNING, true, ["sign", "verify"]);
 }
 
 function importPrivateKey(pem: string): Promise<webcrypto.CryptoKey> {
   const der = createPrivateKey(pem).export({ type: "pkcs8", format: "der" });
-  return webcrypto.subtle.importKey("pkcs8", der, signing, false, ["sign"]);
+  return webcrypto.subtle.importKey("pkcs8", der, SIGNING, false, ["sign"]);
 }
 
 function privateKeyPemOf(key: webcrypto.CryptoKey): string {

@@ -49,12 +49,12 @@ export type ClientContextResult =
   | { readonly kind: "absent" }
   | StoreFault;
 
-const addressesMax = 64;
-const authorityFile = "ca.pem";
-const contextFile = "context.json";
+const ADDRESSES_MAX = 64;
+const AUTHORITY_FILE = "ca.pem";
+const CONTEXT_FILE = "context.json";
 const contextSchema = z.object({
   meshId: meshIdSchema,
-  addresses: z.array(z.string().min(1)).min(1).max(addressesMax),
+  addresses: z.array(z.string().min(1)).min(1).max(ADDRESSES_MAX),
 });
 
 /**
@@ -78,7 +78,7 @@ export async function writeClientContext(folder: string, context: ClientContext)
   const { meshId, addresses } = context;
   await replaceFiles(folder, {
     ...credentialFiles("client", context.credentials),
-    [contextFile]: `${JSON.stringify(contextSchema.parse({ meshId, addresses }), null, 2)}\n`,
+    [CONTEXT_FILE]: `${JSON.stringify(contextSchema.parse({ meshId, addresses }), null, 2)}\n`,
   });
 }
 
@@ -86,34 +86,34 @@ export async function writeClientContext(folder: string, context: ClientContext)
 export async function readClientContext(folder: string): Promise<ClientContextResult> {
   const found = await readCredentials(folder, "client");
   if (found.kind !== "found") return found;
-  const path = join(folder, contextFile);
+  const path = join(folder, CONTEXT_FILE);
   const text = await readIfThere(path);
-  if (text === null) return storeFault(path, "it is missing", advice.client);
+  if (text === null) return storeFault(path, "it is missing", ADVICE.client);
   const parsed = contextSchema.safeParse(parseJson(text));
   if (!parsed.success) {
     const issue = parsed.error.issues[0];
     const where = issue?.path.join(".") || "its JSON";
-    return storeFault(path, `${where}: ${issue?.message ?? "does not fit"}`, advice.client);
+    return storeFault(path, `${where}: ${issue?.message ?? "does not fit"}`, ADVICE.client);
   }
   if (parsed.data.meshId !== found.identity.meshId) {
     return storeFault(
       path,
       `it is for mesh ${parsed.data.meshId}, client.pem for ${found.identity.meshId}`,
-      advice.client,
+      ADVICE.client,
     );
   }
   const { credentials, identity, notAfter } = found;
   return { kind: "found", context: { credentials, ...parsed.data }, identity, notAfter };
 }
 
-const advice: Readonly<Record<Role, string>> = {
+const ADVICE: Readonly<Record<Role, string>> = {
   daemon: "restore it from a backup, or empty the folder and join the mesh again with a new token",
   client: "fetch the context again from a daemon of the mesh",
 };
 
 function credentialFiles(role: Role, credentials: Credentials): Record<string, string> {
   return {
-    [authorityFile]: credentials.authorityPem,
+    [AUTHORITY_FILE]: credentials.authorityPem,
     [`${role}.pem`]: credentials.certificatePem,
     [`${role}.key`]: credentials.privateKeyPem,
   };
@@ -121,7 +121,7 @@ function credentialFiles(role: Role, credentials: Credentials): Record<string, s
 
 async function readCredentials(folder: string, role: Role): Promise<DaemonCredentialsResult> {
   await finishReplacement(folder);
-  const authorityPath = join(folder, authorityFile);
+  const authorityPath = join(folder, AUTHORITY_FILE);
   const certificatePath = join(folder, `${role}.pem`);
   const keyPath = join(folder, `${role}.key`);
   const [authorityPem, certificatePem, privateKeyPem] = await Promise.all([
@@ -130,29 +130,29 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
     readIfThere(keyPath),
   ]);
   if (authorityPem === null && certificatePem === null && privateKeyPem === null) return { kind: "absent" };
-  if (authorityPem === null) return storeFault(authorityPath, "it is missing", advice[role]);
-  if (certificatePem === null) return storeFault(certificatePath, "it is missing", advice[role]);
-  if (privateKeyPem === null) return storeFault(keyPath, "it is missing", advice[role]);
+  if (authorityPem === null) return storeFault(authorityPath, "it is missing", ADVICE[role]);
+  if (certificatePem === null) return storeFault(certificatePath, "it is missing", ADVICE[role]);
+  if (privateKeyPem === null) return storeFault(keyPath, "it is missing", ADVICE[role]);
 
   const authority = parseOrNull(() => new X509Certificate(authorityPem));
-  if (authority === null) return storeFault(authorityPath, "it is not a certificate in PEM", advice[role]);
+  if (authority === null) return storeFault(authorityPath, "it is not a certificate in PEM", ADVICE[role]);
   const leaf = parseOrNull(() => new X509Certificate(certificatePem));
-  if (leaf === null) return storeFault(certificatePath, "it is not a certificate in PEM", advice[role]);
+  if (leaf === null) return storeFault(certificatePath, "it is not a certificate in PEM", ADVICE[role]);
   const key = parseOrNull(() => createPrivateKey(privateKeyPem));
-  if (key === null) return storeFault(keyPath, "it is not a private key in PEM", advice[role]);
+  if (key === null) return storeFault(keyPath, "it is not a private key in PEM", ADVICE[role]);
 
   const mode = (await stat(keyPath)).mode & 0o777;
   if ((mode & 0o077) !== 0) {
     return storeFault(keyPath, `others may read it (mode ${mode.toString(8)})`, `run: chmod 600 ${keyPath}`);
   }
   if (!leaf.checkPrivateKey(key))
-    return storeFault(keyPath, `it is not the key of ${certificatePath}`, advice[role]);
+    return storeFault(keyPath, `it is not the key of ${certificatePath}`, ADVICE[role]);
   if (!leaf.checkIssued(authority) || !leaf.verify(authority.publicKey)) {
-    return storeFault(certificatePath, `the authority in ${authorityPath} did not sign it`, advice[role]);
+    return storeFault(certificatePath, `the authority in ${authorityPath} did not sign it`, ADVICE[role]);
   }
   const identity = identityOf(leaf);
   if (identity?.role !== role)
-    return storeFault(certificatePath, `it is not the certificate of a ${role}`, advice[role]);
+    return storeFault(certificatePath, `it is not the certificate of a ${role}`, ADVICE[role]);
   const credentials = { authorityPem, certificatePem, privateKeyPem };
   return { kind: "found", credentials, identity, notAfter: leaf.validToDate };
 }

@@ -15,11 +15,11 @@ export type Identity = {
 };
 
 /** The DNS name in every daemon's certificate. A client checks it if it does not know the daemon's name yet. */
-export const anyDaemonServerName = "daemon.gpumesh";
+export const ANY_DAEMON_SERVER_NAME = "daemon.gpumesh";
 
 /** The DNS name that is only in the certificate of the daemon called `name`. */
 export function daemonServerName(name: string): string {
-  return `${name}.${anyDaemonServerName}`;
+  return `${name}.${ANY_DAEMON_SERVER_NAME}`;
 }
 
 /** The DNS name that carries the number of a node. */
@@ -37,9 +37,9 @@ export function identityUri(identity: Identity): string {
   return `gpumesh://${identity.meshId}/${identity.role}/${identity.name}`;
 }
 
-const memberPattern = /(?:^|, )DNS:(\d{1,15})\.member\.gpumesh(?:,|$)/;
-const personPattern = /(?:^|, )DNS:(\d{1,15})\.person\.gpumesh(?:,|$)/;
-const uriPattern = /^gpumesh:\/\/([^/]+)\/(daemon|client)\/([^/]+)$/;
+const MEMBER_PATTERN = /(?:^|, )DNS:(\d{1,15})\.member\.gpumesh(?:,|$)/;
+const PERSON_PATTERN = /(?:^|, )DNS:(\d{1,15})\.person\.gpumesh(?:,|$)/;
+const URI_PATTERN = /^gpumesh:\/\/([^/]+)\/(daemon|client)\/([^/]+)$/;
 
 /**
  * The identity in a certificate, or null if it has none or is not a certificate.
@@ -54,12 +54,12 @@ export function identityOf(certificate: X509Certificate | Uint8Array): Identity 
   if (names === undefined || names.includes('"')) return null;
   const uris = names.split(", ").filter((entry) => entry.startsWith("URI:"));
   if (uris.length !== 1) return null;
-  const [, meshId, role, name] = uriPattern.exec(uris[0]?.slice("URI:".length) ?? "") ?? [];
+  const [, meshId, role, name] = URI_PATTERN.exec(uris[0]?.slice("URI:".length) ?? "") ?? [];
   const mesh = meshIdSchema.safeParse(meshId);
   const named = nodeNameSchema.safeParse(name);
   if (!mesh.success || !named.success || (role !== "daemon" && role !== "client")) return null;
-  const [, member] = memberPattern.exec(names) ?? [];
-  const [, person] = personPattern.exec(names) ?? [];
+  const [, member] = MEMBER_PATTERN.exec(names) ?? [];
+  const [, person] = PERSON_PATTERN.exec(names) ?? [];
   return {
     meshId: mesh.data,
     role,

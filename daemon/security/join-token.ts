@@ -18,26 +18,27 @@ export type JoinTokenResult =
   | { readonly kind: "token"; readonly token: JoinToken }
   | { readonly kind: "fault"; readonly message: string };
 
-const version = "gpumesh1";
-const tokenCharactersMax = 512;
-const secretBytes = 16;
-const digestPattern = /^[A-Za-z0-9_-]{43}$/;
-const idPattern = /^[A-Za-z0-9_-]{1,64}$/;
-const secretPattern = /^[A-Za-z0-9_-]{22}$/;
-const addressPattern =
+const VERSION = "gpumesh1";
+const TOKEN_CHARACTERS_MAX = 512;
+const SECRET_BYTES = 16;
+const DIGEST_PATTERN = /^[A-Za-z0-9_-]{43}$/;
+const ID_PATTERN = /^[A-Za-z0-9_-]{1,64}$/;
+const SECRET_PATTERN = /^[A-Za-z0-9_-]{22}$/;
+const ADDRESS_PATTERN =
   /^(?:\[[0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?\]|[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?):(\d{1,5})$/;
 
 /** `gpumesh1/<host:port>/<digest>/<id>/<secret>`: one word without quotes or spaces, safe in any shell. */
 export function formatJoinToken(token: JoinToken): string {
-  return [version, token.address, token.digest, token.id, token.secret].join("/");
+  return [VERSION, token.address, token.digest, token.id, token.secret].join("/");
 }
 
 /** Reads what `formatJoinToken` wrote, and ignores white space around it. A fault never contains the secret. */
 export function parseJoinToken(text: string): JoinTokenResult {
   const word = text.trim();
-  if (word.length > tokenCharactersMax) return fault(`it is longer than ${tokenCharactersMax} characters`);
+  if (word.length > TOKEN_CHARACTERS_MAX)
+    return fault(`it is longer than ${TOKEN_CHARACTERS_MAX} characters`);
   const [head, address, digest, id, secret, ...rest] = word.split("/");
-  if (head !== version) return fault(`it does not start with "${version}/"`);
+  if (head !== VERSION) return fault(`it does not start with "${VERSION}/"`);
   if (
     address === undefined ||
     digest === undefined ||
@@ -48,15 +49,15 @@ export function parseJoinToken(text: string): JoinTokenResult {
     return fault("it does not have five parts between slashes, so it was cut or joined with other text");
   }
   if (!isAddress(address)) return fault(`its address ${JSON.stringify(address)} is not host:port`);
-  if (!digestPattern.test(digest)) return fault("its third part is not a digest of 43 characters");
-  if (!idPattern.test(id)) return fault("its fourth part is not a token id");
-  if (!secretPattern.test(secret)) return fault("its last part is not a secret of 22 characters");
+  if (!DIGEST_PATTERN.test(digest)) return fault("its third part is not a digest of 43 characters");
+  if (!ID_PATTERN.test(id)) return fault("its fourth part is not a token id");
+  if (!SECRET_PATTERN.test(secret)) return fault("its last part is not a secret of 22 characters");
   return { kind: "token", token: { address, digest, id, secret } };
 }
 
 /** A new secret of 128 random bits, in base64url (22 characters). */
 export function newTokenSecret(): string {
-  return randomBytes(secretBytes).toString("base64url");
+  return randomBytes(SECRET_BYTES).toString("base64url");
 }
 
 /**
@@ -70,8 +71,8 @@ export function tokenOfRequest(
   const purpose = JSON.stringify(["join token", request.user, request.requestId]);
   const bytes = createHmac("sha256", authorityKeyPem).update(purpose, "utf8").digest();
   return {
-    id: bytes.subarray(secretBytes, secretBytes + 4).toString("hex"),
-    secret: bytes.subarray(0, secretBytes).toString("base64url"),
+    id: bytes.subarray(SECRET_BYTES, SECRET_BYTES + 4).toString("hex"),
+    secret: bytes.subarray(0, SECRET_BYTES).toString("base64url"),
   };
 }
 
@@ -95,7 +96,7 @@ function digestOf(secret: string): Buffer {
 }
 
 function isAddress(address: string): boolean {
-  const port = Number(addressPattern.exec(address)?.[1] ?? 0);
+  const port = Number(ADDRESS_PATTERN.exec(address)?.[1] ?? 0);
   return port >= 1 && port <= 65_535;
 }
 

@@ -1,15 +1,15 @@
 import { z } from "zod";
 
 /** RFC 1123 label, so that a name is valid in a DNS name, a URI, a path and a host file. */
-const labelPattern = /^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?$/;
-const labelCharactersMax = 63;
+const LABEL_PATTERN = /^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?$/;
+const LABEL_CHARACTERS_MAX = 63;
 
 function label(what: string) {
   return z
     .string()
-    .max(labelCharactersMax, `${what} has at most ${labelCharactersMax} characters`)
+    .max(LABEL_CHARACTERS_MAX, `${what} has at most ${LABEL_CHARACTERS_MAX} characters`)
     .regex(
-      labelPattern,
+      LABEL_PATTERN,
       `${what} has small letters, digits and inner hyphens only, for example "gpu-01"; give one of that shape`,
     );
 }

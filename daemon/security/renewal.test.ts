@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { createAuthority, createKeyAndRequest, issueCertificate, type Authority } from "./ca.ts";
 import { readIssued, renewed } from "./renewal.ts";
 
-const day = 86_400_000;
+const DAY = 86_400_000;
 const now = new Date("2026-03-01T12:00:00Z");
 let authority: Authority;
 
@@ -26,7 +26,7 @@ describe("the renewal of a certificate", () => {
     if (present === null) throw new Error("the certificate is not read");
     expect(present.identity).toEqual({ meshId: "mesh-1", role: "daemon", name: "gpu-1" });
 
-    const later = new Date(now.getTime() + 400 * day);
+    const later = new Date(now.getTime() + 400 * DAY);
     const next = new X509Certificate(await renewed(authority, present, later));
     expect(next.checkPrivateKey(createPrivateKey(privateKeyPem))).toBe(true);
     expect(next.verify(new X509Certificate(authority.certificatePem).publicKey)).toBe(true);
@@ -34,7 +34,7 @@ describe("the renewal of a certificate", () => {
       present.certificate.subjectAltName,
       present.certificate.keyUsage,
     ]);
-    expect(next.validToDate).toEqual(new Date(later.getTime() + 365 * day));
+    expect(next.validToDate).toEqual(new Date(later.getTime() + 365 * DAY));
     expect(next.serialNumber).not.toBe(present.certificate.serialNumber);
   });
 

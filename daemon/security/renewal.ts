@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { certificateDays, certifyKey, type Authority } from "./ca.ts";
+import { CERTIFICATE_DAYS, certifyKey, type Authority } from "./ca.ts";
 import type { Credentials } from "./credentials-store.ts";
 import { identityOf, type Identity } from "./identity.ts";
 
@@ -10,11 +10,11 @@ export type OwnCertificate = {
 };
 
 /** Longer texts are not read: strangers may send anything. */
-const certificateCharactersMax = 8192;
+const CERTIFICATE_CHARACTERS_MAX = 8192;
 
 /** Reads a certificate in PEM. Null if the authority did not issue it. */
 export function readIssued(authorityPem: string, certificatePem: string): OwnCertificate | null {
-  if (certificatePem.length > certificateCharactersMax) return null;
+  if (certificatePem.length > CERTIFICATE_CHARACTERS_MAX) return null;
   try {
     const certificate = new X509Certificate(certificatePem);
     const authority = new X509Certificate(authorityPem);
@@ -46,6 +46,6 @@ export async function renewed(
   now: Date,
 ): Promise<string> {
   const key = certificate.publicKey.export({ type: "spki", format: "der" });
-  const issued = await certifyKey(authority, key, { ...identity, days: certificateDays, now });
+  const issued = await certifyKey(authority, key, { ...identity, days: CERTIFICATE_DAYS, now });
   return issued.certificatePem;
 }

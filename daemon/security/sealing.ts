@@ -2,27 +2,27 @@ import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:cr
 
 /** The owner and the name of a sealed value. It can only be opened with the same owner and name. */
 export interface Label {
-  /** The id of the request that brought the value, or `keptOwner`. */
+  /** The id of the request that brought the value, or `KEPT_OWNER`. */
   readonly owner: string;
   readonly name: string;
 }
 
 /** The owner of the secrets that the mesh itself keeps. Every request id is longer. */
-export const keptOwner = "mesh";
+export const KEPT_OWNER = "mesh";
 /** The owner of the places where people are told of events. */
-export const subscriptionOwner = "events";
+export const SUBSCRIPTION_OWNER = "events";
 
-const algorithm = "aes-256-gcm";
-const nonceBytes = 12;
-const tagBytes = 16;
+const ALGORITHM = "aes-256-gcm";
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
 
 /**
  * Encrypts a text so that it can be read only with the authority's private key. Returns nonce, tag and ciphertext in
  * base64. The length of the text remains visible.
  */
 export function seal(authorityKeyPem: string, label: Label, text: string): string {
-  const nonce = randomBytes(nonceBytes);
-  const cipher = createCipheriv(algorithm, keyOf(authorityKeyPem), nonce).setAAD(bytesOf(label));
+  const nonce = randomBytes(NONCE_BYTES);
+  const cipher = createCipheriv(ALGORITHM, keyOf(authorityKeyPem), nonce).setAAD(bytesOf(label));
   const sealed = [cipher.update(text, "utf8"), cipher.final()];
   return Buffer.concat([nonce, cipher.getAuthTag(), ...sealed]).toString("base64");
 }
@@ -30,12 +30,12 @@ export function seal(authorityKeyPem: string, label: Label, text: string): strin
 /** Returns null if the value was not sealed with this key and label, or has been changed since. */
 export function unseal(authorityKeyPem: string, label: Label, sealed: string): string | null {
   const bytes = Buffer.from(sealed, "base64");
-  if (bytes.length < nonceBytes + tagBytes) return null;
-  const decipher = createDecipheriv(algorithm, keyOf(authorityKeyPem), bytes.subarray(0, nonceBytes))
+  if (bytes.length < NONCE_BYTES + TAG_BYTES) return null;
+  const decipher = createDecipheriv(ALGORITHM, keyOf(authorityKeyPem), bytes.subarray(0, NONCE_BYTES))
     .setAAD(bytesOf(label))
-    .setAuthTag(bytes.subarray(nonceBytes, nonceBytes + tagBytes));
+    .setAuthTag(bytes.subarray(NONCE_BYTES, NONCE_BYTES + TAG_BYTES));
   try {
-    const text = decipher.update(bytes.subarray(nonceBytes + tagBytes));
+    const text = decipher.update(bytes.subarray(NONCE_BYTES + TAG_BYTES));
     return Buffer.concat([text, decipher.final()]).toString("utf8");
   } catch {
     return null;

@@ -13,9 +13,9 @@ import { mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
-import { areLabels, labelAllowed, labelsMax } from "../../scheduler/model/node/node-label.ts";
+import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";
 import { USER_ROLES } from "../../scheduler/model/person.ts";
-import { nameAllowed, namePattern } from "../../scheduler/model/text/resource-name.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import { Directory, RAFT_ROLES } from "../mesh/directory.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 
@@ -69,14 +69,14 @@ export type CloudName = (typeof CLOUDS)[number];
 export type NodeSettings = Omit<DaemonConfig, "meshId" | "pool" | "spot"> &
   Partial<Pick<DaemonConfig, "pool" | "spot">>;
 
-export const settingsDefault = { pool: "default", spot: false } as const;
+export const SETTINGS_DEFAULT = { pool: "default", spot: false } as const;
 
 const configSchema = z.object({
   meshId: z.string().min(1),
   name: nodeNameSchema,
   advertise: z.string().refine((text) => parseAddress(text) !== null, "is not host:port"),
   followsAddress: z.boolean().exactOptional(),
-  pool: z.string().regex(namePattern, `has ${nameAllowed}`),
+  pool: z.string().regex(NAME_PATTERN, `has ${NAME_ALLOWED}`),
   spot: z.boolean(),
   failureDomain: z
     .string()
@@ -86,7 +86,7 @@ const configSchema = z.object({
     .array(z.string())
     .refine(
       areLabels,
-      `give KEY=VALUE, each key once, at most ${labelsMax}; key and value are ${labelAllowed}`,
+      `give KEY=VALUE, each key once, at most ${LABELS_MAX}; key and value are ${LABEL_ALLOWED}`,
     )
     .exactOptional(),
   slots: z.int().min(1).max(100_000).nullable(),

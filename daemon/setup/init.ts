@@ -2,7 +2,7 @@ import { randomBytes, X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import {
-  certificateDays,
+  CERTIFICATE_DAYS,
   createAuthority,
   createKeyAndRequest,
   issueCertificate,
@@ -15,7 +15,7 @@ import { formatJoinToken, hashSecret, newTokenSecret } from "../security/join-to
 import { Directory } from "../mesh/directory.ts";
 import { mustBeWritable, wantsContext } from "./context-place.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
-import { checkConfig, settingsDefault, SetupError } from "./data-folder.ts";
+import { checkConfig, SETTINGS_DEFAULT, SetupError } from "./data-folder.ts";
 import { makePortKey } from "./installer-place.ts";
 import { daemonOf } from "./lock.ts";
 
@@ -42,7 +42,7 @@ export interface MadeMesh {
  */
 export async function initMesh(options: InitOptions): Promise<MadeMesh> {
   const { folder, contextDir, now, ...settings } = options;
-  const rest = { ...settingsDefault, ...settings };
+  const rest = { ...SETTINGS_DEFAULT, ...settings };
   checkConfig(rest);
   const existing = folder.readConfig();
   if (existing !== null && (folder.readBootstrap() === null || daemonOf(folder) !== null)) {
@@ -107,7 +107,7 @@ async function issue(
   now: number,
 ): Promise<Credentials> {
   const { privateKeyPem, requestPem } = await createKeyAndRequest(name);
-  const options = { meshId, role, name, requestPem, days: certificateDays, now: new Date(now) };
+  const options = { meshId, role, name, requestPem, days: CERTIFICATE_DAYS, now: new Date(now) };
   const issued = await issueCertificate(authority, options);
   if (issued.kind === "fault") throw new SetupError(issued.message);
   return { authorityPem: authority.certificatePem, certificatePem: issued.certificatePem, privateKeyPem };

@@ -15,7 +15,7 @@ import { parseJoinToken } from "../security/join-token.ts";
 import { askMesh } from "./ask-mesh.ts";
 import { mustBeWritable, wantsContext } from "./context-place.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
-import { checkConfig, settingsDefault, SetupError } from "./data-folder.ts";
+import { checkConfig, SETTINGS_DEFAULT, SetupError } from "./data-folder.ts";
 import { alreadyOf } from "./init.ts";
 import { makePortKey } from "./installer-place.ts";
 import { daemonOf } from "./lock.ts";
@@ -89,7 +89,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
     });
   await makePortKey(folder, rest);
   const { pool: tokensPool, spot } = reply;
-  await folder.writeConfig({ meshId, pool: tokensPool || settingsDefault.pool, spot, ...rest });
+  await folder.writeConfig({ meshId, pool: tokensPool || SETTINGS_DEFAULT.pool, spot, ...rest });
   return { meshId };
 }
 

@@ -1,5 +1,5 @@
 import type { WantedCode } from "../agent/part/job-storage.ts";
-import { ready, type Readiness } from "../agent/part/steps/step.ts";
+import { READY, type Readiness } from "../agent/part/steps/step.ts";
 import type { BlobStore } from "./contents.ts";
 import { unpackCode } from "./unpack-code.ts";
 
@@ -17,7 +17,7 @@ export async function bringCode(
   }
   try {
     await unpackCode(chunks, folder, user, signal);
-    return ready;
+    return READY;
   } catch (error) {
     return { kind: "refused", reason: `the job's code cannot be unpacked: ${messageOf(error)}` };
   }

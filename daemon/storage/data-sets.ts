@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { privateFolderName } from "../../scheduler/launch/layout.ts";
+import { PRIVATE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import type { WantedData } from "../agent/part/job-storage.ts";
-import { ready, type Readiness } from "../agent/part/steps/step.ts";
+import { READY, type Readiness } from "../agent/part/steps/step.ts";
 import { runAs } from "../executor/run-as.ts";
 import { messageOf } from "./bring-code.ts";
 import type { BlobStore } from "./contents.ts";
@@ -38,13 +38,13 @@ export class DataSets {
   }
 
   has(id: string): boolean {
-    return ["", privateFolderName].some((below) => existsSync(join(this.#folder, below, id)));
+    return ["", PRIVATE_FOLDER_NAME].some((below) => existsSync(join(this.#folder, below, id)));
   }
 
   /** Unpacks a data set unless it is here. Several callers share one download. */
   async bring(wanted: WantedData, signal: AbortSignal): Promise<Readiness> {
     const { content, owner, onBytes } = wanted;
-    const place = join(this.#folder, owner === undefined ? "" : privateFolderName, content.id);
+    const place = join(this.#folder, owner === undefined ? "" : PRIVATE_FOLDER_NAME, content.id);
     for (;;) {
       const coming = this.#coming.get(content.id);
       if (coming === undefined) break;
@@ -57,7 +57,7 @@ export class DataSets {
     if (existsSync(place)) {
       const now = new Date();
       await utimes(place, now, now);
-      if (owner === this.#owners.get(content.id)) return ready;
+      if (owner === this.#owners.get(content.id)) return READY;
     }
     const listeners = new Set([onBytes]);
     const tell = (bytes: number): void => listeners.forEach((listener) => listener(bytes));
@@ -86,10 +86,10 @@ export class DataSets {
     now = Date.now(),
   ): Promise<void> {
     const old: string[] = [];
-    for (const folder of [this.#folder, join(this.#folder, privateFolderName)])
+    for (const folder of [this.#folder, join(this.#folder, PRIVATE_FOLDER_NAME)])
       for (const name of await readdir(folder).catch(() => [])) {
         const [id = ""] = name.split(".", 1);
-        const found = name === privateFolderName ? null : await stat(join(folder, name)).catch(() => null);
+        const found = name === PRIVATE_FOLDER_NAME ? null : await stat(join(folder, name)).catch(() => null);
         if (found !== null && found.mtimeMs < now - UNUSED_MS_MAX && !this.#coming.has(id))
           old.push(join(folder, name));
       }
@@ -121,7 +121,7 @@ export class DataSets {
         return { kind: "refused", reason, ...(!isDiskFull(fault) && { outage: "code" }) };
       }
       if (owner !== undefined) this.#owners.set(id, owner);
-      return ready;
+      return READY;
     } catch (error) {
       if (!signal.aborted) await removeFolder(`${folder}.new`).catch(() => undefined);
       return { kind: "refused", reason: `${subject} cannot be unpacked: ${messageOf(error)}` };
@@ -149,7 +149,7 @@ export class DataSets {
       await mkdir(draft, { mode: 0o755 });
       await unpack(chunks, draft, signal);
       await rename(draft, place);
-      return ready;
+      return READY;
     } catch (error) {
       await removeFolder(draft).catch(() => undefined);
       return { kind: "refused", reason: `the data set ${name} cannot be unpacked: ${messageOf(error)}` };

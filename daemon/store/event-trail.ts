@@ -2,8 +2,8 @@ import { isLater, type MeshEvent } from "../../scheduler/model/mesh-event.ts";
 import { LineFile } from "./line-file.ts";
 
 /** These stay in memory, and after a restart. */
-const eventsMax = 10_000;
-const fileBytesMax = 8 * 1024 * 1024;
+const EVENTS_MAX = 10_000;
+const FILE_BYTES_MAX = 8 * 1024 * 1024;
 
 /** What has happened in the mesh, as far as this voter was there. The newest events stay. */
 export class EventTrail {
@@ -17,11 +17,11 @@ export class EventTrail {
 
   static async open(path: string, log: (line: string) => void): Promise<EventTrail> {
     const lost = (error: unknown): void => log(`later, events of now will be missing: ${String(error)}`);
-    const file = new LineFile<MeshEvent>(path, fileBytesMax, lost);
+    const file = new LineFile<MeshEvent>(path, FILE_BYTES_MAX, lost);
     let events: MeshEvent[] = [];
     for await (const event of file.notes()) {
       events.push(event);
-      if (events.length >= 2 * eventsMax) events = events.slice(-eventsMax);
+      if (events.length >= 2 * EVENTS_MAX) events = events.slice(-EVENTS_MAX);
     }
     return new EventTrail(file, events);
   }
@@ -33,7 +33,7 @@ export class EventTrail {
       this.#events.push(event);
       this.#file.add(event);
     }
-    if (this.#events.length >= 2 * eventsMax) this.#events = this.#events.slice(-eventsMax);
+    if (this.#events.length >= 2 * EVENTS_MAX) this.#events = this.#events.slice(-EVENTS_MAX);
   };
 
   /** The oldest first. */

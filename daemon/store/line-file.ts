@@ -3,7 +3,7 @@ import { appendFile, rename, stat } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const writeDelayMs = 100;
+const WRITE_DELAY_MS = 100;
 
 /** Notes on this machine's disk, one line of JSON each. The newest stay: up to `bytesMax`, and as many again before. */
 export class LineFile<Note extends object> {
@@ -43,7 +43,7 @@ export class LineFile<Note extends object> {
 
   async #writeAll(): Promise<void> {
     while (this.#waiting.length > 0) {
-      await sleep(writeDelayMs);
+      await sleep(WRITE_DELAY_MS);
       await this.#write(this.#waiting.splice(0).join(""));
     }
     this.#writing = null;

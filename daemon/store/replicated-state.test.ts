@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Command } from "../../scheduler/model/command.ts";
-import { FORMAT, whyOutdated } from "../../scheduler/model/format.ts";
+import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
@@ -94,13 +94,13 @@ describe("data that only a newer daemon understands", () => {
   };
 
   it("ends a member that applies it", () => {
-    expect(() => apply(new ReplicatedState(), [mesh, ofFormat(FORMAT + 1)])).toThrow(whyOutdated);
-    expect(() => apply(new ReplicatedState(), [{ kind: "unheardOf" }])).toThrow(whyOutdated);
+    expect(() => apply(new ReplicatedState(), [mesh, ofFormat(FORMAT + 1)])).toThrow(WHY_OUTDATED);
+    expect(() => apply(new ReplicatedState(), [{ kind: "unheardOf" }])).toThrow(WHY_OUTDATED);
   });
 
   it("cannot be restored", () => {
     const unheardOf = Buffer.from('{"kind":"unheardOf"}');
-    expect(() => new ReplicatedState().restore().put("unheardOf/1", unheardOf)).toThrow(whyOutdated);
+    expect(() => new ReplicatedState().restore().put("unheardOf/1", unheardOf)).toThrow(WHY_OUTDATED);
 
     const records = new Map<string, Uint8Array>();
     const state = new ReplicatedState();
@@ -109,6 +109,6 @@ describe("data that only a newer daemon understands", () => {
     restored(records);
     const text = Buffer.from(records.get("mesh") ?? []).toString();
     records.set("mesh", Buffer.from(text.replace(`"format":${FORMAT}`, `"format":${FORMAT + 1}`)));
-    expect(() => restored(records)).toThrow(whyOutdated);
+    expect(() => restored(records)).toThrow(WHY_OUTDATED);
   });
 });

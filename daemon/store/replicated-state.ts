@@ -1,5 +1,5 @@
 import type { ApplyResult } from "../../scheduler/model/command.ts";
-import { FORMAT, whyOutdated } from "../../scheduler/model/format.ts";
+import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../../scheduler/model/job/job.ts";
 import { inShort } from "../../scheduler/model/job/removal.ts";
@@ -151,7 +151,7 @@ function checkFormat(view: StateView): void {
 }
 
 function outdated(what: string): LogError {
-  return new LogError("outdated", `${whyOutdated} (${what})`);
+  return new LogError("outdated", `${WHY_OUTDATED} (${what})`);
 }
 
 function encode(value: StateRecord | number): Buffer {

@@ -1,5 +1,5 @@
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/cloud/cloud-command.ts";
-import { EVACUATION_MS_MAX, joinMsMax, PROBATION_MS, type Machine } from "../model/cloud/machine.ts";
+import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/cloud/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/cloud/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { lastHolders } from "../state/files/copies.ts";
@@ -63,7 +63,7 @@ export function* autoscaleDue({ cloud }: Pick<PlanView, "cloud">): Generator<num
     if (state.kind === "unwanted") continue;
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
-    if (state.kind !== "joined") yield state.since + joinMsMax;
+    if (state.kind !== "joined") yield state.since + JOIN_MS_MAX;
     else if (probation !== undefined) yield state.since + PROBATION_MS;
     if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
   }
@@ -121,8 +121,8 @@ function judged(
       retire("its pool is deleted", { atOnce: true });
     else if (plan.drained !== undefined && !isBusy && !holders.has(name)) retire("its pool is drained");
     else if (state.kind === "joined" && node === undefined) giveUp(machine, "its node has left the mesh");
-    else if (state.kind === "made" && now - state.since >= joinMsMax) {
-      const message = `machine ${name} was made, and did not join within ${joinMsMax / 60_000} min`;
+    else if (state.kind === "made" && now - state.since >= JOIN_MS_MAX) {
+      const message = `machine ${name} was made, and did not join within ${JOIN_MS_MAX / 60_000} min`;
       giveUp(
         machine,
         "it did not join",

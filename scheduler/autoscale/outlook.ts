@@ -1,5 +1,5 @@
 import type { Machine } from "../model/cloud/machine.ts";
-import { unservedMax, type ScalingPlan, type PlannedMachine } from "../model/cloud/outlook.ts";
+import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../model/cloud/outlook.ts";
 import type { PoolPlan } from "../model/cloud/pool-plan.ts";
 import type { JobId, PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
@@ -87,6 +87,6 @@ function unservedIn(view: PlanView, pool: PoolId, { needed }: Demand): readonly 
     .flatMap((line) => line.jobs())
     .filter(({ id, spec }) => spec.pool === pool && !served.has(id))
     .map(({ id }) => id)
-    .take(unservedMax)
+    .take(UNSERVED_MAX)
     .toArray();
 }

@@ -1,7 +1,7 @@
 import type { Outage } from "../model/job/job.ts";
 
 /** What a job waits for that meets an outage. */
-export const awaited: Readonly<Record<Outage, string>> = {
+export const AWAITED: Readonly<Record<Outage, string>> = {
   engine: "a container engine",
   registry: "the registry of its image",
   code: "its code, inputs or checkpoint",

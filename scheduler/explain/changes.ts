@@ -1,7 +1,7 @@
 import { preferredWay, specBy } from "../model/job/alternatives.ts";
-import { wholeGpu } from "../model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { poolId, type JobId, type PoolId } from "../model/ids.ts";
-import { priorityPoints, priorityPointsMax, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { priorityPoints, PRIORITY_POINTS_MAX, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { pointsToPass, queuePositionOf } from "../model/queue-place.ts";
 import { memoryHeldBy, type NodeRecord } from "../model/node/node.ts";
 import { isOpenTo } from "../placement/filters.ts";
@@ -36,7 +36,7 @@ export type Change =
  * The search tries at most this many jobs or nodes, the best first. In a large mesh it may miss the one that would
  * help.
  */
-const triesMax = 20;
+const TRIES_MAX = 20;
 
 /**
  * The smallest change of each kind that starts the queued job now. The scheduler itself confirms each of them.
@@ -90,7 +90,7 @@ function smallerRequests(forecast: Forecast, job: JobRecord): readonly Change[] 
       const to = highest(1, thousandths - 1, (amount) =>
         starts(forecast, job, { shape: { ...shape, part: { kind, thousandths: amount } } }),
       );
-      if (to !== null) found.push({ kind: "gpusPerNode", to: to / wholeGpu });
+      if (to !== null) found.push({ kind: "gpusPerNode", to: to / WHOLE_GPU });
     } else search("gpusPerNode", [1, shape.gpus], (gpus) => ({ shape: { ...shape, gpus } }));
     search("slotsPerNode", [1, Math.ceil(shape.slots)], (slots) => ({ shape: { ...shape, slots } }));
   }
@@ -153,7 +153,7 @@ function higherPriority(forecast: Forecast, job: JobRecord): readonly Change[] {
     // Where a waiting job was refused, one of higher priority may still preempt others.
     steps.add(priorityPoints(first.spec.priority) + 1);
   }
-  const higher = [...steps].filter((to) => to > now && to <= priorityPointsMax).toSorted((a, b) => a - b);
+  const higher = [...steps].filter((to) => to > now && to <= PRIORITY_POINTS_MAX).toSorted((a, b) => a - b);
   // Trying up to three is faster than computing which of them may be enough.
   const enough = higher.length <= 3 ? -Infinity : pointsToClear(view, job);
   const changes: Change[] = [];
@@ -229,16 +229,16 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
   // When a job leaves, another waiting job may take its nodes and give up the place that is kept for it. Only a trial
   // shows that.
   const candidates =
-    view.preemptionCosts.size <= triesMax ? view.preemptionCosts.keys() : thoseInTheWay(view, job);
+    view.preemptionCosts.size <= TRIES_MAX ? view.preemptionCosts.keys() : thoseInTheWay(view, job);
   for (const id of candidates) {
     const stake = view.preemptionCosts.get(id);
     if (stake === undefined) continue;
     const price = lostWork(stake, now);
     const at =
       others.findLastIndex((one) => one.price < price || (one.price === price && one.job.id >= id)) + 1;
-    if (at === triesMax || others[at - 1]?.job === stake.job) continue;
+    if (at === TRIES_MAX || others[at - 1]?.job === stake.job) continue;
     others.splice(at, 0, { job: stake.job, price });
-    if (others.length > triesMax) others.pop();
+    if (others.length > TRIES_MAX) others.pop();
   }
   const found = others.find(({ job: other }) => {
     return forecast.given({ kind: "ended", job: other, at: now }, job).kind === "starts";
@@ -279,7 +279,7 @@ function resumedNode(forecast: Forecast, job: JobRecord): readonly Change[] {
   const found = [...forecast.view.drainedNodes()]
     .filter(({ facts }) => facts !== null && pools.includes(facts.pool))
     .toSorted((a, b) => (a.id < b.id ? -1 : 1))
-    .slice(0, triesMax)
+    .slice(0, TRIES_MAX)
     .find((node) => forecast.given({ kind: "resumed", node }, job).kind === "starts");
   return found === undefined ? [] : [{ kind: "resume", node: found.id }];
 }

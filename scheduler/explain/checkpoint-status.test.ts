@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { JobSpec } from "../model/job/job.ts";
-import { retentionMs } from "../model/job/retention.ts";
+import { RETENTION_MS } from "../model/job/retention.ts";
 import { runningJob, saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";
 import { checkpointStatus } from "./checkpoint-status.ts";
 
@@ -43,6 +43,6 @@ it("a job that failed at its time limit can be resumed while its checkpoint is k
   cluster.stop(job);
   const shownAfter = (ms: number) => checkpointStatus(cluster.state, cluster.job(job), cluster.now + ms);
   expect(shownAfter(0)?.resumableUntilMs).toBeGreaterThan(cluster.now);
-  expect(shownAfter(retentionMs)?.resumableUntilMs).toBeUndefined();
-  expect(shownAfter(retentionMs)?.whyNone).toContain("expired");
+  expect(shownAfter(RETENTION_MS)?.resumableUntilMs).toBeUndefined();
+  expect(shownAfter(RETENTION_MS)?.whyNone).toContain("expired");
 });

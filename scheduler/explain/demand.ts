@@ -1,4 +1,4 @@
-import { gpuPartOf, wholeGpu } from "../model/job/gpu-part.ts";
+import { gpuPartOf, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { describeMemory } from "../model/node/inventory.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { memoryRequestedBy } from "../state/capacity.ts";
@@ -20,7 +20,7 @@ export function describeShape(spec: Pick<JobSpec, "shape" | "gpu">, quality = ""
       ? { gpus: shape.gpusAtLeast, slots: 0 }
       : { gpus: shape.gpus, slots: shape.slots };
   const part = gpuPartOf(shape);
-  const amount = part?.kind === "fraction" ? part.thousandths / wholeGpu : wanted.gpus;
+  const amount = part?.kind === "fraction" ? part.thousandths / WHOLE_GPU : wanted.gpus;
   const asked = describeRequestedKind(spec);
   const words = [...(asked === "" ? [] : [asked]), part?.kind === "mig" ? "MIG device" : "GPU"];
   const parts: string[] = [];
@@ -33,14 +33,14 @@ export function describeShape(spec: Pick<JobSpec, "shape" | "gpu">, quality = ""
   return parts.length === 0 ? last : `${parts.join(", ")} and ${last}`;
 }
 
-const spotWords = { only: "spot ", never: "dedicated " } as const;
+const SPOT_WORDS = { only: "spot ", never: "dedicated " } as const;
 
 /** What the job asks of the mesh: `2 nodes with 8 free GPUs each`, `1 whole node with at least 8 healthy GPUs`. */
 export function describeDemand(spec: JobSpec): string {
   const whole = spec.shape.kind === "wholeNode";
   const labels = spec.nodeLabels === undefined ? "" : ` labelled ${spec.nodeLabels.join(", ")}`;
   const place = spec.sameLabel === undefined ? "" : ` of one ${spec.sameLabel}`;
-  const kind = `${spec.spot === undefined ? "" : spotWords[spec.spot]}${whole ? "whole " : ""}node`;
+  const kind = `${spec.spot === undefined ? "" : SPOT_WORDS[spec.spot]}${whole ? "whole " : ""}node`;
   const nodes = `${count(spec.nodeCount, kind)}${place}${labels}`;
   const each = describeShape(spec, whole ? "healthy " : "free ");
   if (each === "") return nodes;

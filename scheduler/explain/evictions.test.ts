@@ -5,7 +5,7 @@ import type { Past } from "../model/job/save-interval.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { pastOfPool } from "./evictions.ts";
 
-const hour = 3_600_000;
+const HOUR = 3_600_000;
 const nothing = { evictions: 0, ranMs: 0 };
 
 let cluster: TestCluster;
@@ -14,7 +14,7 @@ let cluster: TestCluster;
 function evicted(spec: Partial<JobSpec>, ...nodes: string[]): JobId {
   const job = cluster.submit({ ...spec, nodeCount: nodes.length });
   cluster.run(job, ...nodes);
-  cluster.skip(3 * hour);
+  cluster.skip(3 * HOUR);
   cluster.expire(nodes[0] ?? "");
   if (nodes.length > 1) cluster.stop(job, ...nodes.slice(1));
   return job;
@@ -42,7 +42,7 @@ describe("the evictions in the pool of a job", () => {
     expect(beside(wide)).toEqual(nothing);
     const { evictions, ranMs } = beside(running({}, "spot2"));
     expect(evictions).toBe(1);
-    expect(ranMs / hour).toBeCloseTo(6);
+    expect(ranMs / HOUR).toBeCloseTo(6);
   });
 
   it("do not concern a job on a dedicated machine, or one that saves on notice", () => {

@@ -4,7 +4,7 @@ import type { Past } from "../model/job/save-interval.ts";
 import type { StateView } from "../state/state-view.ts";
 
 /** Only so many of the newest jobs count, because clouds change. */
-const recentMax = 1_000;
+const RECENT_MAX = 1_000;
 
 /** How often the job has lost its nodes, and how long it has run by `now` (Unix ms). */
 export function pastOf({ used, state }: JobRecord, now: number): Past {
@@ -29,7 +29,7 @@ export function pastOfPool(
   let [evictions, nodeMs, seen] = [0, 0, 0];
   for (const id of view.jobNumbers()) {
     seen += 1 + countIndexes(view.array(id)?.together ?? []);
-    if (seen > recentMax) break;
+    if (seen > RECENT_MAX) break;
     const other = view.jobs.get(id);
     if (other?.spec.pool !== job.spec.pool || other.id === job.id) continue;
     const past = pastOf(other, now);

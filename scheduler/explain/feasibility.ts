@@ -1,7 +1,7 @@
 import { specBy, writtenNumber } from "../model/job/alternatives.ts";
 import type { Fault } from "../model/fault.ts";
 import { describeGpus } from "../model/job/gpu-kind.ts";
-import { gpuPartOf, thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
+import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { describeMemory } from "../model/node/inventory.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { JobSpec } from "../model/job/job.ts";
@@ -20,9 +20,9 @@ import type { Traits, FreeCapacity } from "../state/vacancy.ts";
 import { count, describeShape } from "./demand.ts";
 
 /** A fault names at most this many pools; the rest are left out. */
-const poolsListedMax = 10;
+const POOLS_LISTED_MAX = 10;
 /** A fault names at most this many kinds of GPUs or labels. */
-const kindsListedMax = 20;
+const KINDS_LISTED_MAX = 20;
 
 /**
  * Whether the nodes that the mesh knows could ever run the job if nothing else ran. Returns no faults if so, else
@@ -58,7 +58,7 @@ export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): F
 function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity[]): Fault[] {
   const { spec } = job;
   if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && formatOf(view) < 2)
-    return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${untilUpgraded}` }];
+    return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${UNTIL_UPGRADED}` }];
   const asked = gpusRequestedBy(spec);
   const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => asked > (gpus ?? Infinity));
   if (exceeded !== undefined) {
@@ -78,7 +78,7 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
   return countFaults(view, capable, spec, each === "" ? "" : ` with ${each}`);
 }
 
-const untilUpgraded = "until all nodes run 0.2.0 or later: gpumesh mesh upgrade";
+const UNTIL_UPGRADED = "until all nodes run 0.2.0 or later: gpumesh mesh upgrade";
 
 /** Finds a fault where the job could not end before its deadline if it began at `now` (Unix ms). */
 export function deadlineFaults({ deadline, maxRunSeconds = 0 }: JobSpec, now: number): Fault[] {
@@ -121,7 +121,7 @@ function kindFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
   const asked = describeRequestedKind(spec);
   const kinds = nodes.flatMap(({ traits }) => traits.kind ?? []);
   const listed = (all: readonly string[]): string =>
-    `${[...new Set(all)].toSorted().slice(0, kindsListedMax).join("; ") || "none"}: what pool ${pool} has`;
+    `${[...new Set(all)].toSorted().slice(0, KINDS_LISTED_MAX).join("; ") || "none"}: what pool ${pool} has`;
   const faults: Fault[] = [];
   if (!kinds.some(({ gpus }) => hasKind(gpus, spec))) {
     const allowed = listed(kinds.map(({ gpus }) => describeGpus(gpus)));
@@ -155,7 +155,7 @@ function noPool({ cloud }: StateView, spec: JobSpec, registered: readonly FreeCa
   const allowed =
     pools.length === 0
       ? "no pool yet: the mesh has no node that has registered"
-      : `${pools.slice(0, poolsListedMax).join(", ")}: pool ${spec.pool} has no node yet`;
+      : `${pools.slice(0, POOLS_LISTED_MAX).join(", ")}: pool ${spec.pool} has no node yet`;
   return { path: "pool", found: spec.pool, allowed };
 }
 
@@ -168,7 +168,7 @@ function shapeFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
   const none = `no ${nodeOf(spec)} of pool ${pool}`;
   const [gpus, slots] = wanted.kind === "wholeNode" ? [wanted.gpusAtLeast, 0] : [wanted.gpus, wanted.slots];
   // A job has one MIG device, and `kindFaults` has already checked that there is one of its profile.
-  const ofGpus = gpuPartOf(wanted)?.kind === "mig" ? 0 : (gpus * thousandthsEach(wanted)) / wholeGpu;
+  const ofGpus = gpuPartOf(wanted)?.kind === "mig" ? 0 : (gpus * thousandthsEach(wanted)) / WHOLE_GPU;
   const asked: readonly (readonly [Quantity, number])[] = [
     [GPUS, ofGpus],
     [SLOTS, slots],

@@ -1,5 +1,5 @@
 import { holderKey, holdersOf, type Holder, type Spent } from "../model/account.ts";
-import { wholeGpu } from "../model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { lagBy, spentBy } from "../state/fair-share.ts";
 import type { StateView } from "../state/state-view.ts";
 
@@ -24,7 +24,7 @@ export function sharesOf(view: StateView, now: number): readonly Share[] {
   const shares = [...holders].map(([key, { pool, kind, name }]): Share => {
     const holder = { pool, kind, name };
     const { gpuThousandths, slots } = view.usageOf(key);
-    const gpus = gpuThousandths / wholeGpu;
+    const gpus = gpuThousandths / WHOLE_GPU;
     return { ...holder, gpus, slots, ...spentBy(view, holder, now), lagMs: lagBy(view, holder, now) };
   });
   const group = ({ pool, kind }: Holder): string => `${pool} ${kind === "workspace" ? 0 : 1}`;

@@ -37,7 +37,7 @@ function partsOf(view: StateView, pool: PoolId, now: number): readonly string[] 
   return parts;
 }
 
-const words = {
+const WORDS = {
   quota: "quota",
   capacity: "no capacity",
   invalid: "invalid request",
@@ -70,5 +70,5 @@ export function describeTrouble(plan: PoolPlan, now: number): string {
   const next = trouble.until > now ? `, next try at ${formatInstant(trouble.until)}` : "";
   const hasBoth = dedicated.most > 0 && spot.most > 0;
   const kind = hasBoth && trouble.only !== undefined ? `${trouble.only} ` : "";
-  return `pool ${pool} gets no ${kind}machines from ${provider} (${words[trouble.kind]}: ${trouble.message})${next}`;
+  return `pool ${pool} gets no ${kind}machines from ${provider} (${WORDS[trouble.kind]}: ${trouble.message})${next}`;
 }

@@ -3,7 +3,7 @@ import { formatInstant } from "../model/text/instant.ts";
 import { lendsUntil, letsSmallerGo, needIn, patientUntil } from "../state/queue-order.ts";
 import type { StateView } from "../state/state-view.ts";
 
-const sources = {
+const SOURCES = {
   limit: "its time limit",
   history: "as jobs like it took before",
   run: "as it has run so far",
@@ -30,7 +30,7 @@ export function describeTurn(
     return `${why}: it waits for its turn in the order of arrival${lends}`;
   }
   const gpus = `${Number(need.gpus.toFixed(1))} GPU${need.gpus === 1 ? "" : "s"}`;
-  const size = `${gpus} for ${durationText(need.runMs)}, ${sources[need.from]}`;
+  const size = `${gpus} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
   const latest = patientUntil(job, need);
   if (latest <= now && lent > now) return `${lending} (it needs ${size})`;
   return latest <= now

@@ -3,14 +3,14 @@ import type { JobId } from "../model/ids.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { usageBy } from "./usage.ts";
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 const gpus = (count: number) => ({ shape: { kind: "share", gpus: count, slots: 1 } }) as const;
 
 /** Runs a job on two GPUs for this many hours. */
 function run(cluster: TestCluster, user: string, hours: number): JobId {
   const job = cluster.submit(gpus(2), `request-${cluster.log.length}`, user);
   cluster.run(job, "one");
-  cluster.skip(hours * hourMs);
+  cluster.skip(hours * HOUR_MS);
   cluster.exit(job, "one");
   cluster.stop(job);
   return job;
@@ -22,11 +22,11 @@ it("adds up what jobs have used, whether their records are still there or not", 
   // The clock starts on Tuesday, 2023-11-14.
   const first = run(cluster, "alice", 1);
   run(cluster, "alice", 2);
-  cluster.skip(7 * 24 * hourMs);
+  cluster.skip(7 * 24 * HOUR_MS);
   run(cluster, "bob", 3);
   cluster.run(cluster.submit(gpus(4), "request-open", "alice"), "one");
   cluster.submit(gpus(8), "request-queued", "carol");
-  const now = cluster.now + hourMs;
+  const now = cluster.now + HOUR_MS;
   const summed = (words: Parameters<typeof usageBy>[1], since = 0): readonly string[] =>
     usageBy(cluster.state, words, { since, now }).map(
       ({ by, jobs, succeeded, gpuSeconds }) =>
@@ -37,5 +37,5 @@ it("adds up what jobs have used, whether their records are still there or not", 
   cluster.must({ kind: "removeJobs", at: cluster.now, requestId: "removal-1", jobs: [first], by: "alice" });
   expect(summed(["user", "week"])).toEqual(weekly);
   expect(summed(["month", "pool"])).toEqual(["2023-11 default: 4 3 16"]);
-  expect(summed([], now - 24 * hourMs)).toEqual([": 2 1 10"]);
+  expect(summed([], now - 24 * HOUR_MS)).toEqual([": 2 1 10"]);
 });

@@ -5,8 +5,8 @@ import { spentInAttempt } from "../state/fair-share.ts";
 import type { StateView } from "../state/state-view.ts";
 
 /** By what use can be added up. The days, weeks and months are those of UTC; a week begins on Monday. */
-export const usageWords = ["user", "workspace", "pool", "name", "day", "week", "month"] as const;
-export type UsageWord = (typeof usageWords)[number];
+export const USAGE_WORDS = ["user", "workspace", "pool", "name", "day", "week", "month"] as const;
+export type UsageWord = (typeof USAGE_WORDS)[number];
 
 export interface UsageLine extends Pick<JobSum, "jobs" | "succeeded" | "gpuSeconds" | "slotSeconds"> {
   /** In the order in which they were asked for. Empty where the sums of removed jobs do not tell. */
@@ -58,13 +58,13 @@ export function usageBy(
 }
 
 function valueOf(word: UsageWord, day: number, sum: JobSum): string {
-  if (word === "week") return dateOf(day - ((day + daysFromMonday) % 7));
+  if (word === "week") return dateOf(day - ((day + DAYS_FROM_MONDAY) % 7));
   if (word === "month") return dateOf(day).slice(0, "2026-05".length);
   return word === "day" ? dateOf(day) : sum[word];
 }
 
 /** Day 0, the first of 1970, was a Thursday. */
-const daysFromMonday = 3;
+const DAYS_FROM_MONDAY = 3;
 
 function dateOf(day: number): string {
   return formatInstant(day * 86_400_000).slice(0, "2026-05-04".length);

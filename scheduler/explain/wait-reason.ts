@@ -17,7 +17,7 @@ export type WaitReason =
       readonly needed: Demand;
       /** Nodes that would take a part of the job now. Where the nodes have to share a label, the most that do. */
       readonly available: number;
-      /** At most `nodesListedMax`: nodes of the job's pool first, and among them first those that do not fit. */
+      /** At most `NODES_LISTED_MAX`: nodes of the job's pool first, and among them first those that do not fit. */
       readonly nodes: readonly NodeFit[];
       /** Why an earlier attempt ended, so that the job is queued again; null on the first attempt. */
       readonly because: string | null;

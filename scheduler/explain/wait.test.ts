@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
-import { explainWait, nodesListedMax } from "./wait.ts";
+import { explainWait, NODES_LISTED_MAX } from "./wait.ts";
 import type { WaitReason } from "./wait-reason.ts";
 
 const eight: Partial<JobSpec> = { shape: { kind: "share", gpus: 8, slots: 0 } };
@@ -169,11 +169,11 @@ describe("a queued job", () => {
 
   it("lists a limited number of nodes, first those of its pool, and counts the rest", () => {
     const c = new TestCluster();
-    const names = Array.from({ length: nodesListedMax + 12 }, (_, i) => `dev${String(i).padStart(2, "0")}`);
+    const names = Array.from({ length: NODES_LISTED_MAX + 12 }, (_, i) => `dev${String(i).padStart(2, "0")}`);
     c.register("alone", { pool: "other" });
     for (const name of names) c.register(name, { gpus: 0 });
     const reason = explain(c, eight);
-    expect(reason.nodes.map((node) => node.node)).toEqual(names.slice(0, nodesListedMax));
+    expect(reason.nodes.map((node) => node.node)).toEqual(names.slice(0, NODES_LISTED_MAX));
     expect(reason.summary).toMatch(
       /^needs 1 node with 8 free GPUs; 0 of 32 nodes fit now: dev00: has no GPU; /,
     );

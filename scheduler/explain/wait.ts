@@ -1,6 +1,6 @@
 import { alternativesOf } from "../model/job/alternatives.ts";
 import { DEFAULT_POOL, type JobId, type NodeId } from "../model/ids.ts";
-import { thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
+import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type {
   Attempt,
@@ -22,7 +22,7 @@ import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/kept-room.ts";
 import { isHeldBack } from "../state/array-limit.ts";
 import { byDomain } from "../state/nodes/domains.ts";
-import { awaited } from "./awaited.ts";
+import { AWAITED } from "./awaited.ts";
 import { outageOf, backoffUntil } from "../state/interruption.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -32,9 +32,9 @@ import { describeSupply } from "./supply.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
-export const nodesListedMax = 20;
+export const NODES_LISTED_MAX = 20;
 /** Its summary names at most this many nodes. */
-const nodesSummedUpMax = 3;
+const NODES_SUMMED_UP_MAX = 3;
 
 /**
  * Says what the job waits for, by the filters that also place it. So the next cycle places a queued job with
@@ -52,7 +52,7 @@ export function explainWait(view: StateView, id: JobId, now: number): WaitReason
       const nodes = nodesNotYet(job.state.attempt, ["prepared"]);
       const summary =
         nodes.length > 0 ? `is being prepared on ${listed(nodes)}` : "is prepared, and about to start";
-      return { kind: "preparing", summary, nodes: nodes.slice(0, nodesListedMax) };
+      return { kind: "preparing", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
     }
     case "terminating": {
       const nodes = nodesNotYet(job.state.attempt, ["stopped", "lost"]);
@@ -61,13 +61,13 @@ export function explainWait(view: StateView, id: JobId, now: number): WaitReason
       const summary =
         `is being stopped on ${listed(nodes)}${"reason" in outcome ? `: ${outcome.reason}` : ""}` +
         (away.length > 0 ? `; ${outOfTouch(away)}` : "");
-      return { kind: "stopping", summary, nodes: nodes.slice(0, nodesListedMax) };
+      return { kind: "stopping", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
     }
     case "running": {
       const away = nodesNotYet(job.state.attempt, ["stopped"]).filter((node) => isLost(view, node));
       return away.length === 0
         ? null
-        : { kind: "outOfTouch", summary: outOfTouch(away), nodes: away.slice(0, nodesListedMax) };
+        : { kind: "outOfTouch", summary: outOfTouch(away), nodes: away.slice(0, NODES_LISTED_MAX) };
     }
     case "succeeded":
     case "failed":
@@ -115,7 +115,7 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   const summary =
     outage === null
       ? `${next}: ${job.interruptions} in a row were interrupted, the last one because ${state.because}`
-      : `waits for ${awaited[outage.of]}, ${next}: ${state.because}`;
+      : `waits for ${AWAITED[outage.of]}, ${next}: ${state.because}`;
   return { kind: "rest", summary, until };
 }
 
@@ -155,12 +155,12 @@ function lackOf(view: StateView, job: JobRecord, quota: Quota): WaitReason | nul
   const parts = placement?.kind === "placed" ? placement.parts : [];
   const asked = Math.max(gpusRequestedBy(job.spec), parts.flatMap((part) => part.gpus).length);
   if (mayTake(job.spec, asked)) return null;
-  const gpus = quota.gpus === null ? [] : [`${usage.gpuThousandths / wholeGpu} of ${quota.gpus} GPUs`];
+  const gpus = quota.gpus === null ? [] : [`${usage.gpuThousandths / WHOLE_GPU} of ${quota.gpus} GPUs`];
   const jobs = quota.jobs === null ? [] : [`${usage.jobs} of ${quota.jobs} running jobs`];
   const has = `${describeHolder(quota)} has ${[...gpus, ...jobs].join(" and ")} in pool ${quota.pool}`;
   return {
     kind: "quota",
-    summary: `needs ${count((asked * thousandthsEach(job.spec.shape)) / wholeGpu, "GPU")}, and ${has}: it waits for other jobs of ${quota.user ?? "the workspace"} to end`,
+    summary: `needs ${count((asked * thousandthsEach(job.spec.shape)) / WHOLE_GPU, "GPU")}, and ${has}: it waits for other jobs of ${quota.user ?? "the workspace"} to end`,
   };
 }
 
@@ -200,7 +200,7 @@ function waitsForRoom(view: StateView, room: readonly ReservedPart[], freeAt?: n
   const who =
     names.length === 0 ? "" : `, where ${listed(names)} ${names.length === 1 ? "is" : "are"} being stopped`;
   const summary = `has a place on ${listed(nodes)}${who}; it starts once all of it is free${freeAt === undefined ? "" : `, by about ${formatInstant(freeAt)}`}`;
-  return { kind: "room", summary, nodes: nodes.slice(0, nodesListedMax) };
+  return { kind: "room", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
 }
 
 function isEnding(job: JobRecord | undefined): boolean {
@@ -244,7 +244,7 @@ function waitsForResources(
     .flatMap(({ group, objection }) =>
       Iterator.from(group.nodes()).map((node) => fitOf(view, node, job, objection)),
     )
-    .take(nodesListedMax)
+    .take(NODES_LISTED_MAX)
     .toArray();
   return {
     kind: "resources",
@@ -333,7 +333,7 @@ function summarise(
   const blockers = inPool - available;
   if (blockers === 0) return `${needs}; ${fit}`;
   const reasons = nodes
-    .slice(0, Math.min(blockers, nodesSummedUpMax))
+    .slice(0, Math.min(blockers, NODES_SUMMED_UP_MAX))
     .map(({ node, reason }) => `${node}: ${reason}`);
   const more = blockers - reasons.length;
   return `${needs}; ${fit}: ${reasons.join("; ")}${more > 0 ? `; and ${more} more` : ""}`;
@@ -354,6 +354,6 @@ function nodesNotYet(attempt: Attempt, done: readonly PartProgress["kind"][]): N
 }
 
 function listed(nodes: readonly string[]): string {
-  const more = nodes.length - nodesListedMax;
-  return `${nodes.slice(0, nodesListedMax).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  const more = nodes.length - NODES_LISTED_MAX;
+  return `${nodes.slice(0, NODES_LISTED_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

@@ -1,4 +1,4 @@
-import { alternativesMax, gpusOfOneNodeMax } from "./limits.ts";
+import { ALTERNATIVES_MAX, GPUS_OF_ONE_NODE_MAX } from "./limits.ts";
 import { isObject, patched, type Entries } from "./merge-patch.ts";
 import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
 
@@ -10,7 +10,7 @@ export function documentsOfAlternatives(document: unknown): readonly unknown[] {
   if (!isObject(document)) return [];
   const { alternatives } = document;
   // The schema refuses too many, and each would cost as much as the whole job.
-  if (!Array.isArray(alternatives) || alternatives.length > alternativesMax) return [];
+  if (!Array.isArray(alternatives) || alternatives.length > ALTERNATIVES_MAX) return [];
   // With the empty list, the rules still refuse a range of nodes beside alternatives.
   const base = { ...document, alternatives: [] };
   return alternatives.map((patch) => (isObject(patch) ? patched(base, patch) : base));
@@ -54,7 +54,7 @@ function withoutTotal(document: Entries): Entries {
   const { totalGpus, ...rest } = document;
   if (typeof totalGpus !== "number") return document;
   const ways: { readonly nodeCount: number; readonly gpusPerNode: number }[] = [];
-  for (let gpusPerNode = gpusOfOneNodeMax; gpusPerNode >= 1; gpusPerNode--)
+  for (let gpusPerNode = GPUS_OF_ONE_NODE_MAX; gpusPerNode >= 1; gpusPerNode--)
     if (totalGpus % gpusPerNode === 0) ways.push({ nodeCount: totalGpus / gpusPerNode, gpusPerNode });
   const [first, ...alternatives] = ways;
   return { ...rest, ...first, alternatives };

@@ -1,11 +1,11 @@
 import { indexSet } from "../model/index-set.ts";
-import { arrayIndexMax } from "../model/job/job-array.ts";
+import { ARRAY_INDEX_MAX } from "../model/job/job-array.ts";
 import type { ArrayShape } from "../model/job/job.ts";
 
 /** Slurm's syntax: indexes and ranges, optionally with a step, and after `%` how many run at the same time. */
-const arrayPattern = /^\d+(?:-\d+(?::\d+)?)?(?:,\d+(?:-\d+(?::\d+)?)?)*(?:%\d+)?$/;
-export const arrayTextLengthMax = 4_096;
-const allowed = `indexes from 0 to ${arrayIndexMax} such as 0-999, 0-90:10 or 1,4,7-9, and %50 after them to run at most 50 at the same time`;
+const ARRAY_PATTERN = /^\d+(?:-\d+(?::\d+)?)?(?:,\d+(?:-\d+(?::\d+)?)?)*(?:%\d+)?$/;
+export const ARRAY_TEXT_LENGTH_MAX = 4_096;
+const ALLOWED = `indexes from 0 to ${ARRAY_INDEX_MAX} such as 0-999, 0-90:10 or 1,4,7-9, and %50 after them to run at most 50 at the same time`;
 
 export type ParsedArray =
   | { readonly kind: "array"; readonly array: ArrayShape }
@@ -13,13 +13,13 @@ export type ParsedArray =
 
 export function parseArray(text: string): ParsedArray {
   const fault = (what: string): ParsedArray => ({ kind: "fault", allowed: what });
-  if (text.length > arrayTextLengthMax || !arrayPattern.test(text)) return fault(allowed);
+  if (text.length > ARRAY_TEXT_LENGTH_MAX || !ARRAY_PATTERN.test(text)) return fault(ALLOWED);
   const [list = "", limit] = text.split("%");
   const indexes = new Set<number>();
   for (const part of list.split(",")) {
     const [range = "", step = "1"] = part.split(":");
     const [first = 0, last = first] = range.split("-").map(Number);
-    if (Math.max(first, last) > arrayIndexMax) return fault(allowed);
+    if (Math.max(first, last) > ARRAY_INDEX_MAX) return fault(ALLOWED);
     if (last < first) return fault(`${last}-${first}: the lower index first`);
     if (Number(step) === 0) return fault(`a step of 1 or more in ${part}`);
     for (let index = first; index <= last; index += Number(step)) {

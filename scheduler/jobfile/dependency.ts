@@ -7,12 +7,12 @@ import { DEPENDENCY_RULES, type Dependency } from "../model/job/job.ts";
  * `_` alone are no name.
  */
 const JOB = String.raw`(?:([1-9]\d{0,14})(?:_(\d{1,5}))?|((?=.*[^-\d_])[-\w][-.\w]{0,63}))`;
-export const jobPattern = new RegExp(`^${JOB}$`);
-export const jobAllowed = "a job's number or name, such as 12 or train";
+export const JOB_PATTERN = new RegExp(`^${JOB}$`);
+export const JOB_ALLOWED = "a job's number or name, such as 12 or train";
 
 /** `afterok:12`; alone, a job means `afterok`. */
-export const dependencyPattern = new RegExp(`^(?:(after|afterok|afternotok):)?${JOB}$`);
-export const dependencyAllowed =
+export const DEPENDENCY_PATTERN = new RegExp(`^(?:(after|afterok|afternotok):)?${JOB}$`);
+export const DEPENDENCY_ALLOWED =
   "a job's number or name, such as 12, or after, afterok or afternotok with it, such as afternotok:12";
 
 /** The text with its rule. */
@@ -22,13 +22,13 @@ export function fullDependency(text: string): string {
 
 /** The rule and the name of a job that is not named by its number; null for one that is. */
 export function namedDependency(text: string): { readonly rule: string; readonly name: string } | null {
-  const [, rule = "", , , name] = dependencyPattern.exec(fullDependency(text)) ?? [];
+  const [, rule = "", , , name] = DEPENDENCY_PATTERN.exec(fullDependency(text)) ?? [];
   return name === undefined ? null : { rule, name };
 }
 
 /** Throws for a text that has no job's number. */
 export function dependencyOf(text: string): Dependency {
-  const [, word, number, index] = dependencyPattern.exec(fullDependency(text)) ?? [];
+  const [, word, number, index] = DEPENDENCY_PATTERN.exec(fullDependency(text)) ?? [];
   const rule = DEPENDENCY_RULES.find((one) => one === word);
   if (rule === undefined || number === undefined) throw new Error(`${text} has no job's number`);
   const job = jobId(Number(number));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { variablesLengthMax, variablesMax } from "../model/text/environment-limits.ts";
+import { VARIABLES_LENGTH_MAX, VARIABLES_MAX } from "../model/text/environment-limits.ts";
 import { describeFault } from "../model/fault.ts";
 import { parseJobSpec } from "../model/schemas.ts";
 import { parseJobDocument } from "./parse-job-file.ts";
@@ -11,7 +11,7 @@ const many = (count: number, value: string): Readonly<Record<string, string>> =>
   Object.fromEntries(Array.from({ length: count }, (_, nth) => [`V${nth}`, value]));
 
 it("accepts as many variables as a node can set", () => {
-  const parsed = parseJobDocument({ ...toolkit, environmentVariables: many(variablesMax, "") });
+  const parsed = parseJobDocument({ ...toolkit, environmentVariables: many(VARIABLES_MAX, "") });
   const spec = parsed.kind === "job" ? toJobSpec(parsed.job) : null;
   expect(parseJobSpec(JSON.stringify(spec)).kind).toBe("value");
   const one = { name: "W", value: "" };
@@ -19,9 +19,9 @@ it("accepts as many variables as a node can set", () => {
   expect(parseJobSpec(more).kind).toBe("malformed");
 });
 
-const [half, whole] = ["x".repeat(variablesLengthMax / 20), "x".repeat(variablesLengthMax / 10)];
+const [half, whole] = ["x".repeat(VARIABLES_LENGTH_MAX / 20), "x".repeat(VARIABLES_LENGTH_MAX / 10)];
 it.each([
-  [{ environmentVariables: many(variablesMax + 1, "") }, "10001 variables; allowed: at most 10000"],
+  [{ environmentVariables: many(VARIABLES_MAX + 1, "") }, "10001 variables; allowed: at most 10000"],
   [{ environmentVariables: many(11, whole) }, "330000 characters; allowed: at most 300000 in all"],
   [{ environmentVariables: { ...many(9, "$W$W"), W: half, X: half, Y: "$X" } }, "315000 characters; allowed"],
   [{ environmentVariables: { ...many(1, "$W$W"), W: whole } }, "V0 becomes longer than 40000 characters"],
@@ -43,7 +43,7 @@ it("counts the variables that a sweep adds", () => {
 });
 
 it("refuses a chain of variables that would overflow the stack", () => {
-  const chain = Array.from({ length: variablesMax }, (_, nth) => [`V${nth}`, `$V${nth + 1}`] as const);
+  const chain = Array.from({ length: VARIABLES_MAX }, (_, nth) => [`V${nth}`, `$V${nth + 1}`] as const);
   expect(parseJobDocument({ ...toolkit, environmentVariables: Object.fromEntries(chain) })).toMatchObject({
     faults: [{ found: "V1000 ends a chain of more than 1000 variables that each name the next" }],
   });

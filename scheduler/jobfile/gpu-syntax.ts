@@ -12,7 +12,7 @@ const migDevice = String.raw`(?:\dc\.)?\dg\.\d{1,3}gb(?:\+[a-z.]{1,16})?`;
 export const gpuPattern = new RegExp(
   String.raw`^(?:(?:${name}|${size}(?:\.\.(?:${size})?)?|\.\.${size})(?::(?:${amount}))?|${migDevice})$`,
 );
-export const gpuAllowed =
+export const GPU_ALLOWED =
   'a name such as "A100", several such as "A100|H100", or memory such as "80GB", "40GB.." or "24GB..80GB", and ":4" after it for 4 GPUs of each node, ":0.5" for half of one; or a MIG device such as "1g.10gb"';
 
 export interface RequestedGpus {

@@ -1,11 +1,11 @@
 import { dataVariable } from "../model/data-set.ts";
 import { durationSeconds, isoDuration } from "../model/text/duration.ts";
 import type { Fault } from "../model/fault.ts";
-import { nameAllowed, namePattern } from "../model/text/resource-name.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../model/text/resource-name.ts";
 import { PROCESS_COUNTS } from "./alternatives.ts";
 import { parseArray } from "./array-syntax.ts";
 import { gpuPattern, parseGpus, type RequestedGpus } from "./gpu-syntax.ts";
-import { alternativesMax, timeLimitSecondsMax, wallClockSecondsMax } from "./limits.ts";
+import { ALTERNATIVES_MAX, TIME_LIMIT_SECONDS_MAX, WALL_CLOCK_SECONDS_MAX } from "./limits.ts";
 import { poolOfCluster } from "./normalise.ts";
 import { resumeRules } from "./resume-rules.ts";
 import { shownText } from "./text/odd-character.ts";
@@ -193,7 +193,7 @@ function fewerNodes(job: DocumentView, report: Report): void {
       "both alternatives and minNodeCount",
       "one of the two: minNodeCount is short for alternatives",
     );
-  const least = Math.max(1, nodes - alternativesMax);
+  const least = Math.max(1, nodes - ALTERNATIVES_MAX);
   if (fewest < least || fewest > nodes)
     report("minNodeCount", String(fewest), `${least} to nodeCount, which is ${nodes}`);
   for (const name of TOOLKIT_NAMES) {
@@ -252,8 +252,8 @@ function onePool(job: DocumentView, report: Report): void {
   const id = job.object("cluster")?.text("id");
   if (id === undefined) return;
   const pool = poolOfCluster(id);
-  if (!namePattern.test(pool)) {
-    const allowed = `a pool's name or a path that ends in one: ${nameAllowed}`;
+  if (!NAME_PATTERN.test(pool)) {
+    const allowed = `a pool's name or a path that ends in one: ${NAME_ALLOWED}`;
     report("cluster.id", shownText(pool), allowed);
   }
 }
@@ -333,10 +333,10 @@ function once(
 }
 
 function wallClock(job: DocumentView, isBatchAi: boolean, report: Report): void {
-  const limitMax = isBatchAi ? wallClockSecondsMax : timeLimitSecondsMax;
+  const limitMax = isBatchAi ? WALL_CLOCK_SECONDS_MAX : TIME_LIMIT_SECONDS_MAX;
   const durations = [
     ["constraints.maxWallClockTime", job.object("constraints")?.text("maxWallClockTime"), limitMax],
-    ["moveUpAfter", job.text("moveUpAfter"), wallClockSecondsMax],
+    ["moveUpAfter", job.text("moveUpAfter"), WALL_CLOCK_SECONDS_MAX],
   ] as const;
   for (const [path, given, secondsMax] of durations) {
     const seconds = given === undefined ? null : durationSeconds(given);

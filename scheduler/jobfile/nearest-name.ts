@@ -3,7 +3,7 @@
  * characters, and upper and lower case are the same.
  */
 export function nearestName(found: string, known: readonly string[]): string | null {
-  if (found.length > nameLengthMax) return null;
+  if (found.length > NAME_LENGTH_MAX) return null;
   const editsMax = Math.max(1, Math.floor(found.length / 3));
   let best: { readonly name: string; readonly edits: number } | null = null;
   for (const name of known) {
@@ -15,7 +15,7 @@ export function nearestName(found: string, known: readonly string[]): string | n
 }
 
 /** Longer names are no typing mistake of any property. */
-const nameLengthMax = 64;
+const NAME_LENGTH_MAX = 64;
 
 /** Optimal string alignment: insertions, deletions, replacements and swaps of neighbours. */
 function editDistance(a: string, b: string): number {
@@ -41,14 +41,14 @@ function editDistance(a: string, b: string): number {
 }
 
 /** Names to list for an unknown one; the others are only counted. */
-const namesListedMax = 20;
+const NAMES_LISTED_MAX = 20;
 
 /** The answer to an unknown name: `there is no node gpu-l2; did you mean gpu-12? There are gpu-11, gpu-12`. */
 export function unknownName(what: string, found: string, known: readonly string[]): string {
   // Every letter is one edit away from every other.
   const nearest = found.length < 2 ? null : nearestName(found, known);
-  const listed = known.slice(0, namesListedMax).join(", ");
-  const more = known.length > namesListedMax ? ` and ${known.length - namesListedMax} more` : "";
+  const listed = known.slice(0, NAMES_LISTED_MAX).join(", ");
+  const more = known.length > NAMES_LISTED_MAX ? ` and ${known.length - NAMES_LISTED_MAX} more` : "";
   const all = known.length === 0 ? "there is none yet" : `there are ${listed}${more}`;
   const hint = nearest === null ? all : `did you mean ${nearest}? ${all[0]?.toUpperCase()}${all.slice(1)}`;
   return `there is no ${what} ${found}; ${hint}`;

@@ -10,7 +10,7 @@ import type {
 import { TOOLKIT_NAMES, type LaunchProperties, type ToolkitProperties } from "./schema/toolkit-schema.ts";
 
 /** The interpreter that today's distributions install. Batch AI's nodes had `python`. */
-const nodeInterpreter = "python3";
+const NODE_INTERPRETER = "python3";
 
 /** The values that a block has by default. */
 interface Defaults {
@@ -31,7 +31,7 @@ export function normaliseToolkit(
   // In images, the interpreter with the frameworks is called python, and python3 is often another one without them.
   const defaults = {
     nodeCount,
-    interpreter: file.containerSettings === undefined ? nodeInterpreter : "python",
+    interpreter: file.containerSettings === undefined ? NODE_INTERPRETER : "python",
   };
   if (file.cntkSettings !== undefined) return { cntkSettings: cntk(file.cntkSettings, defaults) };
   if (file.caffeSettings !== undefined)
@@ -76,7 +76,7 @@ function launcher(launch: LaunchProperties): NormalisedLaunch {
   const kind = FRAMEWORK_LAUNCHERS.find((name) => launch[name] !== undefined);
   const block = kind === undefined ? undefined : launch[kind];
   if (kind === undefined || block === undefined) throw new Error("A checked launch block has one launcher");
-  const { arguments: words = "", interpreter = nodeInterpreter } = block;
+  const { arguments: words = "", interpreter = NODE_INTERPRETER } = block;
   return { [kind]: { ...block, arguments: words, interpreter } };
 }
 

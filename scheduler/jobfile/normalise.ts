@@ -9,7 +9,7 @@ import type { BatchAiJobFile, NativeProperties } from "./schema/job-file-schema.
 import { expectsGpuNumbers, normaliseToolkit } from "./normalise-toolkit.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import { containerOf, secretsOf } from "./secrets.ts";
-import { nameLengthMax, wallClockSecondsMax } from "./limits.ts";
+import { NAME_LENGTH_MAX, WALL_CLOCK_SECONDS_MAX } from "./limits.ts";
 import { volumesOf } from "./volumes/volumes.ts";
 import { TOOLKIT_NAMES, type ToolkitProperties } from "./schema/toolkit-schema.ts";
 
@@ -25,11 +25,11 @@ export function nativeFormOf(file: BatchAiJobFile): NativeProperties {
 
 /** Batch AI's older versions accepted any text as the name of an experiment. */
 function nameFrom(text: string): string {
-  return text.replaceAll(/[^-\w]+/g, "-").slice(0, nameLengthMax);
+  return text.replaceAll(/[^-\w]+/g, "-").slice(0, NAME_LENGTH_MAX);
 }
 
 /** Where jobs belong that name no workspace. */
-export const defaultWorkspace = "default";
+export const DEFAULT_WORKSPACE = "default";
 
 /**
  * Fills in every default, and writes in one form what a file may write in several. Properties that are not named here
@@ -49,7 +49,7 @@ export function normalise(file: NativeProperties): NormalisedJob {
   return defined({
     ...others,
     name: file.name ?? "job",
-    workspace: file.workspace ?? defaultWorkspace,
+    workspace: file.workspace ?? DEFAULT_WORKSPACE,
     experiment: file.experiment ?? "default",
     pool: file.pool ?? (cluster === undefined ? "default" : poolOfCluster(cluster.id)),
     schedulingPriority: file.priority === undefined ? (file.schedulingPriority ?? "normal") : undefined,
@@ -127,5 +127,5 @@ function hangAfterOf(duration: string): string {
 
 function wallClockOf(duration: string | undefined): string {
   const seconds = duration === undefined ? null : durationSeconds(duration);
-  return isoDuration(seconds ?? wallClockSecondsMax);
+  return isoDuration(seconds ?? WALL_CLOCK_SECONDS_MAX);
 }

@@ -1,5 +1,5 @@
 import type { SetPool } from "../model/command.ts";
-import { queueOrders } from "../model/need.ts";
+import { QUEUE_ORDERS } from "../model/need.ts";
 import type { Fault } from "../model/fault.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { faultOfKind } from "./text/file-kind.ts";
@@ -13,33 +13,33 @@ import { volumes } from "./volumes/volume-schema.ts";
 import { faultsOfVolumes, toVolumes, volumePasswordsOf, volumesOf } from "./volumes/volumes.ts";
 import { z } from "zod";
 
-const secondsMax = 86_400;
-const healthChecksMax = 10;
-const setupTimeoutDefault = 3_600;
-const checkIntervalDefault = 300;
-const checkTimeoutDefault = 30;
+const SECONDS_MAX = 86_400;
+const HEALTH_CHECKS_MAX = 10;
+const SETUP_TIMEOUT_DEFAULT = 3_600;
+const CHECK_INTERVAL_DEFAULT = 300;
+const CHECK_TIMEOUT_DEFAULT = 30;
 
 const poolFile = record({
-  order: z.enum(queueOrders, queueOrders.join(" or ")).optional(),
+  order: z.enum(QUEUE_ORDERS, QUEUE_ORDERS.join(" or ")).optional(),
   setupTask: record({
     commandLine: filledText("a command line to run on each node at each boot"),
     environmentVariables: z
       .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
       .optional(),
     secrets: nativeSecrets.optional(),
-    timeoutSeconds: wholeNumber(1, secondsMax).optional(),
+    timeoutSeconds: wholeNumber(1, SECONDS_MAX).optional(),
   }).optional(),
   healthChecks: z
     .array(
       record({
         name: resourceName("the check's name"),
         commandLine: filledText("a command line that ends with 0 on a healthy node"),
-        intervalSeconds: wholeNumber(1, secondsMax).optional(),
-        timeoutSeconds: wholeNumber(1, secondsMax).optional(),
+        intervalSeconds: wholeNumber(1, SECONDS_MAX).optional(),
+        timeoutSeconds: wholeNumber(1, SECONDS_MAX).optional(),
       }),
-      `a list of at most ${healthChecksMax} checks`,
+      `a list of at most ${HEALTH_CHECKS_MAX} checks`,
     )
-    .max(healthChecksMax, `at most ${healthChecksMax} checks`)
+    .max(HEALTH_CHECKS_MAX, `at most ${HEALTH_CHECKS_MAX} checks`)
     .refine(
       (checks) => new Set(checks.map(({ name }) => name)).size === checks.length,
       "checks with different names",
@@ -87,13 +87,13 @@ export function parsePoolFile(text: string): ParsedPool {
             ...(setupTask.secrets === undefined
               ? {}
               : { secrets: keptSecrets(secretsOf(setupTask.secrets)) }),
-            timeoutSeconds: setupTask.timeoutSeconds ?? setupTimeoutDefault,
+            timeoutSeconds: setupTask.timeoutSeconds ?? SETUP_TIMEOUT_DEFAULT,
           },
     healthChecks: healthChecks.map(({ name, commandLine, intervalSeconds, timeoutSeconds }) => ({
       name,
       commandLine,
-      intervalSeconds: intervalSeconds ?? checkIntervalDefault,
-      timeoutSeconds: timeoutSeconds ?? checkTimeoutDefault,
+      intervalSeconds: intervalSeconds ?? CHECK_INTERVAL_DEFAULT,
+      timeoutSeconds: timeoutSeconds ?? CHECK_TIMEOUT_DEFAULT,
     })),
   };
 }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { describeFault } from "../model/fault.ts";
-import { registryPassword } from "../model/secret.ts";
+import { REGISTRY_PASSWORD } from "../model/secret.ts";
 import { parseJobFile } from "./parse-job-file.ts";
 import { parsePoolFile } from "./pool-file.ts";
 import { parseSweepFile } from "./sweep/sweep-file.ts";
@@ -31,7 +31,7 @@ it("keeps the password of an image's registry out of the job too", () => {
   const { job, secretValues } = parsed(
     `{${toolkit}, containerSettings: {imageSourceRegistry: {image: i, credentials: ${credentials}}}}`,
   );
-  expect(secretValues).toEqual(new Map([[registryPassword, "hunter2"]]));
+  expect(secretValues).toEqual(new Map([[REGISTRY_PASSWORD, "hunter2"]]));
   expect(toJobSpec(job).container).toEqual({
     image: "i",
     login: { username: "ann", password: { kept: "REGISTRY_PASSWORD" } },

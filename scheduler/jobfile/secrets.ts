@@ -1,4 +1,4 @@
-import { registryPassword } from "../model/secret.ts";
+import { REGISTRY_PASSWORD } from "../model/secret.ts";
 import { volumePasswordsOf, type GivenVolumes } from "./volumes/volumes.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 
@@ -50,7 +50,7 @@ export function secretValuesOf(
   file: Pick<NativeProperties, "secrets" | "containerSettings"> & GivenVolumes,
 ): ReadonlyMap<string, string> {
   const password = file.containerSettings?.imageSourceRegistry.credentials?.password;
-  const all = [...listOf(file.secrets), { name: registryPassword, value: password }];
+  const all = [...listOf(file.secrets), { name: REGISTRY_PASSWORD, value: password }];
   const values = all.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const]));
   return new Map([...values, ...volumePasswordsOf(file)]);
 }

@@ -1,7 +1,7 @@
 import type { Fault } from "../model/fault.ts";
 import { shellWord } from "../model/text/shell-word.ts";
 import { launchOf } from "./command/launch-of.ts";
-import { nodeRangeAllowed, parseNodeRange } from "./command/node-range.ts";
+import { NODE_RANGE_ALLOWED, parseNodeRange } from "./command/node-range.ts";
 import { isObject, patched, type Entries } from "./merge-patch.ts";
 import { shorthandShape } from "./schema/job-file-schema.ts";
 import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
@@ -93,7 +93,7 @@ function expandCommand(line: string, { document, faults }: Expansion): Entries |
   if (nodes === undefined) return block;
   const range = parseNodeRange(nodes.count);
   const option = `${nodes.option} ${shownText(nodes.count)}`;
-  if (range === null) return refuse(option, nodeRangeAllowed);
+  if (range === null) return refuse(option, NODE_RANGE_ALLOWED);
   if (nodeCount === undefined) return { ...block, ...range };
   if (range.nodeCount === nodeCount && range.minNodeCount === minNodeCount) return block;
   return refuse(`${option}, and another number of nodes in the file`, "one of the two");

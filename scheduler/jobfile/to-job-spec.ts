@@ -2,7 +2,7 @@ import { preferringSpot, withAlternatives } from "../model/job/alternatives.ts";
 import type { ContainerImage } from "../model/job/container-image.ts";
 import { defined, given } from "../model/defined.ts";
 import { durationSeconds } from "../model/text/duration.ts";
-import { wholeGpu } from "../model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { poolId } from "../model/ids.ts";
 import { parseInstant } from "../model/text/instant.ts";
 import type { ExitCodeRule, JobSpec, NodeLimits, NodeShape } from "../model/job/job.ts";
@@ -102,7 +102,7 @@ function shapeOf(job: NormalisedJob): NodeShape {
   const profile = job.gpu === undefined ? undefined : parseGpus(job.gpu).mig;
   if (profile !== undefined) return { kind: "share", gpus, slots, ...memory, part: { kind: "mig", profile } };
   if (Number.isInteger(gpus)) return { kind: "share", gpus, slots, ...memory };
-  const thousandths = Math.round(gpus * wholeGpu);
+  const thousandths = Math.round(gpus * WHOLE_GPU);
   return { kind: "share", gpus: 1, slots, ...memory, part: { kind: "fraction", thousandths } };
 }
 

@@ -9,7 +9,8 @@ export interface AccelerateChoice {
 }
 
 /** Where accelerate looks for a config file: accelerate, src/accelerate/commands/config/config_args.py. */
-const defaultConfig = '"${HF_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/huggingface}"/accelerate/default_config.*';
+const DEFAULT_CONFIG =
+  '"${HF_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/huggingface}"/accelerate/default_config.*';
 
 /**
  * A call of `accelerate launch` that joins the processes of all nodes in one group, for a shell that has torchrun's
@@ -24,7 +25,7 @@ const defaultConfig = '"${HF_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/huggingface}"
  * @param start the launcher
  */
 export function accelerateCall(start: string, choice: AccelerateChoice = {}): string {
-  const { isTold = false, onCpu = false, configFile = defaultConfig } = choice;
+  const { isTold = false, onCpu = false, configFile = DEFAULT_CONFIG } = choice;
   const processes = choice.processes ?? '"$((PET_NNODES * PET_NPROC_PER_NODE))"';
   const alone = onCpu ? "echo --cpu" : ":";
   const toldByConfig = `grep -Eqs 'distributed_type[^A-Z]+(DEEPSPEED|FSDP|MEGATRON_LM|TPU|XLA)' ${configFile}`;

@@ -1,6 +1,6 @@
 import {
   chosenNetwork,
-  meshAddresses,
+  MESH_ADDRESSES,
   type NetworkSurvey,
   type SurveyedNetwork,
 } from "../model/node/network-survey.ts";
@@ -20,7 +20,7 @@ export interface TriedNetwork {
 }
 
 /** Enough for all pairs of a small gang. More pairs would make the job's record too large. */
-const cutPairsMax = 64;
+const CUT_PAIRS_MAX = 64;
 
 /** Chooses the best network on which no probe failed, and says what speaks against each of the others. */
 export function chooseNetwork(
@@ -44,7 +44,7 @@ export function surveyWithoutAnswer(
   pairs: readonly Pair[],
 ): NetworkSurvey {
   const cut = pairs.map((pair) => ({ ...pair, why: "no answer" }));
-  return [{ name: meshAddresses, speedMbps: null, ...objection(nodes, cut) }];
+  return [{ name: MESH_ADDRESSES, speedMbps: null, ...objection(nodes, cut) }];
 }
 
 function objection(
@@ -59,7 +59,7 @@ function objection(
       : `, and ${others} other ${others === 1 ? "pair is" : "pairs are"} not connected either`;
   return {
     reason: `${nodes[first?.from ?? 0]?.name} does not reach ${nodes[first?.to ?? 0]?.name} (${first?.why})${more}`,
-    cut: cut.slice(0, cutPairsMax).map(({ from, to }) => [from, to] as const),
+    cut: cut.slice(0, CUT_PAIRS_MAX).map(({ from, to }) => [from, to] as const),
   };
 }
 

@@ -31,7 +31,7 @@ export function dryRun(spec: JobSpec, nodes: readonly DryNode[]): readonly DryPr
   const attempt = attemptOn(nodes, spec);
   const launches: PartLaunch[] = [];
   for (const partIndex of nodes.keys()) {
-    const launch = launchPart({ job: jobId(1), spec, attempt, partIndex, paths });
+    const launch = launchPart({ job: jobId(1), spec, attempt, partIndex, paths: PATHS });
     if (launch.kind === "refused") return launch;
     launches.push(launch);
   }
@@ -50,7 +50,7 @@ export function dryRun(spec: JobSpec, nodes: readonly DryNode[]): readonly DryPr
   return [...first, ...tasks].map((one) => ({ ...one, environment: { ...one.environment, ...secrets } }));
 }
 
-const paths = {
+const PATHS = {
   attemptDir: "/var/lib/gpumesh/jobs/1.1",
   previousDir: null,
   dataSets: "/var/lib/gpumesh/data-sets",

@@ -1,5 +1,5 @@
 import { dataVariable, placeOfData } from "../model/data-set.ts";
-import { variablesLengthMax } from "../model/text/environment-limits.ts";
+import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
 import { expander } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
 import type { JobSpec } from "../model/job/job.ts";
@@ -8,7 +8,7 @@ import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
-import { codeFolderName, dataFolderOf, hasCodeFolder, layoutOf } from "./layout.ts";
+import { CODE_FOLDER_NAME, dataFolderOf, hasCodeFolder, layoutOf } from "./layout.ts";
 import type { Layout } from "./layout.ts";
 import { mpiEnvironment } from "./mpi.ts";
 import { ncclEnvironment } from "./nccl.ts";
@@ -114,9 +114,9 @@ function assemble(
     if (found.kind === "refused") return found;
     directories[name] = found.text;
   }
-  const logs = directories[logVariable];
+  const logs = directories[LOG_VARIABLE];
   if (logs === undefined) throw new Error("Every job has a folder for its output files");
-  const ownFolder = hasCodeFolder(spec) ? `$GPUMESH_ATTEMPT_DIR/${codeFolderName}` : "$GPUMESH_ATTEMPT_DIR";
+  const ownFolder = hasCodeFolder(spec) ? `$GPUMESH_ATTEMPT_DIR/${CODE_FOLDER_NAME}` : "$GPUMESH_ATTEMPT_DIR";
   const workingDirectory = absolute(
     expand.path(spec.workingDirectory ?? ownFolder, "workingDirectory"),
     "workingDirectory",
@@ -128,9 +128,9 @@ function assemble(
 
   const folders = { ...directories, ...previous };
   const length = Object.values({ ...user, ...folders }).reduce((sum, text) => sum + text.length, 0);
-  if (length > variablesLengthMax) {
+  if (length > VARIABLES_LENGTH_MAX) {
     const reason = `environmentVariables and directories together become ${length} characters long`;
-    return { kind: "refused", reason: `${reason}: at most ${variablesLengthMax}` };
+    return { kind: "refused", reason: `${reason}: at most ${VARIABLES_LENGTH_MAX}` };
   }
   const both = Object.entries(folders).flatMap(([name, path]) => [
     [name, path],
@@ -151,7 +151,7 @@ function assemble(
     environment: withSetup(environment, spec, layoutOf(input)),
     folders: Object.values(folders).filter((path) => path !== ""),
     outputs: spec.outputDirectories.map(({ id }) => directories[outputVariable(id)] ?? ""),
-    shared: directories[sharedVariable] ?? null,
+    shared: directories[SHARED_VARIABLE] ?? null,
     logDirectory: logs,
     workingDirectory: workingDirectory.text,
     checkpoint,
@@ -222,15 +222,15 @@ function dataFacts({ spec: { data = [] }, paths }: LaunchInput): Readonly<Record
   return Object.fromEntries(data.map((one) => [dataVariable(one.name), placeOfData(one, folder).target]));
 }
 
-const logVariable = "AZ_BATCHAI_STDOUTERR_DIR";
-const sharedVariable = "AZ_BATCHAI_SHARED_JOB_TEMP";
+const LOG_VARIABLE = "AZ_BATCHAI_STDOUTERR_DIR";
+const SHARED_VARIABLE = "AZ_BATCHAI_SHARED_JOB_TEMP";
 const inputVariable = (id: string): string => `AZ_BATCHAI_INPUT_${id}`;
 const outputVariable = (id: string): string => `AZ_BATCHAI_OUTPUT_${id}`;
 
 function directoryVariables({ spec, attempt }: LaunchInput): readonly string[] {
   return [
-    logVariable,
-    ...(sharedFolder(spec, attempt, "") === null ? [] : [sharedVariable]),
+    LOG_VARIABLE,
+    ...(sharedFolder(spec, attempt, "") === null ? [] : [SHARED_VARIABLE]),
     ...spec.inputDirectories.map(({ id }) => inputVariable(id)),
     ...spec.outputDirectories.map(({ id }) => outputVariable(id)),
   ];
@@ -245,9 +245,9 @@ function definitionsOf({ spec, attempt }: LaunchInput, layout: Layout): Readonly
     definitions.set(name.replace("AZ_BATCHAI_", "GPUMESH_"), { template, as: "path" });
   };
   const prefix = spec.stdOutErrPathPrefix;
-  folder(logVariable, prefix === null ? layout.logs : `${prefix}/${layout.segment}/stdouterr`);
+  folder(LOG_VARIABLE, prefix === null ? layout.logs : `${prefix}/${layout.segment}/stdouterr`);
   const shared = sharedFolder(spec, attempt, layout.segment);
-  if (shared !== null) folder(sharedVariable, shared);
+  if (shared !== null) folder(SHARED_VARIABLE, shared);
   for (const { id, path } of spec.inputDirectories) folder(inputVariable(id), path);
   for (const { id, pathPrefix, pathSuffix, createNew } of spec.outputDirectories) {
     const segment = createNew === false ? "" : `/${layout.segment}`;

@@ -13,9 +13,9 @@ export function horovodCheck(interpreter: string): string {
     "from horovod.common.util import mpi_built; raise SystemExit(3 if mpi_built() is False else 0)";
   return `[ -n "$HOROVOD_GLOO_RENDEZVOUS_ADDR" ] || {
   ${interpreter} -c '${question}' >/dev/null 2>&1
-  [ $? != 3 ] || { echo '${withoutMpi}' >&2; exit 1; }
+  [ $? != 3 ] || { echo '${WITHOUT_MPI}' >&2; exit 1; }
 }`;
 }
 
-const withoutMpi =
+const WITHOUT_MPI =
   "This Horovod was built without MPI, so each rank would train alone. Install it again: HOROVOD_WITH_MPI=1 pip install --no-cache-dir --force-reinstall --no-deps horovod";

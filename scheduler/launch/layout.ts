@@ -32,17 +32,17 @@ export interface Layout {
 }
 
 /** Names in the attempt's folder. */
-export const checkpointMarkName = "checkpointed";
+export const CHECKPOINT_MARK_NAME = "checkpointed";
 /** A job may touch it before it saves, so that the mesh knows how long that takes. */
-export const saveBeginName = `${checkpointMarkName}.begin`;
-export const stopFileName = "stop-at";
-export const remoteFolderName = "rsh";
-export const logsFolderName = "logs";
-export const rankMarkName = "ranks";
-export const codeFolderName = "code";
-export const usageFolderName = "usage";
-export const setupLinkName = "setup";
-export const tmpFolderName = "tmp";
+export const SAVE_BEGIN_NAME = `${CHECKPOINT_MARK_NAME}.begin`;
+export const STOP_FILE_NAME = "stop-at";
+export const REMOTE_FOLDER_NAME = "rsh";
+export const LOGS_FOLDER_NAME = "logs";
+export const RANK_MARK_NAME = "ranks";
+export const CODE_FOLDER_NAME = "code";
+export const USAGE_FOLDER_NAME = "usage";
+export const SETUP_LINK_NAME = "setup";
+export const TMP_FOLDER_NAME = "tmp";
 
 /** Whether the job has a folder `code`. Without uploaded code it is empty at first. */
 export function hasCodeFolder({ code, workingDirectory, checkpoint, inputsFrom }: JobSpec): boolean {
@@ -56,7 +56,7 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /** In the folder of data sets: the uploaded environments. Only root can enter it, and mounts them for their jobs. */
-export const privateFolderName = "private";
+export const PRIVATE_FOLDER_NAME = "private";
 
 /** Where the node has its data sets. */
 export function dataFolderOf({ dataSets, attemptDir }: Pick<NodePaths, "dataSets" | "attemptDir">): string {
@@ -68,17 +68,17 @@ export function layoutOf(input: LaunchInput): Layout {
   const { workspace, experiment } = input.spec;
   return {
     jobTemp: `${attemptDir}/work`,
-    tmp: `${shortAttemptDir}/${tmpFolderName}`,
-    code: `${attemptDir}/${codeFolderName}`,
+    tmp: `${shortAttemptDir}/${TMP_FOLDER_NAME}`,
+    code: `${attemptDir}/${CODE_FOLDER_NAME}`,
     mounts: `${attemptDir}/mounts`,
-    setup: `${shortAttemptDir}/${setupLinkName}`,
-    logs: `$GPUMESH_ATTEMPT_DIR/${logsFolderName}`,
-    remote: `${attemptDir}/${remoteFolderName}`,
+    setup: `${shortAttemptDir}/${SETUP_LINK_NAME}`,
+    logs: `$GPUMESH_ATTEMPT_DIR/${LOGS_FOLDER_NAME}`,
+    remote: `${attemptDir}/${REMOTE_FOLDER_NAME}`,
     hostFile: `${shortAttemptDir}/hostfile`,
     mpichHostFile: `${shortAttemptDir}/hostfile.mpich`,
-    rankMark: `${attemptDir}/${rankMarkName}`,
-    checkpointMark: `${attemptDir}/${checkpointMarkName}`,
-    stopFile: `${attemptDir}/${stopFileName}`,
+    rankMark: `${attemptDir}/${RANK_MARK_NAME}`,
+    checkpointMark: `${attemptDir}/${CHECKPOINT_MARK_NAME}`,
+    stopFile: `${attemptDir}/${STOP_FILE_NAME}`,
     segment: `${workspace}/${experiment}/${input.job}/${input.attempt.number}`,
   };
 }

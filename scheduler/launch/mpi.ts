@@ -3,7 +3,7 @@ import type { JobSpec, Part } from "../model/job/job.ts";
 import { isUnderMpirun, ranksOfPart } from "../model/job/ranks.ts";
 import { hostOf, partAt } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
-import { layoutOf, rankMarkName } from "./layout.ts";
+import { layoutOf, RANK_MARK_NAME } from "./layout.ts";
 
 /**
  * MPI over the mesh: `mpirun` runs only on the head, and starts its daemons on the other nodes by `gpumesh-rsh`.
@@ -93,8 +93,8 @@ export function mpiEnvironment(input: LaunchInput): Readonly<Record<string, stri
   const { parts } = input.attempt;
   const { hostFile, mpichHostFile } = layoutOf(input);
   // A flat tree whose daemons all start at once: every daemon is mpirun's own child, so mpirun notices its loss.
-  const radix = String(Math.max(radixDefault, parts.length));
-  const concurrent = String(Math.max(concurrentDefault, parts.length));
+  const radix = String(Math.max(RADIX_DEFAULT, parts.length));
+  const concurrent = String(Math.max(CONCURRENT_DEFAULT, parts.length));
   return {
     OMPI_MCA_plm_rsh_agent: rshProgram,
     OMPI_MCA_orte_default_hostfile: hostFile,
@@ -124,9 +124,9 @@ export function mpiEnvironment(input: LaunchInput): Readonly<Record<string, stri
     I_MPI_HYDRA_BOOTSTRAP: "ssh",
     I_MPI_HYDRA_BOOTSTRAP_EXEC: rshProgram,
     I_MPI_HYDRA_HOST_FILE: mpichHostFile,
-    ...(isUnderMpirun(input.spec) ? { HWLOC_PLUGINS_PATH: noPlugins } : {}),
+    ...(isUnderMpirun(input.spec) ? { HWLOC_PLUGINS_PATH: NO_PLUGINS } : {}),
     ...interfaceSettings(input),
-    ...(shareMachine(parts) ? sharedMachineSettings : {}),
+    ...(shareMachine(parts) ? SHARED_MACHINE_SETTINGS : {}),
   };
 }
 
@@ -135,14 +135,14 @@ export function mpiEnvironment(input: LaunchInput): Readonly<Record<string, stri
  * plugins would load the libraries of GPUs and displays. hwloc finds the network cards without plugins; the agents
  * tell the ranks where these are.
  */
-const noPlugins = "/";
+const NO_PLUGINS = "/";
 
 /**
  * Settings for nodes that share one machine. Open MPI names its shared memory segments by host name and rank on the
  * node, so these nodes' ranks would use each other's segments. Ranks that wait by spinning would also hold the cores
  * that the others need.
  */
-const sharedMachineSettings = { OMPI_MCA_btl: "^openib,vader", OMPI_MCA_mpi_yield_when_idle: "1" };
+const SHARED_MACHINE_SETTINGS = { OMPI_MCA_btl: "^openib,vader", OMPI_MCA_mpi_yield_when_idle: "1" };
 
 /** Whether several nodes of the gang are on one machine, as in a development mesh. */
 function shareMachine(parts: readonly Part[]): boolean {
@@ -150,8 +150,8 @@ function shareMachine(parts: readonly Part[]): boolean {
 }
 
 /** Open MPI's own defaults. */
-const radixDefault = 64;
-const concurrentDefault = 128;
+const RADIX_DEFAULT = 64;
+const CONCURRENT_DEFAULT = 128;
 
 /**
  * mpirun gives the head's settings to every node. So they name the interfaces of all nodes, and a rank uses the one
@@ -172,12 +172,12 @@ function interfaceSettings({ spec, attempt, partIndex }: LaunchInput): Readonly<
     ...hydra,
     ...(chooses(spec, "oob") ? {} : { OMPI_MCA_oob_tcp_if_include: all.join(",") }),
     ...(chooses(spec, "btl") || !isOnAll ? {} : { OMPI_MCA_btl_tcp_if_include: all.join(",") }),
-    ...(chooses(spec, "btl") || !isUnderMpirun(spec) ? {} : { [ownInterface]: openMpiName(own) }),
+    ...(chooses(spec, "btl") || !isUnderMpirun(spec) ? {} : { [OWN_INTERFACE]: openMpiName(own) }),
   };
 }
 
 /** The interface that a rank uses instead of the one that the head's mpirun has told it. */
-const ownInterface = "GPUMESH_MPI_INTERFACE";
+const OWN_INTERFACE = "GPUMESH_MPI_INTERFACE";
 
 function openMpiName(network: NetworkInterface): string {
   return isSix(network) ? network.name : network.cidr;
@@ -204,7 +204,7 @@ function chooses({ toolkit, environment }: JobSpec, framework: "oob" | "btl"): b
  */
 export function mpirunCommand(processCount: number, line: string): readonly string[] {
   const options = ["-np", String(processCount), "-bind-to", "none", "-map-by", "slot"];
-  const ranks = ["/bin/sh", "-c", rankScript, "rank", line];
+  const ranks = ["/bin/sh", "-c", RANK_SCRIPT, "rank", line];
   return ["/bin/sh", "-c", headScript(processCount), "mpirun", ...options, ...ranks];
 }
 
@@ -228,17 +228,17 @@ exec mpirun "$@"`;
  * to all ranks, as the interface for MPICH's device ch3 (src/pm/hydra, where MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE is
  * set). Its ranks write to pipes, where Python would hold its output back.
  */
-const rankScript = `echo begun >>"$GPUMESH_ATTEMPT_DIR/${rankMarkName}" || exit
-[ "$HWLOC_PLUGINS_PATH" != ${noPlugins} ] || unset HWLOC_PLUGINS_PATH
+const RANK_SCRIPT = `echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}" || exit
+[ "$HWLOC_PLUGINS_PATH" != ${NO_PLUGINS} ] || unset HWLOC_PLUGINS_PATH
 [ -z "$GPUMESH_OPEN_FILES" ] || ulimit -S -n "$GPUMESH_OPEN_FILES" 2>/dev/null
 cd "$GPUMESH_WORKING_DIRECTORY" || exit
-[ -z "$${ownInterface}" ] || export OMPI_MCA_btl_tcp_if_include="$${ownInterface}"
+[ -z "$${OWN_INTERFACE}" ] || export OMPI_MCA_btl_tcp_if_include="$${OWN_INTERFACE}"
 [ -z "$PMI_RANK" ] || [ -z "$HYDRA_IFACE" ] || export MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE="$HYDRA_IFACE"
 [ -z "$PMI_RANK" ] || export PYTHONUNBUFFERED="\${PYTHONUNBUFFERED-1}"
 trap : TERM
 /bin/sh -c "$1"
 code=$?
-mark="$GPUMESH_ATTEMPT_DIR/${rankMarkName}"
+mark="$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"
 if grep -qx told "$mark"; then
   echo ended >>"$mark"
   until grep -qsx over "$mark"; do sleep 1; done

@@ -7,7 +7,7 @@ import { nodeId } from "../model/ids.ts";
 import type { NetworkInterface } from "../model/node/inventory.ts";
 import { launchInput, network } from "./launch-scenario.ts";
 import { launchPart } from "./launch.ts";
-import { lostRace } from "./lost-race.fixture.ts";
+import { LOST_RACE } from "./lost-race.fixture.ts";
 import type { PartLaunch } from "./launch.ts";
 import { hostNames } from "./mpi.ts";
 import { quoteWord } from "./shell.ts";
@@ -144,7 +144,7 @@ function run(
     timeout: 60_000,
   } as const;
   const result = spawnSync(String(program), args, options);
-  return { ...result, stderr: result.stderr.replaceAll(lostRace, ""), hosts };
+  return { ...result, stderr: result.stderr.replaceAll(LOST_RACE, ""), hosts };
 }
 
 function prepared(root: string, host: string, launch: ReturnType<typeof launchPart>): PartLaunch {

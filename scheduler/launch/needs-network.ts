@@ -2,7 +2,7 @@ import type { Attempt, JobSpec } from "../model/job/job.ts";
 import { isLoopback } from "./networks.ts";
 
 /** A job that sets one of these variables has chosen its network. */
-const choices: ReadonlySet<string> = new Set([
+const CHOICES: ReadonlySet<string> = new Set([
   "NCCL_SOCKET_IFNAME",
   "GLOO_SOCKET_IFNAME",
   "UCX_NET_DEVICES",
@@ -12,7 +12,7 @@ const choices: ReadonlySet<string> = new Set([
 /** Whether gpumesh must find a network: the job has several machines, and does not name a network itself. */
 export function needsNetwork({ environment }: JobSpec, { parts }: Attempt): boolean {
   const isHere = parts.some(({ network }) => network !== null && isLoopback(network.cidr));
-  return parts.length > 1 && !isHere && !environment.some(({ name }) => choices.has(name));
+  return parts.length > 1 && !isHere && !environment.some(({ name }) => CHOICES.has(name));
 }
 
 /**

@@ -3,7 +3,7 @@ import type { NetworkInterface } from "../model/node/inventory.ts";
 import { chosenNetwork, cutOffPart } from "../model/node/network-survey.ts";
 import { chooseNetwork, surveyWithoutAnswer, whyNoNetwork } from "./choose-network.ts";
 import { networksOf, type NodeInterfaces } from "./networks.ts";
-import { askingPlan, detours, othersMax, probePlan } from "./probe-plan.ts";
+import { askingPlan, detours, OTHERS_MAX, probePlan } from "./probe-plan.ts";
 
 /** `eth0 10.0.0.1/24 10000`: name, address with the length of its prefix (24 or 64), and speed if that is known. */
 function nodes(...machines: readonly (readonly string[])[]): readonly NodeInterfaces[] {
@@ -136,7 +136,7 @@ describe("the plan of the probes", () => {
     const groups = askingPlan(nodes);
     expect(groups.flat()).toEqual(nodes);
     expect(groups.length).toBeLessThanOrEqual(most);
-    for (const [, ...others] of groups) expect(others.length).toBeLessThanOrEqual(othersMax);
+    for (const [, ...others] of groups) expect(others.length).toBeLessThanOrEqual(OTHERS_MAX);
   });
 
   it("lets other and more relays ask the silent nodes in each round", () => {

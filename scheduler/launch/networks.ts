@@ -1,5 +1,5 @@
 import type { NetworkInterface } from "../model/node/inventory.ts";
-import { meshAddresses, type SurveyedNetwork } from "../model/node/network-survey.ts";
+import { MESH_ADDRESSES, type SurveyedNetwork } from "../model/node/network-survey.ts";
 
 /** A node of a gang, and its current addresses. */
 export interface NodeInterfaces {
@@ -22,7 +22,7 @@ export interface Networks {
 }
 
 /** The most networks of each kind. A node tries all of them within its number of probes. */
-const networksMax = 8;
+const NETWORKS_MAX = 8;
 
 /**
  * The subnets in which at least two nodes have an address. If the mesh's own addresses are in several subnets, they
@@ -31,9 +31,9 @@ const networksMax = 8;
 export function networksOf(nodes: readonly NodeInterfaces[]): Networks {
   const own = nodes.flatMap((node) => node.own ?? []);
   const ownSubnets = new Set(own.map(({ cidr }) => cidr));
-  const isOwn = (name: string): boolean => name === meshAddresses || ownSubnets.has(name);
+  const isOwn = (name: string): boolean => name === MESH_ADDRESSES || ownSubnets.has(name);
   const isRouted = own.length === nodes.length && ownSubnets.size > 1;
-  const usable: Network[] = isRouted ? [networkOf(meshAddresses, own)] : [];
+  const usable: Network[] = isRouted ? [networkOf(MESH_ADDRESSES, own)] : [];
   const others: SurveyedNetwork[] = [];
   for (const [name, present] of membersBySubnet(nodes)) {
     if (present.size < 2 || isLoopback(name)) continue;
@@ -50,8 +50,8 @@ export function networksOf(nodes: readonly NodeInterfaces[]): Networks {
     Number(a.name.includes(":")) - Number(b.name.includes(":")) ||
     (a.name < b.name ? -1 : 1);
   return {
-    usable: usable.toSorted(byWorth).slice(0, networksMax),
-    others: others.toSorted(byWorth).slice(0, networksMax),
+    usable: usable.toSorted(byWorth).slice(0, NETWORKS_MAX),
+    others: others.toSorted(byWorth).slice(0, NETWORKS_MAX),
   };
 }
 

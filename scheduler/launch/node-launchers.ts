@@ -65,7 +65,7 @@ function processesOn({ attempt }: LaunchInput, { processesPerNode }: NodeLaunche
  * torchrun's own default: it leaves all output where it is. Under Python 3.11 and later, PyTorch 1 fails to read its
  * own text for this default. It reads these texts, with up to nine processes on a node.
  */
-const torchrunDefaults = { PET_REDIRECTS: "9:0", PET_TEE: "9:0" };
+const TORCHRUN_DEFAULTS = { PET_REDIRECTS: "9:0", PET_TEE: "9:0" };
 
 /** torchrun reads its settings from `PET_*`, and jax.distributed the coordinator's address from `JAX_*`. */
 function placeEnvironment(place: LauncherNode): Readonly<Record<string, string>> {
@@ -78,7 +78,7 @@ function placeEnvironment(place: LauncherNode): Readonly<Record<string, string>>
     PET_MASTER_PORT: String(port),
     // For the rendezvous backends that do not read the two variables above.
     PET_RDZV_ENDPOINT: hostAndPort(headHost, port),
-    ...torchrunDefaults,
+    ...TORCHRUN_DEFAULTS,
     JAX_COORDINATOR_ADDRESS: hostAndPort(headHost, port),
     JAX_NUM_PROCESSES: String(nodes),
     JAX_PROCESS_ID: String(node),

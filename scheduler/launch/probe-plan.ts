@@ -1,18 +1,18 @@
 /** The most other nodes that a node calls to find its gang's network, on all networks together. */
-export const probesMax = 32;
+export const PROBES_MAX = 32;
 
 /** The most other nodes that one node asks on behalf of the gang's first node. */
-export const othersMax = 100;
+export const OTHERS_MAX = 100;
 
 /** The most nodes that the first one asks itself. In a large gang, connections to all nodes would take it seconds. */
-const askedMax = 32;
+const ASKED_MAX = 32;
 
 /**
  * The nodes that the gang's first node asks itself. Each is followed by the others that it must ask on behalf of the
  * first.
  */
 export function askingPlan<Node>(nodes: readonly Node[]): readonly (readonly Node[])[] {
-  const size = Math.ceil(nodes.length / Math.max(askedMax, Math.ceil(Math.sqrt(nodes.length))));
+  const size = Math.ceil(nodes.length / Math.max(ASKED_MAX, Math.ceil(Math.sqrt(nodes.length))));
   return Array.from({ length: Math.ceil(nodes.length / size) }, (_, group) =>
     nodes.slice(group * size, (group + 1) * size),
   );
@@ -30,7 +30,7 @@ export function detours<Node>(
   round: number,
 ): readonly (readonly Node[])[] {
   const used = (round * (round - 1)) / 2;
-  return relays.slice(used, used + round).map((relay) => [relay, ...missing.slice(0, othersMax)]);
+  return relays.slice(used, used + round).map((relay) => [relay, ...missing.slice(0, OTHERS_MAX)]);
 }
 
 /** A pair of nodes, by index. */
@@ -46,7 +46,7 @@ export interface Pair {
  * @param networks the number of networks to try
  */
 export function probePlan(nodes: number, networks: number): readonly Pair[] {
-  const distances = distancesOf(nodes, Math.max(2, Math.floor(probesMax / networks)));
+  const distances = distancesOf(nodes, Math.max(2, Math.floor(PROBES_MAX / networks)));
   return Array.from({ length: nodes }, (_, from) =>
     distances.map((distance) => ({ from, to: (from + distance) % nodes })),
   ).flat();

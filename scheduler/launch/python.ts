@@ -1,7 +1,7 @@
 import type { JobSpec } from "../model/job/job.ts";
 import { isUnderMpirun } from "../model/job/ranks.ts";
 import type { LaunchInput } from "./launch-input.ts";
-import { codeFolderName } from "./layout.ts";
+import { CODE_FOLDER_NAME } from "./layout.ts";
 import { quoteWord } from "./shell.ts";
 
 type Variables = Readonly<Record<string, string>>;
@@ -38,7 +38,7 @@ function activeVariables({ pythonEnvironment }: JobSpec, path: string): Variable
 export function pythonPath({ spec, attempt, paths }: LaunchInput, user: Variables): Variables {
   if (attempt.format === undefined || paths.pythonModules === undefined) return {};
   const first = user["PYTHONPATH"] ?? (spec.container === undefined ? "" : "$PYTHONPATH");
-  const code = `${paths.attemptDir}/${codeFolderName}`;
+  const code = `${paths.attemptDir}/${CODE_FOLDER_NAME}`;
   const editable = spec.uploadedEnvironment?.importPaths.map((path) => `${code}/${path}`) ?? [];
   return { PYTHONPATH: [...(first === "" ? [] : [first]), ...editable, paths.pythonModules].join(":") };
 }

@@ -1,7 +1,7 @@
 import type { Attempt, JobSpec } from "../model/job/job.ts";
 
 /** The folder's name in the attempt's folder. */
-export const sharedFolderName = "shared";
+export const SHARED_FOLDER_NAME = "shared";
 
 /**
  * Whether the job's nodes have a folder of the first one in common. Only jobs that name it do, because it takes a program on
@@ -16,8 +16,8 @@ export function isFolderOfFirstNode(spec: JobSpec, attempt: Pick<Attempt, "parts
 /** The folder that the job's nodes share, as a template; null if they share none. */
 export function sharedFolder(spec: JobSpec, attempt: Pick<Attempt, "parts">, segment: string): string | null {
   if (attempt.parts.length === 1 || isFolderOfFirstNode(spec, attempt))
-    return `$GPUMESH_ATTEMPT_DIR/${sharedFolderName}`;
-  return outputStaysOnNode(spec) ? null : `${spec.stdOutErrPathPrefix}/${segment}/${sharedFolderName}`;
+    return `$GPUMESH_ATTEMPT_DIR/${SHARED_FOLDER_NAME}`;
+  return outputStaysOnNode(spec) ? null : `${spec.stdOutErrPathPrefix}/${segment}/${SHARED_FOLDER_NAME}`;
 }
 
 function outputStaysOnNode({ stdOutErrPathPrefix: prefix }: JobSpec): boolean {

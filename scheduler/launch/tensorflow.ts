@@ -27,7 +27,7 @@ export function excessOfWorkers({ spec: { toolkit }, attempt }: LaunchInput): st
 }
 
 /** Batch AI's first port: the processes of one host listen on it and on the following ones. */
-const portFirst = 2_222;
+const PORT_FIRST = 2_222;
 
 /**
  * The addresses of all servers and workers, as Batch AI arranges them: one server on each of the first nodes, then
@@ -36,7 +36,7 @@ const portFirst = 2_222;
  */
 export function tensorFlowCluster({ spec, attempt }: LaunchInput, toolkit: TensorFlow): TensorFlowCluster {
   const { rendezvousPort } = attempt.launch;
-  const first = spec.shape.kind === "wholeNode" ? portFirst : 10_000 + (rendezvousPort % 600) * 32;
+  const first = spec.shape.kind === "wholeNode" ? PORT_FIRST : 10_000 + (rendezvousPort % 600) * 32;
   const taken = new Map<string, number>();
   const listenOn = (part: number): Member => {
     const host = hostOf(partAt(attempt, part));

@@ -20,7 +20,7 @@ export interface Account extends Holder, Spent {
   readonly day: number;
 }
 
-const secondsOfDay = 86_400;
+const SECONDS_OF_DAY = 86_400;
 
 /** Whole seconds, so that a sum is exact whatever the order of its parts. */
 export function secondsOf(ms: number): number {
@@ -43,7 +43,7 @@ export function holdersOf({ spec, submittedBy }: Pick<JobRecord, "spec" | "submi
 
 /** The account as it counts at `now` (Unix ms): halved once for each midnight since it was written. */
 export function agedTo(account: Account, now: number): Account {
-  const day = Math.max(account.day, Math.floor(secondsOf(now) / secondsOfDay));
+  const day = Math.max(account.day, Math.floor(secondsOf(now) / SECONDS_OF_DAY));
   const halved = (amount: number): number => Math.floor(amount / 2 ** (day - account.day));
   return {
     ...account,
@@ -58,6 +58,6 @@ export function poolDays(
   { gpuSeconds, slotSeconds }: Spent,
   pool: { readonly gpus: number; readonly slots: number },
 ): number {
-  const part = (spent: number, all: number): number => (all === 0 ? 0 : spent / (all * secondsOfDay));
+  const part = (spent: number, all: number): number => (all === 0 ? 0 : spent / (all * SECONDS_OF_DAY));
   return Math.max(part(gpuSeconds, pool.gpus), part(slotSeconds, pool.slots));
 }

@@ -20,7 +20,7 @@ export interface ApiToken {
 }
 
 /** The mesh keeps at most so many; expired ones make room. */
-export const apiTokensMax = 1_000;
+export const API_TOKENS_MAX = 1_000;
 
 /* The commands about tokens; see Command. Only from format 2 on. */
 

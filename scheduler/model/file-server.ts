@@ -23,7 +23,7 @@ export interface SetFileServer {
 }
 
 /** Where Batch AI's file servers had their disks. */
-export const fileServerFolder = "/mnt/data";
+export const FILE_SERVER_FOLDER = "/mnt/data";
 
 /**
  * The file server that the volume names, and the folder below it; null for other volumes. Batch AI's jobs name theirs as
@@ -36,7 +36,7 @@ export function fileServerOf({ kind, source }: Pick<Volume, "kind" | "source">):
 } | null {
   const pattern =
     kind === "nfs"
-      ? new RegExp(`^(?<name>[^/:]+):${fileServerFolder}(?<folder>/.*)?$`)
+      ? new RegExp(`^(?<name>[^/:]+):${FILE_SERVER_FOLDER}(?<folder>/.*)?$`)
       : /^(?<name>[^/:]+)(?<folder>\/.*)?$/;
   const { name, folder = "" } =
     (kind === "nfs" || kind === "node" ? pattern.exec(source)?.groups : null) ?? {};

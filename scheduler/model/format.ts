@@ -6,5 +6,5 @@
 export const FORMAT = 3;
 
 /** Tells an operator that the daemon is older than the format of its mesh. */
-export const whyOutdated =
+export const WHY_OUTDATED =
   "this mesh uses what only a newer gpumesh understands: upgrade gpumesh on this machine, then start its daemon again";

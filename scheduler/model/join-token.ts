@@ -28,17 +28,17 @@ export interface JoinToken extends JoinTerms {
 }
 
 /** The next step for somebody whose token no longer admits machines. */
-const next = "make a new one on a machine of the mesh: gpumesh join-token";
+const NEXT = "make a new one on a machine of the mesh: gpumesh join-token";
 
 /** Why the token does not admit this node; null if it does, or if it only has no uses left. */
 export function whyNotValid(token: JoinToken, node: NodeId, at: number): string | null {
   const { id, expiresAt, revoked } = token;
   if (revoked !== undefined)
-    return `join token ${id} was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${next}`;
+    return `join token ${id} was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${NEXT}`;
   if (token.person !== undefined) return `token ${id} is for a person, who types: gpumesh login TOKEN`;
-  if (at >= expiresAt) return `join token ${id} has expired (${formatInstant(expiresAt)}); ${next}`;
+  if (at >= expiresAt) return `join token ${id} has expired (${formatInstant(expiresAt)}); ${NEXT}`;
   if (token.node !== undefined && token.node !== node)
-    return `join token ${id} is only for node ${token.node}: join with --name ${token.node}, or ${next}`;
+    return `join token ${id} is only for node ${token.node}: join with --name ${token.node}, or ${NEXT}`;
   return null;
 }
 
@@ -58,5 +58,5 @@ export function whyUsedUp({ id, uses, used = 0, person }: JoinToken): string | n
   if (person !== undefined)
     return `${person.name} has logged in with this token, which works once; for another machine, ask an owner: gpumesh user create ${person.name}`;
   const machines = uses === 1 ? "one machine, which has" : `${uses} machines, and all have`;
-  return `join token ${id} was for ${machines} joined; ${next}`;
+  return `join token ${id} was for ${machines} joined; ${NEXT}`;
 }

@@ -10,7 +10,7 @@ export interface MeshEvent {
   readonly job?: JobId;
   /** The array of which the job is a member. */
   readonly array?: JobId;
-  /** The node that it is about, or the nodes of the job; at most `eventNodesMax`. */
+  /** The node that it is about, or the nodes of the job; at most `EVENT_NODES_MAX`. */
   readonly nodes?: readonly NodeId[];
   readonly pool?: PoolId;
   /** The workspace of the job or pool; absent for what concerns everybody. */
@@ -42,7 +42,7 @@ export const EVENT_KINDS = [
 ] as const;
 export type EventKind = (typeof EVENT_KINDS)[number];
 
-export const eventNodesMax = 100;
+export const EVENT_NODES_MAX = 100;
 
 /** Whether the event with the first id came after the one with the second. */
 export function isLater(id: string, than: string): boolean {
@@ -54,8 +54,8 @@ export function isLater(id: string, than: string): boolean {
 /** @param version the index of the newest command that the voter knew then */
 export function eventOfLead(leader: NodeId, term: number, version: number, at: number): MeshEvent {
   // No command causes it, so it comes after all events of the newest one.
-  const id = `${version}.${placeOfLeadMin + term}`;
+  const id = `${version}.${PLACE_OF_LEAD_MIN + term}`;
   return { id, at, kind: "mesh.leader", nodes: [leader], text: `${leader} leads the mesh (term ${term})` };
 }
 
-const placeOfLeadMin = 1_000_000;
+const PLACE_OF_LEAD_MIN = 1_000_000;

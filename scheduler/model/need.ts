@@ -2,8 +2,8 @@ import type { PoolId } from "./ids.ts";
 import { priorityPoints, type JobRecord, type JobSpec } from "./job/job.ts";
 
 /** In which order a pool serves the jobs of one person, workspace and priority. */
-export const queueOrders = ["need", "arrival"] as const;
-export type QueueOrder = (typeof queueOrders)[number];
+export const QUEUE_ORDERS = ["need", "arrival"] as const;
+export type QueueOrder = (typeof QUEUE_ORDERS)[number];
 
 /** Pools that are not named here go by need. */
 export type QueueOrders = Readonly<Partial<Record<PoolId, QueueOrder>>>;
@@ -25,7 +25,7 @@ export interface Need {
   readonly from: "limit" | "history" | "run";
 }
 
-const slotsPerGpu = 8;
+const SLOTS_PER_GPU = 8;
 
 /** A job lets its owner's smaller jobs go first for at most this many times its run time x GPUs. */
 export const DEFAULT_AGEING_FACTOR = 4;
@@ -46,8 +46,8 @@ export function needOf(
 
 /** See `Need.gpus`. */
 export function gpusNeeded({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
-  const each = shape.kind === "share" ? Math.max(shape.gpus, shape.slots / slotsPerGpu) : shape.gpusAtLeast;
-  return nodeCount * Math.max(each, 1 / slotsPerGpu);
+  const each = shape.kind === "share" ? Math.max(shape.gpus, shape.slots / SLOTS_PER_GPU) : shape.gpusAtLeast;
+  return nodeCount * Math.max(each, 1 / SLOTS_PER_GPU);
 }
 
 /** GPU-ms. */

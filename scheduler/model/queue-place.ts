@@ -9,7 +9,7 @@ import { priorityPoints, type JobRecord } from "./job/job.ts";
 const WAIT_PER_POINT_MS = 604_800;
 
 /** What a step of priority, as from normal to high, is worth in ms of waiting: a week. */
-export const stepMs = 1_000 * WAIT_PER_POINT_MS;
+export const STEP_MS = 1_000 * WAIT_PER_POINT_MS;
 
 /**
  * The time by which the queue is ordered (Unix ms): when the job was queued, less the time that its priority is

@@ -1,4 +1,4 @@
-import { wholeGpu } from "./job/gpu-part.ts";
+import { WHOLE_GPU } from "./job/gpu-part.ts";
 import type { PoolId } from "./ids.ts";
 import type { JobRecord, JobSpec } from "./job/job.ts";
 
@@ -58,7 +58,7 @@ export function quotasOf(quotas: ReadonlyMap<string, Quota>, job: Asker): readon
 
 /** Whether one more job is within the quota. */
 export function permits(quota: Quota, usage: Counted, gpuThousandths: number): boolean {
-  const isWithin = usage.gpuThousandths + gpuThousandths <= (quota.gpus ?? Infinity) * wholeGpu;
+  const isWithin = usage.gpuThousandths + gpuThousandths <= (quota.gpus ?? Infinity) * WHOLE_GPU;
   return usage.jobs < (quota.jobs ?? Infinity) && isWithin;
 }
 

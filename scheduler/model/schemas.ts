@@ -4,11 +4,11 @@ import { areLabels } from "./node/node-label.ts";
 import { NODE_LOSS_RULES, type Attempt, type JobSpec } from "./job/job.ts";
 import { jobSpec } from "./job/job-spec.ts";
 import { checkpointRecord, type CheckpointRecord } from "./job/saved-step.ts";
-import { nodeFaultsMax, type NodeFacts } from "./node/node.ts";
+import { NODE_FAULTS_MAX, type NodeFacts } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
 import type { GangInterface } from "./node/network-survey.ts";
 import type { PoolSettings } from "./pool.ts";
-import { count, gangNodesMax, listEntriesMax, name, slotCount, text, time } from "./schema-words.ts";
+import { count, GANG_NODES_MAX, LIST_ENTRIES_MAX, name, slotCount, text, time } from "./schema-words.ts";
 import { jobResults } from "./job/results.ts";
 
 /**
@@ -34,7 +34,7 @@ const gangInterface = networkInterface.extend({
   rdma: z.array(name).max(RDMA_PORTS_MAX).exactOptional(),
   gidIndex: count.exactOptional(),
 });
-const interfaces = z.array(gangInterface).max(listEntriesMax);
+const interfaces = z.array(gangInterface).max(LIST_ENTRIES_MAX);
 
 const gpu = z.object({
   uuid: name,
@@ -67,7 +67,7 @@ const inventory = z.object({
     .array(z.array(z.number().min(0)).max(LINKED_GPUS_MAX))
     .max(LINKED_GPUS_MAX)
     .exactOptional(),
-  interfaces: z.array(networkInterface).max(listEntriesMax),
+  interfaces: z.array(networkInterface).max(LIST_ENTRIES_MAX),
   topologyFile: text.exactOptional(),
   driver: z.string().nullable(),
 });
@@ -96,12 +96,12 @@ const nodeFacts = z.object({
           .exactOptional(),
       }),
     )
-    .max(nodeFaultsMax)
+    .max(NODE_FAULTS_MAX)
     .exactOptional(),
   setup: z.int().min(0).exactOptional(),
   volumes: z
     .array(z.object({ kind: name, missing: text.exactOptional() }))
-    .max(listEntriesMax)
+    .max(LIST_ENTRIES_MAX)
     .exactOptional(),
   architecture: name.exactOptional(),
   canMount: z.boolean().exactOptional(),
@@ -127,7 +127,7 @@ const commandExit = z.object({
   endedBy: z.enum(["itself", "stopped", "deadline", "shim-lost"]),
   reason: text.nullable(),
 });
-const exits = z.array(commandExit).max(listEntriesMax);
+const exits = z.array(commandExit).max(LIST_ENTRIES_MAX);
 const stopped = z.object({
   kind: z.literal("stopped"),
   exits,
@@ -142,11 +142,11 @@ const survey = z
       reason: text.nullable(),
       cut: z
         .array(z.tuple([count, count]))
-        .max(listEntriesMax)
+        .max(LIST_ENTRIES_MAX)
         .exactOptional(),
     }),
   )
-  .max(listEntriesMax)
+  .max(LIST_ENTRIES_MAX)
   .exactOptional();
 
 const partReport = z.discriminatedUnion("kind", [
@@ -190,7 +190,7 @@ const attempt = z.object({
       }),
     )
     .min(1)
-    .max(gangNodesMax),
+    .max(GANG_NODES_MAX),
   launch: z.object({ rendezvousPort: z.int().min(1).max(65_535), token: z.string().min(16).max(256) }),
   onNodeLost: z.enum(NODE_LOSS_RULES),
   previous: z.int().min(1).nullable(),

@@ -22,14 +22,14 @@ export interface KeptSecret {
 }
 
 /** Names as in an Azure key vault; names of variables fit too. */
-export const secretNamePattern = /^[-\w]{1,127}$/;
+export const SECRET_NAME_PATTERN = /^[-\w]{1,127}$/;
 
 /** The name that the password of an image's registry has among a job's secrets. No variable has it. */
-export const registryPassword = "containerSettings.imageSourceRegistry.credentials.password";
+export const REGISTRY_PASSWORD = "containerSettings.imageSourceRegistry.credentials.password";
 
 /** Where the secret stands in the job. */
 export function placeOfSecret(name: string): string {
-  return name === registryPassword || isVolumeSecret(name) ? name : `secrets.${name}`;
+  return name === REGISTRY_PASSWORD || isVolumeSecret(name) ? name : `secrets.${name}`;
 }
 
 /** All secrets of the job. */
@@ -42,7 +42,7 @@ export function secretsIn({
   const ofVolumes = volumes.flatMap((volume) =>
     volume.password === undefined ? [] : [{ name: volumeSecretName(volume), ...volume.password }],
   );
-  const ofImage = login === undefined ? [] : [{ name: registryPassword, ...login.password }];
+  const ofImage = login === undefined ? [] : [{ name: REGISTRY_PASSWORD, ...login.password }];
   return ofVolumes.length + ofImage.length === 0 ? secrets : [...secrets, ...ofImage, ...ofVolumes];
 }
 
@@ -51,7 +51,7 @@ export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretVal
   const { secrets, container, volumes } = spec;
   const login = container?.login;
   if (login === undefined && secrets === undefined && volumes === undefined) return spec;
-  const password = login && valueOf({ name: registryPassword, ...login.password });
+  const password = login && valueOf({ name: REGISTRY_PASSWORD, ...login.password });
   return {
     ...spec,
     ...(secrets && { secrets: secrets.map((secret) => ({ name: secret.name, ...valueOf(secret) })) }),
@@ -75,13 +75,13 @@ export function namesOfSecrets({ secrets = [] }: Pick<JobSpec, "secrets">): stri
   return secrets.map(({ name }) => name);
 }
 
-const secretPrefix = "volumes.";
+const SECRET_PREFIX = "volumes.";
 
 /** The name that the password of a volume has among a job's secrets. No variable has such a name. */
 export function volumeSecretName({ path }: Pick<Volume, "path">): string {
-  return `${secretPrefix}${path}`;
+  return `${SECRET_PREFIX}${path}`;
 }
 
 export function isVolumeSecret(secretName: string): boolean {
-  return secretName.startsWith(secretPrefix);
+  return secretName.startsWith(SECRET_PREFIX);
 }

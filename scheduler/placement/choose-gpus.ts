@@ -7,7 +7,7 @@ import { gpusFor, type FreeCapacity } from "../state/vacancy.ts";
  * One pass of the search looks at this many sets at most, unfinished ones included. For 10 GPUs that is all of them;
  * with more GPUs the search may miss the best set.
  */
-const setsMax = 2_000;
+const SETS_MAX = 2_000;
 
 /**
  * Which `count` GPUs of the node a job of this shape gets, or has a part of. Returns fewer where the node has fewer.
@@ -77,7 +77,7 @@ function bestFrom(
       return;
     }
     const last = links.length - count + places.length;
-    for (let place = from; place <= last && sets < setsMax; place++) {
+    for (let place = from; place <= last && sets < SETS_MAX; place++) {
       const row = links[place] ?? [];
       let [sum, worst] = [inside, Infinity];
       for (const other of places) {

@@ -14,18 +14,18 @@ import { Draft } from "./draft.ts";
  * A job that prefers spot machines waits for them for this long, and may lose them this often. If it has a deadline, and
  * says how long it runs, only these count.
  */
-const patienceMs = 30 * 60_000;
-const evictionsMax = 3;
+const PATIENCE_MS = 30 * 60_000;
+const EVICTIONS_MAX = 3;
 
 /** How long a dedicated machine takes to join, as long as its pool has made none. */
-const joinMsGuessed = 5 * 60_000;
-const marginMs = 60_000;
+const JOIN_MS_GUESSED = 5 * 60_000;
+const MARGIN_MS = 60_000;
 
 /** How long ranks run until they work: they load programs, data and saved work. The time limit has that once. */
-const beginMs = 120_000;
+const BEGIN_MS = 120_000;
 
 /** Of each line of equal jobs, only the first ones are looked at. The others follow. */
-const lineSearchedMax = 1_000;
+const LINE_SEARCHED_MAX = 1_000;
 
 /**
  * The jobs that go from spot machines to dedicated ones at `now` (Unix ms), because they have lost their machines too
@@ -36,7 +36,7 @@ export function spotFallbackAfterLosses(view: PlanView, now: number): readonly L
   for (const job of [...[...waiting(view)].flat(), ...running(view)]) {
     const latest = latestOnSpot(view, job);
     const isLate = latest !== null && latest <= now;
-    const isUnlucky = latest === null && job.state.kind === "queued" && evictionsOf(job) >= evictionsMax;
+    const isUnlucky = latest === null && job.state.kind === "queued" && evictionsOf(job) >= EVICTIONS_MAX;
     if (!(isLate || isUnlucky) || !canLeave(view, job)) continue;
     const why = isLate ? "to meet its deadline" : `after it lost its nodes ${evictionsOf(job)} times`;
     commands.push(leave(job, now, why));
@@ -78,7 +78,7 @@ function* waiting(view: PlanView): Generator<readonly JobRecord[]> {
   for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     if (first !== undefined && wayFromSpot(first.spec) !== null)
-      yield Iterator.from(line.jobs()).take(lineSearchedMax).toArray();
+      yield Iterator.from(line.jobs()).take(LINE_SEARCHED_MAX).toArray();
   }
 }
 
@@ -89,7 +89,7 @@ function running(view: PlanView): IteratorObject<JobRecord> {
 /** Until when (Unix ms) the queued job waits for spot machines. */
 function tiresAt(view: PlanView, job: JobRecord): number {
   const { state } = job;
-  return latestOnSpot(view, job) ?? (state.kind === "queued" ? state.since + patienceMs : Infinity);
+  return latestOnSpot(view, job) ?? (state.kind === "queued" ? state.since + PATIENCE_MS : Infinity);
 }
 
 /** How often the job lost its nodes for another reason than a job of higher priority. */
@@ -105,13 +105,13 @@ function latestOnSpot({ cloud }: Pick<PlanView, "cloud">, job: JobRecord): numbe
   const latest = startsBefore(job);
   if (latest === null || job.spec.maxRunSeconds === undefined) return null;
   const plan = cloud.plans.get(job.spec.pool);
-  const joinMs = plan === undefined ? 0 : (usualJoinMs(plan) ?? joinMsGuessed);
+  const joinMs = plan === undefined ? 0 : (usualJoinMs(plan) ?? JOIN_MS_GUESSED);
   // A job that waits could still get spot machines, and lose them before it has done anything. Nor are they of any use
   // if it has to leave them before its next save.
   const earlierMs = job.state.kind === "queued" ? Math.max(joinMs, unsavedMs(job)) : 0;
   // The saved time has the beginning of each attempt that saved.
   const beginnings = job.savingAttempts ?? 0;
-  return latest - stopGraceMs(job.spec) - joinMs - earlierMs - beginnings * beginMs - marginMs;
+  return latest - stopGraceMs(job.spec) - joinMs - earlierMs - beginnings * BEGIN_MS - MARGIN_MS;
 }
 
 /** How long a new attempt runs until it saves or ends; 0 if that is not known, or if it saves whenever it must leave. */

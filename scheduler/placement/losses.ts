@@ -1,4 +1,4 @@
-import { covers, gpuPartOf, thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
+import { covers, gpuPartOf, thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { PoolId } from "../model/ids.ts";
 import type { JobSpec, NodeShape } from "../model/job/job.ts";
 import { isEnoughFor } from "../state/capacity.ts";
@@ -50,7 +50,7 @@ class PoolLosses {
       // Each plan comes here for each kind of node and shape, and an iterator would take five times as long.
       for (let at = 0; at < usable.length; at++) totals[at] = (totals[at] ?? 0) + size * (usable[at] ?? 0);
     }
-    const all = view.poolSize(pool).gpus * wholeGpu;
+    const all = view.poolSize(pool).gpus * WHOLE_GPU;
     this.#shapes = shapes;
     this.#weights = shapes.map((asked, at) => {
       const total = totals[at] ?? 0;
@@ -115,7 +115,7 @@ function usableIn(room: LossInputs, shape: NodeShape): number {
 
 /** The free thousandths of all GPUs of which at least this much is free. */
 function freeIn({ freeGpus, parts }: LossInputs, least: number): number {
-  let free = freeGpus * wholeGpu;
+  let free = freeGpus * WHOLE_GPU;
   for (const part of parts)
     if (part.kind === "fraction" && part.thousandths >= least) free += part.thousandths;
   return free;
@@ -130,7 +130,7 @@ function roomAfter({ freeGpus, parts, freeSlots }: Traits, shape: NodeShape): Lo
   if (part.kind === "mig") return room;
   const at = parts.findLastIndex((free) => covers(free, part));
   const begun = parts[at];
-  const left = (begun?.kind === "fraction" ? begun.thousandths : wholeGpu) - part.thousandths;
+  const left = (begun?.kind === "fraction" ? begun.thousandths : WHOLE_GPU) - part.thousandths;
   const others = begun === undefined ? parts : parts.toSpliced(at, 1);
   return {
     ...room,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { firstObjection } from "./filters.ts";
-import { rendezvousPortsMax, freeCapacityOf, type FreeCapacity } from "../state/vacancy.ts";
+import { RENDEZVOUS_PORTS_MAX, freeCapacityOf, type FreeCapacity } from "../state/vacancy.ts";
 import { rendezvousPort } from "./rendezvous-port.ts";
 
 function headWith(...ports: number[]): { cluster: TestCluster; head: FreeCapacity } {
@@ -27,7 +27,7 @@ describe("rendezvousPort", () => {
   });
 
   it("cannot run out of ports, because a filter refuses a node whose ports are all used", () => {
-    const all = Array.from({ length: rendezvousPortsMax }, (_, i) => 29_400 + i);
+    const all = Array.from({ length: RENDEZVOUS_PORTS_MAX }, (_, i) => 29_400 + i);
     const { cluster, head } = headWith(...all);
     const job = cluster.job(cluster.submit());
     const filter = firstObjection(head.traits, job);

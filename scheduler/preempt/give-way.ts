@@ -9,13 +9,13 @@ import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/supposition.ts";
 
 /** A job gives way once it has had this many times what a waiting one needs, and what it had when it last gave way. */
-const factor = 4;
+const FACTOR = 4;
 /** No attempt gives way sooner. */
-const attemptMsMin = 3_600_000;
+const ATTEMPT_MS_MIN = 3_600_000;
 /** A job that does not save on notice gives way only this shortly after a save. */
-const unsavedMsMax = 300_000;
+const UNSAVED_MS_MAX = 300_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */
-const triesMax = 4;
+const TRIES_MAX = 4;
 
 /**
  * Ends one job that has long outrun a waiting job of its owner, if the scheduler would then place that one. Without time
@@ -30,19 +30,19 @@ export function preemptLongRunner(
 ): readonly Preempt[] {
   const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
   const losesLittle = ({ spec, state }: JobRecord): boolean =>
-    spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= unsavedMsMax);
+    spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= UNSAVED_MS_MAX);
   const largest = [...yielders(view)]
     .filter(({ job, from }) => from <= now && losesLittle(job))
     .map(({ job }) => job)
     .toSorted((a, b) => workUntilNow(b) - workUntilNow(a) || a.id - b.id);
   const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${gpusNeeded(job.spec)}`);
-  for (const victim of [...kinds.values()].slice(0, triesMax).flatMap(([first]) => first ?? [])) {
+  for (const victim of [...kinds.values()].slice(0, TRIES_MAX).flatMap(([first]) => first ?? [])) {
     const [first] = placeQueue(overlay(view, { kind: "ended", job: victim, at: now })).filter(
       (command) => command.kind === "placeGang",
     );
     const job = first === undefined ? undefined : view.jobs.get(first.job);
     if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
-    if (factor * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
+    if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);
     const room = first.parts
       .flatMap(({ node }) => view.nodes.get(node) ?? [])
@@ -64,9 +64,9 @@ export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; 
     const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
     if (fitting.length === 0) continue;
     const work = Math.min(...fitting.map(([, least]) => least));
-    const inAllMs = factor * Math.max(work / size, job.gaveWay?.ranMs ?? 0);
+    const inAllMs = FACTOR * Math.max(work / size, job.gaveWay?.ranMs ?? 0);
     const { startedAt } = job.state;
-    yield { job, from: startedAt + Math.max(attemptMsMin, Math.ceil(inAllMs - ranUntil(job, startedAt))) };
+    yield { job, from: startedAt + Math.max(ATTEMPT_MS_MIN, Math.ceil(inAllMs - ranUntil(job, startedAt))) };
   }
 }
 

@@ -7,10 +7,10 @@ import type { Planning } from "./offers.ts";
  * How long a job waits for others to save their work: at most this share of its time in the queue or of its time
  * limit, whichever is longer. It never waits for more than an hour.
  */
-const graceShare = 0.02;
-const graceMaxMs = 3_600_000;
+const GRACE_SHARE = 0.02;
+const GRACE_MAX_MS = 3_600_000;
 /** What it costs that a GPU is waited for, relative to what it costs that a GPU has worked in vain. */
-const costOfWaiting = 0.03;
+const COST_OF_WAITING = 0.03;
 
 /**
  * When (Unix ms) the jobs that make room should have saved their work, where waiting costs less than the work that it
@@ -22,11 +22,11 @@ export function savedBy(
   { now, price }: Pick<Planning, "now" | "price">,
 ): number | null {
   const longestMs = Math.max(now - queuedFrom, (spec.maxRunSeconds ?? 0) * 1_000);
-  const latest = now + Math.min(graceMaxMs, longestMs * graceShare);
+  const latest = now + Math.min(GRACE_MAX_MS, longestMs * GRACE_SHARE);
   const costAt = (at: number): number =>
     leaving.reduce(
       (sum, stake) => sum + price(savesWithin(stake, now, at) ? afterSaving(stake) : stake, at),
-      ((at - now) / 1_000) * Math.max(1, gpusRequestedBy(spec)) * costOfWaiting,
+      ((at - now) / 1_000) * Math.max(1, gpusRequestedBy(spec)) * COST_OF_WAITING,
     );
   const [best = now] = leaving
     .filter((stake) => savesWithin(stake, now, latest))

@@ -28,7 +28,7 @@ export interface JobReservation {
 /** After this time in the queue, a job that needs much no longer lets smaller jobs go ahead. */
 export const STARVATION_LIMIT_MS = 10 * 60_000;
 /** How long a job without a limit is expected to run when it has just begun. */
-const assumedRunMs = 10 * 60_000;
+const ASSUMED_RUN_MS = 10 * 60_000;
 
 /** @param now Unix ms */
 export function isStarving({ state }: JobRecord, now: number): boolean {
@@ -271,7 +271,7 @@ function isPlaced({ attempt }: Allocation): boolean {
 function expectedEnd(job: JobRecord | undefined, now: number): number {
   const until = job === undefined ? null : runsUntil(job);
   const ranMs = job?.state.kind === "running" ? now - job.state.startedAt : 0;
-  return until ?? now + Math.max(ranMs, assumedRunMs, (job?.spec.maxRunSeconds ?? 0) * 1_000);
+  return until ?? now + Math.max(ranMs, ASSUMED_RUN_MS, (job?.spec.maxRunSeconds ?? 0) * 1_000);
 }
 
 /** Whole nodes may have more GPUs than the job asks for, and more than its workspace may have. */

@@ -1,5 +1,5 @@
 import type { ApplyResult, Command } from "../model/command.ts";
-import { whyOutdated } from "../model/format.ts";
+import { WHY_OUTDATED } from "../model/format.ts";
 import { createApiToken, openLink, revokeApiToken } from "./apply/apply-api-tokens.ts";
 import { applyCloud } from "./apply/apply-cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/apply-drain.ts";
@@ -155,6 +155,6 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return applyCloud(state, command);
     default:
       command satisfies never;
-      throw new Error(whyOutdated);
+      throw new Error(WHY_OUTDATED);
   }
 }

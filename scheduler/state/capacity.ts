@@ -1,4 +1,4 @@
-import { gpuPartOf, wholeGpu, type GpuPart } from "../model/job/gpu-part.ts";
+import { gpuPartOf, WHOLE_GPU, type GpuPart } from "../model/job/gpu-part.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { isOffered, type Gpu } from "../model/node/inventory.ts";
 import { priorityPoints, type JobSpec, type ReservedPart, type NodeShape } from "../model/job/job.ts";
@@ -98,7 +98,7 @@ function freeParts(
   const free = new Map<string, number>();
   for (const { part, gpus: uuids } of allocations) {
     if (part?.kind !== "fraction") continue;
-    for (const uuid of uuids) free.set(uuid, (free.get(uuid) ?? wholeGpu) - part.thousandths);
+    for (const uuid of uuids) free.set(uuid, (free.get(uuid) ?? WHOLE_GPU) - part.thousandths);
   }
   return gpus.filter(isOffered).flatMap(({ uuid, mig }): readonly FreePart[] => {
     const thousandths = free.get(uuid) ?? 0;

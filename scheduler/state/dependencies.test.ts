@@ -44,13 +44,13 @@ const cases: readonly Case[] = [
     ending: "is too late for its deadline",
     lets: ["after", "afternotok"],
     end: (on) => {
-      on.skip(hourMs);
+      on.skip(HOUR_MS);
       on.must({ kind: "cancelLate", at: on.now });
     },
   },
 ];
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 
 function cluster(format = 2): TestCluster {
   const made = new TestCluster();
@@ -83,7 +83,7 @@ describe("a job that waits for one", () => {
   for (const { ending, lets, end } of cases) {
     it(`that ${ending} may start with ${lets.join(" and ")}`, () => {
       const on = cluster();
-      const job = on.submit({ deadline: on.now + hourMs });
+      const job = on.submit({ deadline: on.now + HOUR_MS });
       const waiting = followersOf(on, job);
       end(on, job);
       expect(free(on, waiting)).toEqual(lets);

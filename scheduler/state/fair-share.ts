@@ -8,11 +8,11 @@ import {
   type Holder,
   type Spent,
 } from "../model/account.ts";
-import { wholeGpu } from "../model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { ownerOf } from "../model/need.ts";
 import { NO_USAGE, type Usage } from "../model/quota.ts";
-import { stepMs } from "../model/queue-place.ts";
+import { STEP_MS } from "../model/queue-place.ts";
 import type { State } from "./state.ts";
 import { needLags } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
@@ -21,7 +21,7 @@ import { usageWith } from "./indexes/usage-index.ts";
 /**
  * What a holder has now counts as if it were held for this much longer. So its share shows as soon as its jobs start.
  */
-const heldOnSeconds = 3_600;
+const HELD_ON_SECONDS = 3_600;
 
 type Books = Pick<StateView, "accounts" | "usageOf" | "poolSize">;
 
@@ -31,14 +31,14 @@ export function spentBy(view: Books, holder: Holder, now: number): Spent {
   const account = view.accounts.get(key);
   const { gpuSeconds, slotSeconds } =
     account === undefined ? { gpuSeconds: 0, slotSeconds: 0 } : agedTo(account, now);
-  const held = heldUntil(view.usageOf(key), secondsOf(now) + heldOnSeconds);
+  const held = heldUntil(view.usageOf(key), secondsOf(now) + HELD_ON_SECONDS);
   return { gpuSeconds: gpuSeconds + held.gpuSeconds, slotSeconds: slotSeconds + held.slotSeconds };
 }
 
 /** @param seconds Unix time. The clocks of two leaders may differ, so the result is never below 0. */
 function heldUntil({ gpuThousandths, slots, gpusSince, slotsSince }: Usage, seconds: number): Spent {
   return {
-    gpuSeconds: Math.max(0, Math.floor((gpuThousandths * seconds) / wholeGpu) - gpusSince),
+    gpuSeconds: Math.max(0, Math.floor((gpuThousandths * seconds) / WHOLE_GPU) - gpusSince),
     slotSeconds: Math.max(0, Math.floor(slots * seconds - slotsSince)),
   };
 }
@@ -51,7 +51,7 @@ function heldUntil({ gpuThousandths, slots, gpusSince, slotsSince }: Usage, seco
  */
 export function lagBy(view: Books, holder: Holder, now: number): number {
   const days = poolDays(spentBy(view, holder, now), view.poolSize(holder.pool));
-  return Math.round(((stepMs / 2) * days) / (1 + days));
+  return Math.round(((STEP_MS / 2) * days) / (1 + days));
 }
 
 /**

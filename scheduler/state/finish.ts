@@ -22,7 +22,7 @@ import { passProbation } from "./cloud/probation.ts";
 import { noteResultsAtRisk } from "./files/results.ts";
 
 /** A job keeps at most this many past attempts; the oldest is dropped. */
-export const historyLengthMax = 20;
+export const HISTORY_LENGTH_MAX = 20;
 
 /** A job whose attempt holds resources. */
 export type ActiveState = Extract<JobState, { readonly attempt: Attempt }>;
@@ -126,11 +126,11 @@ function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt)
 /** A job may have many attempts that met an outage. They must not displace the attempts that have run. */
 function remembered(history: readonly PastAttempt[]): readonly PastAttempt[] {
   const outages = history.filter((past) => outageOf(past) !== null);
-  const dropped = outages.slice(0, -outagesRememberedMax);
-  return history.filter((past) => !dropped.includes(past)).slice(-historyLengthMax);
+  const dropped = outages.slice(0, -OUTAGES_REMEMBERED_MAX);
+  return history.filter((past) => !dropped.includes(past)).slice(-HISTORY_LENGTH_MAX);
 }
 
-const outagesRememberedMax = 5;
+const OUTAGES_REMEMBERED_MAX = 5;
 
 /** True once it is proven that nothing of the part runs any more. */
 export function isGone(part: Part): boolean {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { nodeId } from "../model/ids.ts";
 import { parseNodeFacts } from "../model/schemas.ts";
 import { TestCluster, testFacts } from "./testing/cluster.fixture.ts";
-import { voterReplaceAfterMsDefault } from "./apply/apply-voting.ts";
+import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./apply/apply-voting.ts";
 import { formatOf } from "./format.ts";
 
 /** Upgrades the nodes one after the other. Returns the format in force after each upgrade. */
@@ -34,7 +34,7 @@ it("a node that was lost for long does not hold up a format, and may return once
   for (const name of ["n1", "n2"]) cluster.register(name);
   cluster.expire("n2");
   expect(upgrade(cluster, 1, ["n1"])).toEqual([0]);
-  cluster.skip(voterReplaceAfterMsDefault);
+  cluster.skip(VOTER_REPLACE_AFTER_MS_DEFAULT);
   expect(upgrade(cluster, 1, ["n1"])).toEqual([1]);
 
   const older = { kind: "registerNode", at: cluster.now, facts: testFacts("n2") } as const;

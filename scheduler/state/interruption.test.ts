@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { JobId } from "../model/ids.ts";
 import type { Outage } from "../model/job/job.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
-import { historyLengthMax } from "./finish.ts";
-import { interruptionsMax, steadyRunMs } from "./interruption.ts";
+import { HISTORY_LENGTH_MAX } from "./finish.ts";
+import { INTERRUPTIONS_MAX, STEADY_RUN_MS } from "./interruption.ts";
 import { blamedNodes } from "./nodes/suspicion.ts";
 
 /** Runs an attempt on dev1 for `ranMs`. The node then stops it without an order. */
@@ -29,7 +29,7 @@ describe("a job that is interrupted several times in a row", () => {
   it("rests longer each time, and in the end fails with the last reason", () => {
     const { cluster, job } = clusterWithJob();
     const rests: number[] = [];
-    for (let nth = 1; nth <= interruptionsMax; nth++) {
+    for (let nth = 1; nth <= INTERRUPTIONS_MAX; nth++) {
       interrupt(cluster, job);
       rests.push(restOf(cluster, job) / 1_000);
     }
@@ -68,7 +68,7 @@ describe("a job that is interrupted several times in a row", () => {
   it("starts the count again after a steady run, and after a failure of its own", () => {
     const { cluster, job } = clusterWithJob(1);
     for (let nth = 0; nth < 4; nth++) interrupt(cluster, job);
-    interrupt(cluster, job, steadyRunMs);
+    interrupt(cluster, job, STEADY_RUN_MS);
     expect(restOf(cluster, job)).toBe(0);
     interrupt(cluster, job);
     expect(restOf(cluster, job)).toBe(1_000);
@@ -94,7 +94,7 @@ describe("a job that meets an outage", () => {
     const job = cluster.submit();
     cluster.run(job, "dev1");
     cluster.stop(job);
-    for (let times = 0; times < 2 * historyLengthMax; times += 1) outage(cluster, job, "registry");
+    for (let times = 0; times < 2 * HISTORY_LENGTH_MAX; times += 1) outage(cluster, job, "registry");
     const { state, refusals, interruptions, history } = cluster.job(job);
     expect({ refusals, interruptions }).toEqual({ refusals: 0, interruptions: 1 });
     expect(history[0]).toMatchObject({ number: 1, startedAt: expect.any(Number) });

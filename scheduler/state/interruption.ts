@@ -9,10 +9,10 @@ export const INFRASTRUCTURE_EXIT_CODE = 125;
  * A job fails after more than this many interrupted attempts in a row. With the rests between them, that takes about
  * an hour.
  */
-export const interruptionsMax = 20;
+export const INTERRUPTIONS_MAX = 20;
 
 /** An attempt that ran for this long, or saved a step, shows that the job can run. If it is interrupted, the count starts again at 1. */
-export const steadyRunMs = 10 * 60_000;
+export const STEADY_RUN_MS = 10 * 60_000;
 
 const BACKOFF_FIRST_MS = 1_000;
 const BACKOFF_MAX_MS = 5 * 60_000;
@@ -23,9 +23,9 @@ const BACKOFF_MAX_MS = 5 * 60_000;
  */
 export function interrupted(job: JobRecord, at: number, reason: string): Outcome {
   const startedAt = "startedAt" in job.state ? job.state.startedAt : null;
-  const ranSteadily = startedAt !== null && at - startedAt >= steadyRunMs;
+  const ranSteadily = startedAt !== null && at - startedAt >= STEADY_RUN_MS;
   const inARow = ranSteadily || hasAdvanced(job) ? 1 : job.interruptions + 1;
-  if (inARow <= interruptionsMax) return { kind: "retry", cause: { kind: "interruption", inARow }, reason };
+  if (inARow <= INTERRUPTIONS_MAX) return { kind: "retry", cause: { kind: "interruption", inARow }, reason };
   return {
     kind: "fail",
     exitCode: INFRASTRUCTURE_EXIT_CODE,

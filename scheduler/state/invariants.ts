@@ -1,6 +1,6 @@
 import { preferredWay } from "../model/job/alternatives.ts";
 import { holderKey, holdersOf } from "../model/account.ts";
-import { gpuPartOf, thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
+import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { NodeId } from "../model/ids.ts";
 import { isOffered } from "../model/node/inventory.ts";
 import { memoryForJobs } from "../model/node/node.ts";
@@ -22,11 +22,11 @@ import { brokenInCloud } from "./cloud/cloud-invariants.ts";
 import { openDependencies } from "./dependencies.ts";
 import { demandOn, memoryRequestedBy, type Allocation } from "./capacity.ts";
 import type { JobClass } from "./indexes/job-index.ts";
-import { historyLengthMax, isGone } from "./finish.ts";
-import { interruptionsMax } from "./interruption.ts";
+import { HISTORY_LENGTH_MAX, isGone } from "./finish.ts";
+import { INTERRUPTIONS_MAX } from "./interruption.ts";
 import { kindOf, suits } from "./nodes/node-kind.ts";
 import { isNeverFenced } from "./nodes/node-loss.ts";
-import { refusalsMax } from "./outcome.ts";
+import { REFUSALS_MAX } from "./outcome.ts";
 import { preemptionCostOf } from "./stake.ts";
 import type { StateView } from "./state-view.ts";
 import { freeCapacityOf } from "./vacancy.ts";
@@ -122,10 +122,10 @@ function checkAttempts(view: StateView, job: JobRecord): void {
     where,
   );
   ensure((numbers.at(-1) ?? 0) === job.attempts, "J3 the newest attempt is the one counted", where);
-  ensure(job.history.length <= historyLengthMax, "the history is bounded", where);
+  ensure(job.history.length <= HISTORY_LENGTH_MAX, "the history is bounded", where);
   ensure(job.failures <= job.spec.maxRetries, "charged retries stay within the job's rule", where);
-  ensure(job.refusals <= refusalsMax, "refused preparations stay within their limit", where);
-  ensure(job.interruptions <= interruptionsMax, "interruptions in a row stay within their limit", where);
+  ensure(job.refusals <= REFUSALS_MAX, "refused preparations stay within their limit", where);
+  ensure(job.interruptions <= INTERRUPTIONS_MAX, "interruptions in a row stay within their limit", where);
   if (attempt === null) return;
   ensure(attempt.fence.index <= view.version, "a fence is the index of an applied command", where);
   checkParts(view, job, attempt);
@@ -211,11 +211,11 @@ function checkAllocations(view: StateView): void {
     const allocations = view.allocationsOf(id);
     const held = new Map<string, number>();
     for (const { gpus, part } of allocations) {
-      const thousandths = part?.kind === "fraction" ? part.thousandths : wholeGpu;
+      const thousandths = part?.kind === "fraction" ? part.thousandths : WHOLE_GPU;
       for (const uuid of gpus) held.set(uuid, (held.get(uuid) ?? 0) + thousandths);
     }
     const most = Math.max(0, ...held.values());
-    ensure(most <= wholeGpu, "J5 no more of a GPU is held than there is", `node ${id}`);
+    ensure(most <= WHOLE_GPU, "J5 no more of a GPU is held than there is", `node ${id}`);
     const whole = allocations.some((allocation) => allocation.wholeNode);
     ensure(!whole || allocations.length === 1, "J5 a whole node is shared with nothing", `node ${id}`);
   }
@@ -300,7 +300,7 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
       for (const part of parts) {
         const thousandths = part.gpus.length * thousandthsEach(job.spec.shape);
         gpuThousandths += thousandths;
-        gpusSince += Math.floor((thousandths * since) / wholeGpu);
+        gpusSince += Math.floor((thousandths * since) / WHOLE_GPU);
         slots += part.slots;
         slotsSince += part.slots * since;
       }
@@ -312,7 +312,7 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
     const isSame = Object.entries(sum).every(([what, amount]) => usage[what as keyof Usage] === amount);
     ensure(isSame, "J14 usage equals the sum of the jobs", key);
     const within =
-      sum.gpuThousandths <= (quota?.gpus ?? Infinity) * wholeGpu && sum.jobs <= (quota?.jobs ?? Infinity);
+      sum.gpuThousandths <= (quota?.gpus ?? Infinity) * WHOLE_GPU && sum.jobs <= (quota?.jobs ?? Infinity);
     ensure(within, "J14 a workspace or person stays within its quota", key);
   }
 }

@@ -1,5 +1,5 @@
 import { jobId, type JobId } from "../model/ids.ts";
-import { arrayIndexMax } from "../model/job/job-array.ts";
+import { ARRAY_INDEX_MAX } from "../model/job/job-array.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import type { Mesh, StateView } from "./state-view.ts";
 
@@ -9,7 +9,7 @@ import type { Mesh, StateView } from "./state-view.ts";
  */
 const NUMBERS_LEFT_OUT = 1_000;
 /** The same for job numbers. One command may use as many of them as an array has members. */
-const JOBS_LEFT_OUT = NUMBERS_LEFT_OUT * (arrayIndexMax + 2);
+const JOBS_LEFT_OUT = NUMBERS_LEFT_OUT * (ARRAY_INDEX_MAX + 2);
 
 /** Jobs submitted after a recovery at this moment get numbers above this one. */
 export function jobFloorOfRecovery(view: StateView): number {

@@ -8,15 +8,15 @@ import type {
   Part,
   PastAttempt,
 } from "../model/job/job.ts";
-import { overdueExitCode } from "../model/job/time-limits.ts";
+import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
 import { hasAdvanced } from "./saved-steps.ts";
 
 /** After this many refused preparations in a row the job fails, because no node seems able to prepare it. */
-export const refusalsMax = 3;
+export const REFUSALS_MAX = 3;
 
 /** After this many launches in a row that fail before any rank starts, the last one counts as the job's own failure. */
-export const launchesMax = 3;
+export const LAUNCHES_MAX = 3;
 
 /** Whether the commands of a part succeeded. If not, `outcome` says what follows the attempt. */
 export type Verdict = { readonly kind: "good" } | { readonly kind: "bad"; readonly outcome: Outcome };
@@ -87,7 +87,7 @@ export function partToBlame(job: JobRecord, { parts }: Attempt, outcome: Outcome
  */
 export function vainLaunch(job: JobRecord, at: number, attempt: Attempt, outcome: Outcome): Outcome | null {
   if (partToBlame(job, attempt, outcome) === undefined || !("reason" in outcome)) return null;
-  const isLast = job.history.slice(1 - launchesMax).filter(wasVain).length === launchesMax - 1;
+  const isLast = job.history.slice(1 - LAUNCHES_MAX).filter(wasVain).length === LAUNCHES_MAX - 1;
   const next = isLast ? outcome : interrupted(job, at, `no rank had begun when ${outcome.reason}`);
   if (next.kind !== "retry") return next;
   const { node: _, ...blameless } = next;
@@ -127,13 +127,13 @@ export function stalledAtTimeLimit(job: JobRecord, outcome: Outcome): Outcome | 
   if (outcome.kind !== "retry" || outcome.cause.kind !== "timeLimit" || hasAdvanced(job)) return null;
   const cure = job.checkpointProblem ?? "save more often, or raise the limit";
   const reason = `${outcome.reason} with no new checkpoint, so the job is not requeued: ${cure}`;
-  return { kind: "fail", exitCode: overdueExitCode, reason };
+  return { kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason };
 }
 
 /** What follows the attempt if a node could not prepare its part. */
 export function refusedPreparation(job: JobRecord, at: number, node: NodeId, reason: string): Outcome {
   const text = `${node}: ${reason}`;
-  if (job.refusals + 1 >= refusalsMax)
+  if (job.refusals + 1 >= REFUSALS_MAX)
     return { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason: text };
   const outcome = interrupted(job, at, text);
   return outcome.kind === "retry" ? { ...outcome, node } : outcome;

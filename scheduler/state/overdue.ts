@@ -1,7 +1,7 @@
 import type { ApplyResult, EndOverdue } from "../model/command.ts";
 import type { JobSpec, Outcome } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { overdueExitCode, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
+import { OVERDUE_EXIT_CODE, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
 import { settle, terminating } from "./finish.ts";
 import { APPLIED, stale } from "./refusal.ts";
 import type { State } from "./state.ts";
@@ -32,7 +32,7 @@ function overdueOutcome(
   limit: number,
   at: number,
 ): Outcome {
-  const fail = (reason: string): Outcome => ({ kind: "fail", exitCode: overdueExitCode, reason });
+  const fail = (reason: string): Outcome => ({ kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason });
   if (deadline !== undefined && (limit === deadline || limit > at))
     return fail(`it was not over by its deadline, ${formatInstant(deadline)}`);
   return onTimeLimit === "requeue"

@@ -2,11 +2,11 @@ import { priorityPoints, type JobRecord } from "../model/job/job.ts";
 import { standsSince } from "../model/queue-place.ts";
 
 /** A job is preempted at most this often. So it ends at some time, even if others keep going before it. */
-export const preemptionsMax = 5;
+export const PREEMPTIONS_MAX = 5;
 
 /** Whether a more urgent job may preempt this one. */
 export function isPreemptible({ state, preemptions }: JobRecord): boolean {
-  return (state.kind === "starting" || state.kind === "running") && preemptions < preemptionsMax;
+  return (state.kind === "starting" || state.kind === "running") && preemptions < PREEMPTIONS_MAX;
 }
 
 /**

@@ -38,7 +38,7 @@ type QueueView = Pick<StateView, "mesh" | "indexedQueue" | "durations">;
  * first: it stands just behind the newest of them, but never later than its patience allows. So no job of anybody else
  * waits longer for it.
  *
- * @param ageingFactor see `patienceDefault`
+ * @param ageingFactor see `PATIENCE_DEFAULT`
  * @returns a function that is valid until the state changes
  */
 export function needLags(view: QueueView, ageingFactor?: number): (job: JobRecord) => number {
@@ -91,7 +91,7 @@ export function lendsUntil(view: Pick<StateView, "mesh" | "durations">, job: Job
 }
 
 /** Jobs that stand behind the same newer one go by their need: each step stands this much (ms) behind the one before. */
-const stepMs = 1 / 1_024;
+const STEP_MS = 1 / 1_024;
 
 /** An owner's unindexed lines that need at most `work`. */
 interface WorkTier {
@@ -139,6 +139,6 @@ class Standing {
     const indexed = this.#index?.needs(this.#owner, (other) => other < work);
     const newest = Math.max(unindexed?.newest ?? 0, indexed?.newest ?? 0);
     const steps = (unindexed?.distinct ?? 0) + (indexed?.distinct ?? 0);
-    return earliest > 0 ? Math.max(newest, earliest) + (steps + 1) * stepMs : newest + steps * stepMs;
+    return earliest > 0 ? Math.max(newest, earliest) + (steps + 1) * STEP_MS : newest + steps * STEP_MS;
   }
 }

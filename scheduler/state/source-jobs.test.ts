@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { JobId } from "../model/ids.ts";
-import { retentionMs } from "../model/job/retention.ts";
+import { RETENTION_MS } from "../model/job/retention.ts";
 import { runningJob, saveCheckpoint } from "./testing/checkpoint.fixture.ts";
 import type { TestCluster } from "./testing/cluster.fixture.ts";
 
@@ -40,7 +40,7 @@ it("one job at a time continues a run, until the checkpoint expires", () => {
   expect(() => resume(cluster, job)).toThrow("job 2 already continues this run");
   cluster.cancel(second);
   cluster.cancel(resume(cluster, job));
-  cluster.skip(retentionMs);
+  cluster.skip(RETENTION_MS);
   expect(() => resume(cluster, job)).toThrow("the checkpoint of job 1 expired");
 });
 

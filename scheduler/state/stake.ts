@@ -1,4 +1,4 @@
-import { thousandthsEach, wholeGpu } from "../model/job/gpu-part.ts";
+import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { queuePositionOf, type QueuePosition } from "../model/queue-place.ts";
 import { stopGraceMs } from "../model/job/time-limits.ts";
@@ -21,13 +21,13 @@ export interface PreemptionCost extends QueuePosition {
 }
 
 /** The next save may be late by this much. To end a job just before its save would cost the most. */
-const saveLatenessMaxMs = 5 * 60_000;
+const SAVE_LATENESS_MAX_MS = 5 * 60_000;
 
 /** Null for a job that holds nothing, or is about to end. */
 export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
   const { state } = job;
   if (state.kind !== "starting" && state.kind !== "running") return null;
-  const each = thousandthsEach(job.spec.shape) / wholeGpu;
+  const each = thousandthsEach(job.spec.shape) / WHOLE_GPU;
   const held = state.attempt.parts.reduce(
     (sum, { gpus, slots }) => sum + gpus.length * each + slots / 1_000,
     0,
@@ -37,7 +37,7 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
   const savesNext =
     since === null || saveGapMs === undefined
       ? null
-      : since + saveGapMs + Math.min(Math.floor(saveGapMs / 4), saveLatenessMaxMs);
+      : since + saveGapMs + Math.min(Math.floor(saveGapMs / 4), SAVE_LATENESS_MAX_MS);
   const savesOnNotice = job.spec.savesOnNotice === true;
   return {
     job,
@@ -54,11 +54,11 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
  * What it costs, in GPU-seconds, that a job has to start again, whatever work it loses. So the scheduler preempts few
  * jobs rather than many.
  */
-const newBeginning = 300;
+const NEW_BEGINNING = 300;
 
 /** The cost by which the scheduler chooses the jobs to preempt, in GPU-seconds. */
 export function costOfLeaving(stake: PreemptionCost, now: number): number {
-  return lostWork(stake, now) + newBeginning;
+  return lostWork(stake, now) + NEW_BEGINNING;
 }
 
 /**

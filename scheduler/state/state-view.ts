@@ -95,7 +95,7 @@ export interface Answer {
  * The state keeps this many answers, the newest ones. An answer is forgotten after this many later requests, not
  * after some time.
  */
-export const answersMax = 4096;
+export const ANSWERS_MAX = 4096;
 
 /**
  * The replicated state, read-only. Records are immutable, and a change replaces the whole record. So a record read

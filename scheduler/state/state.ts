@@ -31,7 +31,7 @@ import { ShapeIndex } from "./indexes/shape-index.ts";
 import { TrialIndex } from "./indexes/trial-index.ts";
 import { UsageIndex } from "./indexes/usage-index.ts";
 import { afterGiving, freeCapacityOf, type FreeCapacity } from "./vacancy.ts";
-import { answersMax, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
+import { ANSWERS_MAX, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
 import type { RecordKey, StateView } from "./state-view.ts";
 import { FileRecords } from "./files/file-records.ts";
 
@@ -405,7 +405,7 @@ export class State implements StateView {
   }
 }
 
-/** Where an answer is kept: its sequence modulo `answersMax`. */
+/** Where an answer is kept: its sequence modulo `ANSWERS_MAX`. */
 export function placeOf({ sequence }: Answer): number {
-  return sequence % answersMax;
+  return sequence % ANSWERS_MAX;
 }

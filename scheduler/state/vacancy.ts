@@ -6,7 +6,7 @@ import { freeCapacity, withAllocation, type Allocation, type FreePart } from "./
 import { kindOf, type NodeKind } from "./nodes/node-kind.ts";
 
 /** At most this many attempts may have their head on one node at a time. */
-export const rendezvousPortsMax = 600;
+export const RENDEZVOUS_PORTS_MAX = 600;
 
 /** What a node can give: its record, without what attempts hold. An immutable value. */
 export interface FreeCapacity {
@@ -122,7 +122,7 @@ function describe(
     freeSlots,
     freeMemoryMiB,
     use: holders.length === 0 ? "idle" : holders.some(({ wholeNode }) => wholeNode) ? "whole" : "shared",
-    canBeHead: heads < rendezvousPortsMax,
+    canBeHead: heads < RENDEZVOUS_PORTS_MAX,
   };
   const parts = traits.parts.map(describeGpuPart);
   return { ...node, traits, group: Object.values({ ...traits, kind: kind?.key, parts }).join(" ") };

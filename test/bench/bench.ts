@@ -25,7 +25,7 @@ export async function loadBench(
   folder: string = import.meta.dirname,
 ): Promise<Run | undefined> {
   const file = join(folder, `${name}.ts`);
-  if (!/^[a-z0-9-]+$/.test(name) || entryPoints.has(name) || !existsSync(file)) return undefined;
+  if (!/^[a-z0-9-]+$/.test(name) || ENTRY_POINTS.has(name) || !existsSync(file)) return undefined;
   const module: unknown = await import(file);
   return isBench(module) ? module.run : undefined;
 }
@@ -41,7 +41,7 @@ export async function benchNames(folder: string = import.meta.dirname): Promise<
 }
 
 /** This module runs when it is loaded, so it must not be loaded to find out what it exports. */
-const entryPoints = new Set(["run"]);
+const ENTRY_POINTS = new Set(["run"]);
 
 function isBench(module: unknown): module is { readonly run: Run } {
   return typeof module === "object" && module !== null && "run" in module && typeof module.run === "function";

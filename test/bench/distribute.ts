@@ -12,12 +12,12 @@ import { makeTestMesh } from "../../cli/client/test-mesh.fixture.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 
-const nodesDefault = 8;
-const files = 200;
-const fileBytes = 1_000_000;
-const folderBytes = files * fileBytes;
-const arrivalMsMax = 300_000;
-const lookEveryMs = 20;
+const NODES_DEFAULT = 8;
+const FILES = 200;
+const FILE_BYTES = 1_000_000;
+const FOLDER_BYTES = FILES * FILE_BYTES;
+const ARRIVAL_MS_MAX = 300_000;
+const LOOK_EVERY_MS = 20;
 
 /**
  * Sends a folder of 200 MB to 8 daemons on this machine, for one job that needs it on all of them. Counts what leaves the
@@ -28,33 +28,33 @@ const lookEveryMs = 20;
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { nodes: { type: "string" } } });
-  const nodes = Number(values.nodes ?? nodesDefault);
+  const nodes = Number(values.nodes ?? NODES_DEFAULT);
   if (!Number.isInteger(nodes) || nodes < 2)
     throw new Error(`--nodes wants a whole number from 2 on: ${values.nodes}`);
   const mesh = await TestMesh.start({ daemons: nodes, slots: 1 });
   try {
     const folder = join(mesh.dir, "project");
     mkdirSync(folder);
-    for (let file = 0; file < files; file++)
-      writeFileSync(join(folder, `part-${file}`), randomFillSync(Buffer.alloc(fileBytes)));
+    for (let file = 0; file < FILES; file++)
+      writeFileSync(join(folder, `part-${file}`), randomFillSync(Buffer.alloc(FILE_BYTES)));
     writeFileSync(join(folder, "train.py"), "print(1)\n");
 
     const startedAt = performance.now();
     const { stored: first, sentBytes } = await put(mesh, folder);
     const putMs = performance.now() - startedAt;
-    const originCopies = sentBytes / folderBytes;
+    const originCopies = sentBytes / FOLDER_BYTES;
     const settings = { nodeCount: nodes, customToolkitSettings: { commandLine: "true" } };
     const job = await mesh.client.submit(JSON.stringify(settings), { code: first });
     if (job.kind === "faults") throw new Error(JSON.stringify(job.faults));
-    await mesh.until(() => hasArrived(mesh, first), "the folder on all nodes", arrivalMsMax);
+    await mesh.until(() => hasArrived(mesh, first), "the folder on all nodes", ARRIVAL_MS_MAX);
     const arrivalMs = performance.now() - startedAt;
     await mesh.succeeded(job.jobId);
 
     writeFileSync(join(folder, "train.py"), "print(2)\n");
     const again = await put(mesh, folder);
-    const resubmitPercent = (again.sentBytes / folderBytes) * 100;
+    const resubmitPercent = (again.sentBytes / FOLDER_BYTES) * 100;
     const plainRate = await plainStream();
-    const rate = (nodes * folderBytes) / (arrivalMs / 1_000);
+    const rate = (nodes * FOLDER_BYTES) / (arrivalMs / 1_000);
     const result = {
       originCopies: rounded(originCopies),
       resubmitPercent: rounded(resubmitPercent),
@@ -94,7 +94,7 @@ async function put(
 
 /** A node lists a content once it has all of its chunks. */
 async function hasArrived(mesh: TestMesh, { id }: StoredContent): Promise<boolean> {
-  await sleep(lookEveryMs);
+  await sleep(LOOK_EVERY_MS);
   return mesh.daemons.every((daemon) => existsSync(join(daemon.folder, "contents/lists", id)));
 }
 
@@ -107,7 +107,7 @@ async function plainStream(): Promise<number> {
       let bytes = 0;
       socket.on("data", (data) => {
         bytes += data.length;
-        if (bytes === ${folderBytes}) socket.end("done");
+        if (bytes === ${FOLDER_BYTES}) socket.end("done");
       });
     });
     server.listen(0, "127.0.0.1", () => parentPort.postMessage(server.address().port));`,
@@ -138,14 +138,14 @@ async function plainStream(): Promise<number> {
     await new Promise<void>((resolve, reject) => {
       socket.once("secureConnect", resolve).once("error", reject);
     });
-    const piece = randomFillSync(Buffer.alloc(fileBytes));
+    const piece = randomFillSync(Buffer.alloc(FILE_BYTES));
     const startedAt = performance.now();
     const read = new Promise((resolve) => socket.once("data", resolve));
-    for (let file = 0; file < files; file++)
+    for (let file = 0; file < FILES; file++)
       if (!socket.write(piece)) await new Promise((resolve) => socket.once("drain", resolve));
     await read;
     socket.destroy();
-    return folderBytes / ((performance.now() - startedAt) / 1_000);
+    return FOLDER_BYTES / ((performance.now() - startedAt) / 1_000);
   } finally {
     await reader.terminate();
   }

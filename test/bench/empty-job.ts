@@ -6,7 +6,7 @@ import { TestMesh } from "../cluster/test-mesh.ts";
 import { repositoryRoot } from "../machine.ts";
 import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
-import { ticksOf, ticksPerSecond } from "./process-use.ts";
+import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 
 const RELEASE = "0.2.0";
 const VOTERS = 3;
@@ -66,5 +66,5 @@ async function runRound(mesh: TestMesh): Promise<number> {
     customToolkitSettings: { commandLine: "true" },
   });
   await mesh.succeeded(array);
-  return ((ticks() - before) * 1_000) / ticksPerSecond / JOBS_PER_ROUND;
+  return ((ticks() - before) * 1_000) / TICKS_PER_SECOND / JOBS_PER_ROUND;
 }

@@ -7,16 +7,16 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, RawLog, readRawLog } from "./raw-log.ts";
 
-const daemons = 3;
-const roundsDefault = 100;
-const perSecond = 50;
+const DAEMONS = 3;
+const ROUNDS_DEFAULT = 100;
+const PER_SECOND = 50;
 /**
  * The time from a complete mesh to the next kill, uniformly random, so that kills do not coincide with periodic work of
  * the daemons.
  */
-const calmMsMin = 300;
-const calmMsMax = 800;
-const percents = [50, 90, 99, 100] as const;
+const CALM_MS_MIN = 300;
+const CALM_MS_MAX = 800;
+const PERCENTS = [50, 90, 99, 100] as const;
 
 /**
  * Kills the leader of three real daemons (SIGKILL) repeatedly, under a constant load of submits. A third of the submits
@@ -28,16 +28,16 @@ const percents = [50, 90, 99, 100] as const;
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { rounds: { type: "string" } } });
-  const rounds = Number(values.rounds ?? roundsDefault);
+  const rounds = Number(values.rounds ?? ROUNDS_DEFAULT);
   if (!Number.isInteger(rounds) || rounds < 1)
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
-  const pool = (number: number): string => (number === daemons ? HELD_POOL : "default");
-  const mesh = await TestMesh.start({ daemons, slots: 2, pool });
+  const pool = (number: number): string => (number === DAEMONS ? HELD_POOL : "default");
+  const mesh = await TestMesh.start({ daemons: DAEMONS, slots: 2, pool });
   try {
     const raw = new RawLog(rawFile);
     const round = new Round(mesh, raw);
     const load = await SubmitLoad.start(mesh, {
-      perSecond,
+      perSecond: PER_SECOND,
       onAcknowledged: (submit) => round.acknowledged(submit),
     });
     for (let number = 1; number <= rounds; number += 1) await round.run(number);
@@ -82,7 +82,7 @@ class Round {
 
   async run(number: number): Promise<void> {
     const leader = await this.#mesh.leader();
-    await sleep(calmMsMin + Math.random() * (calmMsMax - calmMsMin));
+    await sleep(CALM_MS_MIN + Math.random() * (CALM_MS_MAX - CALM_MS_MIN));
     this.#number = number;
     this.#served = false;
     this.#raw.add("kill", { round: number, node: leader.name });
@@ -112,17 +112,17 @@ class Round {
 function metricsOf(rawFile: string): Pick<BenchResult, "table" | "result"> {
   const times = durationsMs(readRawLog(rawFile), { from: "kill", to: "ack", by: "round" });
   const rounded = (p: number): number => Math.round(percentile(times, p) * 10) / 10;
-  const title = `${times.length} kills of the leader of ${daemons} daemons, ${perSecond} submits/s; ms`;
+  const title = `${times.length} kills of the leader of ${DAEMONS} daemons, ${PER_SECOND} submits/s; ms`;
   const line = (name: string, cells: readonly string[]): string =>
     [name.padEnd(64), ...cells.map((cell) => cell.padStart(9))].join("");
   const table = [
     line(
       title,
-      percents.map((p) => (p === 100 ? "max" : `p${p}`)),
+      PERCENTS.map((p) => (p === 100 ? "max" : `p${p}`)),
     ),
     line(
       "from the kill to the next acknowledged submit",
-      percents.map((p) => rounded(p).toFixed(1)),
+      PERCENTS.map((p) => rounded(p).toFixed(1)),
     ),
   ].join("\n");
   return {

@@ -8,13 +8,13 @@ import { TestMesh } from "../cluster/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
-import { ownTicks, residentMb, ticksOf, ticksPerSecond, withChildren } from "./process-use.ts";
+import { ownTicks, residentMb, ticksOf, TICKS_PER_SECOND, withChildren } from "./process-use.ts";
 
-const gpuCount = 8;
-const secondsDefault = 120;
+const GPU_COUNT = 8;
+const SECONDS_DEFAULT = 120;
 /** By then the garbage of the start has been collected, and work that is done a few times a minute has been done. */
-const restS = 60;
-const voters = 3;
+const REST_S = 60;
+const VOTERS = 3;
 
 /**
  * Measures the resident memory and processor time of a daemon and its children, ended ones included. The daemon does
@@ -25,22 +25,22 @@ const voters = 3;
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { seconds: { type: "string" } } });
-  const seconds = Number(values.seconds ?? secondsDefault);
+  const seconds = Number(values.seconds ?? SECONDS_DEFAULT);
   if (!Number.isInteger(seconds) || seconds < 1)
     throw new Error(`--seconds wants a whole number above 0: ${values.seconds}`);
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-footprint-"));
   try {
     const path = `${await eightGpus(folder)}:${process.env["PATH"] ?? ""}`;
     const mesh = await TestMesh.start({
-      daemons: voters + 1,
-      spot: (number) => number > voters,
-      environment: (number): Readonly<Record<string, string>> => (number > voters ? { PATH: path } : {}),
+      daemons: VOTERS + 1,
+      spot: (number) => number > VOTERS,
+      environment: (number): Readonly<Record<string, string>> => (number > VOTERS ? { PATH: path } : {}),
     });
     try {
-      const daemon = mesh.daemon(`n${voters + 1}`);
+      const daemon = mesh.daemon(`n${VOTERS + 1}`);
       const gpus = (await mesh.client.nodes()).find(({ name }) => name === daemon.name)?.gpus.length;
-      if (gpus !== gpuCount) throw new Error(`${daemon.name} has ${gpus} GPUs, not ${gpuCount}`);
-      await sleep(restS * 1_000);
+      if (gpus !== GPU_COUNT) throw new Error(`${daemon.name} has ${gpus} GPUs, not ${GPU_COUNT}`);
+      await sleep(REST_S * 1_000);
       return await watch(daemon.pid, seconds);
     } finally {
       await mesh.stop();
@@ -50,10 +50,10 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   }
 }
 
-/** Creates an nvidia-smi that reports `gpuCount` GPUs. Returns its folder. */
+/** Creates an nvidia-smi that reports `GPU_COUNT` GPUs. Returns its folder. */
 async function eightGpus(folder: string): Promise<string> {
   const xml = join(folder, "query.xml");
-  const gpus = Array.from({ length: gpuCount }, (_, number) => ({
+  const gpus = Array.from({ length: GPU_COUNT }, (_, number) => ({
     uuid: sampleUuid(number),
     pciBusId: `00000000:0${number}:00.0`,
   }));
@@ -77,7 +77,7 @@ async function watch(daemon: number, seconds: number): Promise<BenchResult> {
     own.push(residentMb(daemon));
     all.push(withChildren(daemon).reduce((sum, pid) => sum + residentMb(pid), 0));
   }
-  const percent = (ticks: number): number => Math.round((ticks * 10_000) / ticksPerSecond / seconds) / 100;
+  const percent = (ticks: number): number => Math.round((ticks * 10_000) / TICKS_PER_SECOND / seconds) / 100;
   const result = {
     seconds,
     daemonMb: Math.round(percentile(own, 50)),

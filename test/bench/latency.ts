@@ -7,12 +7,12 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, monotonicNs, RawLog, readRawLog, unanswered } from "./raw-log.ts";
 
-const daemons = 3;
-const jobsDefault = 100;
-const warmUpJobs = 5;
+const DAEMONS = 3;
+const JOBS_DEFAULT = 100;
+const WARM_UP_JOBS = 5;
 /** The pause between two jobs. After a job its nodes clean up, and then the mesh is idle again. */
-const restMs = 250;
-const percents = [50, 90, 99, 100] as const;
+const REST_MS = 250;
+const PERCENTS = [50, 90, 99, 100] as const;
 
 /**
  * The time from the call to submit a job until its only rank runs, on an idle mesh of three daemons, one job after
@@ -23,15 +23,15 @@ const percents = [50, 90, 99, 100] as const;
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { jobs: { type: "string" } } });
-  const jobs = Number(values.jobs ?? jobsDefault);
+  const jobs = Number(values.jobs ?? JOBS_DEFAULT);
   if (!Number.isInteger(jobs) || jobs < 1)
     throw new Error(`--jobs wants a whole number above 0: ${values.jobs}`);
-  const mesh = await TestMesh.start({ daemons, slots: 2 });
+  const mesh = await TestMesh.start({ daemons: DAEMONS, slots: 2 });
   try {
     const raw = new RawLog(rawFile);
-    for (let number = 1 - warmUpJobs; number <= jobs; number += 1) {
+    for (let number = 1 - WARM_UP_JOBS; number <= jobs; number += 1) {
       await measureOne(mesh, number, raw);
-      await sleep(restMs);
+      await sleep(REST_MS);
     }
     raw.close();
   } finally {
@@ -66,12 +66,12 @@ function metricsOf(rawFile: string): BenchResult {
   const row = (title: string, cells: readonly string[]): string =>
     [title.padEnd(28), ...cells.map((cell) => cell.padStart(9))].join("");
   const figures = (values: readonly number[]): readonly string[] =>
-    percents.map((p) => percentile(values, p).toFixed(1));
+    PERCENTS.map((p) => percentile(values, p).toFixed(1));
   const table = [
-    `${starts.length} jobs of one rank, one after the other, on ${daemons} idle daemons; ms`,
+    `${starts.length} jobs of one rank, one after the other, on ${DAEMONS} idle daemons; ms`,
     row(
       "from the call to submit",
-      percents.map((p) => (p === 100 ? "max" : `p${p}`)),
+      PERCENTS.map((p) => (p === 100 ? "max" : `p${p}`)),
     ),
     row("to its acknowledgement", figures(acks)),
     row("to the rank's first action", figures(starts)),

@@ -1,6 +1,6 @@
 import type { DurationRule } from "../../scheduler/simulate/queue/choices.ts";
 import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
-import { usualStartMs, type TraceJob } from "../../scheduler/simulate/traces/trace-job.ts";
+import { USUAL_START_MS, type TraceJob } from "../../scheduler/simulate/traces/trace-job.ts";
 import { Random } from "../sim/random.ts";
 import type { BenchResult } from "./bench.ts";
 
@@ -41,6 +41,6 @@ function unlikeJobs(count: number): readonly TraceJob[] {
     submitMs: 0,
     runMs: Math.round(60 * 1_000 ** random.next()) * 1_000,
     limitMs: null,
-    startMs: usualStartMs,
+    startMs: USUAL_START_MS,
   }));
 }

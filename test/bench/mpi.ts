@@ -4,7 +4,7 @@ import { MPIS, MpiJobs } from "../hosts/mpi-jobs.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { durationsMs, monotonicNs, RawLog, readRawLog } from "./raw-log.ts";
 
-const roundsDefault = 20;
+const ROUNDS_DEFAULT = 20;
 
 /**
  * Applies the faults of test/hosts/mpi-faults.ts to MPI jobs repeatedly, by Open MPI and MPICH in turn. It reports how
@@ -19,7 +19,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     args: [...flags],
     options: { rounds: { type: "string" }, only: { type: "string", default: "" } },
   });
-  const rounds = Number(values.rounds ?? roundsDefault);
+  const rounds = Number(values.rounds ?? ROUNDS_DEFAULT);
   if (!Number.isInteger(rounds) || rounds < 1)
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
   const faults = Object.entries(mpiFaults()).filter(([name]) => name.includes(values.only));

@@ -4,7 +4,7 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, RawLog, readRawLog } from "./raw-log.ts";
 
-const roundsDefault = 30;
+const ROUNDS_DEFAULT = 30;
 
 /**
  * Cuts the node of a running job off from the other hosts of a mesh of five. There are four kinds of cuts: in both
@@ -16,7 +16,7 @@ const roundsDefault = 30;
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { rounds: { type: "string" } } });
-  const rounds = Number(values.rounds ?? roundsDefault);
+  const rounds = Number(values.rounds ?? ROUNDS_DEFAULT);
   if (!Number.isInteger(rounds) || rounds < 1)
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
   const raw = new RawLog(rawFile);

@@ -4,14 +4,14 @@ import { untilOrThrow } from "../cluster/test-daemon.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { Crowd } from "./nodes/crowd.ts";
-import { ownTicks, residentMb, ticksPerSecond } from "./process-use.ts";
+import { ownTicks, residentMb, TICKS_PER_SECOND } from "./process-use.ts";
 
-const restMs = 10_000;
-const newcomers = 100;
+const REST_MS = 10_000;
+const NEWCOMERS = 100;
 /** While the mesh is being filled. The newcomers all come at once. */
-const joinsAtOnce = 20;
+const JOINS_AT_ONCE = 20;
 /** What takes longer counts as not done. */
-const waitMsMax = 30_000;
+const WAIT_MS_MAX = 30_000;
 
 /**
  * Plays nodes against three real daemons, over the real protocol. With a quarter, half and all of the nodes, it measures
@@ -39,15 +39,15 @@ async function measure(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<Ben
   const rows = [];
   for (const count of [Math.floor(nodes / 4), Math.floor(nodes / 2), nodes]) {
     console.error(`filling the mesh to ${count} nodes`);
-    await crowd.growTo(count, joinsAtOnce);
+    await crowd.growTo(count, JOINS_AT_ONCE);
     rows.push(await measureAt(mesh, crowd, count));
     console.error(JSON.stringify(rows.at(-1)));
   }
   const seconds = (value: number | null): string =>
-    value === null ? `over ${waitMsMax / 1_000}` : `${value}`;
+    value === null ? `over ${WAIT_MS_MAX / 1_000}` : `${value}`;
   const lines = rows.map(
     (row) =>
-      `${row.nodes} nodes: leader at rest ${row.cores} cores, ${row.memoryMb} MB; ${newcomers} more join in ${seconds(row.joinS)} s; ` +
+      `${row.nodes} nodes: leader at rest ${row.cores} cores, ${row.memoryMb} MB; ${NEWCOMERS} more join in ${seconds(row.joinS)} s; ` +
       `all held ${seconds(row.heldAgainS)} s after a kill; ${row.leasesEnded} leases ended; ${row.otherLeaders} other leaders`,
   );
   const failed = rows.some((row) => row.leasesEnded > 0 || row.otherLeaders > 0);
@@ -60,21 +60,21 @@ type Row = Record<"nodes" | "cores" | "memoryMb" | "leasesEnded" | "otherLeaders
 async function measureAt(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<Row> {
   const leads = (): number => mesh.logs().match(/leading in term/g)?.length ?? 0;
   const [leader, leadsBefore] = [await mesh.leader(), leads()];
-  await sleep(restMs / 2);
+  await sleep(REST_MS / 2);
   const ticks = ownTicks(leader.pid);
-  await sleep(restMs);
-  const cores = Number(((ownTicks(leader.pid) - ticks) / ticksPerSecond / (restMs / 1_000)).toFixed(2));
+  await sleep(REST_MS);
+  const cores = Number(((ownTicks(leader.pid) - ticks) / TICKS_PER_SECOND / (REST_MS / 1_000)).toFixed(2));
   const memoryMb = Math.round(residentMb(leader.pid));
-  const joinS = await secondsOf(crowd.growTo(nodes + newcomers, newcomers));
-  await sleep(restMs / 2);
+  const joinS = await secondsOf(crowd.growTo(nodes + NEWCOMERS, NEWCOMERS));
+  await sleep(REST_MS / 2);
   for (const daemon of mesh.daemons)
     if (daemon.hasEnded) throw new Error(`${daemon.name} has ended:\n${daemon.log().slice(-4_000)}`);
   const term = Math.max(...crowd.nodes.map((node) => node.term));
   await leader.kill();
   const areHeld = (): boolean => crowd.nodes.every((node) => node.term > term);
-  const heldAgainS = await secondsOf(untilOrThrow(areHeld, waitMsMax, () => "all nodes to be held"));
+  const heldAgainS = await secondsOf(untilOrThrow(areHeld, WAIT_MS_MAX, () => "all nodes to be held"));
   await leader.start();
-  await sleep(restMs / 2);
+  await sleep(REST_MS / 2);
   const leasesEnded = crowd.nodes.filter(({ hasLostLease }) => hasLostLease).length;
   return { nodes, cores, memoryMb, joinS, heldAgainS, leasesEnded, otherLeaders: leads() - leadsBefore - 1 };
 }
@@ -86,5 +86,5 @@ async function secondsOf(work: Promise<void>): Promise<number | null> {
     () => Math.round((performance.now() - begunMs) / 100) / 10,
     () => null,
   );
-  return Promise.race([done, sleep(waitMsMax, null, { ref: false })]);
+  return Promise.race([done, sleep(WAIT_MS_MAX, null, { ref: false })]);
 }

@@ -18,7 +18,7 @@ import { largeStore } from "./overview/large-store.ts";
 import { percentile } from "./percentile.ts";
 
 const [nodes, jobs, viewers] = [5_000, 50_000, 10];
-const watchMs = 30_000;
+const WATCH_MS = 30_000;
 
 /**
  * The dashboard's first page on a simulated mesh of 5,000 nodes and 50,000 jobs. This process is the leader, with the real
@@ -33,7 +33,7 @@ export async function run(): Promise<BenchResult> {
     const loads: Awaited<ReturnType<typeof open>>[] = [];
     for (let viewer = 0; viewer < viewers; viewer++) loads.push(await open(browser, url, token));
     const before = process.cpuUsage();
-    await sleep(watchMs);
+    await sleep(WATCH_MS);
     const { user, system } = process.cpuUsage(before);
     const [first = { paintMs: 0, answerMs: 0, shownMs: 0 }] = loads;
     const middle = (part: keyof typeof first): number =>
@@ -41,9 +41,9 @@ export async function run(): Promise<BenchResult> {
         loads.map((load) => load[part]),
         50,
       );
-    const percentOfCore = Math.round((user + system) / 10 / watchMs);
+    const percentOfCore = Math.round((user + system) / 10 / WATCH_MS);
     const rows = (["paintMs", "answerMs", "shownMs"] as const).map(
-      (part) => `${titles[part].padEnd(28)}first viewer ${first[part]} ms, median ${middle(part)} ms`,
+      (part) => `${TITLES[part].padEnd(28)}first viewer ${first[part]} ms, median ${middle(part)} ms`,
     );
     return {
       table: [...rows, `${viewers} viewers cost the leader  ${percentOfCore} % of a core`].join("\n"),
@@ -61,7 +61,7 @@ export async function run(): Promise<BenchResult> {
   }
 }
 
-const titles = {
+const TITLES = {
   paintMs: "first paint",
   answerMs: "all calls answered in",
   shownMs: "the GPUs are shown after",
@@ -104,7 +104,7 @@ async function open(
   browser: Browser,
   url: string,
   token: string,
-): Promise<Record<keyof typeof titles, number>> {
+): Promise<Record<keyof typeof TITLES, number>> {
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
   await page.addInitScript(`sessionStorage.setItem("gpumesh-token", "${token}")`);
   await page.goto(url);

@@ -9,7 +9,7 @@ import { etcdMissing } from "./raft/etcd-group.ts";
 import { readRawLog } from "./raw-log.ts";
 
 /** Slurm finds no addresses on a machine that has loopback alone (AI_ADDRCONFIG). */
-const network =
+const NETWORK =
   "ip link set lo up; ip link add one type veth; ip address add 10.0.0.1/24 dev one; hostname bench";
 
 /**
@@ -37,7 +37,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     values.rounds,
     values.commands ? "commands" : "all",
   ];
-  const words = ["--net", "--uts", "sh", "-ec", `${network}; exec "$@"`, "sh", ...main];
+  const words = ["--net", "--uts", "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...main];
   const { status } = spawnSync("unshare", words, { stdio: "inherit" });
   if (status !== 0) throw new Error(`the measurement ended with ${status}`);
 

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
  * The frequency of the clock in which the kernel counts processor time. It is the same on all Linux machines
  * (sysconf(_SC_CLK_TCK)).
  */
-export const ticksPerSecond = 100;
+export const TICKS_PER_SECOND = 100;
 
 /** The ticks of the process and its children, including those that have ended. */
 export function ticksOf(daemon: number): number {

@@ -14,14 +14,14 @@ const HOUR = 3_600_000;
 export const cluster = Array.from({ length: 8 }, () => 8);
 const seeds = Array.from({ length: 10 }, (_, nth) => 42 + nth);
 /** Multiples of its need for which a job lets smaller ones go first. */
-const ageingFactors = [
+const AGEING_FACTORS = [
   DEFAULT_AGEING_FACTOR / 16,
   DEFAULT_AGEING_FACTOR / 4,
   DEFAULT_AGEING_FACTOR,
   4 * DEFAULT_AGEING_FACTOR,
 ];
 
-const runs: readonly (readonly [policy: QueuePolicy, durations: DurationRule])[] = [
+const RUNS: readonly (readonly [policy: QueuePolicy, durations: DurationRule])[] = [
   ["srsf", "known"],
   ["tiresias", "unknown"],
   ["gpumesh", "known"],
@@ -46,10 +46,10 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
     for (const seed of isQuick ? [0] : seeds) {
       console.error(`${trace}${isQuick ? "" : `, seed ${seed}`}`);
       const moved = isQuick ? jobs : delayed(jobs, seed);
-      for (const [policy, durations] of runs)
+      for (const [policy, durations] of RUNS)
         raw.add("stop", { trace, policy, durations, ...simulateQueue(moved, cluster, policy, durations) });
     }
-    for (const ageingFactor of isQuick ? [] : ageingFactors)
+    for (const ageingFactor of isQuick ? [] : AGEING_FACTORS)
       raw.add("stop", {
         trace,
         ageingFactor,

@@ -12,18 +12,18 @@ import { metricsOf } from "./raft/figures.ts";
 import { nextMessage, startTied, type TiedProcess } from "./raft/tied-process.ts";
 import { RawLog } from "./raw-log.ts";
 
-const inFlights = [1, 64, 1024] as const;
-const connectionsMax = 8;
-const keys = 100_000;
-const valueBytes = 256;
-const warmUpMs = 1_000;
+const IN_FLIGHTS = [1, 64, 1024] as const;
+const CONNECTIONS_MAX = 8;
+const KEYS = 100_000;
+const VALUE_BYTES = 256;
+const WARM_UP_MS = 1_000;
 /**
  * Commands before the first round, because our members and the client are compiled while they run. A daemon that has
  * run for a while is compiled.
  */
-const warmUpCommands = 50_000;
-const roundsDefault = 5;
-const secondsDefault = 3;
+const WARM_UP_COMMANDS = 50_000;
+const ROUNDS_DEFAULT = 5;
+const SECONDS_DEFAULT = 3;
 
 /**
  * Committed commands per second of three members of ours and three of etcd, all on this machine and disk. One client
@@ -39,8 +39,8 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   const { values } = parseArgs({
     args: [...flags],
     options: {
-      rounds: { type: "string", default: String(roundsDefault) },
-      seconds: { type: "string", default: String(secondsDefault) },
+      rounds: { type: "string", default: String(ROUNDS_DEFAULT) },
+      seconds: { type: "string", default: String(SECONDS_DEFAULT) },
       profile: { type: "string" },
       only: { type: "string" },
       "without-etcd": { type: "boolean", default: false },
@@ -65,7 +65,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
       logFile: join(folder, "client.log"),
       ipc: true,
     });
-    const sizes = values.only === undefined ? inFlights : [positive("--only", values.only)];
+    const sizes = values.only === undefined ? IN_FLIGHTS : [positive("--only", values.only)];
     await measureAll({ client, groups, sizes, rounds, measureMs, raw });
   } finally {
     raw.close();
@@ -85,7 +85,7 @@ async function measureAll(options: {
 }): Promise<void> {
   const { client, groups, sizes, rounds, measureMs, raw } = options;
   for (const group of groups) {
-    for (let commands = 0; commands < warmUpCommands;)
+    for (let commands = 0; commands < WARM_UP_COMMANDS;)
       commands += (await measure(client, group, { inFlight: 256, measureMs })).report.commands;
   }
   for (const inFlight of sizes) {
@@ -111,16 +111,16 @@ export async function measure(
 ): Promise<{ readonly report: LoadReport; readonly leader: number }> {
   const leader = await leaderOf(group);
   const { tls, pids } = group;
-  const connections = Math.min(inFlight, connectionsMax);
+  const connections = Math.min(inFlight, CONNECTIONS_MAX);
   const address = group.addresses[leader] ?? "";
   const order: LoadOrder = {
     address,
     tls,
     inFlight,
     connections,
-    keys,
-    valueBytes,
-    warmUpMs,
+    keys: KEYS,
+    valueBytes: VALUE_BYTES,
+    warmUpMs: WARM_UP_MS,
     measureMs,
     pids,
   };

@@ -29,7 +29,7 @@ export class RawLog {
    */
   add(event: RawEventKind, fields: RawFields = {}, at: number = monotonicNs()): void {
     this.#buffered += `${JSON.stringify({ event, at, ...fields })}\n`;
-    if (this.#buffered.length >= bufferedCharactersMax) this.#flush();
+    if (this.#buffered.length >= BUFFERED_CHARACTERS_MAX) this.#flush();
   }
 
   close(): void {
@@ -71,7 +71,7 @@ export function unanswered(events: readonly RawEvent[], pair: EventPair): readon
 
 export type EventPair = { readonly from: RawEventKind; readonly to: RawEventKind; readonly by: string };
 
-const bufferedCharactersMax = 65_536;
+const BUFFERED_CHARACTERS_MAX = 65_536;
 
 function pairsOf(
   events: readonly RawEvent[],

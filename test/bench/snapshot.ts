@@ -5,16 +5,16 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { createAuthority } from "../../daemon/security/ca.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
-import { benchMeshId, issue } from "./raft/issue.ts";
+import { BENCH_MESH_ID, issue } from "./raft/issue.ts";
 import { nextMessage, startTied, type TiedProcess } from "./raft/tied-process.ts";
 import { RawLog, readRawLog, type RawEvent } from "./raw-log.ts";
 import type { MemberReport, Order, SnapshotMemberConfig } from "./snapshot/orders.ts";
 import { PauseWatch } from "./snapshot/pauses.ts";
 
-const jobsDefault = 100_000;
-const port = 7480;
+const JOBS_DEFAULT = 100_000;
+const PORT = 7480;
 /** More than stays in the log, so that a member that missed them needs a snapshot. */
-const missedJobs = 15_000;
+const MISSED_JOBS = 15_000;
 
 /**
  * Measures the pauses of the event loop in two members while one sends the other a snapshot of a state with 100,000
@@ -31,7 +31,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   const { values } = parseArgs({
     args: [...flags],
     options: {
-      jobs: { type: "string", default: String(jobsDefault) },
+      jobs: { type: "string", default: String(JOBS_DEFAULT) },
       profile: { type: "string" },
       "trace-gc": { type: "boolean", default: false },
       keep: { type: "boolean", default: false },
@@ -80,7 +80,7 @@ async function measure(pair: Pair, jobs: number, raw: RawLog): Promise<void> {
     if (round === "blank") await pair.ask("sender", { kind: "addLearner", member: 2 });
     const received = await pair.ask("receiver", {
       kind: "await",
-      jobs: round === "blank" ? jobs : jobs + missedJobs,
+      jobs: round === "blank" ? jobs : jobs + MISSED_JOBS,
     });
     const sent = await pair.ask("sender", { kind: "fill", jobs: 1 });
     raw.add("stop", { phase: "transfer", round });
@@ -89,7 +89,7 @@ async function measure(pair: Pair, jobs: number, raw: RawLog): Promise<void> {
     note("receiver", received);
     raw.add("stop", { phase: "bystander", ...bystander.take() });
     await pair.stop("receiver");
-    if (round === "blank") await pair.ask("sender", { kind: "fill", jobs: missedJobs });
+    if (round === "blank") await pair.ask("sender", { kind: "fill", jobs: MISSED_JOBS });
   }
 }
 
@@ -101,7 +101,7 @@ class Pair {
   readonly #nodeArguments: readonly string[];
   readonly #processes = new Map<Role, TiedProcess>();
   readonly #network = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
-  readonly #authority = createAuthority(benchMeshId);
+  readonly #authority = createAuthority(BENCH_MESH_ID);
 
   constructor(folder: string, nodeArguments: readonly string[]) {
     this.#folder = folder;
@@ -114,7 +114,7 @@ class Pair {
   ): Promise<void> {
     const roles: readonly Role[] = ["sender", "receiver"];
     const members = roles.map((name, nth) => {
-      return { number: nth + 1, name, address: `${this.#network}.${nth + 1}:${port}` };
+      return { number: nth + 1, name, address: `${this.#network}.${nth + 1}:${PORT}` };
     });
     const number = roles.indexOf(role) + 1;
     const home = join(this.#folder, role);
@@ -123,7 +123,7 @@ class Pair {
       number,
       folder: join(home, "raft"),
       host: `${this.#network}.${number}`,
-      port,
+      port: PORT,
       identity: await issue(await this.#authority, "daemon", role),
       members,
       founds,
@@ -159,12 +159,12 @@ class Pair {
   }
 }
 
-const figures = ["maxMs", "p99Ms", "busyMaxMs"] as const;
+const FIGURES = ["maxMs", "p99Ms", "busyMaxMs"] as const;
 
 function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const of = (phase: string): readonly RawEvent[] => events.filter((event) => event["phase"] === phase);
-  const worst = (phase: string, figure: (typeof figures)[number]): number =>
+  const worst = (phase: string, figure: (typeof FIGURES)[number]): number =>
     Math.round(Math.max(...of(phase).map((event) => Number(event[figure]))) * 10) / 10;
   const transfers = of("transfer").map(({ at }) => at);
   const seconds = transfers.map((at, nth) => (nth % 2 === 0 ? 0 : (at - (transfers[nth - 1] ?? at)) / 1e9));
@@ -181,7 +181,7 @@ function metricsOf(rawFile: string): BenchResult {
         .map((event) =>
           row(
             phase,
-            figures.map((figure) => Number(event[figure]).toFixed(1)),
+            FIGURES.map((figure) => Number(event[figure]).toFixed(1)),
           ),
         ),
     ),

@@ -11,17 +11,17 @@ import { Random } from "../sim/random.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { RawLog, readRawLog, type RawEvent } from "./raw-log.ts";
 
-const minute = 60_000;
-const hour = 60 * minute;
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
 
-const job = { nodes: 4, workMs: 4 * hour, beginMs: 2 * minute, saveMs: minute, everyMs: 15 * minute };
+const JOB = { nodes: 4, workMs: 4 * HOUR, beginMs: 2 * MINUTE, saveMs: MINUTE, everyMs: 15 * MINUTE };
 /** The deadline, as a multiple of what the job needs without interruptions. */
-const deadlines = [1.1, 1.5, 2.5];
-const policies: readonly SpotPolicy[] = ["prefer", "greedy", "never"];
+const DEADLINES = [1.1, 1.5, 2.5];
+const POLICIES: readonly SpotPolicy[] = ["prefer", "greedy", "never"];
 /** What a spot machine costs, where a dedicated one costs 1. */
-const spotPrice = 0.3;
+const SPOT_PRICE = 0.3;
 /** From 2 minutes to 9 hours, and never. */
-const fixedIntervals = [...Array.from({ length: 60 }, (_, nth) => 2 * minute * 1.1 ** nth), Infinity];
+const fixedIntervals = [...Array.from({ length: 60 }, (_, nth) => 2 * MINUTE * 1.1 ** nth), Infinity];
 
 /**
  * How long a job works between two saves: as `gpumesh job show` says from time to time, by the same formula if it knew
@@ -75,36 +75,36 @@ function readTrace(file: string): SpotTrace {
  * depend on its saves, so one run tells for all of them.
  */
 function measureSaves(raw: RawLog, trace: string, markets: readonly (() => Market)[]): void {
-  const endless = { ...job, workMs: Infinity, everyMs: Infinity };
+  const endless = { ...JOB, workMs: Infinity, everyMs: Infinity };
   const runs = markets.map((market) => {
-    const untilMs = Math.max(24 * hour, market().trace.lengthMs);
+    const untilMs = Math.max(24 * HOUR, market().trace.lengthMs);
     return runOnSpot({ market: market(), job: endless, policy: "only", deadlineMs: Infinity, untilMs }).stays;
   });
   const stays = runs.flat();
   const ranMs = stays.reduce((sum, { from, to }) => sum + to - from, 0);
-  const informedMs = bestSaveIntervalMs(job.saveMs, { evictions: stays.length - runs.length, ranMs });
+  const informedMs = bestSaveIntervalMs(JOB.saveMs, { evictions: stays.length - runs.length, ranMs });
   const add = (saves: Saves, everyMs: (past: Past) => number): void => {
-    const kept = runs.reduce((sum, one) => sum + keptMs(one, job, everyMs), 0);
-    raw.add("stop", { trace, saves, keptHours: kept / hour });
+    const kept = runs.reduce((sum, one) => sum + keptMs(one, JOB, everyMs), 0);
+    raw.add("stop", { trace, saves, keptHours: kept / HOUR });
   };
-  add("advised", (past) => bestSaveIntervalMs(job.saveMs, past));
+  add("advised", (past) => bestSaveIntervalMs(JOB.saveMs, past));
   add("informed", () => informedMs);
   for (const everyMs of fixedIntervals) add("fixed", () => everyMs);
 }
 
 function measurePolicies(raw: RawLog, trace: string, markets: readonly (() => Market)[]): void {
-  for (const deadline of deadlines)
+  for (const deadline of DEADLINES)
     for (const [nth, market] of markets.entries())
-      for (const policy of policies) {
-        const deadlineMs = deadline * neededMs(job);
+      for (const policy of POLICIES) {
+        const deadlineMs = deadline * neededMs(JOB);
         const { tookMs, heldMs } = runOnSpot({
           market: market(),
-          job,
+          job: JOB,
           policy,
           deadlineMs,
           untilMs: 3 * deadlineMs,
         });
-        const cost = (heldMs.dedicated + spotPrice * heldMs.spot) / hour;
+        const cost = (heldMs.dedicated + SPOT_PRICE * heldMs.spot) / HOUR;
         raw.add("stop", { trace, deadline, nth, policy, met: tookMs !== null && tookMs <= deadlineMs, cost });
       }
 }
@@ -118,7 +118,7 @@ interface Metrics {
 function compare(events: readonly RawEvent[]): BenchResult {
   const lines = [
     `${"".padEnd(40)}goodput / best fixed            cost / greedy's, by deadline`,
-    `${"trace".padEnd(40)}advised informed        misses  ${deadlines.map((deadline) => cell(`x${deadline}`)).join("")}`,
+    `${"trace".padEnd(40)}advised informed        misses  ${DEADLINES.map((deadline) => cell(`x${deadline}`)).join("")}`,
   ];
   const traces: Record<string, Metrics> = {};
   for (const [trace, own] of Map.groupBy(events, (event) => String(event["trace"]))) {
@@ -126,7 +126,7 @@ function compare(events: readonly RawEvent[]): BenchResult {
     const [advised = 0, informed = 0] = (["advised", "informed"] as const).map(
       (saves) => mostKept(own, saves) / best,
     );
-    const costs = deadlines.map((deadline) => {
+    const costs = DEADLINES.map((deadline) => {
       const runs = own.filter((event) => event["deadline"] === deadline);
       return costOf(runs, "prefer") / costOf(runs, "greedy");
     });

@@ -8,7 +8,7 @@ import { readTrace } from "../../scheduler/simulate/traces/formats.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { cluster, givenTraces } from "./queue-quality.ts";
 
-const askedEvery = 5;
+const ASKED_EVERY = 5;
 
 interface Asked extends StartTimes {
   readonly askedAt: number;
@@ -51,11 +51,11 @@ function askedIn(file: string): readonly Asked[] {
   const tasks = tasksOf(readTrace.muri(readFileSync(file, "utf8")).jobs, cluster, "limits");
   const waiting = new Map<JobId, Omit<Asked, "startedAt">>();
   const asked: Asked[] = [];
-  let next = askedEvery;
+  let next = ASKED_EVERY;
   runInMesh(tasks, cluster, {
     order: "need",
     onDecided: (view, now) => {
-      for (; next <= view.newestJob; next += askedEvery) {
+      for (; next <= view.newestJob; next += ASKED_EVERY) {
         const job = view.job(jobId(next));
         const times = job?.state.kind === "queued" ? startTimesOf(view, job, now) : null;
         if (times !== null) waiting.set(jobId(next), { ...times, askedAt: now });

@@ -8,11 +8,11 @@ import { TestMesh } from "../cluster/test-mesh.ts";
 import { repositoryRoot } from "../machine.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 
-const roundsDefault = 20;
+const ROUNDS_DEFAULT = 20;
 /** By then the garbage of the start has been collected. */
-const restS = 60;
+const REST_S = 60;
 /** The kernel counts processor time in this clock on all Linux machines (sysconf(_SC_CLK_TCK)). */
-const ticksPerSecond = 100;
+const TICKS_PER_SECOND = 100;
 
 const execute = promisify(execFile);
 
@@ -33,7 +33,7 @@ type Pair = readonly [checkout: number, archive: number];
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { rounds: { type: "string" } } });
-  const rounds = Number(values.rounds ?? roundsDefault);
+  const rounds = Number(values.rounds ?? ROUNDS_DEFAULT);
   if (!Number.isInteger(rounds) || rounds < 1)
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
   const archive = mkdtempSync(join(tmpdir(), "gpumesh-start-"));
@@ -52,7 +52,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
     const versionMs = await smallest(both, rounds, (product) => commandMs(product, "--version"));
     const nodeListMs = await smallest(both, rounds, (product) => commandMs(product, "node", "list"));
     const daemonMs = await smallest(both, rounds, startMs);
-    await sleep(restS * 1_000);
+    await sleep(REST_S * 1_000);
     const daemonMb = await smallest(both, 1, residentMb);
     return report({ versionMs, nodeListMs, daemonMs, daemonMb });
   } finally {
@@ -88,7 +88,7 @@ async function startMs({ mesh }: Product): Promise<number> {
   await daemon.start();
   const stat = readFileSync(`/proc/${daemon.pid}/stat`, "utf8").replace(/^.*\) /s, "");
   const [user = NaN, system = NaN] = stat.split(" ").slice(11, 13).map(Number);
-  return ((user + system) * 1_000) / ticksPerSecond;
+  return ((user + system) * 1_000) / TICKS_PER_SECOND;
 }
 
 async function residentMb({ mesh }: Product): Promise<number> {

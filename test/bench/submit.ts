@@ -6,11 +6,11 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, RawLog, readRawLog, type RawEvent } from "./raw-log.ts";
 
-const daemons = 3;
-const warmUpMs = 3_000;
-const secondsDefault = 5;
+const DAEMONS = 3;
+const WARM_UP_MS = 3_000;
+const SECONDS_DEFAULT = 5;
 /** Jobs in one call of the batched round. */
-const batchJobs = 100;
+const BATCH_JOBS = 100;
 const waitingJob = JSON.stringify({
   name: "waits",
   slotsPerNode: 1,
@@ -27,14 +27,14 @@ interface Round {
   readonly isArray?: true;
 }
 
-const rounds: readonly Round[] = [
+const ROUNDS: readonly Round[] = [
   { key: "perSecond1", title: "1 client", clients: 1, jobsPerCall: 1 },
   { key: "perSecond64", title: "64 clients", clients: 64, jobsPerCall: 1 },
   {
     key: "batchedPerSecond",
-    title: `4 clients, ${batchJobs} jobs a call`,
+    title: `4 clients, ${BATCH_JOBS} jobs a call`,
     clients: 4,
-    jobsPerCall: batchJobs,
+    jobsPerCall: BATCH_JOBS,
   },
   {
     key: "arrayMembersPerSecond",
@@ -53,15 +53,15 @@ const rounds: readonly Round[] = [
  *   --seconds S  how long each round is measured (5); three more go before it
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
-  const options = { seconds: { type: "string", default: String(secondsDefault) } } as const;
+  const options = { seconds: { type: "string", default: String(SECONDS_DEFAULT) } } as const;
   const { values } = parseArgs({ args: [...flags], options });
   const seconds = Number(values.seconds);
   if (!Number.isInteger(seconds) || seconds < 1)
     throw new Error(`--seconds wants a whole number above 0: ${values.seconds}`);
   const raw = new RawLog(rawFile);
   try {
-    for (const round of rounds) {
-      const mesh = await TestMesh.start({ daemons, slots: 1 });
+    for (const round of ROUNDS) {
+      const mesh = await TestMesh.start({ daemons: DAEMONS, slots: 1 });
       try {
         await measure(mesh, round, { raw, measureMs: seconds * 1_000 });
       } finally {
@@ -80,7 +80,7 @@ async function measure(
   { raw, measureMs }: { readonly raw: RawLog; readonly measureMs: number },
 ): Promise<void> {
   const toolkit = { customToolkitSettings: { commandLine: "exec sleep 86400" } };
-  const holder = await mesh.submit({ name: "holder", nodeCount: daemons, slotsPerNode: 1, ...toolkit });
+  const holder = await mesh.submit({ name: "holder", nodeCount: DAEMONS, slotsPerNode: 1, ...toolkit });
   await mesh.inState(holder, "running");
   const clients = await clientsOf(mesh, round.clients);
   const { key } = round;
@@ -96,7 +96,7 @@ async function measure(
   };
   const all = Promise.all(clients.map(load));
   // If the load fails, the round fails at once.
-  await Promise.race([all, sleep(warmUpMs)]);
+  await Promise.race([all, sleep(WARM_UP_MS)]);
   raw.add("start", { round: key });
   await Promise.race([all, sleep(measureMs)]);
   raw.add("stop", { round: key });
@@ -130,8 +130,8 @@ async function clientsOf(mesh: TestMesh, count: number): Promise<readonly Mesh[]
 function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const result: Record<string, number> = {};
-  const lines = [`jobs acknowledged by ${daemons} daemons, each durable on a majority`];
-  for (const { key, title } of rounds) {
+  const lines = [`jobs acknowledged by ${DAEMONS} daemons, each durable on a majority`];
+  for (const { key, title } of ROUNDS) {
     const own = events.filter((event) => event["round"] === key);
     const start = timeOf(own, "start");
     const stop = timeOf(own, "stop");

@@ -12,7 +12,7 @@ import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts
 import { table } from "../../cli/output/table.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
-import { ticksOf, ticksPerSecond } from "./process-use.ts";
+import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
 
 const VOTERS = 3;
@@ -238,7 +238,7 @@ class Meter {
 
   #read(): { readonly at: number; readonly cpuMs: ReadonlyMap<string, number> } {
     const daemons = this.#mesh.daemons.map(
-      ({ name, pid }) => [name, (1_000 * ticksOf(pid)) / ticksPerSecond] as const,
+      ({ name, pid }) => [name, (1_000 * ticksOf(pid)) / TICKS_PER_SECOND] as const,
     );
     return { at: performance.now(), cpuMs: new Map([...daemons, ["client", ownCpuMs()]]) };
   }

@@ -10,7 +10,7 @@ import { TestMesh } from "../cluster/test-mesh.ts";
 import { cliProgram } from "../programs.ts";
 import { MovedClock } from "./clock.ts";
 
-const dayMs = 86_400_000;
+const DAY_MS = 86_400_000;
 let dir: string;
 let clock: MovedClock;
 let mesh: TestMesh;
@@ -28,7 +28,7 @@ afterEach(async () => {
 
 /** How many days after the real time the certificate in this file ends. */
 function endOf(path: string): number {
-  return Math.round((new X509Certificate(readFileSync(path)).validToDate.getTime() - Date.now()) / dayMs);
+  return Math.round((new X509Certificate(readFileSync(path)).validToDate.getTime() - Date.now()) / DAY_MS);
 }
 
 function endOfDaemon({ folder }: TestDaemon): number {

@@ -18,9 +18,9 @@ interface Vm {
   readonly properties: Readonly<Record<string, unknown>>;
 }
 
-export const clientSecret = "s3cr&t=~ of the application";
-const machines = "/subscriptions/s1/resourceGroups/rg/providers/Microsoft.Compute/virtualMachines";
-const token = "eyJ0.token";
+export const CLIENT_SECRET = "s3cr&t=~ of the application";
+const MACHINES = "/subscriptions/s1/resourceGroups/rg/providers/Microsoft.Compute/virtualMachines";
+const TOKEN = "eyJ0.token";
 
 /**
  * Azure's login service and resource manager on loopback. The answers were written from the examples of
@@ -78,14 +78,14 @@ export class AzureService {
     const { pathname: path, searchParams } = new URL(url, this.url);
     this.asked.push(`${method} ${path}`);
     if (path === "/t1/oauth2/v2.0/token") return this.#token(new URLSearchParams(sent));
-    if (headers.authorization !== `Bearer ${token}`) return fault(401, "AuthenticationFailed", "no token");
+    if (headers.authorization !== `Bearer ${TOKEN}`) return fault(401, "AuthenticationFailed", "no token");
     if (path === "/operation")
       return {
         status: 200,
         body: this.failure ? { status: "Failed", error: this.failure } : { status: "Succeeded" },
       };
-    if (path === machines) return this.#page(Number(searchParams.get("$skiptoken")));
-    const name = path.slice(machines.length + 1);
+    if (path === MACHINES) return this.#page(Number(searchParams.get("$skiptoken")));
+    const name = path.slice(MACHINES.length + 1);
     const accepted = { "azure-asyncoperation": `${this.url}/operation`, "retry-after": "0" };
     if (method === "PUT") {
       if (this.refusal !== null) return this.refusal;
@@ -110,11 +110,11 @@ export class AzureService {
     const expected = {
       grant_type: "client_credentials",
       client_id: "c1",
-      client_secret: clientSecret,
+      client_secret: CLIENT_SECRET,
       scope: `${this.url}/.default`,
     };
     if (Object.entries(expected).every(([name, value]) => form.get(name) === value))
-      return { status: 200, body: { token_type: "Bearer", expires_in: 3_599, access_token: token } };
+      return { status: 200, body: { token_type: "Bearer", expires_in: 3_599, access_token: TOKEN } };
     const said = "AADSTS7000215: Invalid client secret provided.\r\nTrace ID: 1";
     return { status: 401, body: { error: "invalid_client", error_description: said } };
   }
@@ -122,7 +122,7 @@ export class AzureService {
   /** One machine on each page, so that every list has to follow the links. */
   #page(at: number): Answer {
     const value = [...this.vms].slice(at, at + 1).map(([name, vm]) => ({ name, ...vm }));
-    const next = `${this.url}${machines}?$skiptoken=${at + 1}`;
+    const next = `${this.url}${MACHINES}?$skiptoken=${at + 1}`;
     return { status: 200, body: { value, ...(at + 1 < this.vms.size && { nextLink: next }) } };
   }
 }

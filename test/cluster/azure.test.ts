@@ -9,7 +9,7 @@ import { AzureProvider } from "../../daemon/cloud/providers/azure/azure-provider
 import { itKeepsTheProviderContract } from "../../daemon/cloud/providers/testing/provider-contract.ts";
 import { azureAccountOf } from "../../scheduler/model/cloud/azure-account.ts";
 import { cliProgram } from "../programs.ts";
-import { AzureService, clientSecret, fault } from "./azure-service.ts";
+import { AzureService, CLIENT_SECRET, fault } from "./azure-service.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "gm-azure-"));
@@ -46,7 +46,7 @@ beforeEach(() => {
 });
 
 describe("the provider for Azure", () => {
-  const open = (secret = clientSecret): AzureProvider => {
+  const open = (secret = CLIENT_SECRET): AzureProvider => {
     const account = azureAccountOf({ ...settings(), sshKey });
     if ("fault" in account) throw new Error(account.fault);
     return new AzureProvider(account, secret);
@@ -121,7 +121,7 @@ it("a mesh that was told its account asks Azure for the machines of a pool", asy
     promisify(execFile)(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words]);
   try {
     writeFileSync(join(folder, "key.pub"), `\uFEFF${sshKey}\r\n`);
-    await mesh.client.setSecret("azure", clientSecret);
+    await mesh.client.setSecret("azure", CLIENT_SECRET);
     const options = Object.entries(settings()).flatMap(([name, value]) => [`--${name}`, value]);
     const command = [
       "provider",
@@ -152,7 +152,7 @@ it("a mesh that was told its account asks Azure for the machines of a pool", asy
     expect(azure.asked).toContain(
       "GET /subscriptions/s1/resourceGroups/rg/providers/Microsoft.Compute/virtualMachines",
     );
-    expect(JSON.stringify(await mesh.client.providers())).not.toContain(clientSecret);
+    expect(JSON.stringify(await mesh.client.providers())).not.toContain(CLIENT_SECRET);
   } finally {
     await mesh.stop();
   }

@@ -11,7 +11,7 @@ import { TokenCredentials } from "@azure/ms-rest-js";
 import { repositoryRoot } from "../machine.ts";
 import { untilOrThrow } from "./test-daemon.ts";
 
-const waitMsMax = 90_000;
+const WAIT_MS_MAX = 90_000;
 
 /** A development mesh, called by Microsoft's own client for Batch AI as it comes from npm. */
 export class BatchAiMesh {
@@ -49,7 +49,7 @@ export class BatchAiMesh {
   }
 
   until(condition: () => Promise<boolean>, what: string): Promise<void> {
-    return untilOrThrow(condition, waitMsMax, () => what);
+    return untilOrThrow(condition, WAIT_MS_MAX, () => what);
   }
 
   /** Gets a file as anybody can who has the link. */

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lastWords } from "../../cli/commands/job/last-words.ts";
-import { systemPython } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 describe("a rank of a PyTorch job that fails", () => {
@@ -42,7 +42,7 @@ describe("a rank of a PyTorch job that fails", () => {
 
   function submit(commandLineArgs: string): Promise<number> {
     const pythonScriptFilePath = join(import.meta.dirname, "jobs/lost_rank.py");
-    const script = { pythonInterpreterPath: systemPython, pythonScriptFilePath, commandLineArgs };
+    const script = { pythonInterpreterPath: SYSTEM_PYTHON, pythonScriptFilePath, commandLineArgs };
     const pyTorchSettings = { ...script, processCount: 4, communicationBackend: "Gloo" };
     return mesh.submit({ nodeCount: 2, pyTorchSettings });
   }

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { systemPython } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 const script = join(import.meta.dirname, "steps.py");
@@ -23,7 +23,7 @@ export function itResumesFromCheckpoints(kills: number): void {
       // The rank that is left may report its lost peer before the killed node is back.
       maxRetries: 100,
       checkpoint: { path: "steps" },
-      launch: { everyNode: { commandLine: `${systemPython} ${script} ${100 * kills} ${fast}` } },
+      launch: { everyNode: { commandLine: `${SYSTEM_PYTHON} ${script} ${100 * kills} ${fast}` } },
     });
   const resultsOf = async (id: number): Promise<readonly string[]> =>
     (await mesh.log(id)).split("\n").filter((line) => line.startsWith("result "));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot, systemPython } from "../machine.ts";
+import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 const isRoot = process.getuid?.() === 0;
@@ -58,7 +58,7 @@ describe.skipIf(!isRoot)(
         "3",
         "--every-node",
         "--",
-        systemPython,
+        SYSTEM_PYTHON,
         "train.py",
       );
       const seen = "['.gitignore', 'numbers.txt', 'train.py']";
@@ -75,17 +75,17 @@ describe.skipIf(!isRoot)(
 
     it("is sent only where it has changed", async () => {
       rmSync(join(project, "results"), { recursive: true, force: true });
-      const again = await gpumesh("run", "--", systemPython, "train.py");
+      const again = await gpumesh("run", "--", SYSTEM_PYTHON, "train.py");
       expect(again.stderr).toContain("nothing has changed since it was last sent");
       writeFileSync(join(project, "more.py"), "");
-      const changed = await gpumesh("run", "--", systemPython, "train.py");
+      const changed = await gpumesh("run", "--", SYSTEM_PYTHON, "train.py");
       expect(changed.stderr).toMatch(/\(4 files, 2\.0 MB\): sent [\d.]+ [kM]B/);
       expect(changed.stdout).toContain("'more.py'");
 
       const file = join(home, "job.yaml");
       writeFileSync(
         file,
-        `name: filed\nslotsPerNode: 1\ncustomToolkitSettings: { commandLine: ${systemPython} train.py }\n`,
+        `name: filed\nslotsPerNode: 1\ncustomToolkitSettings: { commandLine: ${SYSTEM_PYTHON} train.py }\n`,
       );
       const { stdout } = await gpumesh("job", "submit", file, "--workdir", ".");
       await mesh.succeeded(Number(stdout));
@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)(
       await mesh.client.drain([keeper]);
       await mesh.daemon(lost).kill();
       try {
-        const commandLine = `${systemPython} train.py`;
+        const commandLine = `${SYSTEM_PYTHON} train.py`;
         const job = { name: "late", slotsPerNode: 1, customToolkitSettings: { commandLine } };
         const submitted = await mesh.client.submit(JSON.stringify(job), { code: stored });
         if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));

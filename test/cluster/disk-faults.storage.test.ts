@@ -18,9 +18,9 @@ import type { RecoveredLog } from "../../daemon/raft/log/raft-log.ts";
 import { untilOrThrow, type TestDaemon } from "./test-daemon.ts";
 import { TestMesh } from "./test-mesh.ts";
 
-const faultMsMax = 60_000;
+const FAULT_MS_MAX = 60_000;
 /** The size of the tmpfs with a daemon's raft log. */
-const diskMiB = 32;
+const DISK_MIB = 32;
 
 let mesh: TestMesh;
 /** The jobs whose submission was acknowledged. */
@@ -119,7 +119,7 @@ function raftFolder({ folder }: Pick<TestDaemon, "folder">): string {
 function mountRaftFolder(folder: string): void {
   const path = raftFolder({ folder });
   mkdirSync(path, { recursive: true });
-  const { status, stderr } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${diskMiB}m`, "tmpfs", path]);
+  const { status, stderr } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_MIB}m`, "tmpfs", path]);
   if (status !== 0) throw new Error(`no tmpfs at ${path}: ${stderr.toString()}`);
 }
 
@@ -134,7 +134,7 @@ async function submit(count: number): Promise<void> {
 
 /** Submits jobs while this daemon has its fault. The remaining daemons acknowledge each one. */
 async function submitUntilEnded(victim: TestDaemon): Promise<void> {
-  const deadline = performance.now() + faultMsMax;
+  const deadline = performance.now() + FAULT_MS_MAX;
   while (!victim.hasEnded && performance.now() < deadline) await submit(1);
   expect(victim.hasEnded, mesh.logs()).toBe(true);
 }
@@ -176,7 +176,7 @@ async function failSyncs(pid: number): Promise<ChildProcess> {
   tracer.stderr.on("data", (chunk: Buffer) => (said += chunk.toString()));
   await untilOrThrow(
     () => /attached/.test(said),
-    faultMsMax,
+    FAULT_MS_MAX,
     () => `strace does not attach: ${said}`,
   );
   return tracer;

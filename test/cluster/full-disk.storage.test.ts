@@ -6,8 +6,8 @@ import type { Job } from "../../cli/client/client.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 /** The size of the tmpfs with the daemon's data folder. */
-const diskMiB = 250;
-const diskFiles = 9_000;
+const DISK_MIB = 250;
+const DISK_FILES = 9_000;
 const write = "while :; do head -c 3000000 /dev/zero >&5; sleep 0.02; done";
 
 const endings: readonly string[] = ["succeeded", "failed", "cancelled"];
@@ -43,7 +43,7 @@ afterEach(async () => {
 });
 
 function moveToSmallDisk(folder: string): void {
-  const script = `set -e; cp -a "$1" "$1.copy"; mount -t tmpfs -o size=${diskMiB}m,nr_inodes=${diskFiles},mode=711 tmpfs "$1"; cp -a "$1.copy/." "$1"; rm -r "$1.copy"; ln -s "$1.log" "$1/daemon.log"`;
+  const script = `set -e; cp -a "$1" "$1.copy"; mount -t tmpfs -o size=${DISK_MIB}m,nr_inodes=${DISK_FILES},mode=711 tmpfs "$1"; cp -a "$1.copy/." "$1"; rm -r "$1.copy"; ln -s "$1.log" "$1/daemon.log"`;
   const { status, stderr } = spawnSync("/bin/sh", ["-c", script, "sh", folder]);
   if (status !== 0) throw new Error(`no tmpfs at ${folder}: ${stderr.toString()}`);
 }
@@ -130,7 +130,7 @@ it("a daemon starts on a disk that others have filled completely, and ends no jo
   await mesh.until(() => {
     spawnSync("/bin/sh", ["-c", 'cat /dev/zero >>"$1"', "sh", filling]);
     const { size } = statSync(join(daemon.folder, "reserve/room"));
-    return size <= (diskMiB * 2 ** 20) / 64 + 8 && statfsSync(daemon.folder).bavail === 0;
+    return size <= (DISK_MIB * 2 ** 20) / 64 + 8 && statfsSync(daemon.folder).bavail === 0;
   }, "the disk to be full");
   await daemon.kill();
   await daemon.start();

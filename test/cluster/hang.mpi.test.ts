@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findStacks } from "../../cli/commands/job/stacks.ts";
-import { systemPython } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
 import { cliProgram } from "../programs.ts";
 import { TestMesh } from "./test-mesh.ts";
 
@@ -26,7 +26,7 @@ describe("an MPI job of two nodes", () => {
     async (busy) => {
       const idle = 1 - busy;
       const end = join(mesh.dir, `end-${busy}`);
-      const commandLine = `${systemPython} ${program} ${busy} ${end}`;
+      const commandLine = `${SYSTEM_PYTHON} ${program} ${busy} ${end}`;
       const id = await mesh.submit({
         nodeCount: 2,
         hangAfter: "PT4S",
@@ -60,7 +60,7 @@ describe("an MPI job of two nodes", () => {
   it("reports a failed rank while the others wait for it", async () => {
     const code =
       "from mpi4py import MPI; assert MPI.COMM_WORLD.rank != 1, 'no data'; MPI.COMM_WORLD.barrier()";
-    const commandLine = `${systemPython} -c "${code}"`;
+    const commandLine = `${SYSTEM_PYTHON} -c "${code}"`;
     const customMpiSettings = { commandLine, processCount: 2 };
     const id = await mesh.submit({ nodeCount: 2, hangAfter: "PT4S", customMpiSettings });
     const reason = async (): Promise<string> => (await mesh.client.job(id)).reason;
@@ -71,7 +71,7 @@ describe("an MPI job of two nodes", () => {
   });
 
   it("shows its stacks on both nodes, even if its own command line calls mpirun", async () => {
-    const commandLine = `mpirun -np 2 ${systemPython} ${program} 0 /`;
+    const commandLine = `mpirun -np 2 ${SYSTEM_PYTHON} ${program} 0 /`;
     const id = await mesh.submit({ nodeCount: 2, customToolkitSettings: { commandLine } });
     await mesh.inState(id, "running");
     const nodes = async (): Promise<readonly string[]> =>

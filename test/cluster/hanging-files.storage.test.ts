@@ -5,7 +5,7 @@ import { hang, whyNoMounts } from "../../daemon/files/mounted.fixture.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 /** More than the daemon's threads for files. */
-const readers = 20;
+const READERS = 20;
 
 let mesh: TestMesh;
 
@@ -30,7 +30,7 @@ it("output on a file system that hangs blocks neither its readers nor the node, 
   const end = hang(output);
   try {
     const named = expect.stringContaining(`the file system on ${output} does not answer`);
-    const reads = await Promise.allSettled(Array.from({ length: readers }, () => mesh.log(id)));
+    const reads = await Promise.allSettled(Array.from({ length: READERS }, () => mesh.log(id)));
     for (const read of reads) expect(read).toMatchObject({ status: "rejected", reason: { message: named } });
     expect(await hasWritten(other)).toBe(true);
     const [node] = await mesh.client.nodes();

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect } from "vitest";
 import { repositoryRoot } from "../machine.ts";
 
-const program = `
+const PROGRAM = `
 import { connectMesh, type Job } from "gpumesh/client";
 const mesh = await connectMesh();
 const submitted = await mesh.submit('{"slotsPerNode": 1, "customToolkitSettings": {"commandLine": "true"}}');
@@ -59,7 +59,7 @@ export class Project {
 
   /** Checks the types of a program that uses the client, with those of the packages, and runs it. */
   async expectClient(): Promise<void> {
-    writeFileSync(join(this.dir, "program.ts"), program);
+    writeFileSync(join(this.dir, "program.ts"), PROGRAM);
     const strict = ["--strict", "--skipLibCheck", "false", "--module", "nodenext", "--target", "es2024"];
     await this.run(join(repositoryRoot, "node_modules/.bin/tsc"), "--noEmit", ...strict, "program.ts");
     await this.run(process.execPath, "program.ts");

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
-import { systemPython, whyNot } from "../machine.ts";
+import { SYSTEM_PYTHON, whyNot } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 const obstacle = whyNot("root") ?? whyNot("docker") ?? whyNot("mpi");
@@ -110,7 +110,7 @@ it.each([
 
 it("any user's Python imports gpumesh, prints at once and may still gain rights", async () => {
   const script = "import gpumesh, os, sys; print(os.environ['NODE_RANK'], sys.path[1]); os._exit(0)";
-  const commandLine = `${systemPython} -c "${script}" && grep -q 'NoNewPrivs:.0' /proc/self/status`;
+  const commandLine = `${SYSTEM_PYTHON} -c "${script}" && grep -q 'NoNewPrivs:.0' /proc/self/status`;
   const environmentVariables = [{ name: "PYTHONPATH", value: "/mine" }];
   const job = { nodeCount: 2, runAs: "nobody", checkpoint: "out", environmentVariables };
   expect((await run({ ...job, launch: { everyNode: { commandLine } } })).log).toBe("0 /mine\n1 /mine\n");
@@ -129,7 +129,7 @@ async function submitIn(kind: "conda" | "venv", prefix: string, line: string): P
 it("a conda environment is activated with its variables and scripts", async () => {
   const prefix = makeFolder("my envs/envs/ml");
   const inside = (name: string): string => makeFolder(`my envs/envs/ml/${name}`);
-  symlinkSync(systemPython, join(inside("bin"), "python3"));
+  symlinkSync(SYSTEM_PYTHON, join(inside("bin"), "python3"));
   writeFileSync(join(inside("conda-meta"), "state"), '{"env_vars": {"A": "a b", "GPUMESH_POOL": "other"}}');
   writeFileSync(
     join(inside("etc/conda/activate.d"), "b.sh"),

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { jobDocument } from "../../cli/commands/submit/run.ts";
-import { systemPython } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 /**
@@ -34,7 +34,7 @@ describe.each(["accelerate", "deepspeed"] as const)("%s", (launcher) => {
       const interpreter = join(mesh.dir, "python3");
       // Accelerate passes "0" to torchrun if it gets no value. PyTorch 1 does not understand that under Python 3.11.
       const words = `[ "$2" != accelerate.commands.launch ] || { shift 2; set -- -m accelerate.commands.launch --tee 9:0 "$@"; }`;
-      writeFileSync(interpreter, `#!/bin/sh\n${words}\nexec ${systemPython} "$@"\n`, { mode: 0o755 });
+      writeFileSync(interpreter, `#!/bin/sh\n${words}\nexec ${SYSTEM_PYTHON} "$@"\n`, { mode: 0o755 });
       const program = { script, arguments: launcher, interpreter, processesPerNode };
       expect(await saidBy({ nodeCount: nodes, launch: { [launcher]: program } })).toEqual(
         groupOf(nodes, processesPerNode),

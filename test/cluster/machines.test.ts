@@ -12,7 +12,7 @@ import { DataFolder } from "../../daemon/setup/data-folder.ts";
 import { repositoryRoot } from "../machine.ts";
 import { untilOrThrow } from "./test-daemon.ts";
 
-const waitMsMax = 120_000;
+const WAIT_MS_MAX = 120_000;
 
 describe("a development mesh", () => {
   const dir = mkdtempSync(join(tmpdir(), "gm-"));
@@ -62,16 +62,16 @@ describe("a development mesh", () => {
     }
     await untilOrThrow(
       async () => (await mesh.job(jobs[0] ?? 0)).reason.includes("machines are on their way"),
-      waitMsMax,
+      WAIT_MS_MAX,
       () => "the job to say that machines come",
     );
     for (const job of jobs) {
-      const ended = await mesh.wait(job, { signal: AbortSignal.timeout(waitMsMax) });
+      const ended = await mesh.wait(job, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
       expect(ended.state, ended.reason).toBe("succeeded");
     }
     await untilOrThrow(
       async () => (await mesh.nodes()).length === 1 && running().length === 0,
-      waitMsMax,
+      WAIT_MS_MAX,
       () => "the pool to be empty again",
     );
     const [large = "", small = ""] = jobs.map(String);

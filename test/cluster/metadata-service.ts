@@ -8,26 +8,26 @@ interface Answer {
 }
 
 /** The name that Azure gives to the machine; not the name of its node. */
-export const azureName = "gpus_4";
+export const AZURE_NAME = "gpus_4";
 
-const headers = {
+const HEADERS = {
   azure: ["metadata", "true"],
   aws: ["x-aws-ec2-metadata-token", "token"],
   gcp: ["metadata-flavor", "Google"],
 } as const satisfies Record<CloudName, readonly string[]>;
 
-const paths = {
+const PATHS = {
   azure: "/metadata/scheduledevents?api-version=2020-07-01",
   aws: "/latest/meta-data/spot/instance-action",
   gcp: "/computeMetadata/v1/instance/preempted",
 } as const satisfies Record<CloudName, string>;
 
 /** What the services say while nothing lies ahead. AWS has no such pages then. */
-const quiet: Readonly<Record<string, string>> = {
-  [paths.azure]: '{"DocumentIncarnation": 6, "Events": []}',
-  "/metadata/instance/compute/name?api-version=2021-02-01&format=text": azureName,
+const QUIET: Readonly<Record<string, string>> = {
+  [PATHS.azure]: '{"DocumentIncarnation": 6, "Events": []}',
+  "/metadata/instance/compute/name?api-version=2021-02-01&format=text": AZURE_NAME,
   "/latest/meta-data/events/maintenance/scheduled": "[]",
-  [paths.gcp]: "FALSE",
+  [PATHS.gcp]: "FALSE",
   "/computeMetadata/v1/instance/maintenance-event": "NONE",
   "/computeMetadata/v1/instance/upcoming-maintenance?alt=json": "{}",
 };
@@ -70,7 +70,7 @@ export class MetadataService {
       aws: () => JSON.stringify({ action: "terminate", time }),
       gcp: () => "TRUE",
     };
-    this.says(paths[this.#cloud], endsAt === null ? null : { text: texts[this.#cloud]() });
+    this.says(PATHS[this.#cloud], endsAt === null ? null : { text: texts[this.#cloud]() });
   }
 
   /** Answers so at this path; null for as before. */
@@ -86,9 +86,9 @@ export class MetadataService {
 
   #answer({ method, url = "", headers: given }: IncomingMessage): Answer {
     if (method === "PUT" && url === "/latest/api/token") return { text: "token" };
-    const [header, value] = headers[this.#cloud];
+    const [header, value] = HEADERS[this.#cloud];
     if (given[header] !== value) return { status: this.#cloud === "aws" ? 401 : 400, text: "" };
-    const text = quiet[url];
+    const text = QUIET[url];
     return this.#answers.get(url) ?? (text === undefined ? { status: 404, text: "" } : { text });
   }
 }
@@ -97,6 +97,6 @@ export function azureEvents(event: Readonly<Record<string, unknown>>): string {
   const usual = { EventId: "0E5B0A6C", EventStatus: "Scheduled", ResourceType: "VirtualMachine" };
   return JSON.stringify({
     DocumentIncarnation: 7,
-    Events: [{ ...usual, Resources: [azureName], ...event }],
+    Events: [{ ...usual, Resources: [AZURE_NAME], ...event }],
   });
 }

@@ -9,7 +9,7 @@ const prefix = `-gm it's "5" $HOME;é: ${"x".repeat(100)}-`;
 /** The longest socket name that Ray uses (_init_temp and _prepare_socket_file in its node.py). */
 const raySocket = "/ray/session_2026-12-24_18-00-00_123456_4194304/sockets/plasma_store.15";
 /** The limit for a socket path, see unix(7). */
-const socketBytesMax = 107;
+const SOCKET_BYTES_MAX = 107;
 
 describe("a mesh whose folder has a long path with special characters", () => {
   let mesh: TestMesh;
@@ -47,6 +47,6 @@ describe("a mesh whose folder has a long path with special characters", () => {
     const [list, folder = "", onDisk] = (await mesh.log(id)).split("\n");
     expect(list).toBe("[1]");
     expect(mesh.daemons.map((daemon) => join(daemon.folder, `jobs/${attempt}/tmp`))).toContain(onDisk);
-    expect(`${folder}${raySocket}`.length).toBeLessThanOrEqual(socketBytesMax);
+    expect(`${folder}${raySocket}`.length).toBeLessThanOrEqual(SOCKET_BYTES_MAX);
   });
 });

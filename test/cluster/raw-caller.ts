@@ -6,7 +6,7 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 /** The result of a call: a gRPC status, or the end of the stream or connection without an answer. */
 export type Answer = { readonly kind: "status"; readonly code: number } | { readonly kind: "closed" };
 
-const answerMsMax = 15_000;
+const ANSWER_MS_MAX = 15_000;
 
 /** Calls a daemon's port below the level of gRPC, with the client's certificate. */
 export class RawCaller {
@@ -26,7 +26,7 @@ export class RawCaller {
     const socket = this.#connect();
     try {
       await new Promise<void>((done, fail) => {
-        const timer = setTimeout(() => fail(new Error("the connection stays open")), answerMsMax);
+        const timer = setTimeout(() => fail(new Error("the connection stays open")), ANSWER_MS_MAX);
         socket.once("secureConnect", () => socket.write(bytes)).on("error", () => undefined);
         socket.resume().once("close", () => {
           clearTimeout(timer);
@@ -46,7 +46,7 @@ export class RawCaller {
     session.on("error", () => undefined);
     try {
       return await new Promise<Answer>((done, fail) => {
-        const timer = setTimeout(() => fail(new Error(`no answer to ${method}`)), answerMsMax);
+        const timer = setTimeout(() => fail(new Error(`no answer to ${method}`)), ANSWER_MS_MAX);
         const answer = (given: Answer): void => {
           clearTimeout(timer);
           done(given);

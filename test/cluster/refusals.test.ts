@@ -15,7 +15,7 @@ import { framed, RawCaller } from "./raw-caller.ts";
 import { TestDaemon } from "./test-daemon.ts";
 import { TestMesh } from "./test-mesh.ts";
 
-const jobFileBytesMax = 1024 * 1024;
+const JOB_FILE_BYTES_MAX = 1024 * 1024;
 
 describe("strangers and malformed requests", () => {
   let mesh: TestMesh;
@@ -133,10 +133,10 @@ describe("strangers and malformed requests", () => {
     });
 
     it("a job file above its limit is refused with that limit, and a message above its limit with a status", async () => {
-      const large = await mesh.client.submit(`# ${"x".repeat(jobFileBytesMax)}\n`);
+      const large = await mesh.client.submit(`# ${"x".repeat(JOB_FILE_BYTES_MAX)}\n`);
       expect(large).toMatchObject({ kind: "faults" });
       expect(JSON.stringify(large)).toMatch(/1 MiB|1,?048,?576/);
-      const larger = mesh.client.submit("x".repeat(5 * jobFileBytesMax));
+      const larger = mesh.client.submit("x".repeat(5 * JOB_FILE_BYTES_MAX));
       await expect(larger).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });
     });
 

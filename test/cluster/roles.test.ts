@@ -23,7 +23,7 @@ interface Method {
   readonly responseStream?: boolean;
 }
 const methods = Object.entries<Method>(wire.services.Api.methods);
-const callMsMax = 20_000;
+const CALL_MS_MAX = 20_000;
 let mesh: TestMesh;
 beforeAll(async () => {
   mesh = await TestMesh.start({ daemons: 1, slots: 1, beforeStart: makeInstalledLike });
@@ -155,7 +155,7 @@ function answerOf(
   { requestStream, responseStream }: Partial<Method> = {},
 ): Promise<{ readonly code: status; readonly details?: string }> {
   const call = api[name.charAt(0).toLowerCase() + name.slice(1)]?.bind(api);
-  const options = { deadline: Date.now() + callMsMax };
+  const options = { deadline: Date.now() + CALL_MS_MAX };
   return new Promise((resolve, reject) => {
     if (call === undefined) return reject(new Error(`there is no call ${name}`));
     const done = (error: ServiceError | null): void => resolve(error ?? { code: status.OK });

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemPython } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
 import { cliProgram } from "../programs.ts";
 import { commandOf } from "./test-daemon.ts";
 import { TestMesh } from "./test-mesh.ts";
@@ -22,14 +22,14 @@ describe("the stacks of a job that hangs", () => {
     const thread = 'echo "Python v3"; echo "Thread $3 (idle)"; echo "    step (train.py:7)"';
     mkdirSync(bin);
     writeFileSync(join(bin, "py-spy"), `#!/bin/sh\n${thread}\n`, { mode: 0o755 });
-    const python = `PATH=$PATH:${bin} exec ${systemPython} -c 'import time; time.sleep(600)'`;
+    const python = `PATH=$PATH:${bin} exec ${SYSTEM_PYTHON} -c 'import time; time.sleep(600)'`;
     const commandLine = `[ $GPUMESH_TASK_INDEX = 1 ] || exec sleep 600; ${python}`;
     id = String(
       await mesh.submit({ nodeCount: 2, hangAfter: "PT4S", launch: { everyNode: { commandLine } } }),
     );
     const hasStarted = (program: string): boolean =>
       mesh.daemons.some((daemon) => daemon.processes().some((pid) => commandOf(pid).startsWith(program)));
-    await mesh.until(() => hasStarted("sleep\x00600") && hasStarted(systemPython), "both ranks to run");
+    await mesh.until(() => hasStarted("sleep\x00600") && hasStarted(SYSTEM_PYTHON), "both ranks to run");
   });
   afterAll(() => mesh?.stop());
 

@@ -6,10 +6,10 @@ import type { TestMesh } from "./test-mesh.ts";
 /** The pool of the daemon for which the jobs of the load wait. */
 export const HELD_POOL = "held";
 /** The most unanswered submits at one time. At this number the load waits. */
-const outstandingMax = 1_000;
+const OUTSTANDING_MAX = 1_000;
 /** How many jobs are read at one time when all are counted. */
-const readersAtOnce = 16;
-const retryForMs = 60_000;
+const READERS_AT_ONCE = 16;
+const RETRY_FOR_MS = 60_000;
 
 /** One submit. Its request id is also the job's name, so the mesh itself shows which requests made jobs. */
 export interface Submit {
@@ -70,7 +70,7 @@ export class SubmitLoad {
       addresses.map((_, first) =>
         connectMesh({
           context: { ...context, addresses: [...addresses.slice(first), ...addresses.slice(0, first)] },
-          retryForMs,
+          retryForMs: RETRY_FOR_MS,
         }),
       ),
     );
@@ -101,7 +101,7 @@ export class SubmitLoad {
         jobsOf.set(name, [...(jobsOf.get(name) ?? []), id]);
       }
     };
-    await Promise.all(Array.from({ length: readersAtOnce }, reader));
+    await Promise.all(Array.from({ length: READERS_AT_ONCE }, reader));
     return {
       acknowledged: this.acknowledged,
       lost: [...this.#acknowledged]
@@ -116,7 +116,7 @@ export class SubmitLoad {
     for (let sent = 0; !this.#stopping.signal.aborted; sent++) {
       const waitMs = begun + sent * gapMs - performance.now();
       if (waitMs > 0) await delay(waitMs);
-      while (this.#outstanding.size >= outstandingMax) await Promise.race(this.#outstanding);
+      while (this.#outstanding.size >= OUTSTANDING_MAX) await Promise.race(this.#outstanding);
       const client = this.#clients[sent % this.#clients.length];
       if (client === undefined) throw new Error("a load needs a daemon");
       const submit = this.#submit(client);

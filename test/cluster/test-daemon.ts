@@ -12,9 +12,9 @@ import { findTmpfs } from "../../daemon/executor/shim/deadline-file.ts";
 import { removeShortPaths } from "../../daemon/executor/short-path.ts";
 import { daemonProgram } from "../programs.ts";
 
-const startMsMax = 60_000;
-const endMsMax = 10_000;
-const lookIntervalMs = 20;
+const START_MS_MAX = 60_000;
+const END_MS_MAX = 10_000;
+const LOOK_INTERVAL_MS = 20;
 
 export interface TestDaemonOptions {
   readonly name: string;
@@ -86,7 +86,7 @@ export class TestDaemon {
           throw new Error(`${this.name} did not start: ${this.log()}`);
         return existsSync(ready);
       },
-      startMsMax,
+      START_MS_MAX,
       () => `${this.name} does not serve: ${this.log()}`,
     );
   }
@@ -125,7 +125,7 @@ export class TestDaemon {
         for (const pid of left) killProcess(pid);
         return left.length === 0;
       },
-      endMsMax,
+      END_MS_MAX,
       () => `processes of ${this.name} do not die: ${alive().join(", ")}`,
     );
   }
@@ -228,7 +228,7 @@ export async function untilOrThrow(
   const deadline = performance.now() + msMax;
   while (!(await holds())) {
     if (performance.now() > deadline) throw new Error(`not within ${msMax} ms: ${what()}`);
-    await delay(lookIntervalMs);
+    await delay(LOOK_INTERVAL_MS);
   }
 }
 

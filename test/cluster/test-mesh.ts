@@ -3,12 +3,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectMesh, type Job, type LogStreamName, type Mesh } from "../../cli/client/client.ts";
-import { lostRace } from "../../scheduler/launch/lost-race.fixture.ts";
+import { LOST_RACE } from "../../scheduler/launch/lost-race.fixture.ts";
 import { TestDaemon, untilOrThrow } from "./test-daemon.ts";
 
 /** The port of every daemon. Their addresses differ. */
-const port = 7480;
-const waitMsMax = 60_000;
+const PORT = 7480;
+const WAIT_MS_MAX = 60_000;
 
 export interface TestMeshOptions {
   readonly daemons: number;
@@ -153,7 +153,7 @@ export class TestMesh {
 
   /** Waits until the job has succeeded. If it ends in another way, throws with everything that is known about it. */
   async succeeded(id: number): Promise<Job> {
-    const job = await this.client.wait(id, { signal: AbortSignal.timeout(waitMsMax) }).catch(async () => {
+    const job = await this.client.wait(id, { signal: AbortSignal.timeout(WAIT_MS_MAX) }).catch(async () => {
       const now = await this.client.job(id);
       throw new Error(`job ${id} is still ${now.state}: ${JSON.stringify(now.attempts)}\n${this.logs()}`);
     });
@@ -164,12 +164,12 @@ export class TestMesh {
 
   /** Waits until the job is in this state. */
   async inState(id: number, state: string): Promise<Job> {
-    for await (const job of this.client.watch(id, { signal: AbortSignal.timeout(waitMsMax) }))
+    for await (const job of this.client.watch(id, { signal: AbortSignal.timeout(WAIT_MS_MAX) }))
       if (job.state === state) return job;
     throw new Error(`job ${id} ended without having been ${state}\n${this.logs()}`);
   }
 
-  /** One whole log stream of the job's newest attempt, with its commands one after the other, without `lostRace`. */
+  /** One whole log stream of the job's newest attempt, with its commands one after the other, without `LOST_RACE`. */
   async log(id: number, stream: LogStreamName = "stdout"): Promise<string> {
     const texts = new Map<string, string>();
     for await (const piece of this.client.logs(id, { stream })) {
@@ -178,7 +178,7 @@ export class TestMesh {
     }
     return [...texts.entries()]
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([, text]) => text.replaceAll(lostRace, ""))
+      .map(([, text]) => text.replaceAll(LOST_RACE, ""))
       .join("");
   }
 
@@ -196,7 +196,7 @@ export class TestMesh {
   }
 
   /** Waits until the condition holds. After `msMax` it throws with the logs of all daemons. */
-  async until(holds: () => Promise<boolean> | boolean, what: string, msMax = waitMsMax): Promise<void> {
+  async until(holds: () => Promise<boolean> | boolean, what: string, msMax = WAIT_MS_MAX): Promise<void> {
     await untilOrThrow(holds, msMax, () => `${what}\n${this.logs()}`);
   }
 
@@ -225,7 +225,7 @@ async function setUp(
     const host = options.host?.(number) ?? `${network}.${number}`;
     const daemon = new TestDaemon({
       name: `n${number}`,
-      address: `${host}:${port}`,
+      address: `${host}:${PORT}`,
       folder: join(dir, `n${number}`),
       program: options.program?.(number),
       wrap: options.wrap?.(number) ?? [],

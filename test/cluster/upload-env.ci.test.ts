@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { preferAddresses } from "../../cli/client/context.ts";
-import { repositoryRoot, systemPython, whyNot } from "../machine.ts";
+import { repositoryRoot, SYSTEM_PYTHON, whyNot } from "../machine.ts";
 import { TestMesh } from "./test-mesh.ts";
 
 const obstacle = whyNot("root");
@@ -30,7 +30,7 @@ beforeAll(async () => {
   if (obstacle !== undefined) return;
   home = mkdtempSync(join(tmpdir(), "gpumesh-home-"));
   venv = join(home, "a project/my env");
-  execFileSync(systemPython, ["-m", "venv", "--without-pip", venv]);
+  execFileSync(SYSTEM_PYTHON, ["-m", "venv", "--without-pip", venv]);
   const [packages] = globSync("*/*/lib/*/site-packages", { cwd: home });
   write(`${packages}/installed.py`, "a = 1");
   write(`${packages}/editable.pth`, `${home}/a project/src\n${home}/fork\n`);

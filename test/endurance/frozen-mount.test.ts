@@ -10,8 +10,8 @@ import {
 } from "../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
-const frozenMs = 600_000;
-const roundEveryMs = 15_000;
+const FROZEN_MS = 600_000;
+const ROUND_EVERY_MS = 15_000;
 
 let mesh: TestMesh;
 let smb: StorageServer;
@@ -40,7 +40,7 @@ it("a daemon answers as before while the server of a mount is frozen for ten min
   await mesh.until(async () => (await mesh.log(stuck).catch(() => "")) === "ready\n", "the job to be ready");
 
   smb.freeze();
-  const untilMs = performance.now() + frozenMs;
+  const untilMs = performance.now() + FROZEN_MS;
   writeFileSync(go, "");
   const target = join(mesh.daemon("n1").folder, "volumes", `${stuck}.1`, "a");
   await mesh.until(async () => (await lookInto(target, 2_000)) !== null, "the volume to hang");
@@ -57,7 +57,7 @@ it("a daemon answers as before while the server of a mount is frozen for ten min
     });
     await mesh.succeeded(other);
     expect(await mesh.log(other)).toBe("other\n");
-    await sleep(roundEveryMs);
+    await sleep(ROUND_EVERY_MS);
   }
   smb.thaw();
   expect((await mesh.succeeded(stuck)).attempts).toHaveLength(1);

@@ -5,9 +5,9 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { Random } from "../sim/random.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
-const kills = 50;
-const betweenKillsMsMax = 4_000;
-const roundMsMax = 300_000;
+const KILLS = 50;
+const BETWEEN_KILLS_MS_MAX = 4_000;
+const ROUND_MS_MAX = 300_000;
 
 let mesh: TestMesh;
 beforeAll(async () => {
@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => mesh?.stop());
 
-it(`leaks no machine and deletes none under a job, while the leader is killed ${kills} times`, async () => {
+it(`leaks no machine and deletes none under a job, while the leader is killed ${KILLS} times`, async () => {
   const { client } = mesh;
   const folder = join(mesh.dir, "machines");
   const machines = (): readonly string[] => (existsSync(folder) ? readdirSync(folder) : []);
@@ -34,8 +34,8 @@ it(`leaks no machine and deletes none under a job, while the leader is killed ${
   let killed = 0;
   const killLeaders = async (): Promise<void> => {
     const random = new Random("kills");
-    for (; killed < kills; killed++) {
-      await sleep(random.next() * betweenKillsMsMax);
+    for (; killed < KILLS; killed++) {
+      await sleep(random.next() * BETWEEN_KILLS_MS_MAX);
       const leader = await mesh.leader();
       await leader.kill();
       await leader.start();
@@ -48,19 +48,19 @@ it(`leaks no machine and deletes none under a job, while the leader is killed ${
       [2, 1, 3].map((nodeCount) => mesh.submit({ pool: "cloud", nodeCount, customToolkitSettings })),
     );
     for (const id of ids) {
-      const { state, attempts } = await client.wait(id, { signal: AbortSignal.timeout(roundMsMax) });
+      const { state, attempts } = await client.wait(id, { signal: AbortSignal.timeout(ROUND_MS_MAX) });
       expect([state, attempts.length], JSON.stringify(attempts)).toEqual(["succeeded", 1]);
     }
     const isEmpty = async (): Promise<boolean> =>
       machines().length === 0 && (await client.nodes()).length === 3;
-    await mesh.until(isEmpty, "all machines to be gone", roundMsMax);
+    await mesh.until(isEmpty, "all machines to be gone", ROUND_MS_MAX);
   };
   const rounds = async (): Promise<void> => {
     try {
       do await round();
-      while (killed < kills);
+      while (killed < KILLS);
     } finally {
-      killed = kills;
+      killed = KILLS;
     }
   };
   const ends = await Promise.allSettled([killLeaders(), rounds()]);

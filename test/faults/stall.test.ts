@@ -5,10 +5,10 @@ import { HELD_POOL, SubmitLoad } from "../cluster/submit-load.ts";
 import type { TestDaemon } from "../cluster/test-daemon.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
-const stallMs = 3_000;
+const STALL_MS = 3_000;
 /** If a follower mistakes its own stall for a silent leader, it begins an election within two election timeouts. */
-const calmMs = 2_500;
-const perSecond = 20;
+const CALM_MS = 2_500;
+const PER_SECOND = 20;
 
 describe("a daemon that is stopped for 3 s under a load of submits", () => {
   let mesh: TestMesh;
@@ -25,7 +25,7 @@ describe("a daemon that is stopped for 3 s under a load of submits", () => {
     const context = await readContext(mesh.contextDir);
     for (const { name, address } of mesh.daemons)
       clients.set(name, await connectMesh({ context: { ...context, addresses: [address] } }));
-    load = await SubmitLoad.start(mesh, { perSecond });
+    load = await SubmitLoad.start(mesh, { perSecond: PER_SECOND });
   });
   afterAll(async () => {
     for (const client of clients.values()) client.close();
@@ -50,7 +50,7 @@ describe("a daemon that is stopped for 3 s under a load of submits", () => {
     const elections = electionsWon();
 
     daemon.pause();
-    await delay(stallMs);
+    await delay(STALL_MS);
     if (led) {
       await mesh.until(async () => (await standing(others[0]!)).leader !== daemon.name, "another leader");
       // Exactly one change of leader, however many terms it took.
@@ -67,7 +67,7 @@ describe("a daemon that is stopped for 3 s under a load of submits", () => {
       const quietly = `no longer leading (term ${before.term})`;
       await mesh.until(() => daemon.log().includes(quietly), `${daemon.name} to step down`);
     }
-    const calmUntil = performance.now() + calmMs;
+    const calmUntil = performance.now() + CALM_MS;
     while (performance.now() < calmUntil)
       for (const each of mesh.daemons) expect(await standing(each)).toEqual(during);
     await mesh.until(() => load.acknowledged > acknowledged, "a submit to be acknowledged");

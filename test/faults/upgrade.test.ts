@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { FORMAT, whyOutdated } from "../../scheduler/model/format.ts";
+import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import { install } from "../cluster/install.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import { Versions } from "../cluster/versions.ts";
@@ -41,7 +41,7 @@ it("machines are upgraded one after another while jobs run, and can be downgrade
   await last.stop();
   await last.start().catch(() => undefined);
   await mesh.until(() => last.hasEnded, "the older daemon to end");
-  expect(last.log()).toContain(whyOutdated);
+  expect(last.log()).toContain(WHY_OUTDATED);
 });
 
 /** Submits a gang with one rank on each node. */

@@ -9,7 +9,7 @@ import type { TestDaemon } from "../cluster/test-daemon.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
 /** This is longer than the mesh takes to give up a node. */
-const untouchedMs = 12_000;
+const UNTOUCHED_MS = 12_000;
 
 /** A job with one rank on a whole node, which runs until the test ends it. */
 interface Runner {
@@ -72,7 +72,7 @@ describe("nine dedicated machines, of which three vote", () => {
     );
     expect(others).toHaveLength(6);
     await Promise.all(dying.map((daemon) => daemon.killNode()));
-    await sleep(untouchedMs);
+    await sleep(UNTOUCHED_MS);
     const lived = others.map(([, { lives }]) => lives());
     expect(lived.map((lives) => lives.length)).toEqual(others.map(() => 1));
     await Promise.all(dying.map((daemon) => daemon.start()));
@@ -155,7 +155,7 @@ describe("a large mesh, whose pings pause", () => {
 
     const dying = (await mesh.client.status()).voters.slice(0, 2);
     await Promise.all(dying.map((name) => mesh.daemon(name).killNode()));
-    await sleep(untouchedMs);
+    await sleep(UNTOUCHED_MS);
     const others = [...runners].filter(([name]) => !dying.includes(name));
     expect(others.map(([, { lives }]) => lives().map(isAlive))).toEqual([[true], [true], [true]]);
     expect(crowd.nodes.filter(({ hasLostLease }) => hasLostLease)).toEqual([]);

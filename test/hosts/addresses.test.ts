@@ -8,8 +8,8 @@ import { cliProgram } from "../programs.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 /** Every look is a process of its own, which takes the time of the daemons. */
-const lookIntervalMs = 500;
-const backMsMax = 100_000;
+const LOOK_INTERVAL_MS = 500;
+const BACK_MS_MAX = 100_000;
 let all: MeshOnHosts;
 
 beforeAll(async () => {
@@ -50,10 +50,10 @@ async function untilAt(addressOf: (number: number) => string): Promise<void> {
     const { code, output } = await gpumesh("node", "list", "--output", "json");
     const { nodes } = code === 0 ? (JSON.parse(output) as Nodes) : { nodes: [] };
     seen = nodes.map(({ name, state, address }) => `${name} ${state} ${address}`).join() || output;
-    if (seen !== expected) await sleep(lookIntervalMs);
+    if (seen !== expected) await sleep(LOOK_INTERVAL_MS);
     return seen === expected;
   };
-  await untilOrThrow(isThere, backMsMax, () => `${expected}, but ${seen}\n${mesh.logs()}`);
+  await untilOrThrow(isThere, BACK_MS_MAX, () => `${expected}, but ${seen}\n${mesh.logs()}`);
 }
 
 interface Nodes {

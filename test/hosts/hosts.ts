@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 import { untilOrThrow } from "../cluster/test-daemon.ts";
 
 const relayProgram = fileURLToPath(import.meta.resolve("./relay.ts"));
-const startMsMax = 20_000;
-const nobodysCard = "02:00:00:00:00:01";
+const START_MS_MAX = 20_000;
+const NOBODYS_CARD = "02:00:00:00:00:01";
 
 /**
  * Several hosts on this machine. Each is a network namespace with its own address and host name. A bridge connects
@@ -70,7 +70,7 @@ export class Hosts {
    * to an address that no network card has.
    */
   cut(from: number, to: number): void {
-    const neighbour = [this.address(to), "lladdr", nobodysCard, "dev", "eth0", "nud", "permanent"];
+    const neighbour = [this.address(to), "lladdr", NOBODYS_CARD, "dev", "eth0", "nud", "permanent"];
     run("ip", "-n", this.#host(from), "neighbour", "replace", ...neighbour);
   }
 
@@ -138,7 +138,7 @@ export class Hosts {
     this.#relays.push(relay);
     await untilOrThrow(
       () => existsSync(path),
-      startMsMax,
+      START_MS_MAX,
       () => `the relay to host ${number} listens`,
     );
     const endpoint = createServer((near) => {

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { makeInstalledLike } from "../cluster/installed-like.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
-const count = 3;
+const COUNT = 3;
 let onHosts: MeshOnHosts;
 beforeAll(async () => {
-  onHosts = await startOnHosts(count, 1, { beforeStart: makeInstalledLike });
+  onHosts = await startOnHosts(COUNT, 1, { beforeStart: makeInstalledLike });
 });
 afterAll(() => onHosts?.stop());
 
@@ -19,16 +19,16 @@ function say(host: number, ...words: readonly string[]): string {
 it("whatever other machines can reach speaks TLS, also while a job runs", async () => {
   const { mesh } = onHosts;
   const everyNode = { commandLine: "sleep 600" };
-  const job = await mesh.submit({ nodeCount: count, launch: { everyNode } });
+  const job = await mesh.submit({ nodeCount: COUNT, launch: { everyNode } });
   await mesh.inState(job, "running");
-  for (let host = 1; host <= count; host += 1) {
+  for (let host = 1; host <= COUNT; host += 1) {
     const listeners = say(host, "ss", "-Hltn").trim().split("\n");
     const places = listeners.flatMap((line) => line.split(/\s+/)[3] ?? []);
     const open = places.filter((place) => !/^(?:127\.|\[::1\])/.test(place));
     const address = onHosts.hosts.address(host);
     expect(open.toSorted()).toEqual([`${address}:7480`, `${address}:7481`]);
     for (const place of open) {
-      const other = (host % count) + 1;
+      const other = (host % COUNT) + 1;
       const curl = [
         "curl",
         "-sk",

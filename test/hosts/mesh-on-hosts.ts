@@ -1,7 +1,7 @@
 import { TestMesh, type TestMeshOptions } from "../cluster/test-mesh.ts";
 import { Hosts } from "./hosts.ts";
 
-const port = 7480;
+const PORT = 7480;
 
 export interface MeshOnHosts {
   readonly hosts: Hosts;
@@ -35,7 +35,7 @@ export async function startOnHosts(
       ...(beforeStart && { beforeStart }),
       host: (number) => hosts.address(number),
       wrap: (number) => wrap(hosts, number),
-      clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), port, daemon.folder),
+      clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), PORT, daemon.folder),
     });
     const stop = async (): Promise<void> => {
       await mesh.stop();

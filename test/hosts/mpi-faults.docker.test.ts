@@ -4,7 +4,7 @@ import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
 import { testMpiFaults } from "./mpi-faults-suite.ts";
 import { openMpiFiles } from "./open-mpi-files.ts";
 
-const makeImageMsMax = 600_000;
+const MAKE_IMAGE_MS_MAX = 600_000;
 
 let engine: PrivateEngine;
 let files: string;
@@ -12,7 +12,7 @@ beforeAll(async () => {
   files = await openMpiFiles();
   engine = await PrivateEngine.open();
   await engine.makeImage("open-mpi", files);
-}, makeImageMsMax);
+}, MAKE_IMAGE_MS_MAX);
 afterAll(() => engine?.close());
 
 it("Open MPI is the only program in the image that can reach another host", () => {

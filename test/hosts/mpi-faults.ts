@@ -9,7 +9,7 @@ import type { Mpi, MpiJobs } from "./mpi-jobs.ts";
  */
 type Fault = (jobs: MpiJobs, mpi: Mpi) => Promise<number>;
 
-const ranks = [0, 1, 2, 3, 4, 5];
+const RANKS = [0, 1, 2, 3, 4, 5];
 
 /** The faults by their names. */
 export const mpiFaults = (broadcastMiB = 1_024): Readonly<Record<string, Fault>> => ({
@@ -19,7 +19,7 @@ export const mpiFaults = (broadcastMiB = 1_024): Readonly<Record<string, Fault>>
     const nodes = [1, 1, 2, 2, 3, 3];
     assert.deepEqual(
       await jobs.lines(id),
-      ranks.map((rank) => `rank ${rank} of 6 on n${nodes[rank]} at host-${nodes[rank]} sum 21`),
+      RANKS.map((rank) => `rank ${rank} of 6 on n${nodes[rank]} at host-${nodes[rank]} sum 21`),
     );
     return 0;
   },

@@ -7,10 +7,10 @@ import type { TestMesh } from "../cluster/test-mesh.ts";
 import type { Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
-const hostCount = 3;
+const HOST_COUNT = 3;
 const source = join(import.meta.dirname, "mpi-job.c");
 /** The processes of a running MPI job other than its ranks. */
-const helpers = /\/?(?:mpirun|mpiexec|orted|hydra_pmi_proxy|gpumesh-rsh)/;
+const HELPERS = /\/?(?:mpirun|mpiexec|orted|hydra_pmi_proxy|gpumesh-rsh)/;
 
 /** Named by the suffix that Debian gives their programs. */
 export const MPIS = ["openmpi", "mpich"] as const;
@@ -31,7 +31,7 @@ export class MpiJobs {
 
   /** @param image the image in whose containers the jobs run; without it they run on the hosts directly */
   static async start(image?: string): Promise<MpiJobs> {
-    const on = await startOnHosts(hostCount, 2, { image });
+    const on = await startOnHosts(HOST_COUNT, 2, { image });
     try {
       const jobs = new MpiJobs(on);
       for (const mpi of MPIS) jobs.#install(mpi);
@@ -43,10 +43,10 @@ export class MpiJobs {
   }
 
   /** Submits `mpi-job.c` with these arguments and this number of ranks. Each host gets a block of consecutive ranks. */
-  submit(mpi: Mpi, words: string, processCount = 2 * hostCount): Promise<number> {
+  submit(mpi: Mpi, words: string, processCount = 2 * HOST_COUNT): Promise<number> {
     return this.mesh.submit({
       name: `${mpi}-${words.split(" ", 1)[0]}`,
-      nodeCount: hostCount,
+      nodeCount: HOST_COUNT,
       slotsPerNode: 2,
       environmentVariables: { PATH: `${this.#bin(mpi)}:$PATH` },
       customMpiSettings: { commandLine: `exec ${this.#program(mpi)} ${words}`, processCount },
@@ -59,7 +59,7 @@ export class MpiJobs {
     const id = await this.submit(mpi, `until ${file}`);
     await this.mesh.until(async () => {
       const { state } = await this.mesh.client.job(id);
-      return state === "running" && (await this.lines(id)).length === 2 * hostCount;
+      return state === "running" && (await this.lines(id)).length === 2 * HOST_COUNT;
     }, "six ranks");
     return { id, finish: () => writeFileSync(file, "") };
   }
@@ -100,7 +100,7 @@ export class MpiJobs {
   /** The command lines of all MPI processes on the hosts. */
   running(): readonly string[] {
     const commands = this.hosts.processes().map((pid) => commandOf(pid).replaceAll("\0", " "));
-    return commands.filter((command) => helpers.test(command) || command.includes("mpi-job"));
+    return commands.filter((command) => HELPERS.test(command) || command.includes("mpi-job"));
   }
 
   /** Compiles the program, and makes a folder in which `mpirun` belongs to this MPI. */

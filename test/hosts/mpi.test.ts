@@ -12,11 +12,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandOf, type TestDaemon } from "../cluster/test-daemon.ts";
 import type { TestMesh } from "../cluster/test-mesh.ts";
-import { repositoryRoot, systemPython } from "../machine.ts";
+import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import { ancestorsOf, type Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
-const port = 7480;
+const PORT = 7480;
 const nodes = ["n1", "n2", "n3"];
 const allreduce = join(repositoryRoot, "test/cluster/jobs/allreduce.py");
 /**
@@ -47,7 +47,7 @@ describe("MPI over three hosts without ssh", () => {
   it("the hosts know each other by their own names", async () => {
     const found = await mesh.client.nodes();
     expect(found.map(({ name, address }) => [name, address])).toEqual(
-      nodes.map((name, index) => [name, `${hosts.address(index + 1)}:${port}`]),
+      nodes.map((name, index) => [name, `${hosts.address(index + 1)}:${PORT}`]),
     );
     expect(found.every(({ interfaces }) => interfaces.some(({ cidr }) => cidr === "10.77.0.0/24"))).toBe(
       true,
@@ -60,7 +60,7 @@ describe("MPI over three hosts without ssh", () => {
       name: "allreduce",
       nodeCount: 3,
       slotsPerNode: 2,
-      customMpiSettings: { commandLine: `exec ${systemPython} ${allreduce} ${finish}`, processCount: 6 },
+      customMpiSettings: { commandLine: `exec ${SYSTEM_PYTHON} ${allreduce} ${finish}`, processCount: 6 },
     });
     await mesh.until(async () => ranksOf(finish).length === 6, "six ranks", 90_000);
 
@@ -149,7 +149,9 @@ describe("MPI over three hosts without ssh", () => {
 
   /** The ranks of the allreduce on all hosts. */
   function ranksOf(finish: string): readonly number[] {
-    return hosts.processes().filter((pid) => commandOf(pid) === `${systemPython}\0${allreduce}\0${finish}\0`);
+    return hosts
+      .processes()
+      .filter((pid) => commandOf(pid) === `${SYSTEM_PYTHON}\0${allreduce}\0${finish}\0`);
   }
 });
 

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { TestMesh } from "../cluster/test-mesh.ts";
-import { repositoryRoot, systemPython } from "../machine.ts";
+import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import type { Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
-const port = 7480;
-const allreduce = `exec ${systemPython} ${repositoryRoot}/test/cluster/jobs/allreduce.py /dev/null`;
+const PORT = 7480;
+const allreduce = `exec ${SYSTEM_PYTHON} ${repositoryRoot}/test/cluster/jobs/allreduce.py /dev/null`;
 
 describe("a gang whose nodes all have the same bridge, and a firewall between their mesh addresses", () => {
   let on: MeshOnHosts;
@@ -15,7 +15,7 @@ describe("a gang whose nodes all have the same bridge, and a firewall between th
     on = await startOnHosts(3, 2);
     ({ hosts, mesh } = on);
     hosts.addBridges("br-1d7a30c2", "172.18.0.1/16");
-    hosts.closeAllPortsBut(port);
+    hosts.closeAllPortsBut(PORT);
   });
   afterAll(() => on?.stop());
 

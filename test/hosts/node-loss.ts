@@ -7,9 +7,9 @@ import type { TestMesh } from "../cluster/test-mesh.ts";
 import type { Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
-const hostCount = 5;
+const HOST_COUNT = 5;
 /** Longer than the mesh needs to declare a node lost. */
-const untouchedMs = 13_000;
+const UNTOUCHED_MS = 13_000;
 
 /** How a node that runs a job is cut off. `leader only`: the other nodes still reach it, so its job must go on. */
 export const CUTS = ["both ways", "out", "in", "leader only", "both ways, and the leader dies"] as const;
@@ -44,7 +44,7 @@ export class NodeLoss {
 
   /** @param image the image in whose containers the jobs run; without it they run on the hosts directly */
   static async start(image?: string): Promise<NodeLoss> {
-    return new NodeLoss(await startOnHosts(hostCount, 1, { image }));
+    return new NodeLoss(await startOnHosts(HOST_COUNT, 1, { image }));
   }
 
   /** Cuts off the node of a running job, observes the job, and restores the mesh. */
@@ -67,7 +67,7 @@ export class NodeLoss {
     if (cut === "both ways, and the leader dies") await leader.killNode();
     let startedAt: number | null = null;
     if (cut === "leader only") {
-      await sleep(untouchedMs);
+      await sleep(UNTOUCHED_MS);
     } else {
       await mesh.until(() => rankLives(records).length === 2, "the rank of the next attempt");
       startedAt = rankLives(records)[1]?.from ?? null;
@@ -95,7 +95,7 @@ export class NodeLoss {
   }
 
   #cut(cut: (typeof CUTS)[number], node: number, leader: number): void {
-    for (let other = 1; other <= hostCount; other += 1) {
+    for (let other = 1; other <= HOST_COUNT; other += 1) {
       if (other === node || (cut === "leader only" && other !== leader)) continue;
       if (cut !== "in") this.#hosts.cut(node, other);
       if (cut !== "out") this.#hosts.cut(other, node);

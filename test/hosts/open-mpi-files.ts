@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-const folder = "/var/cache/gpumesh-tests";
-const archive = join(folder, "open-mpi.tar");
+const FOLDER = "/var/cache/gpumesh-tests";
+const archive = join(FOLDER, "open-mpi.tar");
 /** Debian's package installs an ssh client. The image must not have one, so that a job cannot fall back on it. */
-const left = [
+const LEFT = [
   "./dev/*",
   "./usr/bin/ssh*",
   "./usr/share/doc",
@@ -22,12 +22,12 @@ const left = [
 export async function openMpiFiles(): Promise<string> {
   if (existsSync(archive)) return archive;
   const run = promisify(execFile);
-  const root = join(folder, "root");
+  const root = join(FOLDER, "root");
   const next = `${archive}.next`;
   rmSync(root, { recursive: true, force: true });
   mkdirSync(root, { recursive: true });
   await run("debootstrap", ["--variant=minbase", "--include=openmpi-bin", "bookworm", root]);
-  await run("tar", ["-C", root, "-cf", next, ...left.map((path) => `--exclude=${path}`), "."]);
+  await run("tar", ["-C", root, "-cf", next, ...LEFT.map((path) => `--exclude=${path}`), "."]);
   renameSync(next, archive);
   rmSync(root, { recursive: true });
   return archive;

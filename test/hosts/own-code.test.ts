@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot, systemPython } from "../machine.ts";
+import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import { alone, startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 /** Fits a line to points. Each rank has its own points, so a wrong sum over the ranks gives another line. */
@@ -70,7 +70,7 @@ describe("a checkout that no host has", () => {
     await gpumesh("job", "files", "get", "1", "model.pt", "--to", "results");
     const show = "import sys, torch; print([round(x, 2) for x in torch.load(sys.argv[1]).tolist()])";
     const model = join(home, "project/results/model.pt");
-    expect(execFileSync(systemPython, ["-c", show, model], { encoding: "utf8" })).toBe("[3.0, 1.0]\n");
+    expect(execFileSync(SYSTEM_PYTHON, ["-c", show, model], { encoding: "utf8" })).toBe("[3.0, 1.0]\n");
   });
 
   it("uses the same set-up again until a file changes that it reads", async () => {

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot, systemPython } from "../machine.ts";
+import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 const examples = join(repositoryRoot, "examples");
@@ -56,7 +56,7 @@ describe("PyTorch on five hosts", () => {
       join(on.mesh.dir, file),
     ) as [string, string, string];
     writeFileSync(script, training);
-    const launch = { torchrun: { script, arguments: `${saved} ${finish}`, interpreter: systemPython } };
+    const launch = { torchrun: { script, arguments: `${saved} ${finish}`, interpreter: SYSTEM_PYTHON } };
     const id = await on.mesh.submit({ name, slotsPerNode: 1, launch, ...more });
     return { id, finish };
   }

@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { TestMesh } from "../cluster/test-mesh.ts";
-import { systemPython } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
 import { Hosts } from "./hosts.ts";
 
-const port = 7480;
+const PORT = 7480;
 
 describe("a server in a job on another host", () => {
   let hosts: Hosts;
@@ -18,10 +18,10 @@ describe("a server in a job on another host", () => {
       slots: 1,
       host: (number) => hosts.address(number),
       wrap: (number) => hosts.wrap(number),
-      clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), port, daemon.folder),
+      clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), PORT, daemon.folder),
     });
     const script = join(mesh.dir, "serve.sh");
-    const serve = `exec ${systemPython} -m http.server 8888 --bind 127.0.0.1`;
+    const serve = `exec ${SYSTEM_PYTHON} -m http.server 8888 --bind 127.0.0.1`;
     writeFileSync(script, `hostname >host\n[ "$RANK" = 1 ] || exec sleep 600\n${serve}\n`);
     const toolkit = { pythonInterpreterPath: "/bin/sh", pythonScriptFilePath: script };
     job = await mesh.submit({ name: "notebook", nodeCount: 2, slotsPerNode: 1, pyTorchSettings: toolkit });

@@ -4,10 +4,10 @@ import { basename, join, relative } from "node:path";
 import { findCgroup2, removeCgroup } from "../../daemon/executor/processes/cgroup.ts";
 import { untilOrThrow } from "../cluster/test-daemon.ts";
 import { Hosts } from "../hosts/hosts.ts";
-import { cleanDebian, userName } from "./clean-debian.ts";
+import { cleanDebian, USER_NAME } from "./clean-debian.ts";
 
 const bootScript = join(import.meta.dirname, "boot-machine.sh");
-const bootMsMax = 20_000;
+const BOOT_MS_MAX = 20_000;
 
 export interface Ended {
   readonly code: number | null;
@@ -35,7 +35,7 @@ export class CleanMachine {
   /** Runs a command line of bash as the user of the machine, who may use sudo. `onOutput` gets its output as it comes. */
   async type(line: string, onOutput?: (piece: string) => void): Promise<Ended> {
     if (this.#pid() === null) return { code: null, output: `the machine ${this.address} is off\n` };
-    const login = ["runuser", "--login", userName, "--command", line];
+    const login = ["runuser", "--login", USER_NAME, "--command", line];
     const child = spawn("nsenter", [...this.#entry(), ...login], { stdio: ["ignore", "pipe", "pipe"] });
     const ended = new Promise<number | null>((done) => child.once("close", done));
     let output = "";
@@ -88,7 +88,7 @@ export class CleanMachine {
     const isThere = (name: string): boolean => existsSync(`/proc/${this.#pid()}/root/run/${name}`);
     await untilOrThrow(
       () => this.#pid() !== null && (isThere("booted") || (isThere("systemd/system") && !isThere("nologin"))),
-      bootMsMax,
+      BOOT_MS_MAX,
       () => `the machine ${this.address} boots`,
     );
   }
@@ -107,7 +107,7 @@ export class CleanMachine {
     this.#first.kill("SIGKILL");
     await untilOrThrow(
       () => pid === null || !existsSync(`/proc/${pid}`),
-      bootMsMax,
+      BOOT_MS_MAX,
       () => `the machine ${this.address} is off`,
     );
   }

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { frameworksPrefix } from "../machine.ts";
+import { FRAMEWORKS_PREFIX } from "../machine.ts";
 import { Lab } from "./lab.ts";
 import { Training } from "./training.ts";
 
 const checkpointBytes = 5e9;
-const sampleEveryMs = 5_000;
+const SAMPLE_EVERY_MS = 5_000;
 
 let lab: Lab;
 beforeAll(async () => {
@@ -17,7 +17,7 @@ afterAll(() => lab?.remove());
 async function measurePeakBytes(training: Training): Promise<number> {
   let peak = 0;
   while (!training.hasEnded) {
-    await sleep(sampleEveryMs);
+    await sleep(SAMPLE_EVERY_MS);
     for (const worker of lab.workers) {
       const { output } = await worker.type("grep -shE '^(Name|VmHWM)' /proc/[0-9]*/status");
       for (const [, kib] of output.matchAll(/^Name:\t(?!python).*\nVmHWM:\s+(\d+)/gm))
@@ -40,12 +40,12 @@ it("PyTorch travels to empty nodes once, and a checkpoint of 5 GB survives its n
   const peakBytes = measurePeakBytes(training);
   expect(await training.firstStep(1)).toBe(0);
   expect(training.output).toMatch(/frameworks .*: sent [\d.]+ G/);
-  for (const worker of lab.workers) await worker.does(`test ! -e ${frameworksPrefix}`);
+  for (const worker of lab.workers) await worker.does(`test ! -e ${FRAMEWORKS_PREFIX}`);
 
   await training.savedStep(1, 0);
   await expect
     .poll(async () => (await lab.job("train")).checkpoint?.bytes, {
-      interval: sampleEveryMs,
+      interval: SAMPLE_EVERY_MS,
       timeout: 400_000,
     })
     .toBeGreaterThan(checkpointBytes);

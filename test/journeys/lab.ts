@@ -5,12 +5,12 @@ import type { Job } from "../../cli/client/client.ts";
 import { untilOrThrow } from "../cluster/test-daemon.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { CleanMachines, type CleanMachine } from "../install/clean-machines.ts";
-import { frameworksPrefix } from "../machine.ts";
+import { FRAMEWORKS_PREFIX } from "../machine.ts";
 
-const voters = ["host-1", "host-2", "host-3"] as const;
-const workers = ["host-4", "host-5", "host-6"];
-const laptop = "host-7";
-const electionMsMax = 120_000;
+const VOTERS = ["host-1", "host-2", "host-3"] as const;
+const WORKERS = ["host-4", "host-5", "host-6"];
+const LAPTOP = "host-7";
+const ELECTION_MS_MAX = 120_000;
 
 /**
  * A mesh as a team has it, installed from the archive on clean machines with systemd. Three voters have a pool of their
@@ -22,12 +22,12 @@ export class Lab {
 
   /** With `emptyNodes`, only the laptop has the environment. Leaves nothing behind if it rejects. */
   static async start({ emptyNodes = false } = {}): Promise<Lab> {
-    const count = [...voters, ...workers, laptop].length;
-    const lab = new Lab(await CleanMachines.boot(count, "systemd", [frameworksPrefix]));
+    const count = [...VOTERS, ...WORKERS, LAPTOP].length;
+    const lab = new Lab(await CleanMachines.boot(count, "systemd", [FRAMEWORKS_PREFIX]));
     try {
       if (emptyNodes)
-        for (const name of [...voters, ...workers])
-          await lab.machine(name).does(`sudo umount ${frameworksPrefix} && sudo rmdir ${frameworksPrefix}`);
+        for (const name of [...VOTERS, ...WORKERS])
+          await lab.machine(name).does(`sudo umount ${FRAMEWORKS_PREFIX} && sudo rmdir ${FRAMEWORKS_PREFIX}`);
       lab.#copyArchive();
       await lab.#installMesh();
       await lab.#logIn();
@@ -44,11 +44,11 @@ export class Lab {
 
   /** The machine with the owner's credentials. */
   get owner(): CleanMachine {
-    return this.machine(voters[0]);
+    return this.machine(VOTERS[0]);
   }
 
   get workers(): readonly CleanMachine[] {
-    return workers.map((name) => this.machine(name));
+    return WORKERS.map((name) => this.machine(name));
   }
 
   machine(name: string): CleanMachine {
@@ -62,23 +62,23 @@ export class Lab {
    * has the environment activated.
    */
   async checkOut(project: string): Promise<CleanMachine["does"]> {
-    const machine = this.machine(laptop);
+    const machine = this.machine(LAPTOP);
     machine.copyIn(join(import.meta.dirname, "projects", project), `/srv/${project}`);
     const folder = (await machine.does("mktemp -d -p ~")).trim();
     await machine.does(`cp -rT /srv/${project} ${folder}`);
-    const activate = `eval "$(micromamba shell hook --shell bash)" && micromamba activate ${frameworksPrefix}`;
+    const activate = `eval "$(micromamba shell hook --shell bash)" && micromamba activate ${FRAMEWORKS_PREFIX}`;
     return (line, onOutput) => machine.does(`${activate} && cd ${folder} && ${line}`, onOutput);
   }
 
   async job(name: string): Promise<Job> {
-    return JSON.parse(await this.machine(laptop).does(`gpumesh job show ${name} --output json`)) as Job;
+    return JSON.parse(await this.machine(LAPTOP).does(`gpumesh job show ${name} --output json`)) as Job;
   }
 
   /** The job, the events and the logs of the daemons that still run, for the reader of a failed test. */
   async diagnose(job: string): Promise<string> {
     const outputs = await Promise.all([
-      this.machine(laptop).type(`gpumesh job show ${job}; gpumesh events`),
-      ...[...voters, ...workers].map((name) =>
+      this.machine(LAPTOP).type(`gpumesh job show ${job}; gpumesh events`),
+      ...[...VOTERS, ...WORKERS].map((name) =>
         this.machine(name).type("hostname; sudo journalctl --unit gpumesh --output cat --lines 25"),
       ),
     ]);
@@ -91,29 +91,29 @@ export class Lab {
 
   #copyArchive(): void {
     const archive = makeArchive();
-    for (const machine of [this.owner, this.machine(laptop)]) machine.copyIn(archive, "/srv/gpumesh");
+    for (const machine of [this.owner, this.machine(LAPTOP)]) machine.copyIn(archive, "/srv/gpumesh");
     rmSync(archive, { recursive: true });
   }
 
   async #installMesh(): Promise<void> {
     const line = joinLineIn(await this.owner.does("sudo sh /srv/gpumesh/install.sh init --pool voters"));
-    await this.owner.does(`gpumesh mesh set --voters-max ${voters.length}`);
-    await Promise.all(voters.slice(1).map((name) => this.machine(name).does(`${line} --pool voters`)));
+    await this.owner.does(`gpumesh mesh set --voters-max ${VOTERS.length}`);
+    await Promise.all(VOTERS.slice(1).map((name) => this.machine(name).does(`${line} --pool voters`)));
     await untilOrThrow(
       () => this.#hasAllVoters(),
-      electionMsMax,
-      () => `${voters.join(", ")} vote`,
+      ELECTION_MS_MAX,
+      () => `${VOTERS.join(", ")} vote`,
     );
-    await Promise.all(workers.map((name) => this.machine(name).does(line)));
+    await Promise.all(WORKERS.map((name) => this.machine(name).does(line)));
   }
 
   async #hasAllVoters(): Promise<boolean> {
     const status = await this.owner.does("gpumesh status --output json");
-    return (JSON.parse(status) as { voters: readonly string[] }).voters.length === voters.length;
+    return (JSON.parse(status) as { voters: readonly string[] }).voters.length === VOTERS.length;
   }
 
   async #logIn(): Promise<void> {
-    const machine = this.machine(laptop);
+    const machine = this.machine(LAPTOP);
     const micromamba = execFileSync("sh", ["-c", 'realpath "$(command -v micromamba)"'], {
       encoding: "utf8",
     });

@@ -3,7 +3,7 @@ import { Lab } from "./lab.ts";
 import { Training } from "./training.ts";
 
 /** A save of this age must survive. */
-const saveAgeMs = 30_000;
+const SAVE_AGE_MS = 30_000;
 
 interface Journey {
   /** A folder of `projects`. Its eval.py prints a score and digests of the weights. */
@@ -39,13 +39,13 @@ export function itSurvivesMoveAndNodeLoss({ project, locally, inMesh }: Journey)
     expect(await training.firstStep(1)).toBe(0);
 
     const drained = await firstNode();
-    const beforeMove = await training.savedStep(1, saveAgeMs);
+    const beforeMove = await training.savedStep(1, SAVE_AGE_MS);
     await lab.owner.does(`gpumesh node drain ${drained} --move`);
     expect(await training.firstStep(2)).toBeGreaterThanOrEqual(beforeMove);
     await lab.owner.does(`gpumesh node resume ${drained}`);
 
     const lost = await firstNode();
-    const beforeLoss = await training.savedStep(2, saveAgeMs);
+    const beforeLoss = await training.savedStep(2, SAVE_AGE_MS);
     await lab.machine(lost).off();
     expect(await training.firstStep(3)).toBeGreaterThanOrEqual(beforeLoss);
 

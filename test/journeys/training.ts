@@ -1,7 +1,7 @@
 import { untilOrThrow } from "../cluster/test-daemon.ts";
 import type { CleanMachine } from "../install/clean-machines.ts";
 
-const waitMsMax = 400_000;
+const WAIT_MS_MAX = 400_000;
 
 interface Attempt {
   readonly firstStep: number;
@@ -60,7 +60,7 @@ export class Training {
   async #until(find: () => number | undefined, what: string): Promise<number> {
     await untilOrThrow(
       () => this.#hasEnded || find() !== undefined,
-      waitMsMax,
+      WAIT_MS_MAX,
       () => what,
     );
     const step = find();

@@ -36,12 +36,12 @@ interface Filter {
   readonly isTold: boolean;
 }
 
-export const hostsMax = 5;
+export const HOSTS_MAX = 5;
 
 /** The same seed always gives the same layout. */
 export function makeLayout(seed: number): Layout {
   const random = new Random(`layout ${seed}`);
-  const hosts = 2 + random.below(hostsMax - 1);
+  const hosts = 2 + random.below(HOSTS_MAX - 1);
   const segments = Array.from({ length: 1 + random.below(4) }, (_, index) =>
     makeSegment(random.fork(`segment ${index}`), hosts, index),
   );

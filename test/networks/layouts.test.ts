@@ -3,21 +3,21 @@ import { surveyNetworks } from "../../daemon/agent/network/survey.ts";
 import { connectsAll, makeLayout, naiveChoice, segmentOf } from "./layout.ts";
 import { WiredHosts } from "./wired-hosts.ts";
 
-const layouts = 200;
+const LAYOUTS = 200;
 /** Most of the time is spent waiting for hosts that do not answer. */
-const atOnce = 4;
+const AT_ONCE = 4;
 
 let groups: readonly WiredHosts[] = [];
 beforeAll(async () => {
-  groups = await Promise.all(Array.from({ length: atOnce }, (_, index) => WiredHosts.make(String(index))));
+  groups = await Promise.all(Array.from({ length: AT_ONCE }, (_, index) => WiredHosts.make(String(index))));
 });
 afterAll(() => Promise.all(groups.map((hosts) => hosts.remove())));
 
-it(`a gang gets the fastest network that connects all its hosts, in ${layouts} layouts`, async () => {
+it(`a gang gets the fastest network that connects all its hosts, in ${LAYOUTS} layouts`, async () => {
   const wrong: string[] = [];
   let [connected, naiveFailures, seed] = [0, 0, 0];
   const work = async (hosts: WiredHosts): Promise<void> => {
-    while (seed < layouts) {
+    while (seed < LAYOUTS) {
       const own = ++seed;
       const result = await tryLayout(hosts, own);
       if (result.fault !== null) wrong.push(`layout ${own}: ${result.fault}`);
@@ -27,7 +27,7 @@ it(`a gang gets the fastest network that connects all its hosts, in ${layouts} l
   };
   await Promise.all(groups.map(work));
   console.log(
-    `${connected} of ${layouts} layouts have a network that connects all hosts. ` +
+    `${connected} of ${LAYOUTS} layouts have a network that connects all hosts. ` +
       `NCCL's own rule fails in ${naiveFailures} of them, the survey in ${wrong.length}`,
   );
   expect(wrong).toEqual([]);

@@ -4,12 +4,12 @@ import { fileURLToPath } from "node:url";
 import type { NodeProber } from "../../daemon/agent/network/prober.ts";
 import { untilOrThrow } from "../cluster/test-daemon.ts";
 import type { HostRequest } from "./host.ts";
-import { hostsMax, type Layout, type Segment } from "./layout.ts";
+import { HOSTS_MAX, type Layout, type Segment } from "./layout.ts";
 
 const program = fileURLToPath(import.meta.resolve("./host.ts"));
 /** All links of a layout are in this group, so that one command removes them. */
-const group = "7";
-const upMsMax = 20_000;
+const GROUP = "7";
+const UP_MS_MAX = 20_000;
 
 /** Network namespaces that are connected again for each layout. Each has a prober that stays. */
 export class WiredHosts {
@@ -24,7 +24,7 @@ export class WiredHosts {
   static async make(name: string): Promise<WiredHosts> {
     const hosts = new WiredHosts(`gmw${process.pid}${name}`);
     await run("ip", ["netns", "add", hosts.#switches]);
-    for (let host = 0; host < hostsMax; host++) {
+    for (let host = 0; host < HOSTS_MAX; host++) {
       await run("ip", ["netns", "add", hosts.#host(host)]);
       const words = ["netns", "exec", hosts.#host(host), process.execPath, program];
       hosts.#probers.push(spawn("ip", words, { stdio: ["ignore", "inherit", "inherit", "ipc"] }));
@@ -34,7 +34,7 @@ export class WiredHosts {
 
   async remove(): Promise<void> {
     for (const prober of this.#probers) prober.kill("SIGKILL");
-    for (let host = 0; host < hostsMax; host++) await run("ip", ["netns", "delete", this.#host(host)]);
+    for (let host = 0; host < HOSTS_MAX; host++) await run("ip", ["netns", "delete", this.#host(host)]);
     await run("ip", ["netns", "delete", this.#switches]);
   }
 
@@ -42,7 +42,7 @@ export class WiredHosts {
   async wire(layout: Layout): Promise<readonly NodeProber[]> {
     const hosts = Array.from({ length: layout.hosts }, (_, host) => host);
     const switches = layout.segments.flatMap((_, index) => [
-      `link add sw${index} group ${group} type bridge`,
+      `link add sw${index} group ${GROUP} type bridge`,
       `link set sw${index} up`,
     ]);
     await batch(this.#switches, switches);
@@ -68,7 +68,7 @@ export class WiredHosts {
       const shown = await run("ip", ["-n", this.#host(host), "-brief", "link", "show", "up"]);
       return names.every((name) => new RegExp(`^${name}@\\S+ +UP `, "m").test(shown));
     };
-    await untilOrThrow(isUp, upMsMax, () => `not all links of host ${host} come up: ${names.join(", ")}`);
+    await untilOrThrow(isUp, UP_MS_MAX, () => `not all links of host ${host} come up: ${names.join(", ")}`);
   }
 
   async clear({ hosts, segments }: Layout): Promise<void> {
@@ -76,7 +76,7 @@ export class WiredHosts {
       filters.map(({ to }) => ["netns", "exec", this.#host(to), tablesOf(subnet), "-w", "-F"]),
     );
     const wired = Array.from({ length: hosts }, (_, host) => this.#host(host));
-    const removed = [...wired, this.#switches].map((name) => ["-n", name, "link", "delete", "group", group]);
+    const removed = [...wired, this.#switches].map((name) => ["-n", name, "link", "delete", "group", GROUP]);
     await Promise.all([...filtered, ...removed].map((words) => run("ip", words)));
   }
 
@@ -86,10 +86,10 @@ export class WiredHosts {
       if (bridge !== undefined) {
         const port = `v${bridges.indexOf(bridge)}`;
         return [
-          `link add ${name} group ${group} type bridge`,
+          `link add ${name} group ${GROUP} type bridge`,
           `address add ${bridge.address} dev ${name}`,
           `link set ${name} up`,
-          `link add ${port} group ${group} type veth peer name ${port}c`,
+          `link add ${port} group ${GROUP} type veth peer name ${port}c`,
           `link set ${port} master ${name} up`,
           `link set ${port}c up`,
         ];
@@ -98,7 +98,7 @@ export class WiredHosts {
       const address = segments[index]?.links[host]?.address ?? "";
       const peer = `type veth peer name p${index}h${host} netns ${this.#switches}`;
       return [
-        `link add ${name} group ${group} ${peer}`,
+        `link add ${name} group ${GROUP} ${peer}`,
         `address add ${address} dev ${name}${address.includes(":") ? " nodad" : ""}`,
         `link set ${name} up`,
       ];

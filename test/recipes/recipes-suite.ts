@@ -7,11 +7,11 @@ import { expect, it } from "vitest";
 import { whyNot } from "../machine.ts";
 import type { Outcome } from "./run-recipes.ts";
 
-const limitMs = 900_000;
+const LIMIT_MS = 900_000;
 const program = join(import.meta.dirname, "run-recipes.ts");
 /** The storage account of the recipes. Samba wants a user of the machine for it, and Debian has one of this name. */
-const account = "backup";
-const blobHost = `${account}.blob.core.windows.net`;
+const ACCOUNT = "backup";
+const BLOB_HOST = `${ACCOUNT}.blob.core.windows.net`;
 
 /** A network of its own, in which Azure's hosts are this machine. All processes in it end with the program. */
 const ALONE = 'ip link set lo up && mount --bind "$0" /etc/hosts && exec "$@"';
@@ -40,7 +40,7 @@ const expected: readonly Omit<Outcome, "state" | "reason">[] = [
 /** Tests the recipes whose names match. */
 export function testRecipes(wanted: RegExp): void {
   const chosen = expected.filter(({ recipe }) => wanted.test(recipe));
-  it(`${chosen.length} recipes of Batch AI run as they are`, { timeout: limitMs }, async (context) => {
+  it(`${chosen.length} recipes of Batch AI run as they are`, { timeout: LIMIT_MS }, async (context) => {
     const missing = whyNot("storage servers") ?? whyNot("shared data");
     if (missing !== undefined) context.skip(missing);
     const folder = mkdtempSync(join(tmpdir(), "gm-azure-"));
@@ -58,17 +58,17 @@ export function testRecipes(wanted: RegExp): void {
 
 async function runAlone(folder: string, recipes: readonly string[]): Promise<readonly Outcome[]> {
   const [hosts, certificate] = [join(folder, "hosts"), join(folder, "certificate.pem")];
-  writeFileSync(hosts, `127.0.0.1 localhost ${account}.file.core.windows.net ${blobHost}\n`);
-  const names = ["-subj", "/CN=azure", "-addext", `subjectAltName=DNS:${blobHost}`];
+  writeFileSync(hosts, `127.0.0.1 localhost ${ACCOUNT}.file.core.windows.net ${BLOB_HOST}\n`);
+  const names = ["-subj", "/CN=azure", "-addext", `subjectAltName=DNS:${BLOB_HOST}`];
   const files = ["-keyout", certificate, "-out", certificate];
   execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", ...names, ...files], {
     stdio: "ignore",
   });
   const apart = ["--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"];
-  const command = [process.execPath, program, account, ...recipes];
+  const command = [process.execPath, program, ACCOUNT, ...recipes];
   const { stdout } = await promisify(execFile)("unshare", [...apart, "sh", "-c", ALONE, hosts, ...command], {
     env: { ...process.env, SSL_CERT_FILE: certificate, NODE_EXTRA_CA_CERTS: certificate },
-    timeout: limitMs,
+    timeout: LIMIT_MS,
   });
   return stdout
     .trim()

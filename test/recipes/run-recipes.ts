@@ -43,9 +43,9 @@ export interface Outcome {
 const [account = "", ...recipes] = process.argv.slice(2);
 
 const folder = mkdtempSync(join(tmpdir(), "gm-azure-"));
-const shares = ["logs", "scripts", "external"] as const;
+const SHARES = ["logs", "scripts", "external"] as const;
 const [files, blobs] = await Promise.all([
-  smbServer(join(folder, "files"), { login: account, port: 445, shares }),
+  smbServer(join(folder, "files"), { login: account, port: 445, shares: SHARES }),
   azureBlobServer(join(folder, "blobs"), {
     account,
     container: "data",

@@ -1,15 +1,15 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { releasedCommits, repositoryRoot } from "../machine.ts";
+import { RELEASED_COMMITS, repositoryRoot } from "../machine.ts";
 
-export type Release = keyof typeof releasedCommits;
-export const releases = Object.keys(releasedCommits) as readonly Release[];
+export type Release = keyof typeof RELEASED_COMMITS;
+export const releases = Object.keys(RELEASED_COMMITS) as readonly Release[];
 
 /** Installs a released version into a new folder. It uses the npm packages of this checkout. */
 export function installRelease(folder: string, version: Release): void {
   mkdirSync(folder);
-  const archive = execFileSync("git", ["archive", releasedCommits[version], ":!test"], {
+  const archive = execFileSync("git", ["archive", RELEASED_COMMITS[version], ":!test"], {
     cwd: repositoryRoot,
     maxBuffer: 2 ** 28,
   });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
-import { whyOutdated } from "../../scheduler/model/format.ts";
+import { WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import { install } from "../cluster/install.ts";
 import { TestMesh } from "../cluster/test-mesh.ts";
 import { Versions } from "../cluster/versions.ts";
@@ -63,7 +63,7 @@ it.each(releases)("an upgrade from %s keeps jobs, client programs and stored dat
   await last.stop();
   await last.start().catch(() => undefined);
   await mesh.until(() => last.hasEnded, "the release's daemon to end");
-  expect(last.log()).toContain(whyOutdated);
+  expect(last.log()).toContain(WHY_OUTDATED);
 });
 
 async function start(released: Release): Promise<void> {

@@ -39,8 +39,8 @@ export interface Found {
   readonly models: number;
 }
 
-const outputBytes = 20_000;
-const modelEvery = 100;
+const OUTPUT_BYTES = 20_000;
+const MODEL_EVERY = 100;
 
 /** Runs jobs one after the other on a node without processes, but with real folders, and counts what stays. */
 export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Promise<Found> {
@@ -91,8 +91,8 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
     await part.prepare();
     await part.start();
     const own = join(folder, "jobs", entryKey(entry));
-    writeFileSync(join(own, "logs/stdout.txt"), Buffer.alloc(outputBytes, "x"));
-    if (number % modelEvery === 0) {
+    writeFileSync(join(own, "logs/stdout.txt"), Buffer.alloc(OUTPUT_BYTES, "x"));
+    if (number % MODEL_EVERY === 0) {
       const model = join(own, "work/model.pt");
       writeFileSync(model, `model ${number}`);
       models.push(model);
@@ -103,17 +103,17 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
     state.takeChanges();
     if (number % lookEvery === 0 || number === jobs) {
       await room.tidy();
-      mostBytes = Math.max(mostBytes, bytesBelow(folder) - models.length * modelBytes);
+      mostBytes = Math.max(mostBytes, bytesBelow(folder) - models.length * MODEL_BYTES);
       await turn();
     }
     if (number === Math.ceil(jobs / 10)) early = heap();
   }
-  const lost = models.flatMap((model, at) => (existsSync(model) ? [] : (at + 1) * modelEvery));
+  const lost = models.flatMap((model, at) => (existsSync(model) ? [] : (at + 1) * MODEL_EVERY));
   return { mostBytes, heapBytes: [early, heap()], lost, models: models.length };
 }
 
 /** The model, the three folders above it, and the attempt's entry in the ledger. */
-const modelBytes = 4 * 4_096 + 4_096;
+const MODEL_BYTES = 4 * 4_096 + 4_096;
 
 function bytesBelow(folder: string): number {
   return Number(execFileSync("du", ["-s", "-B1", folder], { encoding: "utf8" }).split("\t")[0]);

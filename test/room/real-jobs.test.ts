@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { TestMesh } from "../cluster/test-mesh.ts";
 
-const jobs = 500;
-const modelEvery = 25;
-const outputBytes = 400_000;
+const JOBS = 500;
+const MODEL_EVERY = 25;
+const OUTPUT_BYTES = 400_000;
 /** The default limits, but 200 times lower or less: output stays for 100 s, and takes at most this. */
-const limitBytes = 40_000_000;
+const LIMIT_BYTES = 40_000_000;
 
 let mesh: TestMesh;
 afterAll(() => mesh?.stop());
@@ -19,7 +19,7 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
     slots: 8,
     beforeStart: (daemon) => {
       const { bsize, blocks } = statfsSync(daemon.folder);
-      daemon.configure({ keepOutputMs: 100_000, outputShare: (100 * limitBytes) / (bsize * blocks) });
+      daemon.configure({ keepOutputMs: 100_000, outputShare: (100 * LIMIT_BYTES) / (bsize * blocks) });
     },
   });
   const [daemon] = mesh.daemons;
@@ -39,8 +39,8 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
   const run = async (count: number): Promise<readonly number[]> => {
     const submitted = await mesh.client.submitAll(
       Array.from({ length: count }, (_, n) => {
-        const model = n % modelEvery === 0 ? "echo model > $AZ_BATCHAI_JOB_TEMP/model.pt; " : "";
-        const commandLine = `${model}head -c ${outputBytes} /dev/zero | tr '\\\\0' x`;
+        const model = n % MODEL_EVERY === 0 ? "echo model > $AZ_BATCHAI_JOB_TEMP/model.pt; " : "";
+        const commandLine = `${model}head -c ${OUTPUT_BYTES} /dev/zero | tr '\\\\0' x`;
         return {
           jobFile: JSON.stringify({ name: "many", slotsPerNode: 1, customToolkitSettings: { commandLine } }),
         };
@@ -50,13 +50,13 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
     for (const id of ids) expect((await mesh.client.wait(id)).state).toBe("succeeded");
     return ids;
   };
-  const first = await run(jobs / 5);
+  const first = await run(JOBS / 5);
   const before = residentMb();
-  const ids = [...first, ...(await run((4 * jobs) / 5))];
-  await mesh.until(() => used() < limitBytes + 10_000_000, "the disk to be below its limit", 120_000);
+  const ids = [...first, ...(await run((4 * JOBS) / 5))];
+  await mesh.until(() => used() < LIMIT_BYTES + 10_000_000, "the disk to be below its limit", 120_000);
   expect(residentMb()).toBeLessThan(before + 60);
-  const models = ids.filter((_, n) => (n < jobs / 5 ? n : n - jobs / 5) % modelEvery === 0);
-  expect(models).toHaveLength(jobs / modelEvery);
+  const models = ids.filter((_, n) => (n < JOBS / 5 ? n : n - JOBS / 5) % MODEL_EVERY === 0);
+  expect(models).toHaveLength(JOBS / MODEL_EVERY);
   for (const id of models)
     expect(existsSync(join(daemon.folder, `jobs/${id}.1/work/model.pt`)), `the model of job ${id}`).toBe(
       true,

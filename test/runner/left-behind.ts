@@ -4,8 +4,8 @@ import { setTimeout as delay } from "node:timers/promises";
 /** A process that still ran after the suite that started it had ended. */
 export type LeftBehind = { readonly pid: number; readonly command: string };
 
-const graceMs = 3_000;
-const pollMs = 100;
+const GRACE_MS = 3_000;
+const POLL_MS = 100;
 
 /**
  * Gives processes with `variable` in their environment some time to end by themselves. Then kills the others and
@@ -13,9 +13,9 @@ const pollMs = 100;
  * group.
  */
 export async function endLeftBehind(variable: string): Promise<readonly LeftBehind[]> {
-  for (let waitedMs = 0; waitedMs < graceMs; waitedMs += pollMs) {
+  for (let waitedMs = 0; waitedMs < GRACE_MS; waitedMs += POLL_MS) {
     if (processesWith(variable).length === 0) return [];
-    await delay(pollMs);
+    await delay(POLL_MS);
   }
   const left = processesWith(variable);
   for (const { pid } of left) {

@@ -58,7 +58,7 @@ export function outcomeOfTests(
     faults.push(`vitest ended with ${String(code)}`);
   }
   const skipped = testResults.flatMap(({ assertionResults }) =>
-    assertionResults.filter(({ status }) => !ranStatuses.has(status)).map(({ fullName }) => fullName),
+    assertionResults.filter(({ status }) => !RAN_STATUSES.has(status)).map(({ fullName }) => fullName),
   );
   const failedTests = testResults.flatMap(({ name, assertionResults }) =>
     assertionResults
@@ -109,4 +109,4 @@ function readCounts(line: string): z.infer<typeof Counts> | undefined {
   }
 }
 
-const ranStatuses = new Set(["passed", "failed"]);
+const RAN_STATUSES = new Set(["passed", "failed"]);

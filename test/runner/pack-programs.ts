@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeBundle } from "../../package/bundle.ts";
-import { bundleVariable } from "../programs.ts";
+import { BUNDLE_VARIABLE } from "../programs.ts";
 
 /** Makes the programs for the tests of this process's children. They go when this process ends. */
 export async function packPrograms(): Promise<void> {
@@ -11,5 +11,5 @@ export async function packPrograms(): Promise<void> {
   // Jobs may run as any user.
   chmodSync(folder, 0o755);
   await writeBundle(folder);
-  process.env[bundleVariable] = folder;
+  process.env[BUNDLE_VARIABLE] = folder;
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Reporter, TestUserConfig } from "vitest/node";
 
 /** The variable that names the folder for the reports of a run. */
-export const reportsVariable = "GPUMESH_TEST_REPORTS";
+export const REPORTS_VARIABLE = "GPUMESH_TEST_REPORTS";
 
 /** The files in that folder. vitest's JSON report leaves out the errors outside every test. */
 export function reportFiles(folder: string): { readonly tests: string; readonly strayErrors: string } {

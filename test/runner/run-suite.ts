@@ -9,7 +9,7 @@ import { repositoryRoot } from "../machine.ts";
 import type { Program, Suite, TestSuite } from "./suite.ts";
 import { endLeftBehind } from "./left-behind.ts";
 import { outcomeOfProgram, outcomeOfTests, type Exit, type Outcome } from "./outcome.ts";
-import { reportFiles, reportsVariable } from "./reports.ts";
+import { reportFiles, REPORTS_VARIABLE } from "./reports.ts";
 
 /**
  * Runs one suite until it ends or reaches its time limit, and passes its output on. Then ends all processes that the
@@ -19,7 +19,7 @@ export async function runSuite(suite: Suite, signal: AbortSignal): Promise<Outco
   const mark = randomUUID();
   const outcome =
     suite.kind === "tests" ? await runTests(suite, mark, signal) : await runProgram(suite, mark, signal);
-  const left = await endLeftBehind(`${markName}=${mark}`);
+  const left = await endLeftBehind(`${MARK_NAME}=${mark}`);
   if (left.length === 0) return outcome;
   const names = left.map(({ pid, command }) => `${pid} (${command})`).join(", ");
   return {
@@ -29,20 +29,20 @@ export async function runSuite(suite: Suite, signal: AbortSignal): Promise<Outco
   };
 }
 
-const markName = "GPUMESH_TEST_SUITE";
-const lastLineCharactersMax = 4_096;
+const MARK_NAME = "GPUMESH_TEST_SUITE";
+const LAST_LINE_CHARACTERS_MAX = 4_096;
 
 /**
  * How long output may still arrive after the end. The limit is necessary because a process that was left may keep the
  * pipe open.
  */
-const lastOutputMs = 1_000;
+const LAST_OUTPUT_MS = 1_000;
 
 async function runTests(suite: TestSuite, mark: string, signal: AbortSignal): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-test-"));
   try {
     const args = [join(repositoryRoot, "node_modules/vitest/vitest.mjs"), "run", "--project", suite.name];
-    const variables = { [markName]: mark, [reportsVariable]: folder };
+    const variables = { [MARK_NAME]: mark, [REPORTS_VARIABLE]: folder };
     const exit = await runToEnd(process.execPath, args, suite, variables, signal);
     const { tests, strayErrors } = reportFiles(folder);
     return outcomeOfTests(textOf(tests), exit, textOf(strayErrors));
@@ -58,8 +58,8 @@ function textOf(file: string): string | undefined {
 async function runProgram(program: Program, mark: string, signal: AbortSignal): Promise<Outcome> {
   let tail = "";
   const args = ["run", "--silent", program.script, "--", ...program.args];
-  const exit = await runToEnd("npm", args, program, { [markName]: mark }, signal, (text) => {
-    tail = (tail + text).slice(-lastLineCharactersMax);
+  const exit = await runToEnd("npm", args, program, { [MARK_NAME]: mark }, signal, (text) => {
+    tail = (tail + text).slice(-LAST_LINE_CHARACTERS_MAX);
   });
   return outcomeOfProgram(tail.trimEnd().split("\n").at(-1) ?? "", exit);
 }
@@ -98,6 +98,6 @@ async function runToEnd(
   if (stop.aborted) end();
   await exited;
   stop.removeEventListener("abort", end);
-  await Promise.race([closed, delay(lastOutputMs, undefined, { ref: false })]);
+  await Promise.race([closed, delay(LAST_OUTPUT_MS, undefined, { ref: false })]);
   return { code: child.exitCode, timedOut: limit.aborted };
 }

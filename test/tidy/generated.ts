@@ -8,16 +8,16 @@ import type { Complaint } from "./source-file.ts";
 /** File contents by path, relative to the folder of the generated code. */
 export type Tree = ReadonlyMap<string, string>;
 
-const generatedFolder = "proto/gen";
-const outDirOption = `--outDir=${generatedFolder}`;
-const Package = z.object({ scripts: z.object({ generate: z.string().includes(outDirOption) }) });
+const GENERATED_FOLDER = "proto/gen";
+const OUT_DIR_OPTION = `--outDir=${GENERATED_FOLDER}`;
+const Package = z.object({ scripts: z.object({ generate: z.string().includes(OUT_DIR_OPTION) }) });
 
 /** The code that `npm run generate` would write now. The same command makes it in a temporary folder. */
 export function generateAgain(root: string): Tree {
   const { scripts } = Package.parse(JSON.parse(readFileSync(join(root, "package.json"), "utf8")));
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-generate-"));
   try {
-    const command = scripts.generate.replaceAll(outDirOption, `--outDir='${folder}'`);
+    const command = scripts.generate.replaceAll(OUT_DIR_OPTION, `--outDir='${folder}'`);
     const bin = join(root, "node_modules/.bin");
     execFileSync("sh", ["-c", command], {
       cwd: root,
@@ -31,7 +31,7 @@ export function generateAgain(root: string): Tree {
 }
 
 export function readGenerated(root: string): Tree {
-  return readTree(join(root, generatedFolder));
+  return readTree(join(root, GENERATED_FOLDER));
 }
 
 /** The differences between the committed code and `fresh`. */
@@ -39,9 +39,9 @@ export function staleComplaints(committed: Tree, fresh: Tree): readonly Complain
   return [...new Set([...committed.keys(), ...fresh.keys()])]
     .filter((path) => committed.get(path) !== fresh.get(path))
     .map((path) => ({
-      path: `${generatedFolder}/${path}`,
+      path: `${GENERATED_FOLDER}/${path}`,
       what: staleness(committed.has(path), fresh.has(path)),
-      remedy: `Run rm -r ${generatedFolder} && npm run generate, and commit the result`,
+      remedy: `Run rm -r ${GENERATED_FOLDER} && npm run generate, and commit the result`,
     }));
 }
 

@@ -20,7 +20,7 @@ export function pinComplaints(packageJson: string, packageLock: string): readonl
   const wanted = dependenciesOf(JSON.parse(packageJson));
   const locked = dependenciesOf(Lockfile.parse(JSON.parse(packageLock)).packages[""]);
   const loose = [...wanted]
-    .filter(([, version]) => !exactVersion.test(version))
+    .filter(([, version]) => !EXACT_VERSION.test(version))
     .map(([name, version]) => ({
       path: "package.json",
       what: `${name} is wanted as "${version}", which is no exact version`,
@@ -73,7 +73,7 @@ function knownRegistry(text: string): { readonly host: string; readonly offset: 
   return found ? { host: found[0], offset: found.index } : undefined;
 }
 
-const exactVersion = /^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/;
+const EXACT_VERSION = /^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/;
 
 function dependenciesOf(packageJson: unknown): ReadonlyMap<string, string> {
   const { dependencies, devDependencies, optionalDependencies }: Dependencies =

@@ -1,5 +1,5 @@
 import { isBuiltin } from "node:module";
-import { impureGlobals, impureMethods, purePackages, layerOf, layers, type Layer } from "./rooms.ts";
+import { IMPURE_GLOBALS, IMPURE_METHODS, PURE_PACKAGES, layerOf, layers, type Layer } from "./rooms.ts";
 import { isTestCode, lineAt, type Complaint, type SourceFile } from "./source-file.ts";
 import { identifierName, moduleUses, parseModule, walk, type SyntaxNode } from "./syntax.ts";
 
@@ -31,10 +31,10 @@ function packageFault(specifier: string): Fault | undefined {
   if (isBuiltin(specifier)) {
     return { what: `pure code imports ${specifier}`, remedy: "Take what it would read as an argument" };
   }
-  if (purePackages.includes(specifier)) return undefined;
+  if (PURE_PACKAGES.includes(specifier)) return undefined;
   return {
     what: `pure code imports the package ${specifier}`,
-    remedy: `Only ${purePackages.join(", ")} are known to be pure; test/tidy/rooms.ts holds the list`,
+    remedy: `Only ${PURE_PACKAGES.join(", ")} are known to be pure; test/tidy/rooms.ts holds the list`,
   };
 }
 
@@ -47,7 +47,7 @@ function nodeFault(node: SyntaxNode, parent: SyntaxNode | undefined, field: stri
   }
   if (node.type === "MemberExpression") return methodFault(node);
   const name = identifierName(node);
-  if (name === undefined || !impureGlobals.includes(name) || isOnlyAName(parent, field)) return undefined;
+  if (name === undefined || !IMPURE_GLOBALS.includes(name) || isOnlyAName(parent, field)) return undefined;
   return {
     what: `pure code uses ${name}`,
     remedy:
@@ -60,7 +60,7 @@ function methodFault(member: SyntaxNode): Fault | undefined {
   if (identifierName(member["object"]) === "Math" && method === "random") {
     return { what: "pure code uses Math.random", remedy: "Take a seed as an argument" };
   }
-  if (!impureMethods.includes(method)) return undefined;
+  if (!IMPURE_METHODS.includes(method)) return undefined;
   return {
     what: `pure code uses ${method}, which depends on the machine's language settings`,
     remedy: "Compare with < and >, and format with code of our own, so that every voter gets the same answer",
@@ -70,8 +70,8 @@ function methodFault(member: SyntaxNode): Fault | undefined {
 /** True if an identifier names a member or a label, and so does not refer to a global. */
 function isOnlyAName(parent: SyntaxNode | undefined, field: string): boolean {
   if (!parent || parent["computed"] === true) return false;
-  if (field === "property" || field === "right") return namedByField.has(parent.type);
+  if (field === "property" || field === "right") return NAMED_BY_FIELD.has(parent.type);
   return field === "key" || field === "label";
 }
 
-const namedByField = new Set(["MemberExpression", "TSQualifiedName"]);
+const NAMED_BY_FIELD = new Set(["MemberExpression", "TSQualifiedName"]);

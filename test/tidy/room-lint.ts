@@ -31,7 +31,7 @@ export function filesOf({ name }: Layer): string[] {
 
 /** A layer that is a single file belongs to its parent folder. */
 function folderOf({ name }: Layer): string {
-  return fileLayers.has(name) ? posix.dirname(name) : name;
+  return FILE_LAYERS.has(name) ? posix.dirname(name) : name;
 }
 
-const fileLayers = new Set(["scheduler/cycle", "daemon/main", "oxlint.config", "vitest.config"]);
+const FILE_LAYERS = new Set(["scheduler/cycle", "daemon/main", "oxlint.config", "vitest.config"]);

@@ -32,7 +32,7 @@ const wholeScheduler = [
   "scheduler/cycle",
   "scheduler/simulate",
 ];
-const viewOfTheScheduler = ["scheduler/model", "scheduler/jobfile", "scheduler/explain"];
+const VIEW_OF_THE_SCHEDULER = ["scheduler/model", "scheduler/jobfile", "scheduler/explain"];
 
 const daemonLayers: readonly Layer[] = [
   layer("daemon/files", ["package"]),
@@ -70,7 +70,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/mesh",
     "daemon/security",
     "proto",
-    ...viewOfTheScheduler,
+    ...VIEW_OF_THE_SCHEDULER,
   ]),
   layer("daemon/storage", [
     "daemon/api",
@@ -94,7 +94,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/security",
     "proto",
     "scheduler/state",
-    ...viewOfTheScheduler,
+    ...VIEW_OF_THE_SCHEDULER,
   ]),
   layer("daemon/http/metrics", ["daemon/http", "daemon/api", "scheduler/model", "scheduler/state"]),
   layer("daemon/http/connect", ["daemon/http", "daemon/api", "proto", "scheduler/model"]),
@@ -120,7 +120,7 @@ const codeOfTheProject: readonly Layer[] = [
   layer("dashboard", ["proto"]),
   layer("cli", [
     "package",
-    ...viewOfTheScheduler,
+    ...VIEW_OF_THE_SCHEDULER,
     "scheduler/launch",
     "scheduler/simulate",
     "proto",
@@ -149,10 +149,10 @@ export function layerOf(path: string, table: readonly Layer[] = layers): Layer |
 }
 
 /** Packages without a clock, randomness, input or output of their own; a pure layer may import no others. */
-export const purePackages: readonly string[] = ["fast-xml-parser", "sorted-btree", "yaml", "zod"];
+export const PURE_PACKAGES: readonly string[] = ["fast-xml-parser", "sorted-btree", "yaml", "zod"];
 
 /** Globals whose value or effect depends on more than their arguments, or that wait. */
-export const impureGlobals: readonly string[] = [
+export const IMPURE_GLOBALS: readonly string[] = [
   "Date",
   "Intl",
   "Promise",
@@ -173,7 +173,7 @@ export const impureGlobals: readonly string[] = [
 ];
 
 /** Methods whose answer depends on the machine's language settings, so two voters could disagree. */
-export const impureMethods: readonly string[] = [
+export const IMPURE_METHODS: readonly string[] = [
   "localeCompare",
   "toLocaleLowerCase",
   "toLocaleString",

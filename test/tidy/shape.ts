@@ -9,13 +9,13 @@ export function nameComplaints({ path }: SourceFile): readonly Complaint[] {
   if (!isCode(path) || path.includes("/stand-ins/modules/")) return [];
   return path.split("/").flatMap((name) => {
     const parts = name.replace(/^\./, "").split(".");
-    const style = path.endsWith(".py") ? snakeOrKebabCase : kebabCase;
+    const style = path.endsWith(".py") ? SNAKE_OR_KEBAB_CASE : KEBAB_CASE;
     if (!parts.every((part) => style.test(part))) {
       return [
         { path, what: `"${name}" is not kebab-case`, remedy: "Name it like raft-log.ts or raft-log.test.ts" },
       ];
     }
-    if (!vagueNames.has(parts[0] ?? "")) return [];
+    if (!VAGUE_NAMES.has(parts[0] ?? "")) return [];
     return [
       {
         path,
@@ -48,9 +48,9 @@ export function defaultExportComplaints(file: SourceFile): readonly Complaint[] 
   return complaints;
 }
 
-const kebabCase = /^[a-z0-9]+(-[a-z0-9]+)*$/;
-const snakeOrKebabCase = /^[a-z0-9]+([_-][a-z0-9]+)*$/;
-const vagueNames = new Set([
+const KEBAB_CASE = /^[a-z0-9]+(-[a-z0-9]+)*$/;
+const SNAKE_OR_KEBAB_CASE = /^[a-z0-9]+([_-][a-z0-9]+)*$/;
+const VAGUE_NAMES = new Set([
   "common",
   "helper",
   "helpers",

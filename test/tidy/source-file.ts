@@ -21,7 +21,7 @@ export function lineAt(text: string, offset: number): number {
   return text.slice(0, offset).split("\n").length;
 }
 
-const codeExtensions = [".ts", ".tsx", ".js", ".mjs", ".cjs", ".sh", ".py", ".proto"];
+const CODE_EXTENSIONS = [".ts", ".tsx", ".js", ".mjs", ".cjs", ".sh", ".py", ".proto"];
 
 /** True for files that `npm run generate` writes. They are checked for being up to date, not for style. */
 export function isGenerated(path: string): boolean {
@@ -30,7 +30,7 @@ export function isGenerated(path: string): boolean {
 
 /** True for a file that people write in a programming language. */
 export function isCode(path: string): boolean {
-  return codeExtensions.some((extension) => path.endsWith(extension)) && !isGenerated(path);
+  return CODE_EXTENSIONS.some((extension) => path.endsWith(extension)) && !isGenerated(path);
 }
 
 /** True for a TypeScript module that people write. */

@@ -35,7 +35,7 @@ export type ModuleUse = { readonly specifier: string | undefined; readonly offse
 export function moduleUses(program: SyntaxNode): readonly ModuleUse[] {
   const uses: ModuleUse[] = [];
   walk(program, (node) => {
-    if (!namesAModule.has(node.type)) return;
+    if (!NAMES_AMODULE.has(node.type)) return;
     if (!isSyntaxNode(node["source"])) return;
     const { value } = node["source"];
     uses.push({ specifier: typeof value === "string" ? value : undefined, offset: node.start });
@@ -49,7 +49,7 @@ export function identifierName(node: unknown): string | undefined {
   return typeof node["name"] === "string" ? node["name"] : undefined;
 }
 
-const namesAModule = new Set([
+const NAMES_AMODULE = new Set([
   "ImportDeclaration",
   "ExportNamedDeclaration",
   "ExportAllDeclaration",

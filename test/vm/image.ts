@@ -14,7 +14,7 @@ import { basename, join } from "node:path";
 import { promisify } from "node:util";
 
 /** In the order in which they need each other. Debian's kernel has ext4 built in, but no driver for qemu's disks. */
-const modules = [
+const MODULES = [
   "virtio_ring",
   "virtio",
   "virtio_pci_modern_dev",
@@ -23,20 +23,20 @@ const modules = [
   "virtio_blk",
   "virtio_console",
 ];
-const packages = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "kmod"];
+const PACKAGES = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "kmod"];
 /** Clients and servers of the file systems that only a kernel mounts. apt installs them, because debootstrap cannot order them. */
-const fileSharing = ["nfs-common", "cifs-utils", "nfs-ganesha-vfs", "samba", "procps"];
+const FILE_SHARING = ["nfs-common", "cifs-utils", "nfs-ganesha-vfs", "samba", "procps"];
 /** What a cloud's image has. Debian's own cannot be had through apt. */
-const cloud = ["cloud-init", "netplan.io", "udev", "curl", "sudo", "iproute2", "procps"];
-const kinds = {
-  plain: { folder: "/var/cache/gpumesh-tests/vm-2", further: fileSharing },
-  cloud: { folder: "/var/cache/gpumesh-tests/cloud-vm-1", further: cloud },
+const CLOUD = ["cloud-init", "netplan.io", "udev", "curl", "sudo", "iproute2", "procps"];
+const KINDS = {
+  plain: { folder: "/var/cache/gpumesh-tests/vm-2", further: FILE_SHARING },
+  cloud: { folder: "/var/cache/gpumesh-tests/cloud-vm-1", further: CLOUD },
 } as const;
 /** No other source is asked, so no metadata service is. */
-const cloudSettings =
+const CLOUD_SETTINGS =
   "datasource_list: [NoCloud]\nssh_genkeytypes: []\ncloud_init_modules: [set_hostname]\ncloud_config_modules: []\n";
 /** Without the folder var/log/journal, systemd keeps its journal in memory. */
-const unneeded = [
+const UNNEEDED = [
   "usr/share/doc",
   "usr/share/locale",
   "usr/share/man",
@@ -45,7 +45,7 @@ const unneeded = [
   "var/log/journal",
 ];
 /** Each service costs seconds, because every instruction is emulated. */
-const unneededUnits = [
+const UNNEEDED_UNITS = [
   "e2scrub_reap.service",
   "getty.target",
   "systemd-update-utmp.service",
@@ -60,7 +60,7 @@ const unneededUnits = [
 const DISK_SIZE = "3G";
 
 /** Each line is a command in base64. Its output goes back, then a zero byte and its exit code. */
-const shell = `#!/bin/sh
+const SHELL = `#!/bin/sh
 export HOME=/root
 exec <>/dev/vport0p1 >&0 2>&1
 printf 'ready\\0'
@@ -70,7 +70,7 @@ while read -r line; do
 done
 `;
 
-const shellUnit = `[Unit]
+const SHELL_UNIT = `[Unit]
 Description=The shell that the test types in
 After=dbus.service systemd-logind.service
 
@@ -86,7 +86,7 @@ WantedBy=multi-user.target
 const init = `#!/bin/busybox sh
 set -e
 /bin/busybox mount -t devtmpfs dev /dev
-for module in ${modules.join(" ")}; do /bin/busybox insmod "/$module.ko"; done
+for module in ${MODULES.join(" ")}; do /bin/busybox insmod "/$module.ko"; done
 until [ -e /dev/vda ]; do /bin/busybox sleep 0.1; done
 /bin/busybox mount -t ext4 /dev/vda /root
 cd /root && /bin/busybox mount --move /dev dev
@@ -104,8 +104,8 @@ export interface VmImage {
  * A small Debian 12 with systemd, and Debian's kernel for clouds. Each machine makes it once, which takes some minutes
  * and needs the network.
  */
-export async function vmImage(kind: keyof typeof kinds = "plain"): Promise<VmImage> {
-  const { folder, further } = kinds[kind];
+export async function vmImage(kind: keyof typeof KINDS = "plain"): Promise<VmImage> {
+  const { folder, further } = KINDS[kind];
   const image = {
     kernel: join(folder, "kernel"),
     initrd: join(folder, "initrd"),
@@ -119,7 +119,7 @@ export async function vmImage(kind: keyof typeof kinds = "plain"): Promise<VmIma
   const next = `${image.disk}.next`;
   const root = join(work, "root");
   await makeRoot(root, join(work, "kernel/lib/modules"), further);
-  if (kind === "cloud") writeFileSync(join(root, "etc/cloud/cloud.cfg.d/99-test.cfg"), cloudSettings);
+  if (kind === "cloud") writeFileSync(join(root, "etc/cloud/cloud.cfg.d/99-test.cfg"), CLOUD_SETTINGS);
   else addShell(root);
   await run("mke2fs", ["-q", "-t", "ext4", "-d", root, next, DISK_SIZE]);
   rmSync(work, { recursive: true });
@@ -142,26 +142,26 @@ async function makeKernel(work: string, { kernel, initrd }: VmImage): Promise<vo
   copyFileSync("/usr/bin/busybox", join(first, "bin/busybox"));
   const found = await run("find", [join(files, "lib/modules"), "-name", "virtio*.ko"]);
   for (const path of found.trim().split("\n"))
-    if (modules.includes(basename(path, ".ko"))) copyFileSync(path, join(first, basename(path)));
+    if (MODULES.includes(basename(path, ".ko"))) copyFileSync(path, join(first, basename(path)));
   writeProgram(join(first, "init"), init);
   await run("sh", ["-c", 'find . | busybox cpio -o -H newc 2>/dev/null >"$1"', "sh", initrd], first);
 }
 
 async function makeRoot(root: string, kernelModules: string, further: readonly string[]): Promise<void> {
-  await run("debootstrap", ["--variant=minbase", `--include=${packages.join(",")}`, "bookworm", root]);
+  await run("debootstrap", ["--variant=minbase", `--include=${PACKAGES.join(",")}`, "bookworm", root]);
   // No package may start its service on this machine.
   writeProgram(join(root, "usr/sbin/policy-rc.d"), "#!/bin/sh\nexit 101\n");
   const install = ["apt-get", "install", "-y", "--no-install-recommends", ...further];
   await run("chroot", [root, "env", "DEBIAN_FRONTEND=noninteractive", ...install]);
   await run("cp", ["-a", kernelModules, join(root, "usr/lib")]);
   await run("chroot", [root, "depmod", only(kernelModules, "cloud")]);
-  for (const path of unneeded) rmSync(join(root, path), { recursive: true, force: true });
-  for (const name of unneededUnits) symlinkSync("/dev/null", join(root, "etc/systemd/system", name));
+  for (const path of UNNEEDED) rmSync(join(root, path), { recursive: true, force: true });
+  for (const name of UNNEEDED_UNITS) symlinkSync("/dev/null", join(root, "etc/systemd/system", name));
 }
 
 function addShell(root: string): void {
-  writeProgram(join(root, "usr/local/sbin/test-shell"), shell);
-  writeFileSync(join(root, "etc/systemd/system/test-shell.service"), shellUnit);
+  writeProgram(join(root, "usr/local/sbin/test-shell"), SHELL);
+  writeFileSync(join(root, "etc/systemd/system/test-shell.service"), SHELL_UNIT);
   symlinkSync(
     "../test-shell.service",
     join(root, "etc/systemd/system/multi-user.target.wants/test-shell.service"),

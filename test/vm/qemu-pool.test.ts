@@ -9,7 +9,7 @@ import { makeArchive } from "../install/archive.ts";
 import { vmImage } from "./image.ts";
 
 /** Every instruction is emulated. This only ends what hangs. */
-const waitMsMax = 840_000;
+const WAIT_MS_MAX = 840_000;
 
 it("a pool makes a virtual machine, which installs itself, runs a job and is deleted", async () => {
   const { kernel, initrd, disk } = await vmImage("cloud");
@@ -42,7 +42,7 @@ it("a pool makes a virtual machine, which installs itself, runs a job and is del
   const id = await mesh.submit({ pool: "lab", customToolkitSettings });
   const hasSucceeded = async (): Promise<boolean> => (await mesh.client.job(id)).state === "succeeded";
   const said = (): string => `\n${read("console").join("").slice(-4_000)}\n${mesh.logs()}`;
-  await untilOrThrow(hasSucceeded, waitMsMax, () => `the job has succeeded${said()}`);
+  await untilOrThrow(hasSucceeded, WAIT_MS_MAX, () => `the job has succeeded${said()}`);
   expect(await mesh.log(id)).toBe("QEMU\nsystemd\n");
 
   const isGone = async (): Promise<boolean> =>

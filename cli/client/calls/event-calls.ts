@@ -3,7 +3,7 @@ import type { Event__Output } from "../../../proto/gen/gpumesh/v1/Event.ts";
 import type { ListEventsReply__Output } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
 import type { Connection } from "../connection.ts";
 
-const pollMs = 1_000;
+const POLL_MS = 1_000;
 
 /** Which events; all that are given must fit. */
 export interface EventsOptions {
@@ -37,7 +37,7 @@ export function eventCalls(connection: Connection): EventCalls {
       const isOver = (): boolean => signal?.aborted === true;
       while (!isOver()) {
         yield* events;
-        await setTimeout(pollMs, null, signal === undefined ? {} : { signal }).catch(() => null);
+        await setTimeout(POLL_MS, null, signal === undefined ? {} : { signal }).catch(() => null);
         if (!isOver()) ({ events, newest } = await ask(rest, newest));
       }
     },

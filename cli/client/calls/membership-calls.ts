@@ -50,7 +50,7 @@ export interface MembershipCalls {
   }>;
 }
 
-const removalPollMs = 500;
+const REMOVAL_POLL_MS = 500;
 
 export function membershipCalls(connection: Connection): MembershipCalls {
   return {
@@ -94,7 +94,7 @@ export function membershipCalls(connection: Connection): MembershipCalls {
         if (reply.done) return { holdsKey };
         if (reply.doing !== before.doing) onProgress?.(reply.doing);
         before = { doing: reply.doing, holdsKey };
-        await setTimeout(removalPollMs);
+        await setTimeout(REMOVAL_POLL_MS);
       }
     },
   };

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { FindEndedJobsReply__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { Leftovers__Output } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { RemoveJobsReply__Output } from "../../../proto/gen/gpumesh/v1/RemoveJobsReply.ts";
-import { removedAtOnceMax } from "../../../scheduler/model/removal-command.ts";
+import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/removal-command.ts";
 import type { Connection } from "../connection.ts";
 
 export interface EndedJobsOptions {
@@ -48,8 +48,8 @@ export function removalCalls(connection: Connection): RemovalCalls {
   ): Promise<FreedRoom> => {
     const away = new Set<string>();
     let bytes = 0;
-    for (let at = 0; at < ids.length; at += removedAtOnceMax) {
-      const jobIds = ids.slice(at, at + removedAtOnceMax);
+    for (let at = 0; at < ids.length; at += REMOVED_AT_ONCE_MAX) {
+      const jobIds = ids.slice(at, at + REMOVED_AT_ONCE_MAX);
       const request = { requestId: randomUUID(), jobIds, onlyCount };
       const reply = await connection.unary<RemoveJobsReply__Output>((api, call, done) =>
         api.removeJobs(request, call, done),

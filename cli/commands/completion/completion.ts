@@ -8,7 +8,7 @@ import { SCRIPTS } from "./scripts.ts";
 
 /** Nobody waits longer for a word. */
 const PATIENCE = { answered: 1, unanswered: 1 };
-const jobsMax = 200;
+const JOBS_MAX = 200;
 
 /** `gpumesh completion`, and `gpumesh complete`, which its scripts call */
 export function addCompletionCommands(program: Command, bind: Bind): void {
@@ -43,7 +43,7 @@ async function namesOf(
   begun: string,
 ): Promise<readonly string[]> {
   if (what === "jobs") {
-    const { jobs } = await jobsOfUser(mesh, "me", { limit: jobsMax });
+    const { jobs } = await jobsOfUser(mesh, "me", { limit: JOBS_MAX });
     // Numbers would hide the names.
     return jobs.map(({ id, name }) => (/^\d/.test(begun) ? String(id) : name));
   }

@@ -3,8 +3,8 @@ import { note, print, withMesh, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { wholeNumber } from "../whole-number.ts";
 
-const retryForMs = 10_000;
-const portMax = 65_535;
+const RETRY_FOR_MS = 10_000;
+const PORT_MAX = 65_535;
 
 /** `gpumesh dashboard` */
 export function addDashboardCommand(program: Command, bind: Bind): void {
@@ -14,14 +14,14 @@ export function addDashboardCommand(program: Command, bind: Bind): void {
     .option("--port <number>", "the port on this machine (default: any free one)");
   bind<{ readonly port?: string }>(command, (cli, options) => {
     const port = wholeNumber("--port", options.port) ?? 0;
-    if (port > portMax) throw new CliError(`--port ${port}: the last port is ${portMax}`, EXIT.usage);
+    if (port > PORT_MAX) throw new CliError(`--port ${port}: the last port is ${PORT_MAX}`, EXIT.usage);
     return withMesh(cli, options, async (mesh, folder) => {
       // If the mesh cannot be reached, the user learns it here and not in the browser.
       await mesh.status();
       const { readContext } = await import("../../client/context.ts");
       const { Connection } = await import("../../client/connection.ts");
       const { servePage } = await import("./page-server.ts");
-      const connection = new Connection(await readContext(folder), { retryForMs });
+      const connection = new Connection(await readContext(folder), { retryForMs: RETRY_FOR_MS });
       const stopped = Promise.withResolvers<void>();
       const release = cli.onInterrupt(stopped.resolve);
       try {

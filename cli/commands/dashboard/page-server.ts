@@ -4,12 +4,12 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { pageFile, pageHeaders } from "../../../package/page-files.ts";
+import { pageFile, PAGE_HEADERS } from "../../../package/page-files.ts";
 import type { Connection } from "../../client/connection.ts";
 import { passCall, type Answer } from "./pass-call.ts";
 
-const bodyBytesMax = 65_536;
-const callsPath = "gpumesh.v1.Api/";
+const BODY_BYTES_MAX = 65_536;
+const CALLS_PATH = "gpumesh.v1.Api/";
 
 export interface PageServer {
   /** Whoever has this link acts as the user. */
@@ -48,7 +48,7 @@ async function respond(
   const gone = new AbortController();
   reply.on("close", () => gone.abort(new Error("the page was closed")));
   const { status, type, body } = await answerTo(connection, root, question, gone.signal);
-  reply.writeHead(status, { ...pageHeaders, "content-type": type });
+  reply.writeHead(status, { ...PAGE_HEADERS, "content-type": type });
   await pipeline(Readable.from(body), reply);
 }
 
@@ -65,10 +65,10 @@ async function answerTo(
   if (!url.startsWith(root))
     return text(404, "This link is not valid any more. Take the one that gpumesh dashboard printed last.");
   const name = url.slice(root.length);
-  if (method === "POST" && name.startsWith(callsPath)) {
+  if (method === "POST" && name.startsWith(CALLS_PATH)) {
     const body = await bodyOf(question);
     if (body === null) return text(413, "This is too long.");
-    return passCall(connection, name.slice(callsPath.length), body, signal);
+    return passCall(connection, name.slice(CALLS_PATH.length), body, signal);
   }
   const file = method === "GET" ? pageFile(name) : null;
   return file === null
@@ -81,7 +81,7 @@ async function bodyOf(question: IncomingMessage): Promise<string | null> {
   let bytes = 0;
   for await (const piece of question as AsyncIterable<Buffer>) {
     bytes += piece.length;
-    if (bytes > bodyBytesMax) return null;
+    if (bytes > BODY_BYTES_MAX) return null;
     pieces.push(piece);
   }
   return Buffer.concat(pieces).toString();

@@ -6,7 +6,7 @@ import { ApiError } from "../../client/api-error.ts";
 import type { Connection } from "../../client/connection.ts";
 
 /** All that the page can do in the user's name. */
-const passed = [
+const PASSED = [
   "GetMesh",
   "ListNodes",
   "ListJobs",
@@ -52,7 +52,7 @@ export async function passCall(
   body: string,
   signal: AbortSignal,
 ): Promise<Answer> {
-  const known = passed.find((each) => each === name);
+  const known = PASSED.find((each) => each === name);
   if (known === undefined)
     return json(404, { code: "unimplemented", message: `the page has no call ${name}` });
   const { requestType, responseType, responseStream = false }: Method = wire.services.Api.methods[known];
@@ -74,7 +74,7 @@ export async function passCall(
 
 type Unary = (request: object, options: CallOptions, done: requestCallback<object>) => ClientUnaryCall;
 type Streaming = (request: object) => ClientReadableStream<object>;
-type Calls<Call> = Readonly<Record<Uncapitalize<(typeof passed)[number]>, Call>>;
+type Calls<Call> = Readonly<Record<Uncapitalize<(typeof PASSED)[number]>, Call>>;
 
 async function* streamed(messages: AsyncIterable<object>, type: string): AsyncGenerator<Uint8Array> {
   try {

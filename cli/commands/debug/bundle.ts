@@ -17,7 +17,7 @@ interface Page {
   readonly text: string;
 }
 
-const jobsMax = 200;
+const JOBS_MAX = 200;
 const PATIENCE = { answered: 10, unanswered: 3 };
 
 /** @param given the new file; undefined for one named after the time */
@@ -61,14 +61,14 @@ async function askMesh(mesh: Mesh): Promise<readonly Page[]> {
     mesh.nodes(),
     mesh.voters(),
     mesh.events(),
-    mesh.jobs({ limit: jobsMax }),
+    mesh.jobs({ limit: JOBS_MAX }),
   ]);
   const findings = examineMesh({ status, nodes, voters });
   return [
     page("findings.json", "what gpumesh doctor says of the mesh", findings),
     page("mesh.json", "leader, voters, versions, numbers of nodes and jobs", { status, voters }),
     page("nodes.json", "the machines: states, GPUs, networks, what runs there", nodes),
-    page("jobs.json", `the newest ${jobsMax} jobs: states, reasons, attempts`, jobs.map(outlineOf)),
+    page("jobs.json", `the newest ${JOBS_MAX} jobs: states, reasons, attempts`, jobs.map(outlineOf)),
     page("events.json", "what has happened lately", events),
   ];
 }

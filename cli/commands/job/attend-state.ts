@@ -3,7 +3,7 @@ import { note, type Cli } from "../../cli.ts";
 import { describeRestart } from "./describe-checkpoint.ts";
 
 /** A job that fits is placed sooner than this, so its short wait is not reported. */
-const waitToldAfterMs = 500;
+const WAIT_TOLD_AFTER_MS = 500;
 
 /**
  * Reports why the job waits, each time the reason changes, and once each restart and each problem with its checkpoints.
@@ -33,7 +33,7 @@ export async function reportStateChanges(
       timer = setTimeout(() => {
         told = job.reason;
         note(cli, `job ${jobId} waits: ${job.reason}`);
-      }, waitToldAfterMs);
+      }, WAIT_TOLD_AFTER_MS);
     }
     if (newest === undefined) throw new Error(`the watch of job ${jobId} ended before the job`);
     return newest;

@@ -2,7 +2,7 @@ import type { Job } from "../../client/client.ts";
 import { formatBytes } from "../../output/bytes.ts";
 import { instant, span } from "../../output/times.ts";
 
-const holdersNamedMax = 8;
+const HOLDERS_NAMED_MAX = 8;
 
 /** The rows of `job show` on the job's checkpoint at `now` (Unix ms). An older daemon reports none. */
 export function checkpointFacts(job: Job, now: number): Readonly<Record<string, string>> {
@@ -30,8 +30,8 @@ function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number)
 }
 
 function listNodes(nodes: readonly string[]): string {
-  const more = nodes.length - holdersNamedMax;
-  return nodes.slice(0, holdersNamedMax).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  const more = nodes.length - HOLDERS_NAMED_MAX;
+  return nodes.slice(0, HOLDERS_NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
 /** Says from where the newest attempt that started takes up the work; empty if no work came before it. */

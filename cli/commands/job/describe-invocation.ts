@@ -4,14 +4,14 @@ import { shownPath } from "../submit/file-path.ts";
 type Invocation = NonNullable<Job["invocation"]>;
 
 /** `run` puts this before a command that names no file, see `textStartingIn`. */
-const optionalDirectory = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
+const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 
 /** The rows of `job show` on the job's command. An older daemon reports none. */
 export function invocationFacts({ invocation }: Job): Readonly<Record<string, string>> {
   if (invocation === null) return {};
   const { command, resumeArgs, git } = invocation;
   return {
-    command: command.replace(optionalDirectory, ""),
+    command: command.replace(OPTIONAL_DIRECTORY, ""),
     "resume args": resumeArgs,
     directory: describeDirectory(invocation),
     environment: describeEnvironment(invocation),
@@ -21,7 +21,7 @@ export function invocationFacts({ invocation }: Job): Readonly<Record<string, st
 
 function describeDirectory({ command, workingDirectory, onCopy }: Invocation): string {
   if (onCopy) return "a copy of the uploaded folder on each node";
-  const [, quoted] = optionalDirectory.exec(command) ?? [];
+  const [, quoted] = OPTIONAL_DIRECTORY.exec(command) ?? [];
   if (quoted !== undefined) return `${quoted}, in place on nodes that have it, else the job's own folder`;
   return workingDirectory === ""
     ? "the job's own folder on each node"

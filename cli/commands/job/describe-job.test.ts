@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { job } from "../../client/test-mesh.fixture.ts";
 import { describeJob } from "./describe-job.ts";
 
-const hour = 3_600_000;
+const HOUR = 3_600_000;
 
 it("a job that loses its nodes is told how often to save its work", () => {
   expect(describeJob(job({}))).not.toContain("evictions");
-  const evicted = job({ evictions: 3, lostMs: (4 / 3) * hour, ranMs: 6 * hour, saveGapMs: hour });
+  const evicted = job({ evictions: 3, lostMs: (4 / 3) * HOUR, ranMs: 6 * HOUR, saveGapMs: HOUR });
   const text = describeJob(evicted);
   expect(text).toMatch(/^evictions +3, one every 2h; 1h20m of work lost$/m);
   expect(text).toMatch(
@@ -15,13 +15,13 @@ it("a job that loses its nodes is told how often to save its work", () => {
 });
 
 it("a job that has lost no work with its nodes is not told to save more often", () => {
-  const text = describeJob(job({ evictions: 3, lostMs: 0, ranMs: 6 * hour }));
+  const text = describeJob(job({ evictions: 3, lostMs: 0, ranMs: 6 * HOUR }));
   expect(text).toMatch(/^evictions +3, one every 2h; no work lost$/m);
   expect(text).not.toContain("best to save");
 });
 
 it("the advice is for the time that the job's save has taken", () => {
-  const text = describeJob(job({ evictions: 3, lostMs: hour, ranMs: 6 * hour, saveMs: 15_000 }));
+  const text = describeJob(job({ evictions: 3, lostMs: HOUR, ranMs: 6 * HOUR, saveMs: 15_000 }));
   expect(text).toMatch(/^best to save +every 7m, since a save takes 15s$/m);
 });
 
@@ -29,18 +29,18 @@ it.each([
   ["before the job's first eviction", { evictions: 0, ranMs: 1_000 }, "none yet", "15m"],
   [
     "if the job has had more luck",
-    { evictions: 1, lostMs: hour, ranMs: 9 * hour },
+    { evictions: 1, lostMs: HOUR, ranMs: 9 * HOUR },
     "1, one every 9h; 1h of work lost",
     "15m",
   ],
   [
     "only if the job has not had less",
-    { evictions: 4, lostMs: hour, ranMs: 2 * hour },
+    { evictions: 4, lostMs: HOUR, ranMs: 2 * HOUR },
     "4, one every 30m; 1h of work lost",
     "8m",
   ],
 ])("the advice goes by the pool %s", (_, own, evictions, every) => {
-  const text = describeJob(job({ ...own, saveMs: 60_000, poolEvictions: 50, poolRanMs: 100 * hour }));
+  const text = describeJob(job({ ...own, saveMs: 60_000, poolEvictions: 50, poolRanMs: 100 * HOUR }));
   expect(text).toContain(`  ${evictions}; in its pool one every 2h\n`);
   expect(text).toContain(`  every ${every}, since a save takes 1m\n`);
 });

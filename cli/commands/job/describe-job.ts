@@ -58,7 +58,7 @@ function factRows(values: Readonly<Record<string, string>>): readonly (readonly 
   );
 }
 
-const minuteMs = 60_000;
+const MINUTE_MS = 60_000;
 
 /** What it costs the job that it loses its nodes, and how often it should save its work. */
 function describeEvictions(job: Job): readonly (readonly [string, string])[] {
@@ -80,11 +80,11 @@ function adviceFor({ evictions, ranMs, poolEvictions, poolRanMs, saveMs, saveGap
   ].filter((past) => past.evictions > 0);
   const every = (tookMs: number): string => {
     const bestMs = Math.min(...pasts.map((past) => bestSaveIntervalMs(tookMs, past)));
-    return `every ${span(Math.max(1, Math.round(bestMs / minuteMs)) * minuteMs)}`;
+    return `every ${span(Math.max(1, Math.round(bestMs / MINUTE_MS)) * MINUTE_MS)}`;
   };
   const best =
     saveMs === 0
-      ? `${every(minuteMs)} if a save takes 1m, ${every(5 * minuteMs)} if a save takes 5m`
+      ? `${every(MINUTE_MS)} if a save takes 1m, ${every(5 * MINUTE_MS)} if a save takes 5m`
       : `${every(saveMs)}, since a save takes ${span(Math.max(saveMs, 1_000))}`;
   return saveGapMs === 0 ? best : `${best}; now it saves every ${span(saveGapMs)}`;
 }

@@ -38,7 +38,7 @@ export function describeCuts({ attempts }: Job): readonly string[] {
 }
 
 /** With more nodes, the lines would not fit on most terminals. */
-const nodesMax = 12;
+const NODES_MAX = 12;
 
 /** One matrix for each network that was tried. In a large gang, not every node calls every other one. */
 function matrices({ networks, parts }: Attempt): readonly string[] {
@@ -47,7 +47,7 @@ function matrices({ networks, parts }: Attempt): readonly string[] {
     if (cuts.length === 0) return [];
     const ends = new Set(cuts.flatMap(({ from, to }) => [from, to]));
     const concerned = nodes.filter((node) => ends.has(node));
-    const shown = nodes.length <= nodesMax ? nodes : concerned.slice(0, nodesMax);
+    const shown = nodes.length <= NODES_MAX ? nodes : concerned.slice(0, NODES_MAX);
     const isCut = (from: string, to: string): boolean =>
       cuts.some((cut) => cut.from === from && cut.to === to);
     const rows = shown.map((from) => [from, ...shown.map((to) => (isCut(from, to) ? "no" : ""))]);

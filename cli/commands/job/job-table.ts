@@ -23,9 +23,9 @@ function row(job: Job, now: number): readonly string[] {
     String(job.nodeCount),
     job.toolkit,
     span(now - job.submittedAtMs),
-    reason.length > reasonLengthMax ? `${reason.slice(0, reasonLengthMax)}...` : reason,
+    reason.length > REASON_LENGTH_MAX ? `${reason.slice(0, REASON_LENGTH_MAX)}...` : reason,
   ];
 }
 
 /** A longer reason would not fit on most terminals; `job show` prints all of it. */
-const reasonLengthMax = 100;
+const REASON_LENGTH_MAX = 100;

@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { noticeMs } from "../../../scheduler/model/job/job.ts";
+import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
 import type { Job, JobList, Mesh } from "../../client/client.ts";
 import { jobNumber, note, present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
@@ -112,10 +112,10 @@ function addShowCommand(group: Command, bind: Bind): void {
 /** The newest failed members, as many as are shown. */
 async function failedMembers(mesh: Mesh, { id, array }: Job): Promise<readonly Job[]> {
   if (array?.membersByState.failed === undefined) return [];
-  return (await mesh.jobs({ array: id, states: ["failed"], limit: failedMembersShown })).jobs;
+  return (await mesh.jobs({ array: id, states: ["failed"], limit: FAILED_MEMBERS_SHOWN })).jobs;
 }
 
-const failedMembersShown = 10;
+const FAILED_MEMBERS_SHOWN = 10;
 
 function addWaitCommand(group: Command, bind: Bind): void {
   const command = group
@@ -152,7 +152,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
   const command = group
     .command("cancel")
     .description(
-      `end jobs, or all members of an array; each has ${span(noticeMs)} to save its work, or its stopGrace`,
+      `end jobs, or all members of an array; each has ${span(NOTICE_MS)} to save its work, or its stopGrace`,
     )
     .option("--now", "end them at once, even while they save their work");
   bind<ChoiceFlags & { readonly now?: true }>(addChoice(command), (cli, options, words) =>

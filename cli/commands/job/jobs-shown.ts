@@ -2,17 +2,17 @@ import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** Few enough rows that the newest ones, which come first, stay on the screen. */
-const shownDefault = 30;
+const SHOWN_DEFAULT = 30;
 
 export const LIMIT_OPTION = [
   "--limit <number>",
-  `show this many, the newest, or all (default: ${shownDefault}; with --output json all)`,
+  `show this many, the newest, or all (default: ${SHOWN_DEFAULT}; with --output json all)`,
 ] as const;
 
 /** How many jobs a command with `LIMIT_OPTION` asks for. */
 export function jobsShown({ limit, output }: GlobalOptions & { readonly limit?: string }): number {
   if (limit === "all" || (limit === undefined && output === "json")) return Infinity;
-  if (limit === undefined) return shownDefault;
+  if (limit === undefined) return SHOWN_DEFAULT;
   if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);
   throw new CliError(`--limit ${JSON.stringify(limit)}: give a number from 1 on, or all`, EXIT.usage);
 }

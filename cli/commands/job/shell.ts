@@ -21,9 +21,9 @@ interface ShellFlags extends JobFlags {
 }
 
 /** A timer can wait for at most 2^31 ms. */
-const idleMsMax = 24 * 86_400_000;
+const IDLE_MS_MAX = 24 * 86_400_000;
 /** How long the job may take to end after its shell. */
-const endMsMax = 5_000;
+const END_MS_MAX = 5_000;
 
 /** `gpumesh shell` */
 export function addShellCommand(program: Command, bind: Bind): void {
@@ -34,7 +34,7 @@ export function addShellCommand(program: Command, bind: Bind): void {
   bind<ShellFlags>(addJobOptions(command), async (cli, options) => {
     const { idle = "30m" } = options;
     const idleMs = spanOf("--idle", idle);
-    if (idleMs === 0 || idleMs > idleMsMax)
+    if (idleMs === 0 || idleMs > IDLE_MS_MAX)
       throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
     const customToolkitSettings = { commandLine: KEEP_PLACE };
     const { workdir: _, ...others } = withCallerValues(cli, options);
@@ -113,7 +113,7 @@ async function use(cli: Cli, mesh: Mesh, jobId: number, idleMs: number): Promise
     () => void idle.refresh(),
   ).finally(() => clearTimeout(idle));
   // A preempted job is queued again. Without its shell it is useless, so cancel it.
-  const job = await reportStateChanges(cli, mesh, jobId, AbortSignal.timeout(endMsMax)).catch(async () => {
+  const job = await reportStateChanges(cli, mesh, jobId, AbortSignal.timeout(END_MS_MAX)).catch(async () => {
     await mesh.cancel(jobId);
     return mesh.wait(jobId);
   });

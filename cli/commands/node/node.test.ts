@@ -9,23 +9,23 @@ beforeEach(() => bench.begin());
 afterEach(() => bench.end());
 const gpumesh = (...argv: readonly string[]): Promise<Ran> => bench.run(argv);
 
-const noon = 1_777_636_800_000;
+const NOON = 1_777_636_800_000;
 const share = {
   jobId: 3,
   name: "train",
   state: "running",
   attempt: 2,
-  startedAtMs: noon,
+  startedAtMs: NOON,
   gpus: 1,
   gpuPart: "",
   slots: 4,
   memoryMib: 1_536,
   untilMs: 0,
 };
-const drain = { sinceMs: noon, by: "ada", reason: "new fan", deadlineMs: 0 };
+const drain = { sinceMs: NOON, by: "ada", reason: "new fan", deadlineMs: 0 };
 
 it("gpumesh node list says for whom a node is reserved", async () => {
-  const reservation = { forWhom: ["bob"], fromMs: noon, untilMs: noon + 3_600_000, by: "ada", reason: "" };
+  const reservation = { forWhom: ["bob"], fromMs: NOON, untilMs: NOON + 3_600_000, by: "ada", reason: "" };
   await bench.serve({ ListNodes: (_, reply) => reply(null, { nodes: [node({ reservation })] }) });
   expect((await gpumesh("node", "list")).stdout).toMatch(
     / {2}reserved from \S+ until 2026-05-01T13:00:00Z for bob\n$/,
@@ -37,9 +37,9 @@ describe("gpumesh node show", () => {
     const drained = node({
       state: "draining",
       reason: "drained by ada: new fan",
-      sinceMs: noon,
+      sinceMs: NOON,
       silentMs: 2_100,
-      drain: { ...drain, deadlineMs: noon + 3_600_000 },
+      drain: { ...drain, deadlineMs: NOON + 3_600_000 },
       jobs: [3],
       shares: [share],
       labels: ["disk=nvme", "zone=a"],
@@ -50,8 +50,8 @@ describe("gpumesh node show", () => {
         { kind: "folder", missing: "" },
       ],
       lockableMemoryKib: 8_192,
-      cleared: { atMs: noon, by: "ada", reason: "new riser" },
-      gpus: [gpu({ jobIds: [3] }), gpu({ index: 1, healthy: false, sickSinceMs: noon, reasons: ["Xid 79"] })],
+      cleared: { atMs: NOON, by: "ada", reason: "new riser" },
+      gpus: [gpu({ jobIds: [3] }), gpu({ index: 1, healthy: false, sickSinceMs: NOON, reasons: ["Xid 79"] })],
     });
     await bench.serve({ ListNodes: (_, reply) => reply(null, { nodes: [drained] }) });
     const { stdout } = await gpumesh("node", "show", "a");
@@ -71,7 +71,7 @@ describe("gpumesh node show", () => {
   });
 
   it("says when a job's time limit ends it", async () => {
-    const busy = node({ state: "busy", shares: [{ ...share, untilMs: noon + 60_000 }] });
+    const busy = node({ state: "busy", shares: [{ ...share, untilMs: NOON + 60_000 }] });
     await bench.serve({ ListNodes: (_, reply) => reply(null, { nodes: [busy] }) });
     expect((await gpumesh("node", "show", "a")).stdout).toMatch(/ 2026-05-01T12:01:00Z at the latest\n/);
   });
@@ -105,7 +105,7 @@ describe("gpumesh node drain and resume", () => {
         DrainNodes: ({ request }, reply) => {
           requests.push(request);
           const { deadlineAfterMs: ms } = request;
-          const drained = { drain: { ...drain, deadlineMs: ms === 0 ? 0 : noon + ms } };
+          const drained = { drain: { ...drain, deadlineMs: ms === 0 ? 0 : NOON + ms } };
           reply(null, { nodes: [node({ ...drained, jobs: [3] }), node({ ...drained, name: "b" })] });
         },
       });

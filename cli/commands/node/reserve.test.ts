@@ -8,7 +8,7 @@ beforeEach(() => bench.begin());
 afterEach(() => bench.end());
 const gpumesh = (...argv: readonly string[]): Promise<Ran> => bench.run(argv);
 
-const noon = 1_777_636_800_000;
+const NOON = 1_777_636_800_000;
 const reserve = ["node", "reserve", "a", "--for", "alice,workspace:vision", "--reason", "paper"];
 
 describe("gpumesh node reserve and release", () => {
@@ -23,7 +23,7 @@ describe("gpumesh node reserve and release", () => {
         },
       });
       const { stdout } = await gpumesh(...reserve, "--from", "2026-05-01T12:00Z", "--until", until);
-      const times = { fromMs: noon, untilMs: noon + 3_600_000 };
+      const times = { fromMs: NOON, untilMs: NOON + 3_600_000 };
       expect(requests).toMatchObject([{ nodes: ["a"], forWhom: ["alice", "workspace:vision"], ...times }]);
       expect(stdout).toBe(
         "a is reserved from 2026-05-01T12:00:00Z until 2026-05-01T13:00:00Z for alice, workspace vision: paper\n",

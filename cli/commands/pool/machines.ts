@@ -127,14 +127,14 @@ function describePool(pool: Pool__Output): string {
   const rows = machines.map(({ name, spot, state, sinceMs, reason }) => [
     name,
     spot ? "spot" : "dedicated",
-    words[state] ?? state,
+    WORDS[state] ?? state,
     instant(sinceMs),
     reason,
   ]);
   return `${text}\n${table(["MACHINE", "KIND", "STATE", "SINCE", "WHY"], rows)}`;
 }
 
-const words: Readonly<Record<string, string>> = { asked: "ordered", made: "starting", unwanted: "going" };
+const WORDS: Readonly<Record<string, string>> = { asked: "ordered", made: "starting", unwanted: "going" };
 
 function shapeOf({ provider, size, gpuName, workspace, ...flags }: ShapeFlags): PoolPlan {
   const memory = flags.memory === undefined ? undefined : memoryMiB(flags.memory);

@@ -1,6 +1,6 @@
 import { setImmediate as breathe } from "node:timers/promises";
 import { Option, type Command } from "commander";
-import { placementPolicies, type PlacementPolicy } from "../../../scheduler/simulate/placement/choices.ts";
+import { PLACEMENT_POLICIES, type PlacementPolicy } from "../../../scheduler/simulate/placement/choices.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { table } from "../../output/table.ts";
@@ -15,7 +15,7 @@ interface PlacementFlags {
   readonly at: string;
 }
 
-const seedsMax = 1_000;
+const SEEDS_MAX = 1_000;
 
 /** `gpumesh simulate placement` */
 export function addPlacementVerb(group: Command, bind: Bind): void {
@@ -26,7 +26,7 @@ export function addPlacementVerb(group: Command, bind: Bind): void {
     .requiredOption("--pods <csv>", "the pods: name, cpu_milli, memory_mib, num_gpu, gpu_milli, gpu_spec")
     .addOption(
       new Option("--policy <policy>", "who places the pods; gpumesh is the scheduler of the mesh")
-        .choices(placementPolicies)
+        .choices(PLACEMENT_POLICIES)
         .default("gpumesh"),
     )
     .option("--seeds <numbers>", "each seed gives the pods another order: 42, 42,43 or 42..51", "42..51")
@@ -81,12 +81,12 @@ function seedsOf(text: string): readonly number[] {
   const seeds = text.split(",").flatMap((part) => {
     const [, first, last = first] = /^\s*(\d{1,9})(?:\.\.(\d{1,9}))?\s*$/.exec(part) ?? [];
     const count = Number(last) - Number(first) + 1;
-    return count >= 1 && count <= seedsMax
+    return count >= 1 && count <= SEEDS_MAX
       ? Array.from({ length: count }, (_, at) => Number(first) + at)
       : [NaN];
   });
-  if (!seeds.some(Number.isNaN) && seeds.length <= seedsMax) return seeds;
-  return refuse("--seeds", text, `numbers such as 42,43 or 42..51, at most ${seedsMax}`);
+  if (!seeds.some(Number.isNaN) && seeds.length <= SEEDS_MAX) return seeds;
+  return refuse("--seeds", text, `numbers such as 42,43 or 42..51, at most ${SEEDS_MAX}`);
 }
 
 function tuneOf(text: string): number {

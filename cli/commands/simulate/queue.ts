@@ -1,8 +1,8 @@
 import { Option, type Command } from "commander";
 import {
-  durationRules,
-  queuePolicies,
-  traceFormats,
+  DURATION_RULES,
+  QUEUE_POLICIES,
+  TRACE_FORMATS,
   type DurationRule,
   type QueuePolicy,
   type TraceFormat,
@@ -34,13 +34,13 @@ export function addQueueVerb(group: Command, bind: Bind): void {
         "--format <format>",
         "muri: a table of Muri's simulator; philly: cluster_job_log; swf: Standard Workload Format; gpumesh: what job list --output json prints",
       )
-        .choices(traceFormats)
+        .choices(TRACE_FORMATS)
         .makeOptionMandatory(),
     )
     .requiredOption("--cluster <file|NxG>", "8x4 for eight machines with four GPUs each, or a table of them")
     .addOption(
       new Option("--policy <policy>", "gpumesh, gpumesh in the order of arrival, or a known policy")
-        .choices(queuePolicies)
+        .choices(QUEUE_POLICIES)
         .default("gpumesh"),
     )
     .addOption(
@@ -48,7 +48,7 @@ export function addQueueVerb(group: Command, bind: Bind): void {
         "--durations <rule>",
         "what the policy knows of how long a job runs: exactly that, its time limit (or twice its duration), or nothing",
       )
-        .choices(durationRules)
+        .choices(DURATION_RULES)
         .default("limits"),
     );
   bind<Flags>(queue, async (cli, options) => {

@@ -7,7 +7,7 @@ import { visible } from "../../output/visible.ts";
 import { readInput } from "./input.ts";
 
 /** The table names at most this many entries of each kind; the JSON has all. */
-const namedMax = 10;
+const NAMED_MAX = 10;
 
 /** `gpumesh simulate replay` */
 export function addReplayVerb(group: Verb, bind: Bind): void {
@@ -46,8 +46,8 @@ export function addReplayVerb(group: Verb, bind: Bind): void {
       ),
     ];
     for (const lines of complaints) {
-      for (const line of lines.slice(0, namedMax)) note(cli, visible(line));
-      if (lines.length > namedMax) note(cli, `and ${lines.length - namedMax} more: --output json has all`);
+      for (const line of lines.slice(0, NAMED_MAX)) note(cli, visible(line));
+      if (lines.length > NAMED_MAX) note(cli, `and ${lines.length - NAMED_MAX} more: --output json has all`);
     }
     return complaints.flat().length === 0 ? EXIT.ok : EXIT.failed;
   });

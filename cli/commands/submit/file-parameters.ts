@@ -1,7 +1,7 @@
 import { glob, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { z } from "zod";
-import { jobFileBytesMax } from "../../../scheduler/jobfile/limits.ts";
+import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
 import { readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -53,5 +53,7 @@ async function matchingFiles(pattern: string, folder: string): Promise<readonly 
 
 /** The mesh stores the file as a string in JSON, where each quotation mark takes one more byte. */
 function isTooLarge(file: string): boolean {
-  return Buffer.byteLength(JSON.stringify(file)) > jobFileBytesMax || readSweepFile(file).kind === "faults";
+  return (
+    Buffer.byteLength(JSON.stringify(file)) > JOB_FILE_BYTES_MAX || readSweepFile(file).kind === "faults"
+  );
 }

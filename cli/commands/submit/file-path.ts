@@ -5,7 +5,7 @@ import { resolve } from "node:path";
  * the `$`.
  */
 const DOLLAR = { name: "DOLLAR", value: "$" };
-const reference = `\${${DOLLAR.name}}`;
+const REFERENCE = `\${${DOLLAR.name}}`;
 
 /**
  * The absolute path of a folder of this machine, as a job file needs it. Variables that the user typed stay variables.
@@ -13,15 +13,15 @@ const reference = `\${${DOLLAR.name}}`;
 export function filePath(typed: string, here: string): string {
   const path = resolve(here, typed);
   const own = !typed.includes("$") ? path : `${path}/`.startsWith(`${here}/`) ? here : "";
-  return own.replaceAll(/\$(?=[{\w])/g, () => reference) + path.slice(own.length);
+  return own.replaceAll(/\$(?=[{\w])/g, () => REFERENCE) + path.slice(own.length);
 }
 
 /** The variables that a path from `filePath` needs. */
 export function variablesOf(path = ""): readonly (typeof DOLLAR)[] {
-  return path.includes(reference) ? [DOLLAR] : [];
+  return path.includes(REFERENCE) ? [DOLLAR] : [];
 }
 
 /** A path from `filePath`, for people to read. */
 export function shownPath(path: string): string {
-  return path.replaceAll(reference, () => DOLLAR.value);
+  return path.replaceAll(REFERENCE, () => DOLLAR.value);
 }

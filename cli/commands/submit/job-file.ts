@@ -29,8 +29,8 @@ import {
 import { leaveRunning } from "./leave-running.ts";
 import { placeOfFault, withOptions } from "./over-file.ts";
 import { filePreparer, type Submission, type UploadFlags } from "./prepare-files.ts";
-import { jobFileBytesMax } from "../../../scheduler/jobfile/limits.ts";
-import { accountPlaceholder } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
+import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
+import { ACCOUNT_PLACEHOLDER } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
 import { oddLetter } from "../../../scheduler/jobfile/text/odd-character.ts";
 import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
 import { describeFault, type Fault } from "../../../scheduler/model/fault.ts";
@@ -202,8 +202,8 @@ export async function readJobFile(cli: Cli, path: string): Promise<string> {
     const text = await readText(path === "-" ? cli.stdin : createReadStream(file), nameOf(path));
     // Batch AI's command line did this too.
     return text.replaceAll(
-      accountPlaceholder,
-      () => cli.environment["AZURE_BATCHAI_STORAGE_ACCOUNT"] ?? accountPlaceholder,
+      ACCOUNT_PLACEHOLDER,
+      () => cli.environment["AZURE_BATCHAI_STORAGE_ACCOUNT"] ?? ACCOUNT_PLACEHOLDER,
     );
   } catch (error) {
     // Only there does the error name the path as it was typed.
@@ -218,7 +218,7 @@ export async function readJobFile(cli: Cli, path: string): Promise<string> {
 }
 
 /** Twice the limit of a job file, because in UTF-16 each character takes two bytes. */
-const readBytesMax = 2 * jobFileBytesMax;
+const READ_BYTES_MAX = 2 * JOB_FILE_BYTES_MAX;
 
 /** Reads a stream to its end. Throws a usage error if it is not text, or is longer than a job file may be. */
 export async function readText(stream: Readable, name: string): Promise<string> {
@@ -228,8 +228,8 @@ export async function readText(stream: Readable, name: string): Promise<string> 
     const data = Buffer.from(piece);
     pieces.push(data);
     bytes += data.length;
-    if (bytes > readBytesMax)
-      throw new CliError(`${name} has more than ${jobFileBytesMax} bytes, the limit`, EXIT.usage);
+    if (bytes > READ_BYTES_MAX)
+      throw new CliError(`${name} has more than ${JOB_FILE_BYTES_MAX} bytes, the limit`, EXIT.usage);
   }
   const read = textOfBytes(Buffer.concat(pieces));
   if (read.kind === "text") return read.text;

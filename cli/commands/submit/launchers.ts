@@ -3,30 +3,30 @@ import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
 
-const program = { script: "train.py" };
-const script = { pythonScriptFilePath: "train.py" };
+const PROGRAM = { script: "train.py" };
+const SCRIPT = { pythonScriptFilePath: "train.py" };
 
 /** For each launcher, a job file that uses it. */
 const SAMPLES: Readonly<Record<string, object>> = {
-  torchrun: { launch: { torchrun: program } },
-  accelerate: { launch: { accelerate: program } },
-  deepspeed: { launch: { deepspeed: program } },
-  jax: { launch: { jax: program } },
-  ray: { launch: { ray: program } },
+  torchrun: { launch: { torchrun: PROGRAM } },
+  accelerate: { launch: { accelerate: PROGRAM } },
+  deepspeed: { launch: { deepspeed: PROGRAM } },
+  jax: { launch: { jax: PROGRAM } },
+  ray: { launch: { ray: PROGRAM } },
   "a command on each node": { launch: { everyNode: { commandLine: "./train" } } },
   "a command on the first node": { customToolkitSettings: { commandLine: "./train" } },
   MPI: { customMpiSettings: { commandLine: "./train", processCount: 4 } },
   // With this module, a rank that raises an exception also ends the others, which would otherwise wait for it for ever
   // (mpi4py/run.py).
   mpi4py: { customMpiSettings: { commandLine: "python3 -m mpi4py train.py", processCount: 4 } },
-  Horovod: { horovodSettings: { ...script, processCount: 4 } },
-  PyTorch: { pyTorchSettings: { ...script, processCount: 4 } },
-  TensorFlow: { tensorFlowSettings: { ...script, parameterServerCount: 0 } },
-  "TensorFlow with parameter servers": { tensorFlowSettings: script },
-  Chainer: { chainerSettings: script },
-  CNTK: { cntkSettings: script },
+  Horovod: { horovodSettings: { ...SCRIPT, processCount: 4 } },
+  PyTorch: { pyTorchSettings: { ...SCRIPT, processCount: 4 } },
+  TensorFlow: { tensorFlowSettings: { ...SCRIPT, parameterServerCount: 0 } },
+  "TensorFlow with parameter servers": { tensorFlowSettings: SCRIPT },
+  Chainer: { chainerSettings: SCRIPT },
+  CNTK: { cntkSettings: SCRIPT },
   Caffe: { caffeSettings: { configFilePath: "solver.prototxt" } },
-  Caffe2: { caffe2Settings: script },
+  Caffe2: { caffe2Settings: SCRIPT },
 };
 
 export interface Launcher {

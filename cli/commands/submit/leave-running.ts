@@ -29,13 +29,13 @@ function usefulCommands(jobId: number, array: Job["array"]): string {
 }
 
 /** A job that fits leaves the queue within this time. If it is still queued then, it waits for something. */
-const placementMs = 500;
+const PLACEMENT_MS = 500;
 
-/** The job after `placementMs`, or as soon as it has left the queue or is known to wait. Null if it cannot be read. */
+/** The job after `PLACEMENT_MS`, or as soon as it has left the queue or is known to wait. Null if it cannot be read. */
 async function soonAfter(mesh: Mesh, jobId: number): Promise<Job | null> {
   let newest: Job | null = null;
   try {
-    for await (const job of mesh.watch(jobId, { signal: AbortSignal.timeout(placementMs) })) {
+    for await (const job of mesh.watch(jobId, { signal: AbortSignal.timeout(PLACEMENT_MS) })) {
       newest = job;
       const mayFit = job.wait === null ? job.reason === "" : job.wait.nodesAvailable >= job.wait.nodesNeeded;
       if (job.state !== "queued" || !mayFit) break;

@@ -4,9 +4,9 @@ import {
   launchOf,
   type LaunchOfLine,
 } from "../../../scheduler/jobfile/command/launch-of.ts";
-import { nodeRangeAllowed, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
+import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { noticeMs } from "../../../scheduler/model/job/job.ts";
+import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
@@ -158,7 +158,7 @@ function nodeCounts(text: string | undefined): Readonly<Record<string, number>> 
   if (text === undefined) return {};
   const range = parseNodeRange(text);
   if (range === null)
-    throw new CliError(`--nodes ${JSON.stringify(text)}: give ${nodeRangeAllowed}`, EXIT.usage);
+    throw new CliError(`--nodes ${JSON.stringify(text)}: give ${NODE_RANGE_ALLOWED}`, EXIT.usage);
   const { nodeCount: most, minNodeCount: fewest = 0 } = range;
   if (fewest > most)
     throw new CliError(`--nodes ${text}: give the fewest first, ${most}:${fewest}`, EXIT.usage);
@@ -186,7 +186,7 @@ async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Prom
     }
     note(
       cli,
-      `\nCancelling job ${jobId}, which has ${span(noticeMs)} to save its work. Press Ctrl-C again to stop watching.`,
+      `\nCancelling job ${jobId}, which has ${span(NOTICE_MS)} to save its work. Press Ctrl-C again to stop watching.`,
     );
     note(cli, `To end it at once: gpumesh job cancel ${jobId} --now`);
     mesh.cancel(jobId).catch((error: unknown) => {

@@ -29,7 +29,7 @@ type Measured =
   | { readonly kind: "unread"; readonly reason: string };
 
 /** The number of logs that are read at the same time. So a node that does not answer does not delay the other logs. */
-const logsAtOnce = 16;
+const LOGS_AT_ONCE = 16;
 
 /** Measures the jobs. The results are in the order of the jobs. */
 export async function measureAll(
@@ -42,12 +42,12 @@ export async function measureAll(
   const worker = async (): Promise<void> => {
     for (const [nth, job] of left) measured[nth] = [job, await measure(mesh, job, metric)];
   };
-  await Promise.all(Array.from({ length: logsAtOnce }, worker));
+  await Promise.all(Array.from({ length: LOGS_AT_ONCE }, worker));
   return measured;
 }
 
 /** In characters. Only the end of a longer line is searched. */
-const lineLengthMax = 16 * 1024 * 1024;
+const LINE_LENGTH_MAX = 16 * 1024 * 1024;
 
 async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: Metric): Promise<Measured> {
   const figures: number[] = [];
@@ -64,7 +64,7 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
         for (const figure of parseMetrics([rest.join(""), ...lines], pattern)) figures.push(figure);
         [rest, restLength] = [[last], last.length];
       }
-      while (restLength > lineLengthMax) restLength -= rest.shift()?.length ?? 0;
+      while (restLength > LINE_LENGTH_MAX) restLength -= rest.shift()?.length ?? 0;
     }
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "ApiError") throw error;
@@ -75,9 +75,9 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
 }
 
 /** The time limit for the lines of one piece of a log. A pattern with nested repetition may need years for one line. */
-const searchMsMax = 1_000;
+const SEARCH_MS_MAX = 1_000;
 
-/** Throws a CliError for a pattern that takes longer than `searchMsMax`. */
+/** Throws a CliError for a pattern that takes longer than `SEARCH_MS_MAX`. */
 export function parseMetrics(lines: readonly string[], pattern: RegExp): readonly number[] {
   const search = (): readonly number[] =>
     lines
@@ -87,7 +87,7 @@ export function parseMetrics(lines: readonly string[], pattern: RegExp): readonl
       .map(Number)
       .filter(Number.isFinite);
   try {
-    return runInNewContext("search()", { search }, { timeout: searchMsMax }) as readonly number[];
+    return runInNewContext("search()", { search }, { timeout: SEARCH_MS_MAX }) as readonly number[];
   } catch (error) {
     if ((error as { readonly code?: unknown }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     const cure = "write it without a repetition inside a repetition, such as (a+)+";

@@ -1,4 +1,4 @@
-import { wholeGpu, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
+import { WHOLE_GPU, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
 import { isOn, type Gpu, type Withheld } from "../../../scheduler/model/node/inventory.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import type { GpuUser, GpuUsers } from "./gpu-users.ts";
@@ -273,7 +273,7 @@ export class GpuWatch {
       .slice(0, own)
       .filter(({ gpus }) => gpus.some((uuid) => holder.gpus.includes(uuid)));
     const held = [...earlier, holder].reduce((sum, one) => sum + thousandthsOf(one), 0);
-    return held > wholeGpu ? earlier[0] : undefined;
+    return held > WHOLE_GPU ? earlier[0] : undefined;
   }
 
   #index(uuid: string): string {
@@ -283,7 +283,7 @@ export class GpuWatch {
 
 /** How much the holder has of each of its GPUs, or of its MIG device. */
 function thousandthsOf({ gpuPart }: GpuHolder): number {
-  return gpuPart?.kind === "fraction" ? gpuPart.thousandths : wholeGpu;
+  return gpuPart?.kind === "fraction" ? gpuPart.thousandths : WHOLE_GPU;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { ready, type Readiness } from "../part/steps/step.ts";
+import { READY, type Readiness } from "../part/steps/step.ts";
 import { Prober } from "./prober.ts";
 import { reachNodes } from "./reach-nodes.ts";
 import { surveyNetworks, type Surveyed, type SurveyedNode } from "./survey.ts";
@@ -34,7 +34,7 @@ export async function findNetwork(
   { job, spec, attempt, partIndex }: AssignedEntry,
   stopped: AbortSignal,
 ): Promise<Readiness> {
-  if (partIndex !== 0 || !needsNetwork(spec, attempt)) return ready;
+  if (partIndex !== 0 || !needsNetwork(spec, attempt)) return READY;
   const over = new AbortController();
   const signal = AbortSignal.any([stopped, over.signal, AbortSignal.timeout(SEARCH_MS_MAX)]);
   try {
@@ -49,7 +49,7 @@ export async function findNetwork(
     };
   } catch (error) {
     log(`the search for a network of ${job}.${attempt.number} failed: ${String(error)}`);
-    return ready;
+    return READY;
   } finally {
     over.abort();
   }

@@ -1,5 +1,5 @@
 import type * as grpc from "@grpc/grpc-js";
-import { othersMax, probesMax } from "../../../scheduler/launch/probe-plan.ts";
+import { OTHERS_MAX, PROBES_MAX } from "../../../scheduler/launch/probe-plan.ts";
 import { parseInterfaces } from "../../../scheduler/model/schemas.ts";
 import type { ProbeReply, ProbeReply__Output } from "../../../proto/gen/gpumesh/v1/ProbeReply.ts";
 import type { ProbeRequest__Output } from "../../../proto/gen/gpumesh/v1/ProbeRequest.ts";
@@ -52,8 +52,8 @@ export function serveProbe(
   const answer = async ({ caller, calls }: ProbeRequest__Output): Promise<ProbeReply> => {
     const prober = await probers[caller];
     if (prober === undefined) throw new Error(`there is no prober with number ${caller}`);
-    if (calls.length > probesMax || busy.has(prober))
-      throw new Error(`a node makes at most ${probesMax} calls at one time`);
+    if (calls.length > PROBES_MAX || busy.has(prober))
+      throw new Error(`a node makes at most ${PROBES_MAX} calls at one time`);
     busy.add(prober);
     const faults = await prober.call(calls);
     busy.delete(prober);
@@ -63,8 +63,8 @@ export function serveProbe(
   call.on("data", (request: ProbeRequest__Output) => {
     const { others, caller } = request;
     if (others.length === 0) void reply(caller, answer(request));
-    else if (others.length > othersMax || probers.length > 1)
-      call.emit("error", new Error(`a node asks at most ${othersMax} others, once`));
+    else if (others.length > OTHERS_MAX || probers.length > 1)
+      call.emit("error", new Error(`a node asks at most ${OTHERS_MAX} others, once`));
     else for (const other of others) openRemoteProbers(peers, [other], gone.signal).forEach(add);
   });
 }

@@ -1,19 +1,19 @@
 import { constants } from "node:fs";
 import { basename, join, normalize, relative } from "node:path";
 import {
-  checkpointMarkName,
-  codeFolderName,
+  CHECKPOINT_MARK_NAME,
+  CODE_FOLDER_NAME,
   hasCodeFolder,
   isWithin,
-  rankMarkName,
-  remoteFolderName,
-  saveBeginName,
-  setupLinkName,
-  stopFileName,
-  tmpFolderName,
-  usageFolderName,
+  RANK_MARK_NAME,
+  REMOTE_FOLDER_NAME,
+  SAVE_BEGIN_NAME,
+  SETUP_LINK_NAME,
+  STOP_FILE_NAME,
+  TMP_FOLDER_NAME,
+  USAGE_FOLDER_NAME,
 } from "../../../scheduler/launch/layout.ts";
-import { sharedFolderName } from "../../../scheduler/launch/shared-folder.ts";
+import { SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import { files } from "../../files/files.ts";
@@ -35,18 +35,18 @@ export const TRACES = [
   "hostfile.mpich",
   "mounts",
   "resumed",
-  rankMarkName,
-  checkpointMarkName,
-  saveBeginName,
-  stopFileName,
-  setupLinkName,
+  RANK_MARK_NAME,
+  CHECKPOINT_MARK_NAME,
+  SAVE_BEGIN_NAME,
+  STOP_FILE_NAME,
+  SETUP_LINK_NAME,
   INPUTS_MARK,
 ] as const;
 const DAEMON_NAMES = [
   ...TRACES,
-  remoteFolderName,
-  tmpFolderName,
-  sharedFolderName,
+  REMOTE_FOLDER_NAME,
+  TMP_FOLDER_NAME,
+  SHARED_FOLDER_NAME,
   "volume-logs",
   "volume-outputs",
 ];
@@ -65,7 +65,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     setup,
     owner,
   } = planPart(places, entry);
-  const folders: WrittenFolder[] = [{ name: usageFolderName, path: join(dir, usageFolderName) }];
+  const folders: WrittenFolder[] = [{ name: USAGE_FOLDER_NAME, path: join(dir, USAGE_FOLDER_NAME) }];
   const written = { dir, folders, user: setup.user, owner, inPlace: "" };
   if (launch.kind === "refused") return written;
 
@@ -77,12 +77,12 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     add(`outputs/${id}`, environment[`GPUMESH_OUTPUT_${id}`]);
 
   if (hasCodeFolder(entry.spec)) {
-    const path = join(dir, codeFolderName);
-    folders.unshift({ name: codeFolderName, path, newerThan: unpackedMark(path) });
+    const path = join(dir, CODE_FOLDER_NAME);
+    folders.unshift({ name: CODE_FOLDER_NAME, path, newerThan: unpackedMark(path) });
   } else if (workingDirectory === dir) {
     const listedApart = folders.map(({ path }) => relative(dir, path));
     const except = [...DAEMON_NAMES, ...launch.files.map(({ path }) => basename(path)), ...listedApart];
-    folders.unshift({ name: codeFolderName, path: dir, except });
+    folders.unshift({ name: CODE_FOLDER_NAME, path: dir, except });
   }
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));
   return isListed ? written : { ...written, inPlace: workingDirectory };

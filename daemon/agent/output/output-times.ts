@@ -15,7 +15,7 @@ interface Mark {
   readonly size: number;
 }
 
-const first: Mark = { atMs: 0, size: 0 };
+const FIRST: Mark = { atMs: 0, size: 0 };
 
 /**
  * When commands wrote their output. They write it themselves, without times, so the daemon notes from time to time how
@@ -34,7 +34,7 @@ export class OutputTimes {
   note(sizes: ReadonlyMap<string, number>, nowMs = Date.now()): void {
     const newest = new Map<string, Mark>();
     for (const [key, size] of sizes) {
-      const before = this.#newest.get(key) ?? this.#marks(key).at(-1) ?? first;
+      const before = this.#newest.get(key) ?? this.#marks(key).at(-1) ?? FIRST;
       const isDue = size !== before.size && nowMs - before.atMs >= MARK_MS;
       newest.set(key, isDue ? { atMs: nowMs, size } : before);
       if (isDue) this.#add(key, { atMs: nowMs, size });
@@ -52,7 +52,7 @@ export class OutputTimes {
     try {
       const { size, changedAt } = await file.facts();
       if (changedAt < sinceMs) return size;
-      const mark = this.#marks(keyOf(log, stream)).findLast(({ atMs }) => atMs <= sinceMs) ?? first;
+      const mark = this.#marks(keyOf(log, stream)).findLast(({ atMs }) => atMs <= sinceMs) ?? FIRST;
       return mark.size === 0 ? 0 : await nextLine(file, mark.size);
     } finally {
       await file.close();

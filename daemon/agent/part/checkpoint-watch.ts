@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { checkpointMarkName, saveBeginName } from "../../../scheduler/launch/layout.ts";
+import { CHECKPOINT_MARK_NAME, SAVE_BEGIN_NAME } from "../../../scheduler/launch/layout.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { files } from "../../files/files.ts";
 
@@ -32,9 +32,9 @@ export class CheckpointWatch {
   }
 
   async #look(signal: AbortSignal): Promise<void> {
-    const at = await this.#touchedAt(checkpointMarkName);
+    const at = await this.#touchedAt(CHECKPOINT_MARK_NAME);
     if (at <= this.#newest) return;
-    const beganAt = await this.#touchedAt(saveBeginName);
+    const beganAt = await this.#touchedAt(SAVE_BEGIN_NAME);
     if (at <= this.#newest || signal.aborted) return;
     // Otherwise it is the beginning of an earlier save, or of the next one.
     const isTimed = beganAt > this.#newest && beganAt <= at;

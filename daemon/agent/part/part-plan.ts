@@ -1,11 +1,11 @@
 import { dirname, join } from "node:path";
 import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
-import { dataFolderOf, privateFolderName, remoteFolderName } from "../../../scheduler/launch/layout.ts";
-import { isFolderOfFirstNode, sharedFolderName } from "../../../scheduler/launch/shared-folder.ts";
+import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import { placeOfData } from "../../../scheduler/model/data-set.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { gangFolder, isOfPool, poolFolder, type Volume } from "../../../scheduler/model/job/volume.ts";
+import { GANG_FOLDER, isOfPool, POOL_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
 import type { PartHandle, PartSetup } from "../../executor/executor.ts";
 import { mountFor } from "../../executor/containers/folder-mount.ts";
 import { findUser, hasDaemonRights, userOfJob } from "../../executor/run-as.ts";
@@ -65,7 +65,7 @@ export function planPart(
     shortAttemptDir,
     previousDir,
     ...(!(spec.volumes ?? []).every(isOfPool) && { mountRoot }),
-    ...(volumes.some(isOfPool) && { poolMountRoot: join(mountRoot, poolFolder) }),
+    ...(volumes.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };
   const setups = join(dirname(dirname(shortAttemptDir)), setupsFolder(owner));
   const forbidden = whyForbidden(spec, context.runAs, user);
@@ -83,7 +83,7 @@ export function planPart(
     view,
     grafts: spec.uploadedEnvironment?.folders
       .map(({ path, content }) => ({
-        source: join(dataFolderOf(paths), privateFolderName, content.id),
+        source: join(dataFolderOf(paths), PRIVATE_FOLDER_NAME, content.id),
         target: path,
       }))
       .toSorted((one, other) => one.target.length - other.target.length),
@@ -123,8 +123,8 @@ export function planPart(
 function volumesOf({ job, spec, attempt, partIndex }: AssignedEntry): readonly Volume[] {
   const { volumes = [] } = spec;
   if (partIndex === 0 || !isFolderOfFirstNode(spec, attempt)) return volumes;
-  const source = `${attempt.parts[0]?.node}:${attemptKey(job, attempt.number)}/${sharedFolderName}`;
-  return [...volumes, { path: gangFolder, kind: "node", source }];
+  const source = `${attempt.parts[0]?.node}:${attemptKey(job, attempt.number)}/${SHARED_FOLDER_NAME}`;
+  return [...volumes, { path: GANG_FOLDER, kind: "node", source }];
 }
 
 /** Why this node may not run the job as this user; null if it may. */
@@ -171,7 +171,7 @@ export function outputFilesOf(launch: LaunchResult, attemptDir: string, command:
   const known = launch.kind === "launch" ? [...launch.tasks, launch.preparation, launch.setup] : [];
   const own = known.find((each) => each?.name === command);
   if (launch.kind === "refused" || !own) {
-    const base = join(attemptDir, remoteFolderName, command);
+    const base = join(attemptDir, REMOTE_FOLDER_NAME, command);
     return { stdoutPath: `${base}.out`, stderrPath: `${base}.err` };
   }
   const { logDirectory } = launch;

@@ -5,7 +5,7 @@ import type { Session } from "../../../scheduler/model/ids.ts";
 import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
 import type { ReportedExit, Part } from "../../../scheduler/model/job/job.ts";
 import type { PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
-import { remoteFolderName, stopFileName } from "../../../scheduler/launch/layout.ts";
+import { REMOTE_FOLDER_NAME, STOP_FILE_NAME } from "../../../scheduler/launch/layout.ts";
 import { onItsNetwork } from "../../../scheduler/launch/gang.ts";
 import { partOfHost } from "../../../scheduler/launch/mpi.ts";
 import { partOfSetup } from "../../../scheduler/model/job/setup-command.ts";
@@ -117,7 +117,7 @@ export class PartRunner implements GpuHolder {
 
   /** Where remote commands have their files. */
   get remoteFolder(): string {
-    return join(this.#handle.dir, remoteFolderName);
+    return join(this.#handle.dir, REMOTE_FOLDER_NAME);
   }
 
   /** What the leader should know now; null while there is nothing to report. */
@@ -227,7 +227,7 @@ export class PartRunner implements GpuHolder {
     const told = Promise.all([
       this.#context.storage.checkpoints.stopping(this.#entry),
       this.#hangs.signalRanks(haveRanksEnded ? "over" : "told", this.#commands.watching, this.owner),
-      writeNoticeFile(join(this.#handle.dir, stopFileName), this.owner, Date.now() + graceMs),
+      writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, Date.now() + graceMs),
     ]);
     if (this.isEnding) executor.endPart(this.#handle, graceMs).catch(() => undefined);
     this.#move({ kind: "stopping" });

@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { join } from "node:path";
-import { rankMarkName } from "../../../scheduler/launch/layout.ts";
+import { RANK_MARK_NAME } from "../../../scheduler/launch/layout.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { OpenFile } from "../../files/files.ts";
@@ -11,7 +11,7 @@ const BYTES_MAX = 65_536;
 
 /**
  * A file in which a node and the ranks that mpirun has started there tell each other, line by line, how far they are
- * (launch/mpi.ts, rankScript). Each rank writes `begun`. When the job must stop, the node writes `told`. From then on
+ * (launch/mpi.ts, `RANK_SCRIPT`). Each rank writes `begun`. When the job must stop, the node writes `told`. From then on
  * each rank that ends writes `ended`, and waits until the node writes `over`. A file that cannot be read proves
  * nothing: the job may have put anything there.
  */
@@ -21,7 +21,7 @@ export class RankMark {
 
   /** @param owner the uid of the part's user; null for the daemon's own */
   constructor(attemptDir: string, owner: number | null) {
-    this.#path = join(attemptDir, rankMarkName);
+    this.#path = join(attemptDir, RANK_MARK_NAME);
     this.#owner = owner;
   }
 

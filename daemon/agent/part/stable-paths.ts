@@ -3,7 +3,7 @@ import type { LaunchInput, LaunchResult, PartLaunch } from "../../../scheduler/l
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { hasCodeFolder, isWithin } from "../../../scheduler/launch/layout.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { poolFolder } from "../../../scheduler/model/job/volume.ts";
+import { POOL_FOLDER } from "../../../scheduler/model/job/volume.ts";
 import type { JobView } from "../../executor/job-view.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
 
@@ -52,7 +52,7 @@ export function planStablePaths(
     ...(movesFolder && { attemptDir: folder, shortAttemptDir: folder }),
     ...(movesFolder && paths.home === attemptDir && { home: folder }),
     ...(mountRoot !== undefined && { mountRoot: mounted }),
-    ...(poolMountRoot !== undefined && { poolMountRoot: join(mounted, poolFolder) }),
+    ...(poolMountRoot !== undefined && { poolMountRoot: join(mounted, POOL_FOLDER) }),
   };
   const mounts = [
     ...(movesFolder ? [{ source: attemptDir, target: folder }] : []),

@@ -2,7 +2,7 @@ import { constants } from "node:fs";
 import { openOutput } from "../output/output-file.ts";
 
 /** Ten digits, until the year 2286. */
-const bytes = 11;
+const BYTES = 11;
 
 /**
  * Writes an instant into a file that the job looks at, as Unix seconds. Of several, the earliest stays. The file was made
@@ -15,7 +15,7 @@ export async function writeNoticeFile(path: string, owner: number | null, atMs: 
   if (file === null) return;
   try {
     const seconds = Math.floor(atMs / 1_000);
-    const told = Number((await file.read(0, bytes)).toString("latin1").trim() || Infinity);
+    const told = Number((await file.read(0, BYTES)).toString("latin1").trim() || Infinity);
     if (!(told <= seconds)) await file.write(0, Buffer.from(`${seconds}\n`));
   } catch {
     // The job has SIGTERM too.

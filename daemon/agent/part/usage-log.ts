@@ -1,13 +1,13 @@
 import { appendFile, lchown, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { usageFolderName } from "../../../scheduler/launch/layout.ts";
+import { USAGE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { networkTraffic, type Traffic } from "../../hardware/network-traffic.ts";
 import type { GpuUse } from "../gpus/gpu-watch.ts";
 
-const everyMs = 10_000;
+const EVERY_MS = 10_000;
 /** After so many lines, an hour, only each sixth one is written: 3 MB in a month. */
-const fineLines = 360;
-const coarseEvery = 6;
+const FINE_LINES = 360;
+const COARSE_EVERY = 6;
 
 /**
  * Notes how much a part uses its GPUs, and what goes through its machine's network cards. The file `usage/usage.csv` is one
@@ -26,8 +26,8 @@ export class UsageLog {
    * @param attemptDir the attempt's folder, which belongs to the daemon
    * @param owner the uid of the part's user; null for the daemon's own
    */
-  constructor(attemptDir: string, owner: number | null, gpus: () => readonly GpuUse[], every = everyMs) {
-    this.#folder = join(attemptDir, usageFolderName);
+  constructor(attemptDir: string, owner: number | null, gpus: () => readonly GpuUse[], every = EVERY_MS) {
+    this.#folder = join(attemptDir, USAGE_FOLDER_NAME);
     this.#owner = owner;
     this.#gpus = gpus;
     this.#everyMs = every;
@@ -40,7 +40,7 @@ export class UsageLog {
     let before = { atMs: performance.now(), ...networkTraffic() };
     const timer = setInterval(() => {
       this.#lines += 1;
-      if (this.#lines > fineLines && this.#lines % coarseEvery !== 0) return;
+      if (this.#lines > FINE_LINES && this.#lines % COARSE_EVERY !== 0) return;
       const now = { atMs: performance.now(), ...networkTraffic() };
       const seconds = (now.atMs - before.atMs) / 1_000;
       const rates = {

@@ -19,7 +19,7 @@ export interface PoolTasksOptions {
 }
 
 /** A failed set-up task is tried again after the shorter time, then after twice as long each time up to the longer one. */
-export const setupRetryMs = { min: 30_000, max: 1_800_000 };
+export const SETUP_RETRY_MS = { min: 30_000, max: 1_800_000 };
 
 /** Runs the set-up task and the health checks of a node's pool, and reports how they ended. */
 export class PoolTasks {
@@ -70,7 +70,11 @@ export class PoolTasks {
   }
 
   async #keepSettingUp(task: SetupTask, signal: AbortSignal): Promise<void> {
-    for (let waitMs = setupRetryMs.min; !signal.aborted; waitMs = Math.min(2 * waitMs, setupRetryMs.max)) {
+    for (
+      let waitMs = SETUP_RETRY_MS.min;
+      !signal.aborted;
+      waitMs = Math.min(2 * waitMs, SETUP_RETRY_MS.max)
+    ) {
       const failure = await setUp(this.#options.folder, this.#options.bootId, task, this.#env);
       if (signal.aborted) return;
       if (failure === null) {

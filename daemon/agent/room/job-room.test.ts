@@ -8,7 +8,7 @@ import { Ledger } from "../ledger.ts";
 import { Retention, type Settled } from "./job-room.ts";
 import { DEFAULT_RETENTION_POLICY, type RetentionPolicy } from "./room-rules.ts";
 
-const dayMs = 86_400_000;
+const DAY_MS = 86_400_000;
 let folder: string;
 let ledger: Ledger;
 let answer: Omit<Settled, "term">;
@@ -17,7 +17,7 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "gm-room-"));
   ledger = await Ledger.open(join(folder, "ledger"));
   answer = { removed: [], ended: [] };
-  writeFileSync(join(folder, "job-room"), `${Date.now() - 100 * dayMs}\n`);
+  writeFileSync(join(folder, "job-room"), `${Date.now() - 100 * DAY_MS}\n`);
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -41,7 +41,7 @@ async function attempt(job: number, daysAgo: number): Promise<string> {
     attemptNumber: 1,
     fence: { epoch: 0, index: job },
   });
-  const seconds = (Date.now() - daysAgo * dayMs) / 1_000;
+  const seconds = (Date.now() - daysAgo * DAY_MS) / 1_000;
   utimesSync(join(folder, `ledger/${job}.1.json`), seconds, seconds);
   const path = join(folder, `jobs/${job}.1`);
   for (const name of ["logs", "work"]) mkdirSync(join(path, name), { recursive: true });
@@ -68,7 +68,7 @@ describe("the room of ended jobs", () => {
   it("loses everything once the operator says after how long", async () => {
     const [old, young] = [await attempt(1, 40), await attempt(2, 1)];
     answer = { removed: [], ended: [1, 2] };
-    await roomWith({ filesMs: 5 * dayMs }).tidy();
+    await roomWith({ filesMs: 5 * DAY_MS }).tidy();
     expect([existsSync(old), existsSync(young)]).toEqual([false, true]);
     expect(readdirSync(join(folder, "ledger")).toSorted()).toEqual(["2.1.json", "term"]);
   });

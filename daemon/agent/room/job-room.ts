@@ -6,7 +6,7 @@ import type { HeldJobsReply } from "../../../proto/gen/gpumesh/v1/HeldJobsReply.
 import type { HeldJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
 import type { Leftovers } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { SettledJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
-import { codeFolderName, logsFolderName, remoteFolderName } from "../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import type { Agent } from "../agent.ts";
 import { jobOfKey } from "../ledger.ts";
@@ -23,7 +23,7 @@ const AGAIN_MS = 5_000;
 const ASKED_AT_ONCE = 10_000;
 const NAMES_AT_ONCE = 500;
 /** The folders of an attempt with nothing but output texts. */
-const OUTPUT_FOLDERS = [logsFolderName, remoteFolderName] as const;
+const OUTPUT_FOLDERS = [LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME] as const;
 /** Besides its texts, an attempt has its own folder and an entry in the ledger. */
 const ATTEMPT_BYTES = 8_192;
 
@@ -183,7 +183,7 @@ export class Retention {
     await removeFolders(folders.flatMap((folder) => what.map((name) => join(folder, name))));
     await removeEmptyFolders(folders);
     for (const folder of folders) {
-      const code = join(folder, codeFolderName);
+      const code = join(folder, CODE_FOLDER_NAME);
       if (existsSync(folder) && !existsSync(code)) rmSync(unpackedMark(code), { force: true });
     }
     await removeEmptyFolders(folders.filter((folder) => existsSync(folder)));

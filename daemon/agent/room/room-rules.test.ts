@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RETENTION_POLICY, selectForDeletion } from "./room-rules.ts";
 
-const dayMs = 86_400_000;
-const now = { nowMs: 100 * dayMs, sinceMs: 0, diskBytes: 1_000 };
+const DAY_MS = 86_400_000;
+const now = { nowMs: 100 * DAY_MS, sinceMs: 0, diskBytes: 1_000 };
 const ended = (daysAgo: number, outputBytes = 1) => ({
   name: `${daysAgo}.1`,
-  endedAtMs: (100 - daysAgo) * dayMs,
+  endedAtMs: (100 - daysAgo) * DAY_MS,
   outputBytes,
 });
 
@@ -17,12 +17,12 @@ describe("what a node removes by itself", () => {
       folders: [],
       outputs: ["31.1", "99.1"],
     });
-    const rules = { ...DEFAULT_RETENTION_POLICY, filesMs: 40 * dayMs };
+    const rules = { ...DEFAULT_RETENTION_POLICY, filesMs: 40 * DAY_MS };
     expect(selectForDeletion(attempts, rules, now)).toEqual({ folders: ["99.1"], outputs: ["31.1"] });
   });
 
   it("is never from before this node had the rules", () => {
-    const since = { ...now, sinceMs: 50 * dayMs };
+    const since = { ...now, sinceMs: 50 * DAY_MS };
     const rules = { outputMs: 0, outputShare: 0, filesMs: 0 };
     expect(selectForDeletion([ended(51), ended(49)], rules, since)).toEqual({
       folders: ["49.1"],

@@ -13,7 +13,7 @@ import type { CommandSpec, Executor } from "../../executor/executor.ts";
 import type { FakeProgram } from "../../executor/testing/fake-executor.ts";
 import { FakeExecutor } from "../../executor/testing/fake-executor.ts";
 import { ManualClock } from "../../executor/testing/manual-clock.ts";
-import { programCheck } from "../part/steps/job-commands.ts";
+import { PROGRAM_CHECK } from "../part/steps/job-commands.ts";
 import type { AssignedEntry } from "../ledger.ts";
 
 /** Runs until it is ended, and exits on TERM. */
@@ -52,7 +52,7 @@ export function fakeMachine(program: (command: CommandSpec) => FakeProgram = () 
   readonly executor: FakeExecutor;
 } {
   const clock = new ManualClock();
-  const programOf = (command: CommandSpec) => (command.name === programCheck ? AT_ONCE : program(command));
+  const programOf = (command: CommandSpec) => (command.name === PROGRAM_CHECK ? AT_ONCE : program(command));
   return { clock, executor: new FakeExecutor({ clock, program: programOf }) };
 }
 

@@ -1,9 +1,9 @@
-import { ready } from "../part/steps/step.ts";
+import { READY } from "../part/steps/step.ts";
 import type { VolumeMounts } from "../part/steps/volumes.ts";
 
 /** For nodes whose jobs have no volumes. */
 export const noVolumes: VolumeMounts = {
-  mount: async () => ready,
+  mount: async () => READY,
   extend: async () => undefined,
   activity: () => null,
   save: async () => null,

@@ -8,24 +8,24 @@ import { GpuNode } from "./gpu-node.fixture.ts";
 
 type Cgroups = NonNullable<ProcessExecutorOptions["cgroups"]>;
 
-const forever = "exec sleep 1000";
+const FOREVER = "exec sleep 1000";
 /** Each inherits the GPU from its rank. */
-const animals = {
-  "forks twice": `( ( ${forever} ) & ) &`,
-  "leaves the session": `setsid sh -c '${forever}' &`,
-  "ignores signals": `( trap '' TERM HUP INT; ${forever} ) &`,
-  "loses its parent": `sh -c '(${forever}) & exit 0'`,
+const ANIMALS = {
+  "forks twice": `( ( ${FOREVER} ) & ) &`,
+  "leaves the session": `setsid sh -c '${FOREVER}' &`,
+  "ignores signals": `( trap '' TERM HUP INT; ${FOREVER} ) &`,
+  "loses its parent": `sh -c '(${FOREVER}) & exit 0'`,
   "stands still": `sh -c 'kill -s STOP $$' &`,
   "forks all the time": `( trap '' TERM; while :; do (sleep 0.05) & wait; done ) &`,
 };
-const zoo = [...Object.values(animals), "trap '' TERM", forever].join("\n");
+const zoo = [...Object.values(ANIMALS), "trap '' TERM", FOREVER].join("\n");
 /** Removes every mark by which it could be known, except its cgroup; without `prlimit` also except its limit. */
 const strangerWith = (prlimit: string): string => `(env -i ${prlimit} setsid sleep 1000 &)\n`;
 /**
  * A shell that cannot fork exits, so a plain fork bomb ends soon. Here each shell that has forked stays, and reaps no
  * child.
  */
-const bomb = "boom() { boom & boom & exec sleep 60; }; boom";
+const BOMB = "boom() { boom & boom & exec sleep 60; }; boom";
 
 /**
  * Registers tests for the processes that jobs leave behind on a node, and for those of others.
@@ -50,7 +50,7 @@ export function testProcessZoo(
         bystander("exec sleep 1000", { OTHER: `GPUMESH_ATTEMPT_TOKEN=${token}` }),
       ];
       await node.start(attempt);
-      await node.isUsedBy(Object.keys(animals).length + 1);
+      await node.isUsedBy(Object.keys(ANIMALS).length + 1);
       const inmates = await node.users(0);
       await node.stop(attempt);
       expect(await node.users(0)).toEqual([]);
@@ -63,7 +63,7 @@ export function testProcessZoo(
   describe("a process that removes every mark of its attempt", () => {
     it("ends with the attempt if its cgroup names it", async () => {
       const node = await GpuNode.start("n1", open("auto"));
-      const attempt = await node.prepare(1, `${stranger} ${forever}`);
+      const attempt = await node.prepare(1, `${stranger} ${FOREVER}`);
       await node.start(attempt);
       await node.isUsedBy(2);
       // Until then it still has the marks.
@@ -76,7 +76,7 @@ export function testProcessZoo(
     it("is left alone if nothing names it, and its GPU is not offered until it has ended", async (context) => {
       if (prlimit === "") context.skip("the image has no prlimit, so its limit names it");
       const node = await GpuNode.start("n1", open("off"));
-      const attempt = await node.prepare(1, `${stranger} ${forever}`);
+      const attempt = await node.prepare(1, `${stranger} ${FOREVER}`);
       await node.start(attempt);
       await node.isUsedBy(2);
       // Until then it still has the marks.
@@ -96,7 +96,7 @@ export function testProcessZoo(
   it("a fork bomb stays within its limit, and ends completely", async (context) => {
     const node = await GpuNode.start("n1", open("auto"));
     if (!node.hasLimits) context.skip("no control group counts processes here");
-    const attempt = await node.prepare(1, bomb, { processes: 200 });
+    const attempt = await node.prepare(1, BOMB, { processes: 200 });
     await node.start(attempt);
     await node.isUsedBy(50);
     expect((await node.users(0)).length).toBeLessThanOrEqual(200);

@@ -9,9 +9,9 @@ import type { Peers } from "../../mesh/peers.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
 import type { AuditTrail } from "./audit-trail.ts";
 
-const entriesMax = 1_000;
-const nodeMsMax = 10_000;
-const nodesAtOnce = 64;
+const ENTRIES_MAX = 1_000;
+const NODE_MS_MAX = 10_000;
+const NODES_AT_ONCE = 64;
 
 export interface AuditSources {
   readonly self: string;
@@ -68,13 +68,13 @@ async function gather(
       if (line === null) return reject(new Error(`the address of ${name} is not known`));
       const done = (error: Error | null, reply?: ListAuditReply__Output): void =>
         error === null ? resolve(reply?.entries ?? []) : reject(error);
-      return void line.peer.listHeldAudit(request, { deadline: Date.now() + nodeMsMax }, done);
+      return void line.peer.listHeldAudit(request, { deadline: Date.now() + NODE_MS_MAX }, done);
     });
   const silentNodes: string[] = [];
   let entries = await held(trail, self, request);
   const others = directory.members().flatMap(({ name }) => (name === self ? [] : name));
-  for (let at = 0; at < others.length; at += nodesAtOnce) {
-    const asked = others.slice(at, at + nodesAtOnce);
+  for (let at = 0; at < others.length; at += NODES_AT_ONCE) {
+    const asked = others.slice(at, at + NODES_AT_ONCE);
     const answers = await Promise.allSettled(asked.map(ask));
     for (const [index, answer] of answers.entries())
       if (answer.status === "fulfilled") entries.push(...answer.value);
@@ -85,5 +85,5 @@ async function gather(
 }
 
 function limitOf({ limit }: ListAuditRequest__Output): number {
-  return limit > 0 ? Math.min(limit, entriesMax) : entriesMax;
+  return limit > 0 ? Math.min(limit, ENTRIES_MAX) : ENTRIES_MAX;
 }

@@ -19,10 +19,10 @@ export interface AuditWish {
 }
 
 /** As many again are in the file before it. */
-const fileBytesMax = 64 * 1024 * 1024;
+const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** Strangers who try again and again must not push out what people did. */
-const sameStrangerMs = 60_000;
-const strangersMax = 1_000;
+const SAME_STRANGER_MS = 60_000;
+const STRANGERS_MAX = 1_000;
 
 /** The notes on this machine's disk, one line each. The newest 64 to 128 MB stay. */
 export class AuditTrail {
@@ -30,7 +30,7 @@ export class AuditTrail {
   readonly #log: (line: string) => void;
   readonly #strangers = new Map<string, number>();
 
-  constructor(path: string, log: (line: string) => void, bytesMax = fileBytesMax) {
+  constructor(path: string, log: (line: string) => void, bytesMax = FILE_BYTES_MAX) {
     const lost = (error: unknown): void => log(`the audit lacks what happens now: ${String(error)}`);
     this.#file = new LineFile(path, bytesMax, lost);
     this.#log = log;
@@ -67,11 +67,11 @@ export class AuditTrail {
   #isRepeated({ atMs, from, call, refusal }: AuditNote): boolean {
     const key = JSON.stringify([from.replace(/:\d+$/, ""), call, refusal]);
     const last = this.#strangers.get(key) ?? -Infinity;
-    if (atMs - last < sameStrangerMs) return true;
+    if (atMs - last < SAME_STRANGER_MS) return true;
     this.#strangers.delete(key);
     this.#strangers.set(key, atMs);
     const [oldest] = this.#strangers.keys();
-    if (this.#strangers.size > strangersMax && oldest !== undefined) this.#strangers.delete(oldest);
+    if (this.#strangers.size > STRANGERS_MAX && oldest !== undefined) this.#strangers.delete(oldest);
     return false;
   }
 }

@@ -4,9 +4,9 @@ import { roleForCall } from "../people/needed-role.ts";
 import type { AuditNote, AuditTrail } from "./audit-trail.ts";
 
 /** Nobody would look for these: an upload belongs to the call that uses it, and a note changes nothing for people. */
-const minor = new Set(["PutContent", "PutTree", "NoteCheckpoint"]);
+const MINOR = new Set(["PutContent", "PutTree", "NoteCheckpoint"]);
 const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);
-const subjects = [
+const SUBJECTS = [
   ["jobId", "job"],
   ["sweepId", "sweep"],
   ["node", "node"],
@@ -15,7 +15,7 @@ const subjects = [
   ["workspace", "workspace"],
   ["name", ""],
 ] as const;
-const subjectLengthMax = 200;
+const SUBJECT_LENGTH_MAX = 200;
 
 export interface NotedCall {
   readonly caller: Pick<AuditNote, "atMs" | "user" | "from">;
@@ -34,20 +34,20 @@ export function noteCall(trail: AuditTrail, { caller, call, subject, error }: No
 /** Each call that changes something is noted, and each that was refused to its caller. */
 function isNoted(call: string, code: status | null): boolean {
   if (code !== null && refusals.has(code)) return true;
-  return roleForCall(call) !== "reader" && !minor.has(call);
+  return roleForCall(call) !== "reader" && !MINOR.has(call);
 }
 
 /** What a call is about. It never has more of the messages than these names, since people write secrets into the rest. */
 export function subjectOf(request: object, reply: object = {}): string {
   const values = Object.entries({ ...request, ...pick(reply, "jobId"), ...jobsOf(reply) });
   const known = new Map<string, unknown>(values);
-  const words = subjects.flatMap(([field, word]) => {
+  const words = SUBJECTS.flatMap(([field, word]) => {
     const value = known.get(field);
     const parts = [value].flat().filter((part) => typeof part === "string" || typeof part === "number");
     const text = parts.join(", ");
     return text === "" || text === "0" ? [] : `${word} ${text}`.trim();
   });
-  return words.join(", ").slice(0, subjectLengthMax);
+  return words.join(", ").slice(0, SUBJECT_LENGTH_MAX);
 }
 
 function pick(reply: object, field: string): object {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { retentionMs } from "../../../scheduler/model/job/retention.ts";
+import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { resubmitJob, resumeJob } from "./resubmit-job.ts";
@@ -80,8 +80,11 @@ it("keeps an uploaded environment for reruns by its owner, until the job's reten
   const mesh = await meshOfFormat(3);
   await mesh.submit("", uploaded());
   await mesh.cancel(1);
-  expect([retentionMs - 1, retentionMs].map((ms) => mesh.keeps(content("e").id, ms))).toEqual([true, false]);
-  await expect(mesh.rerun(1, retentionMs)).rejects.toThrow("its environment expired");
+  expect([RETENTION_MS - 1, RETENTION_MS].map((ms) => mesh.keeps(content("e").id, ms))).toEqual([
+    true,
+    false,
+  ]);
+  await expect(mesh.rerun(1, RETENTION_MS)).rejects.toThrow("its environment expired");
   await expect(mesh.rerun(1, 0, "bob")).rejects.toThrow("an environment that ann uploaded");
   await mesh.rerun(1);
   expect(mesh.spec(2)?.uploadedEnvironment).toEqual({ ...uploaded().uploadedEnvironment, owner: "ann" });
@@ -147,12 +150,12 @@ it("a rerun has the same code and version of its data, until they expire", async
   await mesh.submit("data: [{name: mnist}]\n", { code: content("c") });
   await mesh.submit("data: [{name: mnist}]\n");
   for (const id of [1, 2]) await mesh.cancel(id);
-  expect(await mesh.rerun(2, retentionMs)).toEqual({ jobId: 3, faults: [] });
+  expect(await mesh.rerun(2, RETENTION_MS)).toEqual({ jobId: 3, faults: [] });
   await mesh.putData("b");
-  await mesh.rerun(1, retentionMs - 1);
+  await mesh.rerun(1, RETENTION_MS - 1);
   expect(mesh.spec(4)).toEqual(mesh.spec(1));
-  await expect(mesh.rerun(1, retentionMs)).rejects.toThrow("its code expired");
-  await expect(mesh.rerun(2, retentionMs)).rejects.toThrow("its version of data set mnist expired");
+  await expect(mesh.rerun(1, RETENTION_MS)).rejects.toThrow("its code expired");
+  await expect(mesh.rerun(2, RETENTION_MS)).rejects.toThrow("its version of data set mnist expired");
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import { thousandthsEach, wholeGpu } from "../../../scheduler/model/job/gpu-part.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
 
@@ -30,5 +30,5 @@ export function idleJobs(
 export function gpusOf(job: JobRecord): number {
   const parts = activeAttempt(job)?.parts ?? [];
   const devices = parts.reduce((sum, { gpus }) => sum + gpus.length, 0);
-  return (devices * thousandthsEach(job.spec.shape)) / wholeGpu;
+  return (devices * thousandthsEach(job.spec.shape)) / WHOLE_GPU;
 }

@@ -12,7 +12,7 @@ import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { explainWait } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
-import { movesUpFrom, overdueExitCode, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
+import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
 import type { Trial } from "../../../scheduler/model/sweep.ts";
 import type { Store } from "../../store/store.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
@@ -120,7 +120,7 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
     case "terminating":
       return "reason" in state.outcome ? state.outcome.reason : "";
     case "failed": {
-      const isOutOfTime = state.exitCode === overdueExitCode && record.spec.deadline === undefined;
+      const isOutOfTime = state.exitCode === OVERDUE_EXIT_CODE && record.spec.deadline === undefined;
       const cure = `; to continue from its checkpoint: gpumesh job rerun ${record.id} --resume`;
       return state.reason + (isOutOfTime && checkpoint?.resumableUntilMs ? cure : "");
     }

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { nodesOf, removableJobs, settledAmong } from "../../../scheduler/explain/removal.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { removedAtOnceMax } from "../../../scheduler/model/removal-command.ts";
+import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/removal-command.ts";
 import type { FindEndedJobsReply } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { FindEndedJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsRequest.ts";
 import type { HeldJobsRequest } from "../../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
@@ -42,10 +42,10 @@ export async function removeJobs(
   by: string,
 ): Promise<RemoveJobsReply> {
   const store = onlyCount ? await freshStore(context) : storeOf(context);
-  if (jobIds.length > removedAtOnceMax)
+  if (jobIds.length > REMOVED_AT_ONCE_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `${jobIds.length} jobs: remove at most ${removedAtOnceMax} at once`,
+      `${jobIds.length} jobs: remove at most ${REMOVED_AT_ONCE_MAX} at once`,
     );
   const { jobs: known } = store.view();
   const found = jobIds.flatMap((id) => known.get(jobId(id)) ?? []);

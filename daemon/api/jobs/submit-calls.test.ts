@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
-import { registryPassword } from "../../../scheduler/model/secret.ts";
+import { REGISTRY_PASSWORD } from "../../../scheduler/model/secret.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import { unseal } from "../../security/sealing.ts";
@@ -187,10 +187,10 @@ describe("a job's secrets", () => {
     await submitJob(contextOf(store), { ...request, jobFile: withLogin, secrets }, "alice");
     const { password } = store.view().jobs.get(jobId(1))?.spec.container?.login ?? {};
     const sealed = password !== undefined && "sealed" in password ? password.sealed : "";
-    expect(unseal("", { owner: "request-1", name: registryPassword }, sealed)).toBe("hunter5");
+    expect(unseal("", { owner: "request-1", name: REGISTRY_PASSWORD }, sealed)).toBe("hunter5");
     expect((await getJob(contextOf(store), { jobId: 1 })).specJson).toContain('"sealed":""');
     const missing = await submitJob(contextOf(store), jobRequest("request-2", withLogin), "alice");
-    expect(missing.faults).toMatchObject([{ path: registryPassword, found: "no secret REGISTRY_PASSWORD" }]);
+    expect(missing.faults).toMatchObject([{ path: REGISTRY_PASSWORD, found: "no secret REGISTRY_PASSWORD" }]);
   });
 
   it("may be the password of a volume", async () => {

@@ -7,7 +7,7 @@ import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
 import { environmentFaults } from "../../../scheduler/explain/environment-faults.ts";
 import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
 import { faultOfUnsupported } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
-import { defaultWorkspace } from "../../../scheduler/jobfile/normalise.ts";
+import { DEFAULT_WORKSPACE } from "../../../scheduler/jobfile/normalise.ts";
 import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
@@ -155,7 +155,7 @@ async function parseAll(
 /** Puts jobs of somebody with a role for one workspace there, unless they name another one. */
 function placedFor(context: ApiContext, user: string): NamedJob["placed"] {
   const workspace = workspaceOf(storeOf(context).view().mesh, user);
-  return (job) => (workspace !== null && job.workspace === defaultWorkspace ? { ...job, workspace } : job);
+  return (job) => (workspace !== null && job.workspace === DEFAULT_WORKSPACE ? { ...job, workspace } : job);
 }
 
 async function parse(

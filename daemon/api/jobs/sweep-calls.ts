@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { wallClockSecondsMax } from "../../../scheduler/jobfile/limits.ts";
+import { WALL_CLOCK_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
 import {
   faultsOfTrial,
   fileToKeep,
@@ -70,7 +70,7 @@ async function faultsOfJobs(
     const { spec, parameters } = trial;
     // Each later leader reads the sweep's file again.
     if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
-    if ((spec.maxRunSeconds ?? 0) > wallClockSecondsMax)
+    if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
       needFormat(context, "give trials more than 7 days", 3);
     checkRights(context, spec, submittedBy);
     const [judged] = await checkFeasibility(

@@ -1,7 +1,7 @@
 import type { NodeId } from "../../../scheduler/model/ids.ts";
 import type { Submission } from "../../../scheduler/model/job/job.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { namePattern } from "../../../scheduler/model/text/resource-name.ts";
+import { NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { ReleaseNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReleaseNodesRequest.ts";
 import type { ReserveNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReserveNodesRequest.ts";
@@ -29,7 +29,7 @@ export async function reserveNodes(
   const forWhom = [...new Set(request.forWhom)].toSorted();
   if (forWhom.length === 0 || forWhom.length > NAMES_MAX)
     throw invalid(`for_whom has ${forWhom.length} names; it must have 1 to ${NAMES_MAX}`);
-  const wrong = forWhom.find((name) => !namePattern.test(name.replace(/^workspace:/, "")));
+  const wrong = forWhom.find((name) => !NAME_PATTERN.test(name.replace(/^workspace:/, "")));
   if (wrong !== undefined)
     throw invalid(`for_whom has ${JSON.stringify(wrong.slice(0, 80))}; give a user, or workspace:NAME`);
   if (until <= Math.max(at, from) || until > at + AHEAD_MAX_MS)

@@ -32,7 +32,7 @@ import { requireUserSupport, roleNamed } from "./people-calls.ts";
 const DAY_MS = 86_400_000;
 const VALID_DEFAULT_MS = 90 * DAY_MS;
 const VALID_MAX_MS = 366 * DAY_MS;
-const form = /^gmt_([0-9a-f]{8})_([A-Za-z0-9_-]{22})$/;
+const FORM = /^gmt_([0-9a-f]{8})_([A-Za-z0-9_-]{22})$/;
 
 export async function createApiToken(
   context: ApiContext,
@@ -91,7 +91,7 @@ export async function openLink(
 
 /** The token whose secret this text has. */
 function tokenWith(store: Store, text: string): ApiToken | undefined {
-  const [, id, secret = ""] = form.exec(text) ?? [];
+  const [, id, secret = ""] = FORM.exec(text) ?? [];
   const token = store.view().mesh?.apiTokens?.find((one) => one.id === id);
   return token !== undefined && secretMatches(secret, token.secretHash) ? token : undefined;
 }

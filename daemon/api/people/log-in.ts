@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { LogInReply, LogInReply__Output } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
 import type { LogInRequest__Output } from "../../../proto/gen/gpumesh/v1/LogInRequest.ts";
 import { whyNotForLogin } from "../../../scheduler/model/join-token.ts";
-import { certificateDays, issueCertificate } from "../../security/ca.ts";
+import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
 import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
@@ -47,7 +47,7 @@ async function admit(context: ApiContext, request: LogInRequest__Output): Promis
   const now = new Date(context.now());
   const issued = await issueCertificate(
     { ...mesh.authority, spkiDigest: "" },
-    { meshId: mesh.id, role: "client", name, person, requestPem, days: certificateDays, now },
+    { meshId: mesh.id, role: "client", name, person, requestPem, days: CERTIFICATE_DAYS, now },
   );
   if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
   const secretHash = hashSecret(tokenSecret);

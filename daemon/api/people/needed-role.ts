@@ -12,7 +12,7 @@ import { forwardedUser } from "../forward.ts";
 type Method = keyof { readonly [Name in keyof ApiHandlers as string extends Name ? never : Name]: unknown };
 
 /** The least role for each call of the users' service. */
-const neededRole: Readonly<Record<Method, UserRole>> = {
+const NEEDED_ROLE: Readonly<Record<Method, UserRole>> = {
   GetJob: "reader",
   ListJobs: "reader",
   WatchJob: "reader",
@@ -95,7 +95,7 @@ const neededRole: Readonly<Record<Method, UserRole>> = {
 
 /** The least role for the call with this name; undefined if there is none. */
 export function roleForCall(name: string): UserRole | undefined {
-  return Object.hasOwn(neededRole, name) ? neededRole[name as Method] : undefined;
+  return Object.hasOwn(NEEDED_ROLE, name) ? NEEDED_ROLE[name as Method] : undefined;
 }
 
 /** The least role for a call, and whether it must be for the whole mesh. */
@@ -110,7 +110,7 @@ export function needOf(call: string): Need {
   return { role, wholeMesh: mayDo(role, "operator") && call !== "SetSecret" };
 }
 
-export const commandOnNode: Need = { role: "operator", wholeMesh: true };
+export const COMMAND_ON_NODE: Need = { role: "operator", wholeMesh: true };
 
 /** Why the role is not enough, to follow the name of the person or token; null if it is. */
 export function whyNotEnough({ role, workspace }: Access, need: Need): string | null {
@@ -148,7 +148,7 @@ export function isDaemonItself(call: Asked): boolean {
 export function isConfinedCaller(directory: Directory, call: Asked): boolean {
   const caller = callerOf(call);
   const access = caller === null ? null : accessOf(directory.people(), caller);
-  return caller !== null && (!access || whyNotEnough(access, commandOnNode) !== null);
+  return caller !== null && (!access || whyNotEnough(access, COMMAND_ON_NODE) !== null);
 }
 
 /** Null for a daemon, and for a caller without a certificate, who is refused where its name is read. */

@@ -10,7 +10,7 @@ const maintenance = z.array(
   z.object({ Code: z.string(), EventId: z.string(), NotBefore: z.string(), State: z.string() }),
 );
 
-const topics = {
+const TOPICS = {
   spot: {
     about: "spot interruptions",
     everyMs: 5_000,
@@ -32,7 +32,7 @@ const topics = {
  * What the service says of one topic, where 404 stands for nothing. The forms are those of
  * docs.aws.amazon.com/AWSEC2/latest/UserGuide/{spot-instance-termination-notices,rebalance-recommendations}.html
  */
-export function awsNotices(topic: keyof typeof topics, reply: Reply): readonly Notice[] {
+export function awsNotices(topic: keyof typeof TOPICS, reply: Reply): readonly Notice[] {
   if (reply.status === 404) return [];
   const found: unknown = JSON.parse(answered(reply));
   switch (topic) {
@@ -61,19 +61,19 @@ export const aws: Cloud = {
   url: "http://169.254.169.254",
   open(ask) {
     let token: string | null = null;
-    const read = async (topic: keyof typeof topics): Promise<readonly Notice[]> => {
+    const read = async (topic: keyof typeof TOPICS): Promise<readonly Notice[]> => {
       if (token === null) {
         const headers = { "X-aws-ec2-metadata-token-ttl-seconds": "21600" };
         const made = await ask("/latest/api/token", { method: "PUT", headers });
         if (made.status !== 200) throw new Error(`status ${made.status} for a token`);
         token = made.text;
       }
-      const reply = await ask(topics[topic].path, { headers: { "X-aws-ec2-metadata-token": token } });
+      const reply = await ask(TOPICS[topic].path, { headers: { "X-aws-ec2-metadata-token": token } });
       if (reply.status === 401) token = null;
       return awsNotices(topic, reply);
     };
     return (["spot", "rebalance", "maintenance"] as const).map((topic) => ({
-      ...topics[topic],
+      ...TOPICS[topic],
       read: () => read(topic),
     }));
   },

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { answered, type Cloud, type Notice, type Reply } from "./notice.ts";
 
-const kinds = {
+const KINDS = {
   Preempt: "evict",
   Terminate: "evict",
   Redeploy: "reboot",
@@ -23,7 +23,7 @@ const schema = z.object({
 });
 
 /** The first question switches the service on. Its answer may take two minutes. */
-const firstAnswerMsMax = 130_000;
+const FIRST_ANSWER_MS_MAX = 130_000;
 
 /**
  * Azure's scheduled events for this machine: learn.microsoft.com/azure/virtual-machines/linux/scheduled-events
@@ -33,7 +33,7 @@ const firstAnswerMsMax = 130_000;
  */
 export function azureNotices(reply: Reply, self: string, now: number): readonly Notice[] {
   return schema.parse(JSON.parse(answered(reply))).Events.flatMap((event): readonly Notice[] => {
-    const kind = kinds[event.EventType as keyof typeof kinds] as Notice["kind"] | undefined;
+    const kind = KINDS[event.EventType as keyof typeof KINDS] as Notice["kind"] | undefined;
     if (kind === undefined || !event.Resources.includes(self)) return [];
     const notBefore = Date.parse(event.NotBefore);
     const endsAt = Number.isNaN(notBefore) ? now : notBefore;
@@ -49,7 +49,7 @@ export const azure: Cloud = {
   open(ask) {
     const headers = { Metadata: "true" };
     let self: string | null = null;
-    let timeoutMs = firstAnswerMsMax;
+    let timeoutMs = FIRST_ANSWER_MS_MAX;
     const read = async (now: number): Promise<readonly Notice[]> => {
       if (self === null) {
         const path = "/metadata/instance/compute/name?api-version=2021-02-01&format=text";

@@ -2,13 +2,13 @@ import { z } from "zod";
 import { answered, type Cloud, type Notice, type Reply } from "./notice.ts";
 
 /** From the first notice to the power-off of a spot instance. */
-const preemptionMs = 30_000;
+const PREEMPTION_MS = 30_000;
 /** A machine with GPUs cannot migrate. It is stopped, and hears of that earlier. */
-const maintenanceMs = { withGpus: 3_600_000, others: 60_000 } as const;
+const MAINTENANCE_MS = { withGpus: 3_600_000, others: 60_000 } as const;
 
 const plan = z.object({ window_start_time: z.iso.datetime({ offset: true }).optional() });
 
-const topics = {
+const TOPICS = {
   preempted: { about: "preemption", everyMs: 1_000, path: "/computeMetadata/v1/instance/preempted" },
   maintenance: {
     about: "maintenance",
@@ -29,7 +29,7 @@ const topics = {
  * @param now Unix ms; the first two topics have no times of their own
  */
 export function gcpNotices(
-  topic: keyof typeof topics,
+  topic: keyof typeof TOPICS,
   reply: Reply,
   now: number,
   hasGpus = true,
@@ -42,18 +42,18 @@ export function gcpNotices(
     if (start === undefined) return [];
     return [{ id: `plan ${start}`, kind: "reboot", endsAt: Date.parse(start), what: "planned maintenance" }];
   }
-  const endsAt = now + (hasGpus ? maintenanceMs.withGpus : maintenanceMs.others);
+  const endsAt = now + (hasGpus ? MAINTENANCE_MS.withGpus : MAINTENANCE_MS.others);
   switch (`${topic} ${text.toUpperCase()}`) {
     case "preempted FALSE":
     case "maintenance NONE":
       return [];
     case "preempted TRUE":
-      return [{ id: "preempted", kind: "evict", endsAt: now + preemptionMs, what: "preemption" }];
+      return [{ id: "preempted", kind: "evict", endsAt: now + PREEMPTION_MS, what: "preemption" }];
     case "maintenance TERMINATE_ON_HOST_MAINTENANCE":
       return [{ id: "maintenance", kind: "reboot", endsAt, what: "host maintenance" }];
     case "maintenance MIGRATE_ON_HOST_MAINTENANCE":
       return [
-        { id: "migration", kind: "freeze", endsAt: now + maintenanceMs.others, what: "live migration" },
+        { id: "migration", kind: "freeze", endsAt: now + MAINTENANCE_MS.others, what: "live migration" },
       ];
     default:
       throw new Error(`unknown answer: ${text.slice(0, 80)}`);
@@ -64,11 +64,11 @@ export const gcp: Cloud = {
   url: "http://metadata.google.internal",
   open: (ask, { hasGpus }) =>
     (["preempted", "maintenance", "plan"] as const).map((topic) => ({
-      ...topics[topic],
+      ...TOPICS[topic],
       read: async (now) =>
         gcpNotices(
           topic,
-          await ask(topics[topic].path, { headers: { "Metadata-Flavor": "Google" } }),
+          await ask(TOPICS[topic].path, { headers: { "Metadata-Flavor": "Google" } }),
           now,
           hasGpus,
         ),

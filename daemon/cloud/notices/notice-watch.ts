@@ -1,4 +1,4 @@
-import { noticeFaults, type NoticeKind } from "../../../scheduler/model/node/notice.ts";
+import { NOTICE_FAULTS, type NoticeKind } from "../../../scheduler/model/node/notice.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { aws } from "./aws.ts";
@@ -8,15 +8,15 @@ import type { Ask, Cloud, Notice, Source } from "./notice.ts";
 
 const clouds = { azure, aws, gcp } as const satisfies Record<string, Cloud>;
 
-const answerMsMax = 10_000;
+const ANSWER_MS_MAX = 10_000;
 /** After a failure, the service is asked again after this long. */
-const retryMs = 5_000;
+const RETRY_MS = 5_000;
 /** The node says that it hears nothing after so many failures in a row. */
-const failuresMax = 3;
+const FAILURES_MAX = 3;
 /** Long before an event that was announced days ago, the machine takes jobs as usual. */
-const takesNothingNewMs = 3_600_000;
+const TAKES_NOTHING_NEW_MS = 3_600_000;
 /** Of each source, so that there is room for other faults of the machine. */
-const noticesMax = 4;
+const NOTICES_MAX = 4;
 
 export interface NoticeWatchOptions {
   /** As the daemon's settings name it. */
@@ -62,7 +62,7 @@ export class NoticeWatch {
   }
 
   #ask(url: string): Ask {
-    return async (path, { headers, method = "GET", body = null, timeoutMs = answerMsMax }) => {
+    return async (path, { headers, method = "GET", body = null, timeoutMs = ANSWER_MS_MAX }) => {
       const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(timeoutMs)]);
       // It must not lead the daemon to any other address.
       const reply = await fetch(new URL(path, url), { headers, method, body, signal, redirect: "error" });
@@ -96,9 +96,9 @@ class Topic {
       this.#failures = 0;
     } catch (error) {
       // Notices that were there still hold: no answer is not the answer that there are none.
-      pauseMs = Math.max(retryMs, everyMs);
+      pauseMs = Math.max(RETRY_MS, everyMs);
       this.#failures += 1;
-      if (this.#failures === failuresMax && !signal.aborted) this.#fallSilent(error);
+      if (this.#failures === FAILURES_MAX && !signal.aborted) this.#fallSilent(error);
     }
     const before = JSON.stringify(this.faults);
     this.faults = [
@@ -113,7 +113,7 @@ class Topic {
   }
 
   #take(found: readonly Notice[]): void {
-    this.#notices = found.slice(0, noticesMax).map((notice) => {
+    this.#notices = found.slice(0, NOTICES_MAX).map((notice) => {
       const known = this.#notices.find((one) => one.notice.id === notice.id);
       if (known === undefined) return { notice, since: Date.now() };
       // A cloud that gives no time lets each look seem to be the first one.
@@ -133,16 +133,16 @@ class Topic {
   #faultOf({ id, kind, endsAt, what, machines }: Notice, since: number): NodeFault {
     const when = endsAt === null ? "soon" : `at ${formatInstant(endsAt)}`;
     return {
-      kind: noticeFaults[kind],
-      reason: `${this.#options.cloud} ${deeds[kind]} ${when} (${what})`,
+      kind: NOTICE_FAULTS[kind],
+      reason: `${this.#options.cloud} ${DEEDS[kind]} ${when} (${what})`,
       since,
-      stopsJobs: endsAt === null || endsAt - Date.now() <= takesNothingNewMs,
+      stopsJobs: endsAt === null || endsAt - Date.now() <= TAKES_NOTHING_NEW_MS,
       notice: { id: id.slice(0, 128), endsAt, ...(machines === undefined ? {} : { machines }) },
     };
   }
 }
 
-const deeds = {
+const DEEDS = {
   evict: "takes the machine away",
   reboot: "restarts the machine",
   freeze: "stops the machine for some seconds",

@@ -16,8 +16,8 @@ import {
 } from "./provider.ts";
 
 /** Making a virtual machine takes minutes. */
-const changeMsMax = 900_000;
-const listMsMax = 120_000;
+const CHANGE_MS_MAX = 900_000;
+const LIST_MS_MAX = 120_000;
 
 const errorSchema = z.object({ error: z.object({ kind: z.enum(PROBLEM_KINDS), message: z.string() }) });
 const doneSchema = z.object({});
@@ -52,17 +52,17 @@ export class CommandProvider implements Provider {
   }
 
   async create(order: MachineOrder, signal: AbortSignal): Promise<Done> {
-    const made = await this.#run("create", order, doneSchema, changeMsMax, signal);
+    const made = await this.#run("create", order, doneSchema, CHANGE_MS_MAX, signal);
     return made.kind === "failed" ? made : { kind: "done" };
   }
 
   async delete(name: string, mesh: string, signal: AbortSignal): Promise<Done> {
-    const gone = await this.#run("delete", { name, mesh }, doneSchema, changeMsMax, signal);
+    const gone = await this.#run("delete", { name, mesh }, doneSchema, CHANGE_MS_MAX, signal);
     return gone.kind === "failed" ? gone : { kind: "done" };
   }
 
   async list(mesh: string, signal: AbortSignal): Promise<Listing> {
-    const timeoutMs = this.#options.listMsMax ?? listMsMax;
+    const timeoutMs = this.#options.listMsMax ?? LIST_MS_MAX;
     const found = await this.#run("list", { mesh }, listSchema, timeoutMs, signal);
     return found.kind === "failed" ? found : { kind: "machines", machines: found.value.vms };
   }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CommandProvider } from "./command-provider.ts";
-import { cloudStubs } from "./testing/cloud-stubs.fixture.ts";
+import { CLOUD_STUBS } from "./testing/cloud-stubs.fixture.ts";
 import { itKeepsTheProviderContract } from "./testing/provider-contract.ts";
 
 const examples = join(import.meta.dirname, "../../../examples/providers");
@@ -15,13 +15,13 @@ beforeEach(() => (dir = mkdtempSync(join(tmpdir(), "gm-cloud-"))));
 afterEach(() => rmSync(dir, { recursive: true }));
 
 /** The example's programs. They find no other program than the stub of their cloud, so they can reach nobody. */
-function exampleOf(cloud: keyof typeof cloudStubs, problem = ""): CommandProvider {
+function exampleOf(cloud: keyof typeof CLOUD_STUBS, problem = ""): CommandProvider {
   const [bin, vms] = [join(dir, "bin"), join(dir, "vms")];
   for (const folder of [bin, vms]) mkdirSync(folder, { recursive: true });
   rmSync(join(bin, "python3"), { force: true });
   symlinkSync(python, join(bin, "python3"));
   for (const program of [cloud, "virt-install"])
-    writeFileSync(join(bin, program), `#!${process.execPath}\n${cloudStubs[cloud]}`, { mode: 0o700 });
+    writeFileSync(join(bin, program), `#!${process.execPath}\n${CLOUD_STUBS[cloud]}`, { mode: 0o700 });
   const programOf = (task: string): string => readFileSync(join(examples, cloud, task), "utf8");
   const programs = { create: programOf("create"), delete: programOf("delete"), list: programOf("list") };
   const secrets = {

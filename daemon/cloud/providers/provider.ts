@@ -51,11 +51,11 @@ export function failed(kind: Problem["kind"], message: string): Failure {
   return { kind: "failed", problem: { kind, message } };
 }
 
-const messageLengthMax = 500;
+const MESSAGE_LENGTH_MAX = 500;
 
 /** The text without control characters. Of a long one, the beginning and the end, where programs say what went wrong. */
 export function oneLine(text: string): string {
   const line = text.replaceAll(/[\p{C}\s]+/gu, " ").trim();
-  const half = messageLengthMax / 2;
-  return line.length <= messageLengthMax ? line : `${line.slice(0, half - 5)} ... ${line.slice(-half)}`;
+  const half = MESSAGE_LENGTH_MAX / 2;
+  return line.length <= MESSAGE_LENGTH_MAX ? line : `${line.slice(0, half - 5)} ... ${line.slice(-half)}`;
 }

@@ -13,8 +13,8 @@ import { registryCredentials } from "./registry-credentials.ts";
 import type { User } from "../run-as.ts";
 
 /** Docker's search path for an image that sets none. */
-const pathDefault = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-const infiniband = "/dev/infiniband";
+const PATH_DEFAULT = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const INFINIBAND = "/dev/infiniband";
 /** How long the engine may be silent. During a pull it reports the progress now and then. */
 const SILENCE_MS_MAX = 300_000;
 
@@ -22,8 +22,8 @@ const SILENCE_MS_MAX = 300_000;
 const UNAVAILABLE = 503;
 
 /** The labels of a container: its daemon, and the id of its part. */
-const daemonLabel = "gpumesh.daemon";
-const partLabel = "gpumesh.part";
+const DAEMON_LABEL = "gpumesh.daemon";
+const PART_LABEL = "gpumesh.part";
 
 export interface ContainerPlan {
   /** The daemon to which it belongs, because a machine may have several. */
@@ -74,7 +74,7 @@ function environmentOf(entries: readonly string[]): Readonly<Record<string, stri
     entry.slice(0, entry.indexOf("=")),
     entry.slice(entry.indexOf("=") + 1),
   ]);
-  return { PATH: pathDefault, ...(Object.fromEntries(pairs) as Record<string, string>) };
+  return { PATH: PATH_DEFAULT, ...(Object.fromEntries(pairs) as Record<string, string>) };
 }
 
 /**
@@ -100,9 +100,9 @@ export function startContainer(plan: ContainerPlan): Promise<number> {
  */
 export function removeContainers(daemon: string, isOver: (partId: string) => boolean): Promise<void> {
   return withEngine(async (engine) => {
-    const filters = { label: [`${daemonLabel}=${daemon}`] };
+    const filters = { label: [`${DAEMON_LABEL}=${daemon}`] };
     for (const { Id, Labels } of await engine.listContainers({ all: true, filters })) {
-      if (!isOver(Labels[partLabel] ?? "")) continue;
+      if (!isOver(Labels[PART_LABEL] ?? "")) continue;
       // Conflict: another process is just removing it.
       await unless(409, unless(404, engine.getContainer(Id).remove({ force: true, v: true })));
     }
@@ -144,14 +144,14 @@ export function containerOptions(
       mount.source === mountRoot ? { ...mount, ...changing } : mount,
     ),
   ];
-  const device = { PathOnHost: infiniband, PathInContainer: infiniband, CgroupPermissions: "rwm" };
+  const device = { PathOnHost: INFINIBAND, PathInContainer: INFINIBAND, CgroupPermissions: "rwm" };
   return {
     Image: image,
     User: user === null ? "0:0" : `${user.uid}:${user.gid}`,
     WorkingDir: "/",
     Entrypoint: ["/bin/sh", "-c", "exec sleep 2147483647"],
     Cmd: [],
-    Labels: { [daemonLabel]: daemon, [partLabel]: part.id },
+    Labels: { [DAEMON_LABEL]: daemon, [PART_LABEL]: part.id },
     // If NVIDIA's runtime is the engine's default, images ask it for all GPUs.
     Env: [tokenEntry(part), `NVIDIA_VISIBLE_DEVICES=${gpus.join(",") || "void"}`],
     HostConfig: {
@@ -164,7 +164,7 @@ export function containerOptions(
       Mounts: [...new Map(mounts.map((mount) => [mount.target, mount])).values()].map(
         ({ source, target, ...options }) => ({ Type: "bind", Source: source, Target: target, ...options }),
       ),
-      Devices: existsSync(infiniband) ? [device] : [],
+      Devices: existsSync(INFINIBAND) ? [device] : [],
       DeviceRequests: gpuRequest === null ? [] : [gpuRequest],
       RestartPolicy: { Name: "no" },
       LogConfig: { Type: "none", Config: {} },

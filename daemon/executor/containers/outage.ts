@@ -19,15 +19,15 @@ export class OutageError extends ExecutorError {
  *   errors of a registry (moby, daemon/server/httpstatus/status.go, FromError)
  */
 export function passes(answer: string, status: number | null): boolean {
-  if (status !== null && status >= 400 && status < 500) return passingStatuses.has(status);
-  return limited.test(answer) || !final.test(answer);
+  if (status !== null && status >= 400 && status < 500) return PASSING_STATUSES.has(status);
+  return LIMITED.test(answer) || !final.test(answer);
 }
 
 /** Request Timeout, Too Early, Too Many Requests. */
-const passingStatuses: ReadonlySet<number> = new Set([408, 425, 429]);
+const PASSING_STATUSES: ReadonlySet<number> = new Set([408, 425, 429]);
 
 /** These answers may also contain "unauthenticated", or "denied" for a quota. */
-const limited = /toomanyrequests|too many requests|rate limit|quota exceeded/i;
+const LIMITED = /toomanyrequests|too many requests|rate limit|quota exceeded/i;
 
 /**
  * Errors that do not pass: what a registry says of the image or the caller (moby,

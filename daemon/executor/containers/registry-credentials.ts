@@ -30,9 +30,9 @@ const configSchema = z.object({
 const answerSchema = z.object({ Username: z.string(), Secret: z.string() });
 
 const HELPER_MS_MAX = 30_000;
-const hubNames: readonly string[] = ["docker.io", "index.docker.io"];
+const HUB_NAMES: readonly string[] = ["docker.io", "index.docker.io"];
 /** The key under which Docker keeps the credentials for its own registry. */
-const dockerHub = "https://index.docker.io/v1/";
+const DOCKER_HUB = "https://index.docker.io/v1/";
 
 /**
  * What `docker login`, or the cloud's credential helper, has for the registry of this image and the daemon's user;
@@ -87,7 +87,7 @@ function parseConfig(text: string, from: string): z.infer<typeof configSchema> {
 function registryOf(image: string): string {
   const [host = "", ...path] = image.split("/");
   const isHost = path.length > 0 && (/[.:A-Z]/.test(host) || host === "localhost");
-  return isHost && !hubNames.includes(host) ? host : dockerHub;
+  return isHost && !HUB_NAMES.includes(host) ? host : DOCKER_HUB;
 }
 
 /** A helper that fails has nothing for this registry: it has no other way to say that. */

@@ -5,8 +5,8 @@ import { promisify } from "node:util";
 import { allPids, isForbidden, isGone, liveProcess, sendSignal } from "./processes.ts";
 
 /** How many processes are read at a time. One by one takes seconds on a busy machine, and each takes an open file. */
-const environmentsAtOnce = 128;
-const pieceBytes = 16_384;
+const ENVIRONMENTS_AT_ONCE = 128;
+const PIECE_BYTES = 16_384;
 const [openFile, readPiece] = [promisify(open), promisify(read)];
 
 /** An entry that is looked for, and the processes that were found with it. */
@@ -58,8 +58,8 @@ export async function findTaggedProcesses(entry: string, since = 0): Promise<rea
 
 async function search(wanted: readonly Wanted[]): Promise<void> {
   const pids = allPids();
-  for (let start = 0; start < pids.length; start += environmentsAtOnce)
-    await Promise.all(pids.slice(start, start + environmentsAtOnce).map((pid) => look(pid, wanted)));
+  for (let start = 0; start < pids.length; start += ENVIRONMENTS_AT_ONCE)
+    await Promise.all(pids.slice(start, start + ENVIRONMENTS_AT_ONCE).map((pid) => look(pid, wanted)));
 }
 
 /** Adds the process to all that it carries. */
@@ -92,13 +92,13 @@ async function environmentOf(pid: number): Promise<Buffer> {
     do {
       const { buffer, bytesRead } = await readPiece(
         file,
-        Buffer.allocUnsafe(pieceBytes),
+        Buffer.allocUnsafe(PIECE_BYTES),
         0,
-        pieceBytes,
+        PIECE_BYTES,
         null,
       );
       pieces.push(buffer.subarray(0, bytesRead));
-    } while (pieces.at(-1)?.length === pieceBytes);
+    } while (pieces.at(-1)?.length === PIECE_BYTES);
     return Buffer.concat([Buffer.of(0), ...pieces, Buffer.of(0)]);
   } finally {
     closeSync(file);

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { findCgroup1, removeCgroup, shimsCgroup, type CgroupSupport } from "./cgroup.ts";
 import { ExecutorError, type PartLimits } from "../executor.ts";
 
-const controllers = ["pids", "memory", "cpu"] as const;
-type Controller = (typeof controllers)[number];
+const CONTROLLERS = ["pids", "memory", "cpu"] as const;
+type Controller = (typeof CONTROLLERS)[number];
 
 interface ControllerGroups {
   readonly version: 1 | 2;
@@ -44,7 +44,7 @@ export class LimitGroups {
     const found = new Map<Controller, ControllerGroups>();
     if (cgroups.kind === "none") return new LimitGroups(found);
     const mounts = readFileSync("/proc/mounts", "utf8");
-    for (const controller of controllers) {
+    for (const controller of CONTROLLERS) {
       const groups =
         cgroups.kind === "cgroup2" && enable(controller, cgroups.base)
           ? ({ version: 2, base: cgroups.base } as const)
@@ -62,7 +62,7 @@ export class LimitGroups {
   /** @throws ExecutorError `no-such-limit` for a limit that is requested and cannot be kept here. */
   set(partId: string, limits: PartLimits): void {
     const asked = { pids: limits.pids, memory: limits.memoryMiB, cpu: limits.cpus };
-    const missing = controllers.find((name) => asked[name] !== undefined && !this.#groups.has(name));
+    const missing = CONTROLLERS.find((name) => asked[name] !== undefined && !this.#groups.has(name));
     if (missing !== undefined) {
       const why = `this machine has no control group for ${missing}, or the daemon may not use it`;
       throw new ExecutorError("no-such-limit", `the limit cannot be kept: ${why}`);

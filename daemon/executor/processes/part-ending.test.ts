@@ -3,7 +3,7 @@ import { bootClockMs } from "../boot-clock.ts";
 import type { CommandGroup } from "./command-group.ts";
 import { endProcesses } from "./part-ending.ts";
 
-const killMs = 200;
+const KILL_MS = 200;
 const part = { cgroup: null, tokenEntry: "GPUMESH_ATTEMPT_TOKEN=of-nobody", since: 0 };
 
 /**
@@ -15,7 +15,7 @@ function slowGroup(looks: number): CommandGroup {
   return {
     members: () => [],
     isEmpty: () => {
-      const endMs = bootClockMs() + killMs;
+      const endMs = bootClockMs() + KILL_MS;
       while (bootClockMs() <= endMs);
       looksLeft -= 1;
       return looksLeft < 0;
@@ -26,7 +26,7 @@ function slowGroup(looks: number): CommandGroup {
 }
 
 it("no process is reported as left before KILL has had its time, however slow the machine is", async () => {
-  expect(await endProcesses({ ...part, groups: [slowGroup(1)] }, () => 0, killMs)).toEqual({ kind: "gone" });
-  const stuck = await endProcesses({ ...part, groups: [slowGroup(Infinity)] }, () => 0, killMs);
+  expect(await endProcesses({ ...part, groups: [slowGroup(1)] }, () => 0, KILL_MS)).toEqual({ kind: "gone" });
+  const stuck = await endProcesses({ ...part, groups: [slowGroup(Infinity)] }, () => 0, KILL_MS);
   expect(stuck).toEqual({ kind: "left", processes: [] });
 });

@@ -7,12 +7,12 @@ import { findTaggedProcesses } from "./carriers.ts";
 import { commandLine, killAll, sendSignal } from "./processes.ts";
 
 /** How long KILL may take to work (K of the lease rule). A process that is left after that is stuck in the kernel. */
-export const killMsMax = 2_000;
+export const KILL_MS_MAX = 2_000;
 
-const lookIntervalMs = 20;
-const lookIntervalMsMax = 500;
+const LOOK_INTERVAL_MS = 20;
+const LOOK_INTERVAL_MS_MAX = 500;
 /** The pause after a look is this many times as long as the look, because saving work may take half a minute. */
-const restFactor = 10;
+const REST_FACTOR = 10;
 
 /** All that identifies the processes of a part. */
 export interface PartProcesses {
@@ -38,7 +38,7 @@ export async function askUnguarded(part: PartProcesses): Promise<void> {
 export async function endProcesses(
   part: PartProcesses,
   killAtMs: () => number,
-  killMs = killMsMax,
+  killMs = KILL_MS_MAX,
 ): Promise<PartEnd> {
   let killedAtMs = Infinity;
   for (;;) {
@@ -52,8 +52,8 @@ export async function endProcesses(
       await killPart(part);
       killedAtMs = Math.min(killedAtMs, bootClockMs());
     }
-    const restMs = Math.min(restFactor * tookMs, leftMs, lookIntervalMsMax);
-    await sleep(Math.max(lookIntervalMs, restMs));
+    const restMs = Math.min(REST_FACTOR * tookMs, leftMs, LOOK_INTERVAL_MS_MAX);
+    await sleep(Math.max(LOOK_INTERVAL_MS, restMs));
   }
 }
 

@@ -130,7 +130,7 @@ export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
 export async function killAll(find: () => readonly number[] | Promise<readonly number[]>): Promise<void> {
   const held = new Set<number>();
   let members = await find();
-  for (let rounds = 0; rounds < holdRoundsMax && members.some((pid) => !held.has(pid)); rounds += 1) {
+  for (let rounds = 0; rounds < HOLD_ROUNDS_MAX && members.some((pid) => !held.has(pid)); rounds += 1) {
     for (const pid of members) if (!held.has(pid) && sendSignal(pid, "SIGSTOP")) held.add(pid);
     members = await find();
   }
@@ -138,7 +138,7 @@ export async function killAll(find: () => readonly number[] | Promise<readonly n
   for (const pid of held) if (!members.includes(pid)) sendSignal(pid, "SIGCONT");
 }
 
-const holdRoundsMax = 100;
+const HOLD_ROUNDS_MAX = 100;
 
 export function allPids(): readonly number[] {
   return readdirSync("/proc")

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { entrance, environmentInside, type Inside } from "../containers/containers.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
-import { termGraceMsDefault, type CommandSpec, type PartHandle } from "../executor.ts";
+import { TERM_GRACE_MS_DEFAULT, type CommandSpec, type PartHandle } from "../executor.ts";
 import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
 import { withFolders, withGrafts, withView, type Grafts } from "../processes/own-mounts.ts";
@@ -73,7 +73,7 @@ export function renderLaunch(
   const read = shell.length === 0 ? ". /proc/self/fd/3" : `exec ${shell.join(" ")} /bin/sh <&3 3<&-`;
   const become =
     inside === null ? becomeHere(part, command, tools, user) : becomeInside(part, command, inside);
-  const graceMs = command.termGraceMs ?? termGraceMsDefault;
+  const graceMs = command.termGraceMs ?? TERM_GRACE_MS_DEFAULT;
   const settings = [
     `deadline_file=${quote(places.deadlineFile)}`,
     `token_file=${quote(places.tokenFile)}`,
@@ -144,7 +144,7 @@ function becomeInside(part: PartHandle, command: CommandSpec, inside: Inside): r
 
 /** Puts what follows into a session of its own, and makes it die with its shim. */
 function guarded({ setsid, setpriv }: LaunchTools): readonly string[] {
-  return [quote(setsid), "--", ...(setpriv === null ? [] : [quote(setpriv), ...dieWithParent])];
+  return [quote(setsid), "--", ...(setpriv === null ? [] : [quote(setpriv), ...DIE_WITH_PARENT])];
 }
 
 /** The assignments that a shell can make, and those that only env(1) can. Secrets are never left to env(1). */
@@ -177,10 +177,10 @@ export function findLaunchTools(setpriv = findProgram("setpriv")): LaunchTools {
 
 /** The option came with util-linux 2.33. RHEL 8 has 2.32, where setpriv refuses to run a command with it. */
 function setsParentDeathSignal(setpriv: string): boolean {
-  return spawnSync(setpriv, [...dieWithParent, "true"], { env: { PATH: systemPath } }).status === 0;
+  return spawnSync(setpriv, [...DIE_WITH_PARENT, "true"], { env: { PATH: systemPath } }).status === 0;
 }
 
-const dieWithParent = ["--pdeathsig", "KILL", "--"] as const;
+const DIE_WITH_PARENT = ["--pdeathsig", "KILL", "--"] as const;
 
 /** False for names that a shell would refuse, or whose values it would change. They are left to env(1). */
 function isExportable(name: string): boolean {

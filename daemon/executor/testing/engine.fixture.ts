@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import Docker from "dockerode";
 
-const busybox = "/usr/bin/busybox";
+const BUSYBOX = "/usr/bin/busybox";
 
 /** A Docker of the test's own, with its own images, containers and socket. DOCKER_HOST names it while it runs. */
 export class PrivateEngine {
@@ -60,8 +60,8 @@ export class PrivateEngine {
   async #makeSmall(): Promise<void> {
     const files = join(this.root, "small");
     for (const folder of ["bin", "usr/bin"]) mkdirSync(join(files, folder), { recursive: true });
-    copyFileSync(busybox, join(files, "bin/busybox"));
-    const names = execFileSync(busybox, ["--list"], { encoding: "utf8" }).trim().split("\n");
+    copyFileSync(BUSYBOX, join(files, "bin/busybox"));
+    const names = execFileSync(BUSYBOX, ["--list"], { encoding: "utf8" }).trim().split("\n");
     for (const name of names) if (name !== "busybox") symlinkSync("busybox", join(files, "bin", name));
     symlinkSync("/bin/busybox", join(files, "usr/bin/env"));
     const { stdout } = spawn("tar", ["-C", files, "-c", "."], { stdio: ["ignore", "pipe", "inherit"] });

@@ -4,7 +4,7 @@ import {
   ExecutorError,
   noDeadlineAhead,
   partEnded,
-  termGraceMsDefault,
+  TERM_GRACE_MS_DEFAULT,
   type CommandExit,
   type CommandSpec,
   type CommandState,
@@ -68,8 +68,8 @@ interface FakeCommand {
   cancel: () => void;
 }
 
-/** As `killMsMax` of the process executor. */
-const stuckMsMax = 2_000;
+/** As `KILL_MS_MAX` of the process executor. */
+const STUCK_MS_MAX = 2_000;
 
 /**
  * An executor in memory that keeps the contract under a clock of the caller's. One instance is one machine. It includes
@@ -115,7 +115,7 @@ export class FakeExecutor implements Executor {
     const nowMs = this.#clock.bootClockMs();
     if (open.deadlineMs === null || open.deadlineMs <= nowMs) throw noDeadlineAhead(part);
     const refusal = this.#refusal(open.setup, this.#program(spec));
-    const program = refusal === null ? this.#program(spec) : { ...failsAtOnce, code: refusal.code };
+    const program = refusal === null ? this.#program(spec) : { ...FAILS_AT_ONCE, code: refusal.code };
     const command: FakeCommand = {
       spec,
       program,
@@ -163,7 +163,7 @@ export class FakeExecutor implements Executor {
     const commands = [...known.commands.values()];
     for (const command of commands) this.#requestStop(known, command, graceMs);
     const givenUp = Promise.withResolvers<void>();
-    const cancel = this.#clock.at(this.#clock.bootClockMs() + graceMs + stuckMsMax, givenUp.resolve);
+    const cancel = this.#clock.at(this.#clock.bootClockMs() + graceMs + STUCK_MS_MAX, givenUp.resolve);
     await Promise.race([Promise.all(commands.map((command) => command.ended.promise)), givenUp.promise]);
     cancel();
     const left = commands.filter((command) => command.exit === null);
@@ -261,7 +261,7 @@ export class FakeExecutor implements Executor {
     if (command.exit === null && endsAtMs <= nowMs) {
       this.#finish(command, program.code, command.ending?.by ?? "itself");
     }
-    const termAtMs = deadlineMs - (spec.termGraceMs ?? termGraceMsDefault);
+    const termAtMs = deadlineMs - (spec.termGraceMs ?? TERM_GRACE_MS_DEFAULT);
     if (command.exit === null && command.ending === null && termAtMs <= nowMs) {
       this.#beginEnding(command, "deadline", deadlineMs);
     }
@@ -304,7 +304,7 @@ export class FakeExecutor implements Executor {
   }
 }
 
-const failsAtOnce: FakeProgram = { runsForMs: 0, code: 0, onTerm: "end" };
+const FAILS_AT_ONCE: FakeProgram = { runsForMs: 0, code: 0, onTerm: "end" };
 
 function stateOf(command: FakeCommand): CommandState {
   return command.exit === null

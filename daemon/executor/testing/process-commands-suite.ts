@@ -9,7 +9,7 @@ import { until, type ProcessHarness } from "./process-executor-harness.ts";
 import { liveProcess } from "../processes/processes.ts";
 
 /** Programs whose processes no longer have the environment with which they were started. */
-const tokenLosers = [
+const TOKEN_LOSERS = [
   {
     how: "Perl writes the process's name over it",
     program: "perl",
@@ -130,7 +130,7 @@ export function testCommandsOfNode(open: () => ProcessHarness): void {
       });
     });
 
-    it.each(tokenLosers)("ends a process that has lost its token: $how", async ({ program, script }) => {
+    it.each(TOKEN_LOSERS)("ends a process that has lost its token: $how", async ({ program, script }) => {
       writeFileSync(join(harness.root, "loser"), script);
       const command = harness.shellCommand("task-0", `(setsid ${program} loser &); sleep 1000`);
       const other = { ...harness.newPart(), id: "13.1" };

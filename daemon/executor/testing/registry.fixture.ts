@@ -20,7 +20,7 @@ export interface TestRegistry {
 
 /** What it says to callers that it does not know. */
 export const REFUSAL = "ask ann for an account";
-const largeBytes = 8_000_000;
+const LARGE_BYTES = 8_000_000;
 
 /**
  * A registry that has one image of the engine under every name, for callers with this login. The image `slow` has one
@@ -46,12 +46,12 @@ export async function openRegistry(image: string, login: string): Promise<TestRe
       response.end(JSON.stringify({ errors }));
     } else if (url === "/v2/") response.end();
     else if (kind === "manifests") {
-      response.writeHead(200, { "content-type": manifestType });
+      response.writeHead(200, { "content-type": MANIFEST_TYPE });
       response.end(JSON.stringify(url.includes("/slow/") ? slow : manifest));
     } else if (reference === digestOf(large)) {
       response.setHeader("content-length", large.length);
-      response.write(large.subarray(0, largeBytes / 2), () => halfway.resolve());
-      void rest.promise.then(() => response.end(large.subarray(largeBytes / 2)));
+      response.write(large.subarray(0, LARGE_BYTES / 2), () => halfway.resolve());
+      void rest.promise.then(() => response.end(large.subarray(LARGE_BYTES / 2)));
     } else response.end(blobs.get(reference));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -66,7 +66,7 @@ export async function openRegistry(image: string, login: string): Promise<TestRe
   };
 }
 
-const manifestType = "application/vnd.docker.distribution.manifest.v2+json";
+const MANIFEST_TYPE = "application/vnd.docker.distribution.manifest.v2+json";
 
 /** The part of an image's description that names its layers. */
 interface ImageConfig {
@@ -82,7 +82,7 @@ function publish(config: ImageConfig, layers: readonly Buffer[], blobs: Map<stri
   };
   return {
     schemaVersion: 2,
-    mediaType: manifestType,
+    mediaType: MANIFEST_TYPE,
     config: add(Buffer.from(JSON.stringify(config)), "application/vnd.docker.container.image.v1+json"),
     layers: layers.map((layer) => add(layer, "application/vnd.docker.image.rootfs.diff.tar.gzip")),
   };
@@ -112,8 +112,8 @@ async function savedImage(
 /** An archive with one file that no engine has. */
 function largeLayer(): Buffer {
   const dir = mkdtempSync(join(tmpdir(), "gm-layer-"));
-  writeFileSync(join(dir, "large"), randomBytes(largeBytes));
-  const layer = execFileSync("tar", ["-C", dir, "-c", "large"], { maxBuffer: 2 * largeBytes });
+  writeFileSync(join(dir, "large"), randomBytes(LARGE_BYTES));
+  const layer = execFileSync("tar", ["-C", dir, "-c", "large"], { maxBuffer: 2 * LARGE_BYTES });
   rmSync(dir, { recursive: true });
   return layer;
 }

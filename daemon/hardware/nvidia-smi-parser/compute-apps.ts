@@ -1,5 +1,5 @@
 import { countOf } from "./leaf.ts";
-import { reportLimits } from "./report.ts";
+import { REPORT_LIMITS } from "./report.ts";
 
 /** A process that has a compute context on a GPU. */
 export interface ComputeProcess {
@@ -21,7 +21,7 @@ export type ComputeApps =
  * The arguments of nvidia-smi for the output that `parseComputeApps` reads. Every driver from 384 on knows these
  * columns.
  */
-export const computeAppsQuery = [
+export const COMPUTE_APPS_QUERY = [
   "--query-compute-apps=gpu_uuid,pid,process_name,used_gpu_memory",
   "--format=csv,noheader,nounits",
 ] as const;
@@ -37,7 +37,7 @@ export function parseComputeApps(text: string): ComputeApps {
     .split("\n")
     .map((line) => line.trim())
     .find((line) => line !== "" && !/^(?:WARNING:|No running )/i.test(line));
-  if (remark !== undefined) return { kind: "unreadable", text: remark.slice(0, reportLimits.wordCharsMax) };
+  if (remark !== undefined) return { kind: "unreadable", text: remark.slice(0, REPORT_LIMITS.wordCharsMax) };
   return { kind: "processes", processes: records.map(processOf) };
 }
 
@@ -48,7 +48,7 @@ function processOf(record: string): ComputeProcess {
   return {
     gpuUuid,
     pid: countOf(pid) ?? 0,
-    name: name.trim().slice(0, reportLimits.wordCharsMax),
+    name: name.trim().slice(0, REPORT_LIMITS.wordCharsMax),
     memoryMiB: countOf(memory.trim()),
   };
 }

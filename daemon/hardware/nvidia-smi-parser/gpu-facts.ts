@@ -12,7 +12,7 @@ import type {
   RemappedRows,
   RetiredPages,
 } from "./report.ts";
-import { reportLimits } from "./report.ts";
+import { REPORT_LIMITS } from "./report.ts";
 import { childOf, childrenOf, leafAt, leavesOf, type Tree } from "./tree.ts";
 
 /** The facts about a GPU that come from the whole document, not from the GPU's own element. */
@@ -71,7 +71,7 @@ function readMig(gpu: Tree): Mig {
   return {
     mode: migModeOf(leafAt(gpu, "mig_mode", "current_mig")),
     pendingMode: migModeOf(leafAt(gpu, "mig_mode", "pending_mig")),
-    devices: elements.slice(0, reportLimits.migDevicesMax).map(readMigDevice),
+    devices: elements.slice(0, REPORT_LIMITS.migDevicesMax).map(readMigDevice),
   };
 }
 
@@ -189,11 +189,11 @@ function readSlowdowns(gpu: Tree): readonly string[] {
 }
 
 /** These elements contain process names, which users choose, so they say nothing about the GPU's health. */
-const notEvidence: ReadonlySet<string> = new Set(["processes", "accounted_processes"]);
+const NOT_EVIDENCE: ReadonlySet<string> = new Set(["processes", "accounted_processes"]);
 
 function readFaults(gpu: Tree): HealthFacts["faults"] {
   const faults: { path: string; fault: LeafFault }[] = [];
-  for (const { path, text } of leavesOf(gpu, notEvidence)) {
+  for (const { path, text } of leavesOf(gpu, NOT_EVIDENCE)) {
     const fault = faultOf(text);
     if (fault !== null) faults.push({ path, fault });
   }
@@ -223,10 +223,10 @@ function readProcesses(gpu: Tree): readonly GpuProcess[] {
   const processes: GpuProcess[] = [];
   for (const info of childrenOf(childOf(gpu, "processes"), "process_info")) {
     const pid = countOf(leafAt(info, "pid") ?? leafAt(info));
-    if (pid === null || processes.length === reportLimits.processesMax) continue;
+    if (pid === null || processes.length === REPORT_LIMITS.processesMax) continue;
     processes.push({
       pid,
-      name: (leafAt(info, "process_name") ?? "").slice(0, reportLimits.wordCharsMax),
+      name: (leafAt(info, "process_name") ?? "").slice(0, REPORT_LIMITS.wordCharsMax),
       type: processTypeOf(leafAt(info, "type")),
       usedMemoryMiB: quantityOf(leafAt(info, "used_memory"), "MiB"),
     });

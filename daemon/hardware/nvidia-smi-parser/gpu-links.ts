@@ -60,9 +60,9 @@ function linkText(link: Link | undefined): string {
   }
 }
 
-const fromNearToFar: readonly Link["kind"][] = ["nvlink", "pix", "pxb", "phb", "node", "sys"];
+const FROM_NEAR_TO_FAR: readonly Link["kind"][] = ["nvlink", "pix", "pxb", "phb", "node", "sys"];
 
 function distanceOf(link: Link | undefined): number {
-  const distance = link === undefined ? -1 : fromNearToFar.indexOf(link.kind);
+  const distance = link === undefined ? -1 : FROM_NEAR_TO_FAR.indexOf(link.kind);
   return distance === -1 ? Number.POSITIVE_INFINITY : distance;
 }

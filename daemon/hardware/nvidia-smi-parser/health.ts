@@ -165,11 +165,11 @@ function limitedReasons({ fabric, slowdowns }: HealthFacts): readonly string[] {
 function unknownErrorReasons({ faults }: HealthFacts): readonly string[] {
   const paths = faults.filter(({ fault }) => fault === "Unknown Error").map(({ path }) => path);
   if (paths.length === 0) return [];
-  const named = [...new Set(paths)].toSorted().slice(0, namedPathsMax).join(", ");
+  const named = [...new Set(paths)].toSorted().slice(0, NAMED_PATHS_MAX).join(", ");
   return [`${paths.length} values read Unknown Error (${named}): look for Xid messages in the kernel log`];
 }
 
-const namedPathsMax = 4;
+const NAMED_PATHS_MAX = 4;
 
 function hasUncorrectable(ecc: Ecc): boolean {
   return ecc.volatileUncorrectable !== null && ecc.volatileUncorrectable > 0;

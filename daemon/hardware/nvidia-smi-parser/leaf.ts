@@ -1,4 +1,4 @@
-import { reportLimits } from "./report.ts";
+import { REPORT_LIMITS } from "./report.ts";
 
 /**
  * Readers of single values. nvidia-smi may write `N/A`, `[N/A]`, `Not Supported`, `Unknown Error`, `GPU is lost` or the
@@ -42,8 +42,8 @@ export function flagOf(text: string | null): boolean | null {
 export function wordOf(text: string | null): string | null {
   if (text === null) return null;
   const bare = withoutBrackets(text);
-  if (bare === "" || absentWords.has(bare.toLowerCase()) || faultOf(text) !== null) return null;
-  return bare.slice(0, reportLimits.wordCharsMax);
+  if (bare === "" || ABSENT_WORDS.has(bare.toLowerCase()) || faultOf(text) !== null) return null;
+  return bare.slice(0, REPORT_LIMITS.wordCharsMax);
 }
 
 /** The uuid of a GPU. In published outputs a part of it may be masked, e.g. by `x`. */
@@ -68,7 +68,7 @@ export function faultOf(text: string): LeafFault | null {
   }
 }
 
-const absentWords: ReadonlySet<string> = new Set([
+const ABSENT_WORDS: ReadonlySet<string> = new Set([
   "n/a",
   "not found",
   "not supported",

@@ -5,7 +5,7 @@ import { type Link, parseTopologyMatrix } from "./topology.ts";
  * From slow to fast, as in the legend of nvidia-smi. Any NVLink is faster than these, and more bonded NVLinks are
  * faster still.
  */
-const pcieClasses: readonly Link["kind"][] = ["sys", "node", "phb", "pxb", "pix"];
+const PCIE_CLASSES: readonly Link["kind"][] = ["sys", "node", "phb", "pxb", "pix"];
 
 /**
  * Turns the output of `nvidia-smi topo -m` into numbers; 0 is unknown. Each class of link adds one step, and so does
@@ -27,6 +27,6 @@ export function linkStrengths(text: string): LinkStrengths | null {
 
 function strengthOf(link: Link | undefined): number {
   if (link === undefined) return 0;
-  if (link.kind === "nvlink") return pcieClasses.length + link.count;
-  return pcieClasses.indexOf(link.kind) + 1;
+  if (link.kind === "nvlink") return PCIE_CLASSES.length + link.count;
+  return PCIE_CLASSES.indexOf(link.kind) + 1;
 }

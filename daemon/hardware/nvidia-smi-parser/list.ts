@@ -1,7 +1,7 @@
 import { countOf, uuidOf, wordOf } from "./leaf.ts";
 import { plainText } from "./plain-text.ts";
 import type { MigDevice, NvidiaSmiReport, ParsedGpu } from "./report.ts";
-import { reportLimits } from "./report.ts";
+import { REPORT_LIMITS } from "./report.ts";
 
 /** The output of `nvidia-smi -L`. */
 export interface NvidiaSmiList {
@@ -35,17 +35,17 @@ export interface ListedMigDevice {
 export function parseNvidiaSmiList(text: string): NvidiaSmiList {
   const gpus: (ListedGpu & { readonly migDevices: ListedMigDevice[] })[] = [];
   const problems: string[] = [];
-  for (const line of plainText(text.slice(0, listCharsMax)).split("\n")) {
-    const gpu = gpuLine.exec(line);
-    const mig = migLine.exec(line);
+  for (const line of plainText(text.slice(0, LIST_CHARS_MAX)).split("\n")) {
+    const gpu = GPU_LINE.exec(line);
+    const mig = MIG_LINE.exec(line);
     const parent = gpus.at(-1);
-    if (gpu !== null && gpus.length < reportLimits.gpusMax) {
+    if (gpu !== null && gpus.length < REPORT_LIMITS.gpusMax) {
       const [, index = "", name = "", uuid = ""] = gpu;
       gpus.push({ index: Number(index), uuid: uuidOf(uuid), name: wordOf(name), migDevices: [] });
     } else if (
       mig !== null &&
       parent !== undefined &&
-      parent.migDevices.length < reportLimits.migDevicesMax
+      parent.migDevices.length < REPORT_LIMITS.migDevicesMax
     ) {
       const [, profile = "", index = "", uuid = ""] = mig;
       const [, gi = null, ci = null] = /\/(\d{1,4})\/(\d{1,4})$/.exec(uuid) ?? [];
@@ -56,8 +56,8 @@ export function parseNvidiaSmiList(text: string): NvidiaSmiList {
         computeInstanceId: countOf(ci),
         profile,
       });
-    } else if (line.trim() !== "" && problems.length < reportLimits.problemsMax) {
-      problems.push(`nvidia-smi -L says: ${line.trim().slice(0, reportLimits.wordCharsMax)}`);
+    } else if (line.trim() !== "" && problems.length < REPORT_LIMITS.problemsMax) {
+      problems.push(`nvidia-smi -L says: ${line.trim().slice(0, REPORT_LIMITS.wordCharsMax)}`);
     }
   }
   return { gpus, problems };
@@ -84,7 +84,7 @@ export function joinMigUuids(report: NvidiaSmiReport, list: NvidiaSmiList): Nvid
     const others = listed.filter(({ index }) => !devices.some((device) => device.index === index));
     return { ...gpu, mig: { ...gpu.mig, devices: [...devices, ...others.map(migDeviceOf)] } };
   });
-  return { ...report, gpus, problems: problems.slice(0, reportLimits.problemsMax) };
+  return { ...report, gpus, problems: problems.slice(0, REPORT_LIMITS.problemsMax) };
 }
 
 const UNLISTED = { uuid: null, profile: null };
@@ -94,6 +94,6 @@ export function migDeviceOf(device: ListedMigDevice): MigDevice {
   return { ...device, memoryMiB: null };
 }
 
-const listCharsMax = 1024 * 1024;
-const gpuLine = /^GPU (\d{1,4}): (.{0,256}?) ?\(UUID: (.{0,96}?)\)\s*$/;
-const migLine = /^\s*MIG (\S{1,64})\s+Device\s+(\d{1,4}): \(UUID: (MIG-[\w/-]{4,96})\)\s*$/;
+const LIST_CHARS_MAX = 1024 * 1024;
+const GPU_LINE = /^GPU (\d{1,4}): (.{0,256}?) ?\(UUID: (.{0,96}?)\)\s*$/;
+const MIG_LINE = /^\s*MIG (\S{1,64})\s+Device\s+(\d{1,4}): \(UUID: (MIG-[\w/-]{4,96})\)\s*$/;

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseNvidiaSmiQuery } from "./parse-query.ts";
 import type { ParsedGpu } from "./report.ts";
-import { reportLimits } from "./report.ts";
+import { REPORT_LIMITS } from "./report.ts";
 import { sampleDocument, type SampleGpu, sampleUuid } from "./sample-document.ts";
 
 describe("parseNvidiaSmiQuery", () => {
@@ -219,7 +219,11 @@ describe("parseNvidiaSmiQuery", () => {
     ["nothing", "", "describes no GPU"],
     ["an error message", "No devices were found\n", "No devices were found"],
     ["an empty log", "<nvidia_smi_log></nvidia_smi_log>", "describes no GPU"],
-    ["too long a document", sampleDocument([{}]).padStart(reportLimits.queryCharsMax + 1, " "), "characters"],
+    [
+      "too long a document",
+      sampleDocument([{}]).padStart(REPORT_LIMITS.queryCharsMax + 1, " "),
+      "characters",
+    ],
   ])("returns no GPU and one problem for %s", (_, text, words) => {
     const report = parseNvidiaSmiQuery(text);
     expect(report.gpus).toEqual([]);
@@ -229,12 +233,12 @@ describe("parseNvidiaSmiQuery", () => {
   });
 
   it("reads no more GPUs than the limit", () => {
-    const gpus = Array.from({ length: reportLimits.gpusMax + 6 }, (_, i): SampleGpu => {
+    const gpus = Array.from({ length: REPORT_LIMITS.gpusMax + 6 }, (_, i): SampleGpu => {
       const bus = i.toString(16).padStart(2, "0");
       return { uuid: sampleUuid(i), pciBusId: `0000:${bus}:00.0` };
     });
     const report = parseNvidiaSmiQuery(sampleDocument(gpus));
-    expect(report.gpus).toHaveLength(reportLimits.gpusMax);
+    expect(report.gpus).toHaveLength(REPORT_LIMITS.gpusMax);
     expect(report.problems.join()).toContain("70 GPUs are described and only the first 64 are read");
   });
 
@@ -311,5 +315,5 @@ function expectLawful(text: string): void {
     expect(health.reasons.length > 0).toBe(health.verdict !== "healthy");
     if (uuid === null) expect(health.verdict).toBe("unhealthy");
   }
-  expect(problems.length).toBeLessThanOrEqual(reportLimits.problemsMax);
+  expect(problems.length).toBeLessThanOrEqual(REPORT_LIMITS.problemsMax);
 }

@@ -4,7 +4,7 @@ import { normalPciBusId } from "./pci.ts";
 import { plainText } from "./plain-text.ts";
 import type { GpuElement } from "./query-document.ts";
 import type { NvidiaSmiReport, ParsedGpu } from "./report.ts";
-import { reportLimits } from "./report.ts";
+import { REPORT_LIMITS } from "./report.ts";
 import { readTextDocument } from "./text-document.ts";
 import { leafAt, type Tree } from "./tree.ts";
 import { readXmlDocument } from "./xml-document.ts";
@@ -14,8 +14,8 @@ import { readXmlDocument } from "./xml-document.ts";
  * described, whatever its state. Values that cannot be read are null or reported in `problems`. Never throws.
  */
 export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
-  if (text.length > reportLimits.queryCharsMax) {
-    return unreadable(`it has ${text.length} characters and at most ${reportLimits.queryCharsMax} are read`);
+  if (text.length > REPORT_LIMITS.queryCharsMax) {
+    return unreadable(`it has ${text.length} characters and at most ${REPORT_LIMITS.queryCharsMax} are read`);
   }
   const plain = plainText(text);
   const document = readXmlDocument(plain) ?? readTextDocument(plain);
@@ -25,7 +25,7 @@ export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
   }
 
   const remarks = remarkLines(document.remarks);
-  const gpus = inBusOrder(document.gpus.slice(0, reportLimits.gpusMax)).map(({ gpu, pciBusId }, index) =>
+  const gpus = inBusOrder(document.gpus.slice(0, REPORT_LIMITS.gpusMax)).map(({ gpu, pciBusId }, index) =>
     readGpu(gpu, { index, pciBusId, remarks: remarks.filter((line) => names(line, pciBusId)) }),
   );
   const problems = [
@@ -40,7 +40,7 @@ export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
     driver,
     cudaVersion: wordOf(leafAt(document.head, "cuda_version")),
     gpus,
-    problems: problems.slice(0, reportLimits.problemsMax),
+    problems: problems.slice(0, REPORT_LIMITS.problemsMax),
   };
 }
 
@@ -58,12 +58,12 @@ function unreadable(reason: string): NvidiaSmiReport {
 function remarkLines(text: string): readonly string[] {
   return text
     .split("\n")
-    .map((line) => line.trim().slice(0, reportLimits.wordCharsMax))
+    .map((line) => line.trim().slice(0, REPORT_LIMITS.wordCharsMax))
     .filter((line) => /\w/.test(line))
-    .slice(0, remarksMax);
+    .slice(0, REMARKS_MAX);
 }
 
-const remarksMax = 8;
+const REMARKS_MAX = 8;
 
 /** Orders the GPUs by PCI bus id. Those without one come last, in document order. */
 function inBusOrder(
@@ -92,8 +92,8 @@ function countProblems(described: number, attached: number | null): readonly str
       `${attached} GPUs are attached but ${described} are described: look for lost GPUs in the kernel log`,
     );
   }
-  if (described > reportLimits.gpusMax) {
-    problems.push(`${described} GPUs are described and only the first ${reportLimits.gpusMax} are read`);
+  if (described > REPORT_LIMITS.gpusMax) {
+    problems.push(`${described} GPUs are described and only the first ${REPORT_LIMITS.gpusMax} are read`);
   }
   return problems;
 }

@@ -121,7 +121,7 @@ export interface GpuHealth {
 }
 
 /** The limits for one document. A machine with 8 B200 GPUs writes about 360,000 characters. */
-export const reportLimits = {
+export const REPORT_LIMITS = {
   queryCharsMax: 8 * 1024 * 1024,
   gpusMax: 64,
   migDevicesMax: 64,

@@ -21,7 +21,7 @@ export interface GpuSample {
  * The fields for `--query-gpu`. A driver names a field that it does not know. Any field except the first can then be
  * left out.
  */
-export const sampleFields: readonly string[] = [
+export const SAMPLE_FIELDS: readonly string[] = [
   "uuid",
   "utilization.gpu",
   "memory.used",
@@ -60,7 +60,7 @@ export function sampleIn(line: string, columns: readonly string[]): GpuSample | 
     uncorrectableErrors: countOf(cell("ecc.errors.uncorrected.volatile.total")),
     slowdowns: slowdownsIn(cell("clocks_throttle_reasons.active")),
     recoveryAction: wordOf(cell("gpu_recovery_action")),
-    fault: sampleFields.map((field) => faultOf(cell(field) ?? "")).find((fault) => fault !== null) ?? null,
+    fault: SAMPLE_FIELDS.map((field) => faultOf(cell(field) ?? "")).find((fault) => fault !== null) ?? null,
   };
 }
 
@@ -77,14 +77,14 @@ export function healthDiffers(before: GpuSample, after: GpuSample): boolean {
 }
 
 /** The bits of `nvmlClocksEventReasons` in nvml.h. */
-const slowdownBits: readonly (readonly [name: string, bit: number])[] = [
+const SLOWDOWN_BITS: readonly (readonly [name: string, bit: number])[] = [
   ["hw_thermal_slowdown", 0x40],
   ["hw_power_brake_slowdown", 0x80],
 ];
 
 function slowdownsIn(mask: string | null): readonly string[] {
   if (mask === null || !/^0x[\dA-Fa-f]{1,16}$/.test(mask)) return [];
-  return slowdownBits.filter(([, bit]) => (BigInt(mask) & BigInt(bit)) !== 0n).map(([name]) => name);
+  return SLOWDOWN_BITS.filter(([, bit]) => (BigInt(mask) & BigInt(bit)) !== 0n).map(([name]) => name);
 }
 
 function cellsOf(line: string): readonly string[] {

@@ -46,7 +46,7 @@ interface Item {
   readonly items: Item[];
 }
 
-const depthMax = 32;
+const DEPTH_MAX = 32;
 
 /**
  * Adds a line, which is a heading or `Label : value`, to the last open item with a smaller indentation. Returns the items
@@ -54,7 +54,7 @@ const depthMax = 32;
  */
 function withLine(open: readonly Item[], line: string): readonly Item[] {
   const indent = line.search(/\S/);
-  const above = open.filter((item) => item.indent < indent).slice(0, depthMax);
+  const above = open.filter((item) => item.indent < indent).slice(0, DEPTH_MAX);
   const parent = above.at(-1);
   const colon = line.search(/ :(?: |$)/);
   const label = colon === -1 ? line : line.slice(0, colon);
@@ -77,11 +77,11 @@ function nameOf(label: string, parent: string): string {
     .toLowerCase()
     .replaceAll("-", "")
     .replaceAll(/[^a-z0-9]+/g, "_");
-  return xmlNames.get(`${parent}.${plain}`) ?? plain;
+  return XML_NAMES.get(`${parent}.${plain}`) ?? plain;
 }
 
 /** The labels with another name in the XML form, each with its parent. */
-const xmlNames: ReadonlyMap<string, string> = new Map([
+const XML_NAMES: ReadonlyMap<string, string> = new Map([
   ["gpu.gpu_uuid", "uuid"],
   ["mig_mode.current", "current_mig"],
   ["mig_mode.pending", "pending_mig"],

@@ -33,11 +33,11 @@ export type Link =
  * cells in these. Never throws.
  */
 export function parseTopologyMatrix(text: string): TopologyMatrix {
-  const lines = plainText(text.slice(0, matrixCharsMax)).split("\n");
-  const headerAt = lines.findIndex((line) => headerForm.test(line));
+  const lines = plainText(text.slice(0, MATRIX_CHARS_MAX)).split("\n");
+  const headerAt = lines.findIndex((line) => HEADER_FORM.test(line));
   const rows = rowsOf(lines.slice(headerAt + 1));
   const columns = headerAt === -1 ? [] : columnsOf(lines[headerAt] ?? "");
-  const named = columns.filter(({ name }) => rows.has(name) || deviceName.test(name)).slice(0, devicesMax);
+  const named = columns.filter(({ name }) => rows.has(name) || DEVICE_NAME.test(name)).slice(0, DEVICES_MAX);
   if (named.length === 0) {
     return {
       devices: [],
@@ -66,15 +66,15 @@ export function parseTopologyMatrix(text: string): TopologyMatrix {
     };
   });
   const links = named.map((device) => named.map(({ at }) => linkOf(rows.get(device.name)?.[at] ?? "")));
-  return { devices, links, problems: [...problems, ...linkProblems(devices, links)].slice(0, problemsMax) };
+  return { devices, links, problems: [...problems, ...linkProblems(devices, links)].slice(0, PROBLEMS_MAX) };
 }
 
-const matrixCharsMax = 1024 * 1024;
-const devicesMax = 256;
-const problemsMax = 64;
+const MATRIX_CHARS_MAX = 1024 * 1024;
+const DEVICES_MAX = 256;
+const PROBLEMS_MAX = 64;
 /** The first row begins with `GPU0` like the header, but a link follows. */
-const headerForm = /^\s*GPU\d+(?=\s+(?:GPU|NIC|mlx|CPU|NUMA)|\s*$)/;
-const deviceName = /^(?:GPU|NIC|mlx\d+_)\d+$/;
+const HEADER_FORM = /^\s*GPU\d+(?=\s+(?:GPU|NIC|mlx|CPU|NUMA)|\s*$)/;
+const DEVICE_NAME = /^(?:GPU|NIC|mlx\d+_)\d+$/;
 
 /** Splits a line at tabs if it has any, else at two or more spaces, else at single spaces. Only tabs are unambiguous. */
 function cellsOf(line: string): readonly string[] {

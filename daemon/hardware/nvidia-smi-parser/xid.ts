@@ -17,13 +17,13 @@ export interface Xid {
  * Errors that only a reset of the GPU or a reboot clears, according to NVIDIA's Xid catalog. 109 is not among them,
  * because a program causes it as often as the GPU does.
  */
-const needReset = new Set([
+const NEED_RESET = new Set([
   46, 48, 54, 62, 64, 74, 79, 95, 110, 119, 120, 136, 140, 143, 144, 145, 146, 147, 148, 149, 150, 151, 155,
   156, 158, 167,
 ]);
 /** After these errors the GPU goes on, but an operator should watch it. All other errors are faults of a program. */
-const worthNoting = new Set([63, 92, 94, 109]);
-const textCharsMax = 120;
+const WORTH_NOTING = new Set([63, 92, 94, 109]);
+const TEXT_CHARS_MAX = 120;
 
 /**
  * Reads a line of the kernel log such as `NVRM: Xid (PCI:0000:3b:00): 79, GPU has fallen off the bus.`; null for any
@@ -40,13 +40,13 @@ export function xidIn(line: string, at: number): Xid | null {
   const text = rest
     .replace(/pid=[^,]*, (?:name=[^,]*, )?/, "")
     .trim()
-    .slice(0, textCharsMax);
+    .slice(0, TEXT_CHARS_MAX);
   return { pciBusId, code: Number(code), at, text };
 }
 
 /** Whether the error is about the GPU, and not about a program that used it. */
 export function concernsGpu({ code }: Xid): boolean {
-  return needReset.has(code) || worthNoting.has(code);
+  return NEED_RESET.has(code) || WORTH_NOTING.has(code);
 }
 
 /** Adds the GPU errors of the kernel log to the health of the GPUs. */
@@ -62,7 +62,7 @@ function healthWith(gpu: ParsedGpu, xids: readonly Xid[]): GpuHealth {
   const { health, pciBusId, recoveryAction } = gpu;
   const own = xids.filter((xid) => xid.pciBusId === pciBusId);
   if (own.length === 0) return health;
-  const isOut = recoveryAction === null && own.some(({ code }) => needReset.has(code));
+  const isOut = recoveryAction === null && own.some(({ code }) => NEED_RESET.has(code));
   const reasons = own.map((xid) => reasonOf(xid, recoveryAction === null));
   return {
     verdict: isOut || health.verdict === "unhealthy" ? "unhealthy" : "degraded",
@@ -73,5 +73,5 @@ function healthWith(gpu: ParsedGpu, xids: readonly Xid[]): GpuHealth {
 function reasonOf({ code, at, text }: Xid, isLastWord: boolean): string {
   const said = `Xid ${code} in the kernel log at ${formatInstant(at)}`;
   const what = text === "" ? said : `${said} (${text})`;
-  return isLastWord && needReset.has(code) ? `${what}: drain the node and reboot it` : what;
+  return isLastWord && NEED_RESET.has(code) ? `${what}: drain the node and reboot it` : what;
 }

@@ -9,15 +9,15 @@ import { childOf, type Element, type Tree } from "./tree.ts";
  */
 export function readXmlDocument(text: string): QueryDocument | null {
   const escaped = escapeText(text);
-  const close = escaped.lastIndexOf(rootClose);
-  const open = close === -1 ? escaped.indexOf(rootOpen) : escaped.lastIndexOf(rootOpen, close);
+  const close = escaped.lastIndexOf(ROOT_CLOSE);
+  const open = close === -1 ? escaped.indexOf(ROOT_OPEN) : escaped.lastIndexOf(ROOT_OPEN, close);
   const start = Math.max(0, open);
   const end = close < start ? escaped.length : close;
   const [head = "", ...gpus] = escaped.slice(start, end).split(/(?=<gpu[\s>])/);
   if (open === -1 && gpus.length === 0) return null;
 
-  const before = escaped.slice(0, start).split(rootClose).at(-1) ?? "";
-  const after = escaped.slice(end + rootClose.length).split(/<(?:\?xml|!DOCTYPE|nvidia_smi_log)/)[0] ?? "";
+  const before = escaped.slice(0, start).split(ROOT_CLOSE).at(-1) ?? "";
+  const after = escaped.slice(end + ROOT_CLOSE.length).split(/<(?:\?xml|!DOCTYPE|nvidia_smi_log)/)[0] ?? "";
   return {
     head: parse(head) ?? "",
     gpus: gpus.map(gpuElementOf),
@@ -26,14 +26,14 @@ export function readXmlDocument(text: string): QueryDocument | null {
   };
 }
 
-const rootOpen = "<nvidia_smi_log";
-const rootClose = "</nvidia_smi_log>";
-const gpuClose = "</gpu>";
+const ROOT_OPEN = "<nvidia_smi_log";
+const ROOT_CLOSE = "</nvidia_smi_log>";
+const GPU_CLOSE = "</gpu>";
 
 function gpuElementOf(piece: string): GpuElement {
-  const end = piece.lastIndexOf(gpuClose);
+  const end = piece.lastIndexOf(GPU_CLOSE);
   if (end === -1) return { element: elementOf(wholeValues(piece)), flaw: "is cut off" };
-  const whole = piece.slice(0, end + gpuClose.length);
+  const whole = piece.slice(0, end + GPU_CLOSE.length);
   const validity = XMLValidator.validate(whole);
   const flaw = validity === true ? null : `is not well-formed: ${validity.err.msg}`;
   return { element: elementOf(whole), flaw };

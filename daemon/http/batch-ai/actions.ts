@@ -1,10 +1,10 @@
 import { mayDo, type UserRole } from "../../../scheduler/model/person.ts";
 import type { Need } from "../../api/people/needed-role.ts";
 
-const provider = "Microsoft.BatchAI";
+const PROVIDER = "Microsoft.BatchAI";
 
 /** [resource, its name for people, verb, what it does, the least role] */
-const rows = [
+const ROWS = [
   ["workspaces", "Workspaces", "read", "List or get workspaces", "reader"],
   ["workspaces", "Workspaces", "write", "Create or change a workspace", "contributor"],
   ["workspaces", "Workspaces", "delete", "Delete a workspace with all that it holds", "contributor"],
@@ -39,7 +39,7 @@ const rows = [
   ["locations/operationstatuses", "Operations", "read", "Get the state of an operation", "reader"],
 ] as const satisfies readonly (readonly [string, string, string, string, UserRole])[];
 
-type Row = (typeof rows)[number];
+type Row = (typeof ROWS)[number];
 type NameOf<R> = R extends readonly [
   infer Resource extends string,
   string,
@@ -51,9 +51,9 @@ type NameOf<R> = R extends readonly [
 /** One of Batch AI's 26 actions, without the provider. */
 export type ActionName = NameOf<Row>;
 
-/** What each action needs. The same act needs the same role here as over gRPC, see `neededRole`. */
+/** What each action needs. The same act needs the same role here as over gRPC, see `NEEDED_ROLE`. */
 export function needFor(action: ActionName): Need {
-  const row = rows.find(([resource, , verb]) => `${resource}/${verb}` === action);
+  const row = ROWS.find(([resource, , verb]) => `${resource}/${verb}` === action);
   if (row === undefined) throw new Error(`there is no action ${action}`);
   const role = row[4];
   return { role, wholeMesh: mayDo(role, "operator") };
@@ -61,8 +61,8 @@ export function needFor(action: ActionName): Need {
 
 /** As `Operations_List` describes them. */
 export function presentActions(): readonly object[] {
-  return rows.map(([resource, title, verb, operation]) => ({
-    name: `${provider}/${resource}/${verb}`,
+  return ROWS.map(([resource, title, verb, operation]) => ({
+    name: `${PROVIDER}/${resource}/${verb}`,
     display: {
       provider: "Microsoft Batch AI",
       resource: `Batch AI ${title}`,

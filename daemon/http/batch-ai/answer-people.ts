@@ -12,17 +12,17 @@ import { clusterRoutes } from "./clusters.ts";
 import { experimentRoutes } from "./experiments.ts";
 import { RequestFault } from "./fault.ts";
 import { fileServerRoutes } from "./file-servers.ts";
-import { answerLink, linksPath } from "./file-links.ts";
+import { answerLink, LINKS_PATH } from "./file-links.ts";
 import { jobRoutes } from "./jobs.ts";
 import { operationResultRoutes } from "./operation-results.ts";
 import { operationRoutes } from "./operations.ts";
-import { requestPrefix } from "./other-jobs.ts";
+import { REQUEST_PREFIX } from "./other-jobs.ts";
 import type { Reply, Route } from "./route.ts";
 import { usageRoutes } from "./usages.ts";
 import { workspaceRoutes } from "./workspaces.ts";
 
-const apiVersion = "2018-05-01";
-const pathQuotedMax = 80;
+const API_VERSION = "2018-05-01";
+const PATH_QUOTED_MAX = 80;
 
 const router = findMyWay({ caseSensitive: false, ignoreTrailingSlash: true });
 for (const route of [
@@ -45,13 +45,13 @@ export async function answerBatchAi(
   { context, self }: { readonly context: ApiContext; readonly self: string },
   question: PortRequest,
 ): Promise<PortResponse> {
-  if (question.path.startsWith(linksPath)) return answerLink({ context, self }, question);
+  if (question.path.startsWith(LINKS_PATH)) return answerLink({ context, self }, question);
   const [path = "", search = ""] = question.path.split("?", 2);
   const found = router.find(question.method as findMyWay.HTTPMethod, path);
   if (found === null && !/\/providers\/Microsoft\.BatchAI(?:\/|$)/i.test(path))
     return textResponse(
       404,
-      `there is no ${path.slice(0, pathQuotedMax)} here, only /install, /archive, /gpumesh.py, /metrics, /gpumesh.v1.Api and Batch AI's API`,
+      `there is no ${path.slice(0, PATH_QUOTED_MAX)} here, only /install, /archive, /gpumesh.py, /metrics, /gpumesh.v1.Api and Batch AI's API`,
     );
   try {
     const store = await freshStore(context);
@@ -72,12 +72,12 @@ export async function answerBatchAi(
         `Microsoft.BatchAI/${action}: ${holder.name} ${why}`,
       );
     const query = new URLSearchParams(search);
-    const version = query.get("api-version") ?? apiVersion;
-    if (version !== apiVersion)
+    const version = query.get("api-version") ?? API_VERSION;
+    if (version !== API_VERSION)
       throw new RequestFault(
         400,
         "InvalidApiVersionParameter",
-        `api-version ${version.slice(0, 40)}: give ${apiVersion}`,
+        `api-version ${version.slice(0, 40)}: give ${API_VERSION}`,
       );
     const requestId = requestIdOf(holder.name, question);
     const body = readJson(question.body);
@@ -101,7 +101,7 @@ function requestIdOf(holder: string, { method, path, headers }: PortRequest): st
   const digest = createHash("sha256")
     .update(JSON.stringify([holder, method, path, id]))
     .digest("hex");
-  return `${requestPrefix}${digest.slice(0, 40)}`;
+  return `${REQUEST_PREFIX}${digest.slice(0, 40)}`;
 }
 
 function written({ status: code, headers = {}, body }: Reply): PortResponse {

@@ -28,14 +28,14 @@ export function faultOf(details: readonly CloudErrorBody[]): RequestFault {
 }
 
 /** What the service never reports back. */
-const secretNames = new Set(["adminUserPassword", "accountKey", "password", "instrumentationKey"]);
+const SECRET_NAMES = new Set(["adminUserPassword", "accountKey", "password", "instrumentationKey"]);
 
 /** The document without its passwords, keys and values of secrets. */
 export function withoutSecrets(value: unknown, isInSecrets = false): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutSecrets(one, isInSecrets));
   if (typeof value !== "object" || value === null) return value;
   const kept = Object.entries(value).filter(
-    ([name]) => !secretNames.has(name) && !(isInSecrets && name === "value"),
+    ([name]) => !SECRET_NAMES.has(name) && !(isInSecrets && name === "value"),
   );
   return Object.fromEntries(kept.map(([name, inner]) => [name, withoutSecrets(inner, name === "secrets")]));
 }

@@ -1,12 +1,12 @@
 import { z } from "zod";
-import { machinesMax } from "../../../scheduler/model/cloud/machine.ts";
+import { MACHINES_MAX } from "../../../scheduler/model/cloud/machine.ts";
 import { mountVolumes } from "./mount-volumes.ts";
 
 export const text = z.string("is no text").min(1, "is empty").max(4_096);
 const nodes = z
   .int("is no whole number")
   .min(0, "is less than 0")
-  .max(machinesMax, `is more than ${machinesMax}`);
+  .max(MACHINES_MAX, `is more than ${MACHINES_MAX}`);
 export const resourceReference = z.object({ id: text });
 
 const scaleSettings = z

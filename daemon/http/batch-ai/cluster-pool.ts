@@ -1,5 +1,5 @@
 import type { MachineShape, PoolPlan } from "../../../scheduler/model/cloud/pool-plan.ts";
-import { localProvider } from "../../../scheduler/model/cloud/provider.ts";
+import { LOCAL_PROVIDER } from "../../../scheduler/model/cloud/provider.ts";
 import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
@@ -7,10 +7,10 @@ import type { ClusterProperties } from "./cluster-body.ts";
 import { RequestFault } from "./fault.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
-const idleSeconds = 300;
+const IDLE_SECONDS = 300;
 /** The rest of a pool's name tells it from the pools of clusters with the same name. */
-const nameLengthMax = 50;
-const markLength = 6;
+const NAME_LENGTH_MAX = 50;
+const MARK_LENGTH = 6;
 
 /** The pool of a new cluster: a pool of its name that people set up, or else a new one. */
 export function poolFor(
@@ -27,7 +27,7 @@ export function poolFor(
     const message = `nobody makes machines for this mesh, so a cluster has the name of one of its pools: ${known}`;
     throw new RequestFault(409, "NoMachineProvider", message, { target: "clusterName" });
   }
-  const pool = poolId(`${name.slice(0, nameLengthMax)}-${uid.slice(-markLength)}`);
+  const pool = poolId(`${name.slice(0, NAME_LENGTH_MAX)}-${uid.slice(-MARK_LENGTH)}`);
   const machine = machineOf(properties.vmSize, provider);
   const { workspace } = params;
   const plan = {
@@ -36,7 +36,7 @@ export function poolFor(
     machine,
     ...(workspace && { workspace }),
     ...rangesOf(properties),
-    idleSeconds,
+    idleSeconds: IDLE_SECONDS,
   };
   return { pool, ownsPool: true, plan };
 }
@@ -52,23 +52,23 @@ export function rangesOf({
 }
 
 /** Azure's sizes for GPUs: their vCPUs for each GPU, and the memory for each vCPU. */
-const vcpusPerGpu = [
+const VCPUS_PER_GPU = [
   [/^standard_nc\d+ads_a100_v4$/, 24],
   [/^standard_nc\d+ads_h100_v5$/, 40],
   [/^standard_nd\d+\w*_v[45]$/, 12],
   [/^standard_nd40rs_v2$/, 5],
   [/^standard_n[cdv]\d+/, 6],
 ] as const;
-const memoryMiBPerVcpu = 7 * 1_024;
+const MEMORY_MIB_PER_VCPU = 7 * 1_024;
 
 /** What is expected of a machine of this size, until the first one has joined and says what it has. */
 function machineOf(vmSize: string, provider: string): MachineShape {
   const size = vmSize.toLowerCase();
   const cpus = Number(/^(?:standard_)?[a-z]+(\d{1,3})/.exec(size)?.[1] ?? 1) || 1;
-  const each = vcpusPerGpu.find(([pattern]) => pattern.test(size))?.[1];
+  const each = VCPUS_PER_GPU.find(([pattern]) => pattern.test(size))?.[1];
   // Machines of a development mesh are processes on one machine, and have no GPUs of their own.
-  const gpus = each === undefined || provider === localProvider ? 0 : Math.max(1, Math.floor(cpus / each));
-  return { size: vmSize, gpus, gpuName: "", cpus, memoryMiB: cpus * memoryMiBPerVcpu, pricePerHour: null };
+  const gpus = each === undefined || provider === LOCAL_PROVIDER ? 0 : Math.max(1, Math.floor(cpus / each));
+  return { size: vmSize, gpus, gpuName: "", cpus, memoryMiB: cpus * MEMORY_MIB_PER_VCPU, pricePerHour: null };
 }
 
 /** What runs on the pool's nodes, or waits for them. */

@@ -10,34 +10,34 @@ import { freeSurplus } from "./free-surplus.ts";
 import { listOf } from "./page.ts";
 import { presentCluster } from "./present-cluster.ts";
 import { listRemoteLoginInformation } from "./remote-login.ts";
-import { idOf, inGroup, mustHold, parentOf, resourceOf } from "./resource-id.ts";
+import { idOf, IN_GROUP, mustHold, parentOf, resourceOf } from "./resource-id.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
-import { clusterCount, clustersMax } from "./usages.ts";
+import { clusterCount, CLUSTERS_MAX } from "./usages.ts";
 
-const path = `${inGroup}/workspaces/:workspace/clusters`;
-const action = "workspaces/clusters";
-const jobsNamedMax = 5;
+const PATH = `${IN_GROUP}/workspaces/:workspace/clusters`;
+const ACTION = "workspaces/clusters";
+const JOBS_NAMED_MAX = 5;
 
 export const clusterRoutes: readonly Route[] = [
-  { method: "GET", path, action: `${action}/read`, answer: list },
-  { method: "PUT", path: `${path}/:cluster`, action: `${action}/write`, answer: put },
-  { method: "PATCH", path: `${path}/:cluster`, action: `${action}/write`, answer: patch },
+  { method: "GET", path: PATH, action: `${ACTION}/read`, answer: list },
+  { method: "PUT", path: `${PATH}/:cluster`, action: `${ACTION}/write`, answer: put },
+  { method: "PATCH", path: `${PATH}/:cluster`, action: `${ACTION}/write`, answer: patch },
   {
     method: "GET",
-    path: `${path}/:cluster`,
-    action: `${action}/read`,
+    path: `${PATH}/:cluster`,
+    action: `${ACTION}/read`,
     answer: (asked) => found(presentCluster(asked, resourceOf(asked))),
   },
   {
     method: "DELETE",
-    path: `${path}/:cluster`,
-    action: `${action}/delete`,
+    path: `${PATH}/:cluster`,
+    action: `${ACTION}/delete`,
     answer: remove,
   },
   {
     method: "POST",
-    path: `${path}/:cluster/listRemoteLoginInformation`,
-    action: `${action}/remoteLoginInformation/action`,
+    path: `${PATH}/:cluster/listRemoteLoginInformation`,
+    action: `${ACTION}/remoteLoginInformation/action`,
     answer: listRemoteLoginInformation,
   },
 ];
@@ -50,11 +50,11 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
   const { properties } = bodyOf(clusterBody, asked.body, faultsOfSetup(asked));
   const known = store.view().resources.get(key);
   if (known === undefined) {
-    if (clusterCount(asked) >= clustersMax)
+    if (clusterCount(asked) >= CLUSTERS_MAX)
       throw new RequestFault(
         409,
         "ClusterQuotaReached",
-        `There may be ${clustersMax} clusters: delete one first`,
+        `There may be ${CLUSTERS_MAX} clusters: delete one first`,
       );
     const pool = poolFor(asked, { name, uid: requestId }, properties);
     if (pool.plan !== undefined) await setUp(asked, pool.plan.pool, properties);
@@ -119,7 +119,7 @@ function remove(asked: AuthorizedRequest): Promise<Reply> {
   const { pool } = asked.store.view().resources.get(key) ?? {};
   const jobs = pool === undefined ? [] : [...jobsOn(asked, pool)];
   if (jobs.length === 0) return endHeld(asked, { key });
-  const named = jobs.slice(0, jobsNamedMax).map(({ id, spec }) => `${spec.name} (${id})`);
+  const named = jobs.slice(0, JOBS_NAMED_MAX).map(({ id, spec }) => `${spec.name} (${id})`);
   const message = `Jobs run on the cluster '${name}' or wait for it, ${jobs.length} in all: terminate them first, such as ${named.join(", ")}`;
   throw new RequestFault(409, "ClusterInUse", message);
 }

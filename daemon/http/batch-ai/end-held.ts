@@ -7,7 +7,7 @@ import { onceEnded } from "./operation-results.ts";
 import type { ResourceId } from "./resource-id.ts";
 import type { AuthorizedRequest, Reply } from "./route.ts";
 
-const atOnceMax = 100;
+const AT_ONCE_MAX = 100;
 
 /** Deletes a resource with all that it holds. Its jobs end, and the machines of its clusters go. */
 export async function endHeld(asked: AuthorizedRequest, { key }: Pick<ResourceId, "key">): Promise<Reply> {
@@ -16,8 +16,8 @@ export async function endHeld(asked: AuthorizedRequest, { key }: Pick<ResourceId
   const own = resources.get(key);
   if (own === undefined) return { status: 204 };
   const held = [own, ...resources.below(`${key}/`)];
-  for (let at = 0; at < held.length; at += atOnceMax)
-    await Promise.all(held.slice(at, at + atOnceMax).map((resource) => end(asked, resource)));
+  for (let at = 0; at < held.length; at += AT_ONCE_MAX)
+    await Promise.all(held.slice(at, at + AT_ONCE_MAX).map((resource) => end(asked, resource)));
   await resultOf(store.propose({ kind: "deleteResource", at: context.now(), requestId, key }));
   return onceEnded(
     asked,

@@ -2,23 +2,23 @@ import type { Resource } from "../../../scheduler/model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import { endHeld } from "./end-held.ts";
 import { page, placeOfPage } from "./page.ts";
-import { idOf, inGroup, instant, mustHold, parentOf, presentName, resourceOf } from "./resource-id.ts";
+import { idOf, IN_GROUP, instant, mustHold, parentOf, presentName, resourceOf } from "./resource-id.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
-const path = `${inGroup}/workspaces/:workspace/experiments`;
+const PATH = `${IN_GROUP}/workspaces/:workspace/experiments`;
 
 export const experimentRoutes: readonly Route[] = [
-  { method: "GET", path, action: "workspaces/experiments/read", answer: list },
-  { method: "PUT", path: `${path}/:experiment`, action: "workspaces/experiments/write", answer: put },
+  { method: "GET", path: PATH, action: "workspaces/experiments/read", answer: list },
+  { method: "PUT", path: `${PATH}/:experiment`, action: "workspaces/experiments/write", answer: put },
   {
     method: "GET",
-    path: `${path}/:experiment`,
+    path: `${PATH}/:experiment`,
     action: "workspaces/experiments/read",
     answer: (asked) => found(present(resourceOf(asked))),
   },
   {
     method: "DELETE",
-    path: `${path}/:experiment`,
+    path: `${PATH}/:experiment`,
     action: "workspaces/experiments/delete",
     answer: (asked) => endHeld(asked, idOf(asked)),
   },

@@ -5,7 +5,7 @@ import { authorityKeyOf, storeOf, type ApiContext } from "../../api/api-context.
 import { callErrorOf } from "../../api/call-error.ts";
 import { textResponse, type PortResponse, type PortRequest } from "../http-question.ts";
 
-export const linksPath = "/job-files/";
+export const LINKS_PATH = "/job-files/";
 
 /** One file of a job, on the node that has it. */
 const linked = z.tuple([z.int(), z.int(), z.string(), z.string(), z.int()]);
@@ -25,7 +25,7 @@ export function linkTo(
 ): string {
   const what = Buffer.from(JSON.stringify([job, attempt, node, path, expiresAt])).toString("base64url");
   const name = encodeURIComponent(path.slice(path.lastIndexOf("/") + 1));
-  return `${linksPath}${what}.${signatureOf(context, what)}/${name}`;
+  return `${LINKS_PATH}${what}.${signatureOf(context, what)}/${name}`;
 }
 
 /** Only a holder of the authority's private key can make a link. */
@@ -41,7 +41,7 @@ export async function answerLink(
   { method, path: asked, headers }: PortRequest,
 ): Promise<PortResponse> {
   if (method !== "GET") return textResponse(405, "a file can only be read with GET");
-  const [what = "", signature = ""] = asked.slice(linksPath.length).split("/", 1)[0]?.split(".") ?? [];
+  const [what = "", signature = ""] = asked.slice(LINKS_PATH.length).split("/", 1)[0]?.split(".") ?? [];
   const [own, shown] = [Buffer.from(signatureOf(context, what)), Buffer.from(signature)];
   if (own.length !== shown.length || !timingSafeEqual(own, shown))
     return textResponse(403, "this link is not whole: list the output files again");

@@ -9,26 +9,26 @@ import { endHeld } from "./end-held.ts";
 import { RequestFault } from "./fault.ts";
 import type { MountVolumes } from "./mount-volumes.ts";
 import { listOf } from "./page.ts";
-import { idOf, inGroup, instant, mustHold, parentOf, presentName, resourceOf } from "./resource-id.ts";
+import { idOf, IN_GROUP, instant, mustHold, parentOf, presentName, resourceOf } from "./resource-id.ts";
 import { makeFolder } from "./server-folder.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
-const path = `${inGroup}/workspaces/:workspace/fileServers`;
-const action = "workspaces/fileservers";
+const PATH = `${IN_GROUP}/workspaces/:workspace/fileServers`;
+const ACTION = "workspaces/fileservers";
 
 /** The rest of a folder's name tells it from those of servers with the same name. */
-const markLength = 6;
+const MARK_LENGTH = 6;
 
 export const fileServerRoutes: readonly Route[] = [
-  { method: "GET", path, action: `${action}/read`, answer: list },
-  { method: "PUT", path: `${path}/:server`, action: `${action}/write`, answer: put },
+  { method: "GET", path: PATH, action: `${ACTION}/read`, answer: list },
+  { method: "PUT", path: `${PATH}/:server`, action: `${ACTION}/write`, answer: put },
   {
     method: "GET",
-    path: `${path}/:server`,
-    action: `${action}/read`,
+    path: `${PATH}/:server`,
+    action: `${ACTION}/read`,
     answer: (asked) => found(present(asked, resourceOf(asked))),
   },
-  { method: "DELETE", path: `${path}/:server`, action: `${action}/delete`, answer: remove },
+  { method: "DELETE", path: `${PATH}/:server`, action: `${ACTION}/delete`, answer: remove },
 ];
 
 const count = z.int("is no whole number").min(1, "is less than 1");
@@ -66,7 +66,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
     view.nodes.values().find((one) => isReady(one) && !isMade(one) && one.facts?.spot === false)?.id;
   if (node === undefined)
     throw new RequestFault(409, "AllocationFailed", "no node that stays can serve files at the moment");
-  const path = known?.path ?? (await makeFolder(asked, node, `${name}-${requestId.slice(-markLength)}`));
+  const path = known?.path ?? (await makeFolder(asked, node, `${name}-${requestId.slice(-MARK_LENGTH)}`));
   const resource = { id, key, uid: requestId, body, node, path };
   await resultOf(store.propose({ kind: "putResource", at: context.now(), requestId, resource }));
   return found(present(asked, resourceOf(asked)));

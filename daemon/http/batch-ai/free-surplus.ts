@@ -3,7 +3,7 @@ import { resultOf } from "../../api/api-context.ts";
 import type { ClusterProperties } from "./cluster-body.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
-const reason = "its cluster has fewer nodes now";
+const REASON = "its cluster has fewer nodes now";
 
 /**
  * Empties the machines that a cluster with a smaller target has too many, as its `nodeDeallocationOption` says. The mesh
@@ -20,7 +20,7 @@ export async function freeSurplus(
     (machine) => machine.pool === pool && machine.state.kind === "joined",
   );
   const names = machines.map(({ name }) => name);
-  const freed = names.filter((name) => view.nodes.get(name)?.drain?.reason === reason);
+  const freed = names.filter((name) => view.nodes.get(name)?.drain?.reason === REASON);
   if (freed.length > 0) {
     const again = { at: context.now(), requestId: `${requestId}-resume`, nodes: freed };
     await resultOf(store.propose({ kind: "resumeNodes", ...again }));
@@ -35,6 +35,6 @@ export async function freeSurplus(
     for (const job of new Set(nodes.flatMap((name) => view.allocationsOf(name).map((held) => held.job))))
       await store.propose({ kind: "cancelJob", at, requestId: `${requestId}-${job}`, job, by });
   const deadline = option === "requeue" ? at : null;
-  const drain = { at, requestId: `${requestId}-drain`, nodes, by, reason, deadline } as const;
+  const drain = { at, requestId: `${requestId}-drain`, nodes, by, reason: REASON, deadline } as const;
   await resultOf(store.propose({ kind: "drainNodes", ...drain }));
 }

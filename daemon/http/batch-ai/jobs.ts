@@ -14,41 +14,41 @@ import { listOutputFiles } from "./output-files.ts";
 import { otherJob, otherJobs } from "./other-jobs.ts";
 import { page, placeOfPage } from "./page.ts";
 import { listRemoteLoginInformation } from "./remote-login.ts";
-import { idOf, inGroup, mustHold, nameOf, parentOf, resourceOf } from "./resource-id.ts";
+import { idOf, IN_GROUP, mustHold, nameOf, parentOf, resourceOf } from "./resource-id.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 import { inTurns } from "../../api/jobs/in-turns.ts";
 
-const path = `${inGroup}/workspaces/:workspace/experiments/:experiment/jobs`;
-const action = "workspaces/experiments/jobs";
+const PATH = `${IN_GROUP}/workspaces/:workspace/experiments/:experiment/jobs`;
+const ACTION = "workspaces/experiments/jobs";
 
 export const jobRoutes: readonly Route[] = [
-  { method: "GET", path, action: `${action}/read`, answer: list },
-  { method: "PUT", path: `${path}/:job`, action: `${action}/write`, answer: put },
+  { method: "GET", path: PATH, action: `${ACTION}/read`, answer: list },
+  { method: "PUT", path: `${PATH}/:job`, action: `${ACTION}/write`, answer: put },
   {
     method: "GET",
-    path: `${path}/:job`,
-    action: `${action}/read`,
+    path: `${PATH}/:job`,
+    action: `${ACTION}/read`,
     answer: (asked) => found(presentJob(asked, resourceOf(asked))),
   },
   {
     method: "DELETE",
-    path: `${path}/:job`,
-    action: `${action}/delete`,
+    path: `${PATH}/:job`,
+    action: `${ACTION}/delete`,
     answer: remove,
   },
   {
     method: "POST",
-    path: `${path}/:job/listOutputFiles`,
-    action: `${action}/listoutputfiles/action`,
+    path: `${PATH}/:job/listOutputFiles`,
+    action: `${ACTION}/listoutputfiles/action`,
     answer: listOutputFiles,
   },
   {
     method: "POST",
-    path: `${path}/:job/listRemoteLoginInformation`,
-    action: `${action}/remoteLoginInformation/action`,
+    path: `${PATH}/:job/listRemoteLoginInformation`,
+    action: `${ACTION}/remoteLoginInformation/action`,
     answer: listRemoteLoginInformation,
   },
-  { method: "POST", path: `${path}/:job/terminate`, action: `${action}/terminate/action`, answer: terminate },
+  { method: "POST", path: `${PATH}/:job/terminate`, action: `${ACTION}/terminate/action`, answer: terminate },
 ];
 
 async function put(asked: AuthorizedRequest): Promise<Reply> {
@@ -67,7 +67,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
   const volumes = mounted && { mountVolumes: onNodes(store.view(), mounted) };
   const jobFile = JSON.stringify({ name, properties: { ...properties, ...volumes } });
   const cluster = clusterOf(asked, properties);
-  const missing = required.filter((one) => properties[one] === undefined).map((one) => missingAt(one));
+  const missing = REQUIRED.filter((one) => properties[one] === undefined).map((one) => missingAt(one));
   if (cluster === null || missing.length > 0) {
     const parsed = await inTurns(parseJobFileInSteps(jobFile));
     const others =
@@ -91,7 +91,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
 }
 
 /** Job files have defaults for them. */
-const required = ["nodeCount", "stdOutErrPathPrefix"] as const;
+const REQUIRED = ["nodeCount", "stdOutErrPathPrefix"] as const;
 
 /** With the defaults that Batch AI documents. */
 function propertiesOf(body: unknown): Readonly<Record<string, unknown>> {

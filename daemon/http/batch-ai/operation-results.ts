@@ -3,16 +3,16 @@ import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import type { AuthorizedRequest, Reply, Route } from "./route.ts";
 
 /** Batch AI's client asks only every 30 s for what does not end within the first answer. */
-const waitMsMax = 20_000;
+const WAIT_MS_MAX = 20_000;
 /** The rest of a deleted workspace's jobs hardly end later. */
-const jobsNamedMax = 100;
+const JOBS_NAMED_MAX = 100;
 
 /** Answers once these jobs have ended. If that takes long, the answer has a link that tells when they have. */
 export async function onceEnded(asked: AuthorizedRequest, jobs: readonly JobId[]): Promise<Reply> {
   const { store, origin, params } = asked;
   let left = leftOf(asked, jobs);
   await new Promise<void>((resolve) => {
-    const timer = setTimeout(done, waitMsMax);
+    const timer = setTimeout(done, WAIT_MS_MAX);
     const unwatch = store.watch(look);
     look();
     function look(): void {
@@ -26,7 +26,7 @@ export async function onceEnded(asked: AuthorizedRequest, jobs: readonly JobId[]
     }
   });
   if (left.length === 0) return { status: 200 };
-  const operation = left.slice(0, jobsNamedMax).join("-");
+  const operation = left.slice(0, JOBS_NAMED_MAX).join("-");
   const place = `/subscriptions/${params["subscription"]}/providers/Microsoft.BatchAI/locations/here`;
   const location = `${origin}${place}/operationresults/${operation}?api-version=2018-05-01`;
   return { status: 202, headers: { location, "retry-after": "5" } };

@@ -8,7 +8,7 @@ type StateView = ReturnType<Store["view"]>;
 type RouteParams = Pick<AuthorizedRequest, "params">;
 
 /** The ids of the requests that this API makes begin so. */
-export const requestPrefix = "batchai-";
+export const REQUEST_PREFIX = "batchai-";
 
 /** A job that was submitted elsewhere has no resource. Its name here is NAME-NUMBER. Undefined if there is none. */
 export function otherJob(view: StateView, { params }: RouteParams, id: string): Resource | undefined {
@@ -31,7 +31,7 @@ export function* otherJobs(
 }
 
 function isOther({ requestId, removed, spec }: JobRecord, { params }: RouteParams): boolean {
-  if (removed !== undefined || requestId.startsWith(requestPrefix)) return false;
+  if (removed !== undefined || requestId.startsWith(REQUEST_PREFIX)) return false;
   return (["workspace", "experiment"] as const).every(
     (what) => spec[what].toLowerCase() === params[what]?.toLowerCase(),
   );

@@ -9,9 +9,9 @@ import { nodesOf } from "./remote-login.ts";
 import { instant, resourceOf } from "./resource-id.ts";
 import type { AuthorizedRequest, Reply } from "./route.ts";
 
-const minute = 60_000;
+const MINUTE = 60_000;
 /** Where stdout, stderr and the output of the job's preparation are. */
-const logsId = "stdouterr";
+const LOGS_ID = "stdouterr";
 
 interface Entry {
   readonly name: string;
@@ -31,7 +31,7 @@ export async function listOutputFiles(asked: AuthorizedRequest): Promise<Reply> 
   const { id: job = 0, attempts: attempt = 0 } = record ?? {};
   const entries = nodes.length === 0 ? [] : entriesOf(await filesOf(asked, job, attempt), nodes, folder);
   const after = placeOfPage(asked) ?? "";
-  const expiresAt = context.now() + minutes * minute;
+  const expiresAt = context.now() + minutes * MINUTE;
   return page(
     asked,
     entries
@@ -54,7 +54,7 @@ export async function listOutputFiles(asked: AuthorizedRequest): Promise<Reply> 
 /** The folder as the mesh lists it, with a slash at its end. */
 function folderOf(id: string | null, directory: string, body: string): string {
   const known = (propertiesIn(body)["outputDirectories"] ?? []) as readonly { readonly id: string }[];
-  const ids = [logsId, ...known.map((one) => one.id)];
+  const ids = [LOGS_ID, ...known.map((one) => one.id)];
   const target = "outputdirectoryid";
   if (id === null || !ids.includes(id)) {
     const message = `${target} is ${id === null ? "missing" : JSON.stringify(id.slice(0, 80))}: give ${ids.join(" or ")}`;
@@ -70,7 +70,7 @@ function folderOf(id: string | null, directory: string, body: string): string {
     throw new RequestFault(400, "InvalidQueryParameterValue", "directory leads out of the output directory", {
       target: "directory",
     });
-  return [id === logsId ? "logs" : `outputs/${id}`, ...parts, ""].join("/");
+  return [id === LOGS_ID ? "logs" : `outputs/${id}`, ...parts, ""].join("/");
 }
 
 /** By the nodes that answer. Fails if none does. */

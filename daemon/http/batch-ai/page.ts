@@ -3,14 +3,14 @@ import type { Resource } from "../../../scheduler/model/resource.ts";
 import { RequestFault } from "./fault.ts";
 import { found, type AuthorizedRequest, type Reply } from "./route.ts";
 
-const resultsMax = 1_000;
-const tokenParameter = "$skiptoken";
+const RESULTS_MAX = 1_000;
+const TOKEN_PARAMETER = "$skiptoken";
 /** After so many entries the list lets the daemon's other work have a turn. */
-const entriesPerTurn = 50;
+const ENTRIES_PER_TURN = 50;
 
 /** The place after which a page begins; undefined for the first one. */
 export function placeOfPage({ query }: Pick<AuthorizedRequest, "query">): string | undefined {
-  const token = query.get(tokenParameter);
+  const token = query.get(TOKEN_PARAMETER);
   return token === null ? undefined : Buffer.from(token, "base64url").toString("utf8");
 }
 
@@ -37,14 +37,14 @@ export async function page(
   asked: Pick<AuthorizedRequest, "query" | "origin" | "path">,
   entries: Iterable<{ readonly place: string; readonly present: () => object }>,
 ): Promise<Reply> {
-  const most = numberOf(asked, "maxresults", { least: 1, most: resultsMax, otherwise: resultsMax });
+  const most = numberOf(asked, "maxresults", { least: 1, most: RESULTS_MAX, otherwise: RESULTS_MAX });
   const value: object[] = [];
   let last = "";
   for (const { place, present } of entries) {
     if (value.length < most) value.push(present());
     else return found({ value, nextLink: linkAfter(asked, last) });
     last = place;
-    if (value.length % entriesPerTurn === 0) await nextTurn();
+    if (value.length % ENTRIES_PER_TURN === 0) await nextTurn();
   }
   return found({ value });
 }
@@ -69,6 +69,6 @@ function linkAfter(
   place: string,
 ): string {
   const next = new URLSearchParams(query);
-  next.set(tokenParameter, Buffer.from(place, "utf8").toString("base64url"));
+  next.set(TOKEN_PARAMETER, Buffer.from(place, "utf8").toString("base64url"));
   return `${origin}${path}?${next.toString()}`;
 }

@@ -18,7 +18,7 @@ export function presentCluster({ store }: Pick<AuthorizedRequest, "store">, reso
   const states = new Map<string, NodeCount>(machines.map(({ name }) => [name, "preparing"]));
   for (const node of view.nodes.values())
     if (node.facts?.pool === pool)
-      states.set(node.id, countOf[conditionOf(node, view.allocationsOf(node.id).length > 0).state]);
+      states.set(node.id, COUNT_OF[conditionOf(node, view.allocationsOf(node.id).length > 0).state]);
   for (const { name, state } of machines) if (state.kind === "unwanted") states.set(name, "leaving");
   const count = (wanted: NodeCount): number =>
     states
@@ -45,7 +45,7 @@ export function presentCluster({ store }: Pick<AuthorizedRequest, "store">, reso
       allocationState: isMoving && trouble === undefined ? "resizing" : "steady",
       allocationStateTransitionTime: instant(movedAt),
       ...(trouble && {
-        errors: [{ code: troubleCodes[trouble.kind], message: trouble.message, details: [] }],
+        errors: [{ code: TROUBLE_CODES[trouble.kind], message: trouble.message, details: [] }],
       }),
       currentNodeCount: states.size,
       nodeStateCounts: {
@@ -60,7 +60,7 @@ export function presentCluster({ store }: Pick<AuthorizedRequest, "store">, reso
   };
 }
 
-const countOf = {
+const COUNT_OF = {
   joining: "preparing",
   preparing: "preparing",
   idle: "idle",
@@ -70,7 +70,7 @@ const countOf = {
   lost: "unusable",
 } as const satisfies Record<ReturnType<typeof conditionOf>["state"], NodeCount>;
 
-const troubleCodes = {
+const TROUBLE_CODES = {
   quota: "ClusterQuotaReached",
   capacity: "AllocationFailed",
   invalid: "AllocationFailed",

@@ -5,7 +5,7 @@ import { propertiesIn } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
-const toolkits = [
+const TOOLKITS = [
   ["cntkSettings", "cntk"],
   ["pyTorchSettings", "pytorch"],
   ["tensorFlowSettings", "tensorflow"],
@@ -33,7 +33,7 @@ export function presentJob(
     ...presentName(id, "workspaces/experiments/jobs"),
     properties: {
       ...properties,
-      toolType: toolkits.find(([settings]) => properties[settings] !== undefined)?.[1],
+      toolType: TOOLKITS.find(([settings]) => properties[settings] !== undefined)?.[1],
       jobOutputDirectoryPathSegment: `${workspace}/${experiment}/${record.id}/${Math.max(1, record.attempts)}`,
       creationTime: instant(madeAt),
       provisioningState: "succeeded",
@@ -52,7 +52,7 @@ function executionOf(job: Job, madeAt: number): object {
   const isCancelled = job.state === "cancelled";
   const errors = [{ code: isCancelled ? "JobTerminated" : "JobFailed", message: reason, details: [] }];
   return {
-    executionState: executionStates.get(state) ?? "running",
+    executionState: EXECUTION_STATES.get(state) ?? "running",
     executionStateTransitionTime: instant(ended || placed || madeAt),
     executionInfo: {
       ...(started > 0 && { startTime: instant(started) }),
@@ -64,7 +64,7 @@ function executionOf(job: Job, madeAt: number): object {
 }
 
 /** A job that is being prepared is `running` for Batch AI, and one that a user has ended is `failed`. */
-const executionStates: ReadonlyMap<string, string> = new Map([
+const EXECUTION_STATES: ReadonlyMap<string, string> = new Map([
   ["queued", "queued"],
   ["starting", "running"],
   ["running", "running"],

@@ -5,7 +5,7 @@ import { page, placeOfPage } from "./page.ts";
 import { resourceOf } from "./resource-id.ts";
 import type { AuthorizedRequest, Reply } from "./route.ts";
 
-const sshPort = 22;
+const SSH_PORT = 22;
 
 /** The nodes of the newest attempt, the first one of the job first. */
 export function nodesOf(job: JobRecord): readonly NodeId[] {
@@ -30,7 +30,7 @@ export function listRemoteLoginInformation(asked: AuthorizedRequest): Promise<Re
       .filter((name) => name > after)
       .flatMap((name) => {
         const { host = "" } = parseAddress(nodes.get(name)?.facts?.address ?? "") ?? {};
-        const login = { nodeId: name, ipAddress: host, port: sshPort };
+        const login = { nodeId: name, ipAddress: host, port: SSH_PORT };
         return host === "" ? [] : [{ place: name, present: () => login }];
       }),
   );

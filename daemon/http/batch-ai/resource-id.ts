@@ -5,9 +5,9 @@ import { otherJob } from "./other-jobs.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
 /** The start of the routes of all resources. Names of parameters are in small letters, because the router ignores case. */
-export const inGroup = "/subscriptions/:subscription/resourceGroups/:group/providers/Microsoft.BatchAI";
+export const IN_GROUP = "/subscriptions/:subscription/resourceGroups/:group/providers/Microsoft.BatchAI";
 
-const kinds = [
+const KINDS = [
   ["workspaces", "workspace"],
   ["clusters", "cluster"],
   ["fileServers", "server"],
@@ -30,7 +30,7 @@ export function idOf({ params }: Pick<AuthorizedRequest, "params">): ResourceId 
     throw badName("resource group", group, "letters, digits, -, _, . and brackets");
   let id = `/subscriptions/${subscription}/resourceGroups/${group}/providers/Microsoft.BatchAI`;
   let name = "";
-  for (const [kind, parameter] of kinds) {
+  for (const [kind, parameter] of KINDS) {
     const given = params[parameter];
     if (given === undefined) continue;
     if (!/^[-\w]{1,64}$/.test(given)) throw badName(parameter, given, "1 to 64 letters, digits, - and _");

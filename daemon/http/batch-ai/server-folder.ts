@@ -6,8 +6,8 @@ import { RequestFault } from "./fault.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
 /** Where Batch AI's file servers had their disks. */
-const usual = "/mnt/data";
-const makingMsMax = 20_000;
+const USUAL = "/mnt/data";
+const MAKING_MS_MAX = 20_000;
 
 /** Makes the folder of a new file server on the node, which the jobs of all users may write to. Returns its path. */
 export async function makeFolder(
@@ -17,14 +17,14 @@ export async function makeFolder(
 ): Promise<string> {
   // A daemon without root's rights can only use the home folder of its user.
   const commandLine = `umask 022
-for root in ${usual} "$HOME/gpumesh-files"; do
+for root in ${USUAL} "$HOME/gpumesh-files"; do
   mkdir -p "$root/${name}" 2>/dev/null && chmod 1777 "$root/${name}" && printf %s "$root/${name}" && exit
 done
-echo "neither ${usual} nor $HOME can be written to" >&2; exit 1`;
+echo "neither ${USUAL} nor $HOME can be written to" >&2; exit 1`;
   const id = crypto.randomUUID().replaceAll("-", "");
   const call = context.peers
     .connection(node)
-    ?.peer.tunnel(forwardedFor(holder.name), { deadline: Date.now() + makingMsMax });
+    ?.peer.tunnel(forwardedFor(holder.name), { deadline: Date.now() + MAKING_MS_MAX });
   call?.write({ open: { node, command: { id, commandLine } } });
   const said = { stdout: "", stderr: "" };
   try {
@@ -48,6 +48,6 @@ export function folderIn(path: string, directory = ""): string {
   if (`${directory}/`.startsWith(`${path}/`)) return directory;
   return posix.join(
     path,
-    `${directory}/`.startsWith(`${usual}/`) ? directory.slice(usual.length) : directory,
+    `${directory}/`.startsWith(`${USUAL}/`) ? directory.slice(USUAL.length) : directory,
   );
 }

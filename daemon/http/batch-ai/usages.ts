@@ -1,7 +1,7 @@
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
 /** As many as Batch AI gave on request. */
-export const clustersMax = 200;
+export const CLUSTERS_MAX = 200;
 
 export const usageRoutes: readonly Route[] = [
   {
@@ -42,7 +42,7 @@ function list(asked: AuthorizedRequest): Reply {
   });
   return found({
     value: [
-      usage("Clusters", [clusterCount(asked), clustersMax]),
+      usage("Clusters", [clusterCount(asked), CLUSTERS_MAX]),
       usage("Total Cluster Dedicated Regional vCPUs", cpusOf(false)),
       usage("Total Cluster LowPriority Regional vCPUs", cpusOf(true)),
     ],

@@ -5,7 +5,7 @@ import { bodyOf } from "./body.ts";
 import { endHeld } from "./end-held.ts";
 import { RequestFault } from "./fault.ts";
 import { page, placeOfPage } from "./page.ts";
-import { idOf, inGroup, instant, presentName, resourceOf } from "./resource-id.ts";
+import { idOf, IN_GROUP, instant, presentName, resourceOf } from "./resource-id.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
 const tags = z.record(z.string().max(512), z.string("is no text").max(256)).optional();
@@ -22,21 +22,21 @@ export const workspaceRoutes: readonly Route[] = [
   },
   {
     method: "GET",
-    path: `${inGroup}/workspaces`,
+    path: `${IN_GROUP}/workspaces`,
     action: "workspaces/read",
     answer: (asked) => list(asked, `${idOf(asked).id}/`),
   },
-  { method: "PUT", path: `${inGroup}/workspaces/:workspace`, action: "workspaces/write", answer: put },
-  { method: "PATCH", path: `${inGroup}/workspaces/:workspace`, action: "workspaces/write", answer: patch },
+  { method: "PUT", path: `${IN_GROUP}/workspaces/:workspace`, action: "workspaces/write", answer: put },
+  { method: "PATCH", path: `${IN_GROUP}/workspaces/:workspace`, action: "workspaces/write", answer: patch },
   {
     method: "GET",
-    path: `${inGroup}/workspaces/:workspace`,
+    path: `${IN_GROUP}/workspaces/:workspace`,
     action: "workspaces/read",
     answer: (asked) => found(present(resourceOf(asked))),
   },
   {
     method: "DELETE",
-    path: `${inGroup}/workspaces/:workspace`,
+    path: `${IN_GROUP}/workspaces/:workspace`,
     action: "workspaces/delete",
     answer: (asked) => endHeld(asked, idOf(asked)),
   },

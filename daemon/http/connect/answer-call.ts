@@ -13,7 +13,7 @@ import { holderOf, openLink, type TokenHolder } from "../../api/people/api-token
 import { needOf, whyNotEnough } from "../../api/people/needed-role.ts";
 import { authorizeRequest } from "../../api/people/reach.ts";
 import { readJson } from "../../api/read-json.ts";
-import { callsPath, type PortResponse, type PortRequest } from "../http-question.ts";
+import { CALLS_PATH, type PortResponse, type PortRequest } from "../http-question.ts";
 import { bodyOf } from "./envelope.ts";
 import { errorOf, httpStatusOf } from "./errors.ts";
 
@@ -35,7 +35,7 @@ interface Method {
 }
 
 /** Only people can make tokens: a token's rights are those of a person. A transfer needs a certificate. */
-const notForTokens = new Set(["CreateApiToken", "PutTree", "GrantJobFiles"]);
+const NOT_FOR_TOKENS = new Set(["CreateApiToken", "PutTree", "GrantJobFiles"]);
 
 /**
  * Answers a call of the users' service in JSON, as the Connect protocol describes it (https://connectrpc.com/docs/protocol).
@@ -81,13 +81,13 @@ export async function answerCall(
 }
 
 function nameOf({ path }: PortRequest): string {
-  return path.slice(callsPath.length).split("?", 1)[0] ?? "";
+  return path.slice(CALLS_PATH.length).split("?", 1)[0] ?? "";
 }
 
 function methodOf({ method: verb }: PortRequest, name: string): Method {
   const methods: Readonly<Record<string, Omit<Method, "name">>> = wire.services.Api.methods;
   const known = Object.hasOwn(methods, name) ? methods[name] : undefined;
-  if (known === undefined || known.requestStream === true || notForTokens.has(name)) {
+  if (known === undefined || known.requestStream === true || NOT_FOR_TOKENS.has(name)) {
     const why = known === undefined ? "there is no such call" : "a token cannot make this call";
     throw new CallError(status.UNIMPLEMENTED, `${name.slice(0, 80)}: ${why}; api.proto has the calls`);
   }

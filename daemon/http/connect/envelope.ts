@@ -2,14 +2,14 @@ import { status } from "@grpc/grpc-js";
 import { CallError } from "../../api/call-error.ts";
 
 /** A byte of flags and four of length stand before each message of a stream. */
-const headBytes = 5;
+const HEAD_BYTES = 5;
 
 /** The one message with which a caller begins a stream. A caller without a library may send it without an envelope. */
 export function bodyOf(body: Uint8Array): Uint8Array {
   if (body[0] !== 0) return body;
   const bytes = Buffer.from(body);
-  if (bytes.length >= headBytes && bytes.readUInt32BE(1) === bytes.length - headBytes)
-    return bytes.subarray(headBytes);
+  if (bytes.length >= HEAD_BYTES && bytes.readUInt32BE(1) === bytes.length - HEAD_BYTES)
+    return bytes.subarray(HEAD_BYTES);
   throw new CallError(
     status.INVALID_ARGUMENT,
     "the body is neither JSON nor one whole message in an envelope",

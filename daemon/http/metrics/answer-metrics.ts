@@ -6,7 +6,7 @@ import { consensusOf } from "../../api/mesh-calls.ts";
 import { holderOf } from "../../api/people/api-token-calls.ts";
 import { textResponse, type PortResponse, type PortRequest } from "../http-question.ts";
 import { meshMetrics } from "./mesh-metrics.ts";
-import { contentType, exposition } from "./text-format.ts";
+import { CONTENT_TYPE, exposition } from "./text-format.ts";
 
 interface Sources {
   readonly context: ApiContext;
@@ -30,5 +30,5 @@ export async function answerMetrics(
     return { ...answer, headers: { ...type, "www-authenticate": "Bearer" } };
   }
   const text = exposition(meshMetrics(store.view(), consensusOf(context), context));
-  return { status: 200, headers: { "content-type": contentType }, body: Buffer.from(text) };
+  return { status: 200, headers: { "content-type": CONTENT_TYPE }, body: Buffer.from(text) };
 }

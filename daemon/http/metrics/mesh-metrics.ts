@@ -12,7 +12,7 @@ import type { Metric, Series } from "./text-format.ts";
 type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
 
 /** Waits are averaged over the jobs that got their first nodes in this time. */
-const recentMs = 3_600_000;
+const RECENT_MS = 3_600_000;
 
 /** The figures of docs/monitoring.md. They follow from the replicated state, so a change of leader breaks no curve. */
 export function meshMetrics(view: StateView, consensus: Consensus, sources: Sources): readonly Metric[] {
@@ -114,7 +114,7 @@ function queueMetrics(view: StateView, now: number): readonly Metric[] {
   const waits = new Map<string, { sum: number; count: number }>();
   for (const job of view.jobs.values()) {
     const { number, placedAt } = activeAttempt(job) ?? job.history.at(-1) ?? { number: 0, placedAt: 0 };
-    if (number !== 1 || placedAt < now - recentMs) continue;
+    if (number !== 1 || placedAt < now - RECENT_MS) continue;
     const { sum, count } = waits.get(job.spec.pool) ?? { sum: 0, count: 0 };
     waits.set(job.spec.pool, { sum: sum + Math.max(0, placedAt - job.submittedAt), count: count + 1 });
   }

@@ -1,7 +1,7 @@
 import type { Series } from "./text-format.ts";
 
 /** Prometheus keeps each series for months, so there must not be one for each of thousands of users. */
-export const seriesMax = 500;
+export const SERIES_MAX = 500;
 
 /** Adds up values that have the same labels. */
 export class Sums<Label extends string> {
@@ -14,12 +14,12 @@ export class Sums<Label extends string> {
     else known.value += value;
   }
 
-  /** At most `seriesMax`. What has no place among the largest is added up in one series without labels. */
+  /** At most `SERIES_MAX`. What has no place among the largest is added up in one series without labels. */
   series(): readonly Series[] {
     const all = [...this.#series.values()];
-    if (all.length <= seriesMax) return all;
+    if (all.length <= SERIES_MAX) return all;
     const sorted = all.toSorted((a, b) => b.value - a.value);
-    const others = sorted.slice(seriesMax - 1).reduce((sum, { value }) => sum + value, 0);
-    return [...sorted.slice(0, seriesMax - 1), { labels: {}, value: others }];
+    const others = sorted.slice(SERIES_MAX - 1).reduce((sum, { value }) => sum + value, 0);
+    return [...sorted.slice(0, SERIES_MAX - 1), { labels: {}, value: others }];
   }
 }

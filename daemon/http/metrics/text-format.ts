@@ -13,7 +13,7 @@ export interface Metric {
   readonly series: readonly Series[];
 }
 
-export const contentType = "text/plain; version=0.0.4; charset=utf-8";
+export const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 /** The text that Prometheus reads (https://prometheus.io/docs/instrumenting/exposition_formats/). */
 export function exposition(metrics: readonly Metric[]): string {

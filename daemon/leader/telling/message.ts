@@ -10,11 +10,11 @@ export interface Message {
 }
 
 /** Then the message goes out, even if more happens. */
-const collectMs = 2_000;
+const COLLECT_MS = 2_000;
 /** The least time between two messages, so that a bad night fills no inbox. */
-const gapMs = 30_000;
-const eventsMax = 100;
-const pauseMs = { first: 10_000, most: 3_600_000 } as const;
+const GAP_MS = 30_000;
+const EVENTS_MAX = 100;
+const PAUSE_MS = { first: 10_000, most: 3_600_000 } as const;
 
 /**
  * The message that is due now; null for none.
@@ -28,7 +28,7 @@ export function messageFor(
   sentAt: number,
 ): Message | null {
   const { told, trouble } = subscription;
-  if (now < sentAt + gapMs) return null;
+  if (now < sentAt + GAP_MS) return null;
   if (trouble !== undefined && now < trouble.at + pauseAfter(trouble.times)) return null;
   const news: MeshEvent[] = [];
   // The newest events are at the end, and usually all others were told.
@@ -38,11 +38,11 @@ export function messageFor(
     if (isAbout(subscription, event)) news.push(event);
   }
   const oldest = news.at(-1);
-  if (oldest === undefined || now < oldest.at + collectMs) return null;
-  const shown = news.slice(0, eventsMax).toReversed();
+  if (oldest === undefined || now < oldest.at + COLLECT_MS) return null;
+  const shown = news.slice(0, EVENTS_MAX).toReversed();
   return { events: shown, more: news.length - shown.length };
 }
 
 function pauseAfter(times: number): number {
-  return Math.min(pauseMs.most, pauseMs.first * 2 ** Math.min(times - 1, 20));
+  return Math.min(PAUSE_MS.most, PAUSE_MS.first * 2 ** Math.min(times - 1, 20));
 }

@@ -1,5 +1,5 @@
 import type { Subscription } from "../../../scheduler/model/subscription.ts";
-import { subscriptionOwner, unseal } from "../../security/sealing.ts";
+import { SUBSCRIPTION_OWNER, unseal } from "../../security/sealing.ts";
 import type { EventTrail } from "../../store/event-trail.ts";
 import type { Store } from "../../store/store.ts";
 import { messageFor, type Message } from "./message.ts";
@@ -19,8 +19,8 @@ export interface NotifierOptions {
   readonly log: (line: string) => void;
 }
 
-const checkEveryMs = 1_000;
-const failureLengthMax = 300;
+const CHECK_EVERY_MS = 1_000;
+const FAILURE_LENGTH_MAX = 300;
 
 /**
  * Tells people of events while this daemon leads. What was told is in the log only after the message has arrived. So each
@@ -33,7 +33,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
   const send = async (subscription: Subscription, message: Message): Promise<void> => {
     const { name, way, sealed } = subscription;
     const { id = "", authority } = store.view().mesh ?? {};
-    const place = unseal(authority?.privateKeyPem ?? "", { owner: subscriptionOwner, name }, sealed);
+    const place = unseal(authority?.privateKeyPem ?? "", { owner: SUBSCRIPTION_OWNER, name }, sealed);
     const failure = await (
       place === null
         ? Promise.reject(new Error("add it again"))
@@ -45,7 +45,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
     const told = message.events.at(-1)?.id ?? "";
     if (failure === null) sentAt.set(name, now());
     else log(`${name} was not told of events: ${failure}`);
-    const result = failure === null ? { told } : { failure: failure.slice(0, failureLengthMax) };
+    const result = failure === null ? { told } : { failure: failure.slice(0, FAILURE_LENGTH_MAX) };
     await store.propose({ kind: "noteTold", at: now(), name, result });
   };
 
@@ -61,6 +61,6 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
         .finally(() => busy.delete(name));
     }
   };
-  const timer = setInterval(check, checkEveryMs);
+  const timer = setInterval(check, CHECK_EVERY_MS);
   return () => clearInterval(timer);
 }

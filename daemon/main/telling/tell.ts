@@ -7,7 +7,7 @@ import { adminPath, findProgram } from "../../executor/processes/system-programs
 import { runCommand } from "../../hardware/run-command.ts";
 import type { Deliver } from "../../leader/telling/telling.ts";
 
-const timeoutMs = 15_000;
+const TIMEOUT_MS = 15_000;
 
 type Told = Parameters<Deliver>[2];
 
@@ -27,7 +27,7 @@ async function post(url: string, message: Told): Promise<void> {
     headers: { "content-type": "application/json" },
     body: JSON.stringify(documentOf(message)),
     redirect: "manual",
-    signal: AbortSignal.timeout(timeoutMs),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
   }).catch((error: unknown) => {
     const { cause = error } = error as { readonly cause?: unknown };
     throw new Error(`no answer: ${cause instanceof Error ? cause.message : String(cause)}`);
@@ -43,7 +43,10 @@ async function run(commandLine: string, input: string): Promise<void> {
     await writeFile(file, input, { mode: 0o600 });
     const env = { PATH: adminPath, HOME: process.env["HOME"] ?? "/", LANG: "C.UTF-8" };
     const script = 'exec <"$1"; eval "$0"';
-    const end = await runCommand("/bin/sh", ["-c", script, commandLine, file], { timeoutMs, env });
+    const end = await runCommand("/bin/sh", ["-c", script, commandLine, file], {
+      timeoutMs: TIMEOUT_MS,
+      env,
+    });
     if (end.kind !== "exited") throw new Error(end.kind === "failed" ? end.reason : "there is no /bin/sh");
     if (end.exitCode !== 0)
       throw new Error(`exit code ${end.exitCode}: ${inOneLine(end.stderr) || "it wrote nothing"}`);

@@ -18,7 +18,7 @@ export interface OverSsh {
   readonly onStep: (target: string, step: SetupProgress) => void;
 }
 
-const joinLine = /^\s*(curl .*) \| sudo sh -s -- (join \S+)$/m;
+const JOIN_LINE = /^\s*(curl .*) \| sudo sh -s -- (join \S+)$/m;
 
 /**
  * Sets up a mesh on machines that the user reaches with ssh: the first one gets the archive, and all others fetch it from
@@ -41,7 +41,7 @@ export async function setUpOverSsh({ hosts, options, archive, onStep }: OverSsh)
   onStep(first.target, { kind: "works", text: "copying gpumesh there" });
   const told = await run(first, `${unpack} && sudo -n sh "$folder/install.sh" init ${words(first)}`, archive);
   if (told === null) return false;
-  const [, fetch, join] = joinLine.exec(told) ?? [];
+  const [, fetch, join] = JOIN_LINE.exec(told) ?? [];
   if (fetch === undefined || join === undefined)
     throw new SetupError(`${first.target} is ready, but does not say how others join:\n${told}`);
   // In a pipe, nobody would notice that curl failed.

@@ -5,7 +5,7 @@ import type { UsedContentsReply__Output } from "../../../proto/gen/gpumesh/v1/Us
 import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
-import { ready, type Readiness } from "../../agent/part/steps/step.ts";
+import { READY, type Readiness } from "../../agent/part/steps/step.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";
 import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
@@ -66,7 +66,7 @@ export class Checkpoints implements JobCheckpoints {
 
   async restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness> {
     const { signal, onFetched: onBytes } = progress;
-    if (place.isShared) return ready;
+    if (place.isShared) return READY;
     const { entry } = place;
     const { from: step, parts } = entry.attempt;
     try {
@@ -74,7 +74,7 @@ export class Checkpoints implements JobCheckpoints {
       const gang = parts.map(({ node }) => node);
       const brought = step
         ? await this.#options.steps.bring({ ...place, step, gang, onBytes }, signal)
-        : ready;
+        : READY;
       if (brought.kind === "prepared" && hasSnapshots(entry))
         await this.#watch(place).directory.prepare(step ? "present" : null, { signal });
       return brought;
@@ -96,7 +96,7 @@ export class Checkpoints implements JobCheckpoints {
       () => this.#watch(place).directory.prepare({ id }, { signal, onBytes: onWritten }),
     );
     signal.throwIfAborted();
-    return fault === null ? ready : this.#refuseRestore(place.entry, fault);
+    return fault === null ? READY : this.#refuseRestore(place.entry, fault);
   }
 
   /** The job waits for holders that are away. After damage it goes back to an older checkpoint, if it has one. */

@@ -6,7 +6,7 @@ import type { ResultPart } from "../../../scheduler/model/job/results.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import type { WantedInput } from "../../agent/part/job-storage.ts";
 import { runScript } from "../../agent/part/steps/run-script.ts";
-import { ready, readyUnless, type Readiness } from "../../agent/part/steps/step.ts";
+import { READY, readyUnless, type Readiness } from "../../agent/part/steps/step.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { Directory } from "../../mesh/directory.ts";
@@ -66,7 +66,7 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
         `job ${job} left no files in its working directory, so there are no inputs; to see where it wrote: gpumesh job files ${job}`,
       );
     await run(FINISH);
-    return ready;
+    return READY;
   } catch (error) {
     return readyUnless(
       `the inputs from job ${job} cannot be laid over the working directory: ${messageOf(error)}`,
@@ -87,7 +87,7 @@ async function fromAnyHolder(
   for (const source of resultSources(directory, part)) {
     try {
       await fetch(source);
-      return ready;
+      return READY;
     } catch (error) {
       const { code, details } = blameSource(error);
       if (code === status.FAILED_PRECONDITION) fault = `${source} cannot read them: ${details}`;

@@ -22,7 +22,7 @@ export interface CheckpointChoice {
 }
 
 /** What holds before the first node has said anything. */
-export const noChoice: CheckpointChoice = { step: "", kept: [], areBusy: false };
+export const NO_CHOICE: CheckpointChoice = { step: "", kept: [], areBusy: false };
 
 const KEPT_MAX = 2;
 /** A node that says nothing for this long may be gone. */

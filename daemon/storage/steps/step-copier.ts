@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { files } from "../../files/files.ts";
 import type { FinishedCheckpoint } from "./finished-steps.ts";
-import { noChoice, type CheckpointChoice, type HeldCheckpoints } from "./step-board.ts";
+import { NO_CHOICE, type CheckpointChoice, type HeldCheckpoints } from "./step-board.ts";
 import { CheckpointChanged, type CheckpointFiles } from "./step-files.ts";
 
 /** At the end of an attempt: how long the other nodes may be silent. */
@@ -54,7 +54,7 @@ export class CheckpointCopier {
   #newestAt = 0;
   /** The copies that this node has made and not removed, the newest last. */
   #made: readonly MadeCopy[] = [];
-  #choice: CheckpointChoice = noChoice;
+  #choice: CheckpointChoice = NO_CHOICE;
   readonly #ending = new AbortController();
   #isCopying = false;
   #hasFailed = false;

@@ -5,13 +5,13 @@ import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { ShareStepRequest__Output } from "../../../proto/gen/gpumesh/v1/ShareStepRequest.ts";
 import { chunksOf } from "../../../proto/chunks.ts";
 import type { LegacyCheckpointFolder, WantedCheckpoint } from "../../agent/part/job-storage.ts";
-import { ready, type Readiness } from "../../agent/part/steps/step.ts";
+import { READY, type Readiness } from "../../agent/part/steps/step.ts";
 import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { messageOf } from "../bring-code.ts";
 import type { BlobStore } from "../contents.ts";
-import { noChoice, CheckpointBoard, type CheckpointChoice, type HeldCheckpoints } from "./step-board.ts";
+import { NO_CHOICE, CheckpointBoard, type CheckpointChoice, type HeldCheckpoints } from "./step-board.ts";
 import { checkpointName, CheckpointCopier } from "./step-copier.ts";
 import { CheckpointFiles } from "./step-files.ts";
 
@@ -51,7 +51,7 @@ export class LegacyCheckpoints {
       for (const { id, nodes } of order)
         parts.push(await blobStore.bring(id, { holders: nodes, gang }, signal, onBytes));
       await filesOf(place).unpack(parts, signal);
-      return ready;
+      return READY;
     } catch (error) {
       signal.throwIfAborted();
       return {
@@ -96,7 +96,7 @@ export class LegacyCheckpoints {
   /** Another node of a gang says what it has copied. */
   answer({ jobId, attempt, part, step, content, held, isBusy }: ShareStepRequest__Output): CheckpointChoice {
     const board = this.#boards.get(`${jobId}.${attempt}`);
-    if (board === undefined) return noChoice;
+    if (board === undefined) return NO_CHOICE;
     const choice = board.take(part, { held, step, isBusy, content: content && codeOf(content) });
     // If this fails, this node's own copier tries again.
     this.#settle(board, jobId, attempt).catch(() => undefined);
@@ -105,7 +105,7 @@ export class LegacyCheckpoints {
 
   async #lead(entry: AssignedEntry, offer: HeldCheckpoints): Promise<CheckpointChoice> {
     const board = this.#boards.get(keyOf(entry));
-    if (board === undefined) return noChoice;
+    if (board === undefined) return NO_CHOICE;
     board.take(0, offer);
     await this.#settle(board, entry.job, entry.attempt.number);
     return board.choice;

@@ -1,12 +1,12 @@
 import { createHmac } from "node:crypto";
-import { definedMounting, rcloneNeeds } from "./rclone.ts";
+import { definedMounting, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
 /** A job of Batch AI runs for a week at most. */
 const SIGNED_MS = 30 * 24 * 3_600_000;
 
 export const azureBlobByRclone: Tool = {
-  ...rcloneNeeds,
+  ...RCLONE_NEEDS,
   mounting: async ({ source, endpoint, user = "", readOnly }, password, place) => {
     // rclone took this option for a part of a host name until version 1.60, and takes it for a URL since then.
     const account =

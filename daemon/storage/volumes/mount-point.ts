@@ -6,7 +6,7 @@ import { attempt } from "./attempt.ts";
 /** A file system that is not in use is unmounted in this time, with what it has written. */
 const UNMOUNT_MS_MAX = 5_000;
 const ANSWER_MS_MAX = 10_000;
-const fuseControl = "/sys/fs/fuse/connections";
+const FUSE_CONTROL = "/sys/fs/fuse/connections";
 const isRoot = process.getuid?.() === 0;
 
 export function isMounted(target: string): boolean {
@@ -65,9 +65,9 @@ function unmountCommand(options: readonly string[], target: string): readonly st
 export async function abortConnection(target: string): Promise<void> {
   const minor = readMounts().get(target)?.device.split(":")[1];
   if (minor === undefined || !isRoot) return;
-  if (!readFileSync("/proc/self/mounts", "utf8").includes(` ${fuseControl} `))
-    await attempt(["mount", "-t", "fusectl", "none", fuseControl], UNMOUNT_MS_MAX);
-  await writeFile(`${fuseControl}/${minor}/abort`, "1").catch(() => undefined);
+  if (!readFileSync("/proc/self/mounts", "utf8").includes(` ${FUSE_CONTROL} `))
+    await attempt(["mount", "-t", "fusectl", "none", FUSE_CONTROL], UNMOUNT_MS_MAX);
+  await writeFile(`${FUSE_CONTROL}/${minor}/abort`, "1").catch(() => undefined);
 }
 
 /** Removes the empty folders in which volumes were mounted. Whatever is still mounted there stays untouched. */

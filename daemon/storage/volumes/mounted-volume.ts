@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { gangFolder, type Volume } from "../../../scheduler/model/job/volume.ts";
+import { GANG_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
 import { attempt } from "./attempt.ts";
@@ -78,7 +78,7 @@ export class MountedVolume {
     this.#password = password;
     const { target } = this.#options.place;
     const tool = toolFor(this.volume);
-    if (this.volume.path === gangFolder && "missing" in tool) {
+    if (this.volume.path === GANG_FOLDER && "missing" in tool) {
       this.#trouble = `has an AZ_BATCHAI_SHARED_JOB_TEMP of its own, not that of the other nodes: ${tool.missing}`;
       return null;
     }

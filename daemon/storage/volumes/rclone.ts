@@ -3,19 +3,19 @@ import { adminPath } from "../../executor/processes/system-programs.ts";
 import type { Mounting, VolumePaths, Tool } from "./tool.ts";
 
 /** All tools that mount by rclone need these. */
-export const rcloneNeeds = {
+export const RCLONE_NEEDS = {
   programs: ["rclone", "fusermount3"],
   fileSystem: "fuse",
   packages: "rclone fuse3",
 } as const;
 
 /** The name of the remote that this daemon defines itself. */
-export const ownRemote = "volume";
+export const OWN_REMOTE = "volume";
 const isRoot = process.getuid?.() === 0;
 
 /** Any remote of rclone. Its configuration file is the volume's password, because it contains passwords. */
 export const rcloneRemote: Tool = {
-  ...rcloneNeeds,
+  ...RCLONE_NEEDS,
   mounting: async ({ source, readOnly }, password, place) => ({
     ...rcloneMounting(source, readOnly, place, ["--config", place.file]),
     file: password,
@@ -35,12 +35,16 @@ export function definedMounting(
   const [bucket = ""] = path.split("/");
   const secrets = Object.fromEntries(
     Object.entries(options).map(([name, value]) => [
-      `RCLONE_CONFIG_${ownRemote.toUpperCase()}_${name.toUpperCase()}`,
+      `RCLONE_CONFIG_${OWN_REMOTE.toUpperCase()}_${name.toUpperCase()}`,
       value,
     ]),
   );
-  const existence = ["rclone", "lsf", "--config", "", "--max-depth", "1", `${ownRemote}:${bucket}`];
-  return { ...rcloneMounting(`${ownRemote}:${path}`, readOnly, place, ["--config", ""]), secrets, existence };
+  const existence = ["rclone", "lsf", "--config", "", "--max-depth", "1", `${OWN_REMOTE}:${bucket}`];
+  return {
+    ...rcloneMounting(`${OWN_REMOTE}:${path}`, readOnly, place, ["--config", ""]),
+    secrets,
+    existence,
+  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { definedMounting, rcloneNeeds } from "./rclone.ts";
+import { definedMounting, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
 /**
@@ -6,7 +6,7 @@ import type { Tool } from "./tool.ts";
  * unless `env_auth` is set, so it never asks the cloud for those of the machine.
  */
 export const s3ByRclone: Tool = {
-  ...rcloneNeeds,
+  ...RCLONE_NEEDS,
   mounting: async ({ source, endpoint, user = "", readOnly }, password, place) => {
     const server =
       endpoint === undefined

@@ -1,11 +1,11 @@
-import { definedMounting, obscure, rcloneNeeds } from "./rclone.ts";
+import { definedMounting, obscure, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
 /** `SERVER:PORT/SHARE/FOLDER`; without a port it is SMB's own. */
-const sourcePattern = /^(?<host>\[[^\]]+\]|[^/:]+)(?::(?<port>\d+))?\/(?<path>.+)$/;
+const SOURCE_PATTERN = /^(?<host>\[[^\]]+\]|[^/:]+)(?::(?<port>\d+))?\/(?<path>.+)$/;
 
 export function smbServerOf(source: string): { readonly host: string; readonly port: number } {
-  const { host = "", port = "445" } = sourcePattern.exec(source)?.groups ?? {};
+  const { host = "", port = "445" } = SOURCE_PATTERN.exec(source)?.groups ?? {};
   return { host: host.replace(/^\[|\]$/g, ""), port: Number(port) };
 }
 
@@ -15,7 +15,7 @@ export const smbByKernel: Tool = {
   fileSystem: "cifs",
   packages: "cifs-utils",
   mounting: async ({ source, user, readOnly, options }, password, { target, user: { uid, gid } }) => {
-    const { host = "", port = "445", path = "" } = sourcePattern.exec(source)?.groups ?? {};
+    const { host = "", port = "445", path = "" } = SOURCE_PATTERN.exec(source)?.groups ?? {};
     const words = [
       "file_mode=0777,dir_mode=0777,serverino,nosharesock,actimeo=30,mfsymlinks",
       ...(options === undefined ? [] : [options]),
@@ -30,9 +30,9 @@ export const smbByKernel: Tool = {
 };
 
 export const smbByRclone: Tool = {
-  ...rcloneNeeds,
+  ...RCLONE_NEEDS,
   mounting: async ({ source, user = "guest", readOnly }, password, place) => {
-    const { host = "", port = "445", path = "" } = sourcePattern.exec(source)?.groups ?? {};
+    const { host = "", port = "445", path = "" } = SOURCE_PATTERN.exec(source)?.groups ?? {};
     const options = { type: "smb", host, port, user, pass: password && (await obscure(password)) };
     return definedMounting(options, path, readOnly, place);
   },

@@ -1,5 +1,5 @@
 import type { PoolId } from "../../model/ids.ts";
-import { thousandthsEach, wholeGpu } from "../../model/job/gpu-part.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { ownerOf, ageingLimitMs, workOf } from "../../model/need.ts";
 import { standsSince } from "../../model/queue-place.ts";
@@ -30,11 +30,11 @@ export interface ForecastInput {
 }
 
 /** So many of the newest jobs are the past. */
-const pastJobsMax = 2_000;
+const PAST_JOBS_MAX = 2_000;
 /** With more jobs that run or may go first, an answer would hold up the leader. */
-const jobsMax = 2_000;
+const JOBS_MAX = 2_000;
 /** Earlier than any time, and exact. */
-const longAgo = -(2 ** 50);
+const LONG_AGO = -(2 ** 50);
 
 /**
  * Null if the mesh makes machines for the pool, if the queue is too long, or if a job that runs or may go first has no time limit. What jobs like it took before
@@ -52,9 +52,9 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   const place = placeOf(job);
   const mayGoFirst = (one: JobRecord): boolean =>
     one.id !== job.id && isOfPool(one) && (ownerOf(one) === rivals || placeOf(one) <= place);
-  const running = Iterator.from(view.activeJobs()).filter(isOfPool).take(jobsMax).toArray();
-  const waiting = Iterator.from(view.queuedJobs()).filter(mayGoFirst).take(jobsMax).toArray();
-  if (running.length + waiting.length >= jobsMax || ![...running, ...waiting].every(hasLimit)) return null;
+  const running = Iterator.from(view.activeJobs()).filter(isOfPool).take(JOBS_MAX).toArray();
+  const waiting = Iterator.from(view.queuedJobs()).filter(mayGoFirst).take(JOBS_MAX).toArray();
+  if (running.length + waiting.length >= JOBS_MAX || ![...running, ...waiting].every(hasLimit)) return null;
 
   const { all, gpusOf } = sizesIn(view, pool);
   const expected = (one: JobRecord): Expected => {
@@ -66,13 +66,13 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
       patientUntil: isPatient
         ? one.queuedFrom + ageingLimitMs(need) - now
         : one === job
-          ? longAgo / 2
-          : longAgo + one.id,
+          ? LONG_AGO / 2
+          : LONG_AGO + one.id,
       limitMs: (one.spec.maxRunSeconds ?? 0) * 1_000,
       ranMs: one.state.kind === "running" ? now - one.state.startedAt : 0,
     };
   };
-  const past = [...view.jobNumbers().take(pastJobsMax)]
+  const past = [...view.jobNumbers().take(PAST_JOBS_MAX)]
     .flatMap((id) => view.jobs.get(id) ?? [])
     .filter((one) => isOfPool(one) && hasLimit(one))
     .toReversed();
@@ -111,7 +111,7 @@ function sizesIn(
     const each =
       shape.kind === "wholeNode"
         ? ofNode
-        : Math.max((shape.gpus * thousandthsEach(shape)) / wholeGpu, (shape.slots * all) / slots);
+        : Math.max((shape.gpus * thousandthsEach(shape)) / WHOLE_GPU, (shape.slots * all) / slots);
     // In 1,024ths, so that sums are exact.
     return Math.floor(1_024 * nodeCount * each) / 1_024;
   };

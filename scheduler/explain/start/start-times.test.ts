@@ -5,7 +5,7 @@ import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { Heap } from "./heap.ts";
 import { startTimesOf, type StartTimes } from "./start-times.ts";
 
-const hourS = 3_600;
+const HOUR_S = 3_600;
 
 /** One node, whose jobs take all of it. Those that have ended used half of their limits. */
 class Pool {
@@ -14,14 +14,14 @@ class Pool {
   constructor() {
     this.cluster.register("dev1", { format: 2 });
     const earlier = this.run(2);
-    this.cluster.skip(hourS * 1_000);
+    this.cluster.skip(HOUR_S * 1_000);
     this.cluster.exit(earlier, "dev1");
     this.cluster.stop(earlier);
-    this.cluster.skip(1_000 * hourS * 1_000);
+    this.cluster.skip(1_000 * HOUR_S * 1_000);
   }
 
   submit(limitH: number | null, user = "alice"): JobId {
-    const limit = limitH === null ? {} : { maxRunSeconds: limitH * hourS };
+    const limit = limitH === null ? {} : { maxRunSeconds: limitH * HOUR_S };
     return this.cluster.submit({ shape: { kind: "share", gpus: 8, slots: 1 }, ...limit }, undefined, user);
   }
 
@@ -38,7 +38,7 @@ class Pool {
   /** The middle of the narrower interval. */
   hoursUntil(id: JobId): number {
     const { from = NaN, to = NaN } = this.timesOf(id)?.half ?? {};
-    return ((from + to) / 2 - this.cluster.now) / hourS / 1_000;
+    return ((from + to) / 2 - this.cluster.now) / HOUR_S / 1_000;
   }
 }
 
@@ -54,7 +54,7 @@ it("expects more small jobs from somebody who keeps submitting them, and only th
   const pool = new Pool();
   for (let hour = 0; hour < 40; hour++) {
     pool.cluster.cancel(pool.submit(1));
-    pool.cluster.skip(hourS * 1_000);
+    pool.cluster.skip(HOUR_S * 1_000);
   }
   pool.run(10);
   const [others, own] = [pool.submit(2, "carol"), pool.submit(8)];

@@ -15,17 +15,17 @@ export interface StartTimes {
   readonly nineInTen: Interval;
 }
 
-const courses = 20;
+const COURSES = 20;
 /**
  * How many courses lie outside each interval at each end, and by how much it is wider than the others, because a course is
  * only a sketch. They were chosen on Muri's traces and one of Lublin's model: see `npm run bench -- start-times`.
  */
-const half = { outside: 5, margin: 0.05 };
-const nineInTen = { outside: 1, margin: 0.3 };
+const HALF = { outside: 5, margin: 0.05 };
+const NINE_IN_TEN = { outside: 1, margin: 0.3 };
 /** Jobs that came this shortly before now are no sign of more to come. */
-const sameBurstMs = 600_000;
-const comingMax = 3_000;
-const hourMs = 3_600_000;
+const SAME_BURST_MS = 600_000;
+const COMING_MAX = 3_000;
+const HOUR_MS = 3_600_000;
 
 /**
  * When a job that waits for room will start. The queue is run forward many times, each time with other run times and other
@@ -39,17 +39,17 @@ export function startTimesOf(view: StateView, job: JobRecord, now: number): Star
   if (forecastInput === null) return null;
   const random = seededRandom();
   const undisturbedMs = startOfCourse(forecastInput, [].values(), random);
-  const starts = Array.from({ length: courses }, () => {
+  const starts = Array.from({ length: COURSES }, () => {
     // A job that waits for long meets what comes in a long time.
-    const backMs = Math.max(undisturbedMs, hourMs) * 4 ** (2 * random() - 1);
+    const backMs = Math.max(undisturbedMs, HOUR_MS) * 4 ** (2 * random() - 1);
     return startOfCourse(forecastInput, again(forecastInput.came, backMs, random()), random);
   }).toSorted((a, b) => a - b);
   if (starts.includes(Infinity)) return null;
-  const interval = ({ outside, margin }: typeof half): Interval => ({
+  const interval = ({ outside, margin }: typeof HALF): Interval => ({
     from: Math.round(now + (starts[outside] ?? 0) * (1 - margin)),
     to: Math.round(now + (starts.at(-1 - outside) ?? 0) * (1 + margin)),
   });
-  return { half: interval(half), nineInTen: interval(nineInTen) };
+  return { half: interval(HALF), nineInTen: interval(NINE_IN_TEN) };
 }
 
 type Came = ForecastInput["came"][number];
@@ -90,10 +90,10 @@ function restOf({ limitMs, ranMs }: Expected, usedOfLimits: readonly number[], r
 
 /** The jobs of the last `backMs`, again and again, beginning at this part of that time. */
 function* again(came: readonly Came[], backMs: number, phase: number): Generator<Came, void> {
-  const roundMs = Math.min(backMs, -sameBurstMs - (came[0]?.at ?? 0) + 1);
-  const round = came.filter(({ at }) => at > -roundMs - sameBurstMs && at <= -sameBurstMs);
-  for (let nth = 0; round.length > 0 && nth * round.length < comingMax; nth++) {
-    const laterMs = (nth + 1 - phase) * roundMs + sameBurstMs;
+  const roundMs = Math.min(backMs, -SAME_BURST_MS - (came[0]?.at ?? 0) + 1);
+  const round = came.filter(({ at }) => at > -roundMs - SAME_BURST_MS && at <= -SAME_BURST_MS);
+  for (let nth = 0; round.length > 0 && nth * round.length < COMING_MAX; nth++) {
+    const laterMs = (nth + 1 - phase) * roundMs + SAME_BURST_MS;
     for (const job of round)
       if (job.at + laterMs > 0)
         yield { ...job, at: job.at + laterMs, patientUntil: job.patientUntil + laterMs };

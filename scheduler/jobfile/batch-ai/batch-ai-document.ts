@@ -11,12 +11,12 @@ export function batchAiDocument(given: unknown): Entries | null {
   const isPrinted = Object.hasOwn(given, "provisioningState") && Object.hasOwn(given, "toolType");
   if (!isPrinted) return null;
   const entries = Object.entries(given);
-  const outer = entries.filter(([name]) => ofResource.has(name));
-  const properties = Object.fromEntries(entries.filter(([name]) => !ofResource.has(name)));
+  const outer = entries.filter(([name]) => OF_RESOURCE.has(name));
+  const properties = Object.fromEntries(entries.filter(([name]) => !OF_RESOURCE.has(name)));
   return asRequest({ ...Object.fromEntries(outer), properties });
 }
 
-const ofResource: ReadonlySet<string> = new Set([
+const OF_RESOURCE: ReadonlySet<string> = new Set([
   "id",
   "name",
   "type",
@@ -27,7 +27,7 @@ const ofResource: ReadonlySet<string> = new Set([
 ]);
 
 /** Properties that occur only in answers. */
-const ofAnswer: ReadonlySet<string> = new Set([
+const OF_ANSWER: ReadonlySet<string> = new Set([
   "toolType",
   "jobOutputDirectoryPathSegment",
   "creationTime",
@@ -43,7 +43,7 @@ function asRequest(given: Entries): Entries {
   if (!isObject(document["properties"])) return document;
   const properties = Object.fromEntries(
     Object.entries(document["properties"])
-      .filter(([name]) => !ofAnswer.has(name))
+      .filter(([name]) => !OF_ANSWER.has(name))
       .map(([name, value]) => [name, name === "schedulingPriority" ? lowerCase(value) : value]),
   );
   return { ...document, properties: isOfPreview(document) ? withEmptyVariables(properties) : properties };

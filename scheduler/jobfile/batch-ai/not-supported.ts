@@ -2,7 +2,7 @@ import type { Fault } from "../../model/fault.ts";
 import { namedDependency } from "../dependency.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
 import { reportForeignFolders } from "../resume-rules.ts";
-import { accountPlaceholder } from "./placeholders.ts";
+import { ACCOUNT_PLACEHOLDER } from "./placeholders.ts";
 
 /** A property of a valid file with which the job cannot run as it stands. */
 export interface NotSupported {
@@ -26,10 +26,10 @@ export function notSupportedYet(job: NormalisedJob): readonly NotSupported[] {
     }),
   );
   const open = Object.entries(volumes)
-    .filter(([, { url }]) => url?.includes(accountPlaceholder))
+    .filter(([, { url }]) => url?.includes(ACCOUNT_PLACEHOLDER))
     .map(([path]) => ({
       path: `volumes.${path}`,
-      reason: accountPlaceholder,
+      reason: ACCOUNT_PLACEHOLDER,
       instead:
         "your storage account: put AZURE_BATCHAI_STORAGE_ACCOUNT into your environment, or its name into the file",
     }));

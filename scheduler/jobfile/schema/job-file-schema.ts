@@ -1,23 +1,23 @@
 import { z } from "zod";
-import { slotStep } from "../../model/schema-words.ts";
+import { SLOT_STEP } from "../../model/schema-words.ts";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
 import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
-import { NODE_LOSS_RULES, PRIORITIES, priorityPointsMax } from "../../model/job/job.ts";
-import { labelAllowed, labelPattern } from "../../model/node/node-label.ts";
-import { stopGraceSecondsMax } from "../../model/job/time-limits.ts";
-import { resultCopiesMax } from "../../model/schema-words.ts";
-import { arrayTextLengthMax } from "../array-syntax.ts";
-import { nodeRangeAllowed, nodeRangePattern } from "../command/node-range.ts";
-import { dependencyAllowed, dependencyPattern } from "../dependency.ts";
-import { gpuAllowed, gpuPattern } from "../gpu-syntax.ts";
+import { NODE_LOSS_RULES, PRIORITIES, PRIORITY_POINTS_MAX } from "../../model/job/job.ts";
+import { LABEL_ALLOWED, LABEL_PATTERN } from "../../model/node/node-label.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../model/job/time-limits.ts";
+import { RESULT_COPIES_MAX } from "../../model/schema-words.ts";
+import { ARRAY_TEXT_LENGTH_MAX } from "../array-syntax.ts";
+import { NODE_RANGE_ALLOWED, NODE_RANGE_PATTERN } from "../command/node-range.ts";
+import { DEPENDENCY_ALLOWED, DEPENDENCY_PATTERN } from "../dependency.ts";
+import { GPU_ALLOWED, gpuPattern } from "../gpu-syntax.ts";
 import {
-  alternativesMax,
-  exitCodeMax,
-  gpusPerNodeMax,
-  nodeCountMax,
-  processesMax,
-  retriesMax,
-  slotsPerNodeMax,
+  ALTERNATIVES_MAX,
+  EXIT_CODE_MAX,
+  GPUS_PER_NODE_MAX,
+  NODE_COUNT_MAX,
+  PROCESSES_MAX,
+  RETRIES_MAX,
+  SLOTS_PER_NODE_MAX,
 } from "../limits.ts";
 import { memoryMiB } from "../memory-size.ts";
 import {
@@ -54,26 +54,26 @@ import { launch, TOOLKIT_NAMES, toolkitShape } from "./toolkit-schema.ts";
  * from here. Rules that involve several properties are in `job-rules.ts`.
  */
 
-const nodeCount = wholeNumber(1, nodeCountMax).describe("Nodes that the job runs on, all at once.");
+const nodeCount = wholeNumber(1, NODE_COUNT_MAX).describe("Nodes that the job runs on, all at once.");
 const stdOutErrPathPrefix = absolutePath("where the folder of the job's output files is made");
 
-const exitCodes = list(wholeNumber(1, exitCodeMax));
-const memory = "a size with its unit, such as 512 MiB or 64 GiB";
-const slotAmount = `a number from 0 to ${slotsPerNodeMax} in steps of ${slotStep}, such as 4 or 0.5`;
-const processorTime = `a number of CPUs above 0, such as 0.5 or 8, at most ${slotsPerNodeMax}`;
+const exitCodes = list(wholeNumber(1, EXIT_CODE_MAX));
+const MEMORY = "a size with its unit, such as 512 MiB or 64 GiB";
+const SLOT_AMOUNT = `a number from 0 to ${SLOTS_PER_NODE_MAX} in steps of ${SLOT_STEP}, such as 4 or 0.5`;
+const PROCESSOR_TIME = `a number of CPUs above 0, such as 0.5 or 8, at most ${SLOTS_PER_NODE_MAX}`;
 const resources = record({
-  memory: readable(memoryMiB, () => memory)
+  memory: readable(memoryMiB, () => MEMORY)
     .describe("Memory kept for the job. The job ends if it uses more.")
     .optional(),
-  cpus: z.number(processorTime).positive(processorTime).max(slotsPerNodeMax, processorTime).optional(),
-  processes: wholeNumber(1, processesMax).describe("Processes and threads at one time.").optional(),
+  cpus: z.number(PROCESSOR_TIME).positive(PROCESSOR_TIME).max(SLOTS_PER_NODE_MAX, PROCESSOR_TIME).optional(),
+  processes: wholeNumber(1, PROCESSES_MAX).describe("Processes and threads at one time.").optional(),
 });
 
-const labelWord = z.string(labelAllowed).regex(labelPattern, labelAllowed);
-const labelKey = 'the key of a label, such as "rack"';
+const labelWord = z.string(LABEL_ALLOWED).regex(LABEL_PATTERN, LABEL_ALLOWED);
+const LABEL_KEY = 'the key of a label, such as "rack"';
 
-const user = 'a user name: 1 to 64 letters, digits, "-", "_", "." and "@", not starting with "-"';
-const userName = z.string(user).regex(/^[\w.@][-\w.@]{0,63}$/, user);
+const USER = 'a user name: 1 to 64 letters, digits, "-", "_", "." and "@", not starting with "-"';
+const userName = z.string(USER).regex(/^[\w.@][-\w.@]{0,63}$/, USER);
 
 /** Batch AI's job properties that both forms know. */
 const commonShape = {
@@ -98,7 +98,7 @@ const commonShape = {
  * The properties that an alternative may change. Their values are not checked here, but in the whole job that results
  * from the change.
  */
-const changeable = [
+const CHANGEABLE = [
   "command",
   "nodes",
   "gpus",
@@ -117,17 +117,17 @@ const changeable = [
   "launch",
   ...TOOLKIT_NAMES,
 ];
-const alternative = record(Object.fromEntries(changeable.map((name) => [name, z.unknown().optional()])));
-const alternatives = `a list of at most ${alternativesMax} alternatives`;
+const alternative = record(Object.fromEntries(CHANGEABLE.map((name) => [name, z.unknown().optional()])));
+const ALTERNATIVES = `a list of at most ${ALTERNATIVES_MAX} alternatives`;
 
-const gpuAmount = `a whole number from 0 to ${gpusPerNodeMax}, or a part of one GPU in thousandths, such as 0.5`;
+const GPU_AMOUNT = `a whole number from 0 to ${GPUS_PER_NODE_MAX}, or a part of one GPU in thousandths, such as 0.5`;
 
 /** Properties of gpumesh's own, which only the native form has. */
 const nativeOnlyShape = {
   name: resourceName("the job's name").describe("Default: job.").optional(),
   workspace: resourceName("a workspace").describe("Default: default.").optional(),
   experiment: resourceName("an experiment").describe("Default: default.").optional(),
-  priority: wholeNumber(-priorityPointsMax, priorityPointsMax)
+  priority: wholeNumber(-PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX)
     .describe("In place of schedulingPriority: low is -1000, normal 0 and high 1000.")
     .optional(),
   pool: resourceName("a pool").describe("Where the job runs. Default: default.").optional(),
@@ -136,23 +136,23 @@ const nativeOnlyShape = {
     .describe("Take whole nodes. Default: true unless gpusPerNode or slotsPerNode is given.")
     .optional(),
   gpusPerNode: z
-    .number(gpuAmount)
-    .min(0, gpuAmount)
-    .max(gpusPerNodeMax, gpuAmount)
-    .multipleOf(0.001, gpuAmount)
-    .refine((amount) => amount < 1 || Number.isInteger(amount), gpuAmount)
+    .number(GPU_AMOUNT)
+    .min(0, GPU_AMOUNT)
+    .max(GPUS_PER_NODE_MAX, GPU_AMOUNT)
+    .multipleOf(0.001, GPU_AMOUNT)
+    .refine((amount) => amount < 1 || Number.isInteger(amount), GPU_AMOUNT)
     .describe("GPUs of each node, or 0.5 for half of one; with wholeNodes, the least that a node must have.")
     .optional(),
   slotsPerNode: z
-    .number(slotAmount)
-    .min(0, slotAmount)
-    .max(slotsPerNodeMax, slotAmount)
-    .multipleOf(slotStep, slotAmount)
+    .number(SLOT_AMOUNT)
+    .min(0, SLOT_AMOUNT)
+    .max(SLOTS_PER_NODE_MAX, SLOT_AMOUNT)
+    .multipleOf(SLOT_STEP, SLOT_AMOUNT)
     .describe("CPU slots of each node, or 0.5 for half of one.")
     .optional(),
   gpu: z
-    .string(gpuAllowed)
-    .regex(gpuPattern, gpuAllowed)
+    .string(GPU_ALLOWED)
+    .regex(gpuPattern, GPU_ALLOWED)
     .describe("The GPUs of each node, by name or memory. Default: any.")
     .optional(),
   gpuIds: z
@@ -165,8 +165,8 @@ const nativeOnlyShape = {
     .record(labelWord, labelWord, "a map of labels that each node has, such as {zone: a}")
     .optional(),
   sameLabel: z
-    .string(labelKey)
-    .regex(labelPattern, labelKey)
+    .string(LABEL_KEY)
+    .regex(LABEL_PATTERN, LABEL_KEY)
     .describe("All of the job's nodes have the same value of this label, such as rack.")
     .optional(),
   spot: z
@@ -178,13 +178,13 @@ const nativeOnlyShape = {
     .describe("The job goes to the emptiest nodes. Default: false, nodes are filled up one after the other.")
     .optional(),
   alternatives: z
-    .array(alternative, alternatives)
-    .max(alternativesMax, alternatives)
+    .array(alternative, ALTERNATIVES)
+    .max(ALTERNATIVES_MAX, ALTERNATIVES)
     .describe(
       "Changes to this file, by preference. If the file itself finds no room, the first alternative that does is used.",
     )
     .optional(),
-  minNodeCount: wholeNumber(1, nodeCountMax)
+  minNodeCount: wholeNumber(1, NODE_COUNT_MAX)
     .describe("If nodeCount nodes are not free, the job may run on fewer, but at least on this many.")
     .optional(),
   moveUpAfter: duration
@@ -192,7 +192,7 @@ const nativeOnlyShape = {
       "After this time, an attempt by a later alternative starts again by an earlier one that has room.",
     )
     .optional(),
-  totalGpus: wholeNumber(1, nodeCountMax)
+  totalGpus: wholeNumber(1, NODE_COUNT_MAX)
     .describe("GPUs of all nodes together, on as few equal nodes as have room.")
     .optional(),
   resources: resources.describe("Limits on what the job uses of each node.").optional(),
@@ -209,18 +209,18 @@ const nativeOnlyShape = {
     )
     .optional(),
   outputs: record({
-    keep: wholeNumber(1, resultCopiesMax).describe(
+    keep: wholeNumber(1, RESULT_COPIES_MAX).describe(
       "On how many nodes the results are when the job has ended.",
     ),
   })
     .describe("What becomes of the files that the job writes. Default: they stay on the node that made them.")
     .optional(),
-  after: list(z.string(dependencyAllowed).regex(dependencyPattern, dependencyAllowed))
+  after: list(z.string(DEPENDENCY_ALLOWED).regex(DEPENDENCY_PATTERN, DEPENDENCY_ALLOWED))
     .describe(
       "Jobs that must end first: after (in any way), afterok or afternotok, and the job's number. 12 means afterok:12.",
     )
     .optional(),
-  array: text('indexes such as "0-999%50"', arrayTextLengthMax)
+  array: text('indexes such as "0-999%50"', ARRAY_TEXT_LENGTH_MAX)
     .describe("One job for each of these indexes; after % how many of them run at the same time.")
     .optional(),
   deadline: readable(parseInstant, instantAllowed)
@@ -228,7 +228,7 @@ const nativeOnlyShape = {
       "When the job must have ended. It is stopped in time, and does not begin if it could not end in time.",
     )
     .optional(),
-  maxRetries: wholeNumber(0, retriesMax)
+  maxRetries: wholeNumber(0, RETRIES_MAX)
     .describe(
       "How often a failed attempt is tried again; an attempt lost with its node does not count. Default: 0.",
     )
@@ -253,7 +253,7 @@ const nativeOnlyShape = {
     )
     .optional(),
   stopGrace: readable(
-    (text) => (Number(durationSeconds(text)) <= stopGraceSecondsMax ? durationSeconds(text) : null),
+    (text) => (Number(durationSeconds(text)) <= STOP_GRACE_SECONDS_MAX ? durationSeconds(text) : null),
     (text) => (durationSeconds(text) === null ? durationAllowed(text) : "at most 10m"),
   )
     .describe("How long the job has to save its work, from SIGTERM to SIGKILL. Default: 30s.")
@@ -266,20 +266,20 @@ const nativeOnlyShape = {
     .optional(),
 };
 
-const command = "a command line, or a list of its words";
+const COMMAND = "a command line, or a list of its words";
 
 /** Short for longer properties, see `shorthands.ts`. */
 export const shorthandShape = {
   command: z
-    .union([filledText("a command line"), list(text("a word")).min(1, command)], command)
+    .union([filledText("a command line"), list(text("a word")).min(1, COMMAND)], COMMAND)
     .describe(
       "As after gpumesh run --: a launcher such as torchrun starts on each node, any other command on the first.",
     )
     .optional(),
   nodes: z
     .union(
-      [nodeCount, z.string(nodeRangeAllowed).regex(nodeRangePattern, nodeRangeAllowed)],
-      nodeRangeAllowed,
+      [nodeCount, z.string(NODE_RANGE_ALLOWED).regex(NODE_RANGE_PATTERN, NODE_RANGE_ALLOWED)],
+      NODE_RANGE_ALLOWED,
     )
     .describe("Short for nodeCount; 2:4 also sets minNodeCount.")
     .optional(),

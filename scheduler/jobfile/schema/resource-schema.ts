@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { variablesMax } from "../../model/text/environment-limits.ts";
-import { secretNamePattern } from "../../model/secret.ts";
-import { shmBytesMax } from "../limits.ts";
+import { VARIABLES_MAX } from "../../model/text/environment-limits.ts";
+import { SECRET_NAME_PATTERN } from "../../model/secret.ts";
+import { SHM_BYTES_MAX } from "../limits.ts";
 import { sizeBytes } from "../memory-size.ts";
 import {
   absolutePath,
@@ -35,15 +35,15 @@ const value = text('the variable\'s value, "" for an empty one,');
 export const environmentList = list(record({ name: environmentName, value }));
 export const environmentMap = z.record(environmentName, value, "a map of variable names to values");
 
-const secretUrl = "the URL of a secret in a key vault, such as https://VAULT.vault.azure.net/secrets/NAME";
+const SECRET_URL = "the URL of a secret in a key vault, such as https://VAULT.vault.azure.net/secrets/NAME";
 const keyVaultSecret = record({
   sourceVault: resourceId,
-  secretUrl: z.string(secretUrl).regex(/^https:\/\/[^/\s]+\/secrets\/[-\w]{1,127}(?:\/\w*)?$/, secretUrl),
+  secretUrl: z.string(SECRET_URL).regex(/^https:\/\/[^/\s]+\/secrets\/[-\w]{1,127}(?:\/\w*)?$/, SECRET_URL),
 });
 
-const secretName = "the name of a secret: 1 to 127 letters, digits, - and _";
+const SECRET_NAME = "the name of a secret: 1 to 127 letters, digits, - and _";
 /** The name of a secret of the submitting user's environment or of the mesh. */
-const secretByName = { secret: z.string(secretName).regex(secretNamePattern, secretName).optional() };
+const secretByName = { secret: z.string(SECRET_NAME).regex(SECRET_NAME_PATTERN, SECRET_NAME).optional() };
 
 const secret = {
   name: environmentName,
@@ -56,7 +56,7 @@ export const nativeSecrets = z.union(
     list(record({ ...secret, ...secretByName })),
     z
       .record(environmentName, z.union([value, z.null(), record(secretByName)], "text, nothing, or {secret}"))
-      .refine((map) => Object.keys(map).length <= variablesMax, `at most ${variablesMax} secrets`),
+      .refine((map) => Object.keys(map).length <= VARIABLES_MAX, `at most ${VARIABLES_MAX} secrets`),
   ],
   "a list of {name, value} or a map of names to values",
 );
@@ -69,14 +69,14 @@ const directoryId = z
 
 export const inputDirectories = list(record({ id: directoryId, path: absolutePath("the input directory") }));
 
-const dataPath = "an absolute path such as /data, without . and .., of at most 1024 characters";
+const DATA_PATH = "an absolute path such as /data, without . and .., of at most 1024 characters";
 export const dataSets = list(
   record({
     name: resourceName("a data set"),
     path: z
-      .string(dataPath)
-      .max(1_024, dataPath)
-      .regex(/^(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)+\/?$/, dataPath)
+      .string(DATA_PATH)
+      .max(1_024, DATA_PATH)
+      .regex(/^(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)+\/?$/, DATA_PATH)
       .describe("Where the job finds it. Default: the folder that $GPUMESH_DATA_NAME names.")
       .optional(),
   }),
@@ -150,11 +150,11 @@ const registryCredentials = {
   passwordSecretReference: keyVaultSecret.optional(),
 };
 
-const shmSize = "a size above 0, such as 16gb, at most 1024000gb";
+const SHM_SIZE = "a size above 0, such as 16gb, at most 1024000gb";
 
 function shmBytesOf(text: string): number | null {
   const bytes = sizeBytes(text) ?? 0;
-  return bytes < 1 || bytes > shmBytesMax ? null : bytes;
+  return bytes < 1 || bytes > SHM_BYTES_MAX ? null : bytes;
 }
 
 function containerSettingsWith<Credentials extends z.ZodType>(credentials: Credentials) {
@@ -164,7 +164,7 @@ function containerSettingsWith<Credentials extends z.ZodType>(credentials: Crede
       image: filledText("a container image"),
       credentials: credentials.optional(),
     }),
-    shmSize: readable(shmBytesOf, () => shmSize).optional(),
+    shmSize: readable(shmBytesOf, () => SHM_SIZE).optional(),
   });
 }
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { CHECKPOINT_SAVERS } from "../../model/job/saved-step.ts";
-import { jobAllowed, jobPattern } from "../dependency.ts";
+import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
 import { anyPath, filledText, list, record } from "./schema-parts.ts";
 
 const checkpointSettings = record({
@@ -33,7 +33,7 @@ export const resumeShape = {
     .enum(["fail", "requeue"], "fail or requeue")
     .describe("With requeue, a job that reaches its time limit continues from its checkpoint. Default: fail.")
     .optional(),
-  inputsFrom: list(z.string(jobAllowed).regex(jobPattern, jobAllowed))
+  inputsFrom: list(z.string(JOB_ALLOWED).regex(JOB_PATTERN, JOB_ALLOWED))
     .describe("Jobs that must succeed first. Their output files are laid over the working directory.")
     .optional(),
 };

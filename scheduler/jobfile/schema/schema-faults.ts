@@ -4,7 +4,7 @@ import { pathText } from "../text/document-path.ts";
 import type { Path } from "../text/document-path.ts";
 import { familiarName } from "../familiar-names.ts";
 import { NATIVE_ONLY_NAMES } from "./job-file-schema.ts";
-import { faultsMax } from "../limits.ts";
+import { FAULTS_MAX } from "../limits.ts";
 import { nearestName } from "../nearest-name.ts";
 import { oddIn, shownText } from "../text/odd-character.ts";
 import { listedNames } from "./schema-parts.ts";
@@ -14,9 +14,9 @@ export function refused(faults: readonly Fault[]): {
   readonly kind: "faults";
   readonly faults: readonly Fault[];
 } {
-  if (faults.length <= faultsMax) return { kind: "faults", faults };
-  const rest = { path: "", found: `${faults.length - faultsMax} more faults`, allowed: "none" };
-  return { kind: "faults", faults: [...faults.slice(0, faultsMax), rest] };
+  if (faults.length <= FAULTS_MAX) return { kind: "faults", faults };
+  const rest = { path: "", found: `${faults.length - FAULTS_MAX} more faults`, allowed: "none" };
+  return { kind: "faults", faults: [...faults.slice(0, FAULTS_MAX), rest] };
 }
 
 /**
@@ -47,7 +47,9 @@ function faultsOf(issue: z.core.$ZodIssue, base: Path, document: unknown): reado
   switch (issue.code) {
     case "unrecognized_keys":
       // The search for a similar name is costly, and later faults are only counted.
-      return issue.keys.map((name, nth) => unknownProperty(name, path, nth < faultsMax ? issue.message : ""));
+      return issue.keys.map((name, nth) =>
+        unknownProperty(name, path, nth < FAULTS_MAX ? issue.message : ""),
+      );
     case "invalid_union":
       return faultsOfUnion(issue, path, document);
     case "invalid_key":
@@ -95,5 +97,5 @@ function valueAt(document: unknown, path: Path): unknown {
   return value;
 }
 
-const secretProperties: ReadonlySet<PropertyKey> = new Set(["secrets", "accountKey", "password"]);
-const isSecret = (key: PropertyKey): boolean => secretProperties.has(key);
+const SECRET_PROPERTIES: ReadonlySet<PropertyKey> = new Set(["secrets", "accountKey", "password"]);
+const isSecret = (key: PropertyKey): boolean => SECRET_PROPERTIES.has(key);

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
-import { nameAllowed, namePattern } from "../../model/text/resource-name.ts";
-import { listEntriesMax, pathLengthMax, processCountMax, textLengthMax } from "../limits.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
+import { LIST_ENTRIES_MAX, PATH_LENGTH_MAX, PROCESS_COUNT_MAX, TEXT_LENGTH_MAX } from "../limits.ts";
 
 /**
  * The basic types of job file schemas. The message of each type tells the user what is allowed. The message of an
@@ -9,7 +9,7 @@ import { listEntriesMax, pathLengthMax, processCountMax, textLengthMax } from ".
  */
 
 /** Any text without NUL, empty included. */
-export function text(what = "text", lengthMax = textLengthMax) {
+export function text(what = "text", lengthMax = TEXT_LENGTH_MAX) {
   const message = `${what} of at most ${lengthMax} characters, without NUL`;
   return z
     .string(message)
@@ -18,7 +18,7 @@ export function text(what = "text", lengthMax = textLengthMax) {
 }
 
 /** Text with at least one character that is not a space. */
-export function filledText(what: string, lengthMax = textLengthMax) {
+export function filledText(what: string, lengthMax = TEXT_LENGTH_MAX) {
   const message = `${what}: 1 to ${lengthMax} characters, not only spaces, without NUL`;
   return z
     .string(message)
@@ -28,30 +28,30 @@ export function filledText(what: string, lengthMax = textLengthMax) {
 
 /** A path on a node, which may contain `$NAME` and `${NAME}`. Relative paths start at the working directory. */
 export function anyPath(what: string) {
-  return filledText(what, pathLengthMax);
+  return filledText(what, PATH_LENGTH_MAX);
 }
 
 /** A path that starts at `/` or with a variable. */
 export function absolutePath(what: string) {
-  const message = `${what}: an absolute path, or one that starts with a $VARIABLE, of at most ${pathLengthMax} characters`;
+  const message = `${what}: an absolute path, or one that starts with a $VARIABLE, of at most ${PATH_LENGTH_MAX} characters`;
   return z
     .string(message)
-    .max(pathLengthMax, message)
+    .max(PATH_LENGTH_MAX, message)
     .regex(/^[/$][^\0]*$/, message);
 }
 
 /** A path below another one: no leading `/`, no `..`. */
 export function relativePath(what: string) {
-  const message = `${what}: a relative path without "..", of at most ${pathLengthMax} characters`;
+  const message = `${what}: a relative path without "..", of at most ${PATH_LENGTH_MAX} characters`;
   return z
     .string(message)
-    .max(pathLengthMax, message)
+    .max(PATH_LENGTH_MAX, message)
     .regex(/^(?!\/)(?!(?:[^\0]*\/)?\.\.(?:\/|$))[^\0]*$/, message);
 }
 
 export function resourceName(what: string) {
-  const message = `${what}: ${nameAllowed}`;
-  return z.string(message).regex(namePattern, message);
+  const message = `${what}: ${NAME_ALLOWED}`;
+  return z.string(message).regex(NAME_PATTERN, message);
 }
 
 export function wholeNumber(min: number, max: number) {
@@ -60,7 +60,7 @@ export function wholeNumber(min: number, max: number) {
 }
 
 /** Processes of the whole job, not of each node. */
-export const processCount = wholeNumber(1, processCountMax).describe(
+export const processCount = wholeNumber(1, PROCESS_COUNT_MAX).describe(
   "Processes in the whole job, not on each node. Default: nodeCount.",
 );
 
@@ -92,12 +92,12 @@ export function record<Shape extends z.ZodRawShape>(shape: Shape) {
 
 /** Property names for people. The long list of a whole job file would hide the other faults. */
 export function listedNames(names: readonly string[]): string {
-  return names.length > namesListedMax ? "the properties in docs/job-file.md" : names.join(", ");
+  return names.length > NAMES_LISTED_MAX ? "the properties in docs/job-file.md" : names.join(", ");
 }
 
-const namesListedMax = 30;
+const NAMES_LISTED_MAX = 30;
 
 export function list<Item extends z.ZodType>(item: Item) {
-  const message = `a list of at most ${listEntriesMax} entries`;
-  return z.array(item, message).max(listEntriesMax, message);
+  const message = `a list of at most ${LIST_ENTRIES_MAX} entries`;
+  return z.array(item, message).max(LIST_ENTRIES_MAX, message);
 }

@@ -9,7 +9,7 @@ import {
   text,
   wholeNumber,
 } from "./schema-parts.ts";
-import { gpusPerNodeMax, nodeCountMax, processCountMax } from "../limits.ts";
+import { GPUS_PER_NODE_MAX, NODE_COUNT_MAX, PROCESS_COUNT_MAX } from "../limits.ts";
 
 /** Batch AI's nine toolkit blocks (API 2018-05-01); a job has exactly one of them. */
 
@@ -64,8 +64,8 @@ const tensorFlowSettings = record({
   masterCommandLineArgs: commandLineArgs.optional(),
   workerCommandLineArgs: commandLineArgs.optional(),
   parameterServerCommandLineArgs: commandLineArgs.optional(),
-  workerCount: wholeNumber(1, processCountMax).describe("Default: nodeCount.").optional(),
-  parameterServerCount: wholeNumber(0, nodeCountMax)
+  workerCount: wholeNumber(1, PROCESS_COUNT_MAX).describe("Default: nodeCount.").optional(),
+  parameterServerCount: wholeNumber(0, NODE_COUNT_MAX)
     .describe("At most nodeCount. Default: 1 on several nodes, 0 on one.")
     .optional(),
 }).describe("TensorFlow job: parameter servers and workers; worker 0 is the master.");
@@ -89,7 +89,7 @@ const program = {
   interpreter: interpreterPath.optional(),
 };
 const oneProcess = record(program).optional();
-const processesPerNode = wholeNumber(1, gpusPerNodeMax).describe("Default: one for each GPU.").optional();
+const processesPerNode = wholeNumber(1, GPUS_PER_NODE_MAX).describe("Default: one for each GPU.").optional();
 const severalProcesses = record({ ...program, processesPerNode }).optional();
 
 /** gpumesh's own block, for the launchers of today's frameworks, of which one runs on each node. */

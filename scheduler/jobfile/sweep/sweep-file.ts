@@ -6,8 +6,8 @@ import { placeOfSecret } from "../../model/secret.ts";
 import type { TrialParameters } from "../../model/sweep.ts";
 import { asMeant } from "../text/as-meant.ts";
 import { faultOfKind } from "../text/file-kind.ts";
-import { defaultWorkspace } from "../normalise.ts";
-import { listEntriesMax, nameLengthMax } from "../limits.ts";
+import { DEFAULT_WORKSPACE } from "../normalise.ts";
+import { LIST_ENTRIES_MAX, NAME_LENGTH_MAX } from "../limits.ts";
 import { faultOfUnsupported } from "../batch-ai/not-supported.ts";
 import { meantByJobFile, parseJobDocument, type ParsedJob } from "../parse-job-file.ts";
 import { readDocument, type ReadDocument } from "../text/read-document.ts";
@@ -18,7 +18,7 @@ import {
   parametersAt,
   trialCount,
   valueCount,
-  valuesMax,
+  VALUES_MAX,
   type SweepParameter,
   type SweepSpace,
 } from "./sweep-space.ts";
@@ -26,17 +26,17 @@ import { hasShorthands } from "../shorthands.ts";
 import { toJobSpec } from "../to-job-spec.ts";
 
 /** The most trials of one sweep, unless the file says `allowManyTrials: true`. */
-export const trialsMax = 100_000;
+export const TRIALS_MAX = 100_000;
 /** The most trials that any sweep may have. */
-const trialsEver = 10_000_000;
-const atOnceDefault = 1_000;
-const hashLength = 16;
+const TRIALS_EVER = 10_000_000;
+const AT_ONCE_DEFAULT = 1_000;
+const HASH_LENGTH = 16;
 /** How many trials of each of two kinds are checked before a sweep is accepted, see `trialsToCheck`. */
-const trialsCheckedMax = 150;
+const TRIALS_CHECKED_MAX = 150;
 
 const value = z.union([text("text or a number"), z.number("text or a number")], "text or a number");
-const name = "letters A to Z, digits and _, not starting with a digit";
-const parameterName = z.string(name).regex(/^[A-Z_][A-Z0-9_]*$/, name);
+const NAME = "letters A to Z, digits and _, not starting with a digit";
+const parameterName = z.string(NAME).regex(/^[A-Z_][A-Z0-9_]*$/, NAME);
 const finite = z.number("a number");
 
 const parameter = record({
@@ -45,7 +45,7 @@ const parameter = record({
   sets: z
     .array(z.record(parameterName, value, "a map of names to values"), "a list of maps")
     .min(1, "one map or more")
-    .max(listEntriesMax)
+    .max(LIST_ENTRIES_MAX)
     .optional(),
   start: finite.optional(),
   end: finite.optional(),
@@ -57,12 +57,12 @@ const parameter = record({
 
 const sweepFile = record({
   name: resourceName("the sweep's name").max(
-    nameLengthMax - hashLength - 1,
-    `at most ${nameLengthMax - hashLength - 1} characters`,
+    NAME_LENGTH_MAX - HASH_LENGTH - 1,
+    `at most ${NAME_LENGTH_MAX - HASH_LENGTH - 1} characters`,
   ),
   parameters: z.record(parameterName, parameter, "a map of names to parameters"),
   search: z.enum(["grid", "random"], "grid or random").optional(),
-  trials: wholeNumber(1, trialsEver).optional(),
+  trials: wholeNumber(1, TRIALS_EVER).optional(),
   seed: wholeNumber(0, 2 ** 31).optional(),
   atOnce: wholeNumber(1, 100_000).optional(),
   allowManyTrials: z.boolean("true or false").optional(),
@@ -110,13 +110,13 @@ export function readSweepFile(text: string): ReadDocument {
  */
 export function fileToKeep(
   text: string,
-  workspace = defaultWorkspace,
+  workspace = DEFAULT_WORKSPACE,
 ): { readonly kind: "file"; readonly file: string } | Faults {
   const read = readSweepFile(text);
   if (read.kind === "faults") return read;
   const other = faultOfKind(read.value, "sweep");
   if (other !== null) return refused([other]);
-  if (workspace !== defaultWorkspace && workspaceIn(read.value) === defaultWorkspace)
+  if (workspace !== DEFAULT_WORKSPACE && workspaceIn(read.value) === DEFAULT_WORKSPACE)
     return { kind: "file", file: JSON.stringify(inWorkspace(read.value, workspace)) };
   const [meant, kept] = [read, readDocument(text, "kept")].map((one) => JSON.stringify(one));
   return { kind: "file", file: meant === kept ? text : JSON.stringify(read.value) };
@@ -125,12 +125,12 @@ export function fileToKeep(
 /** The workspace of the jobs of a sweep, whose file the mesh keeps. */
 export function workspaceInSweep(file: string): string {
   const read = readDocument(file, "kept");
-  return read.kind === "faults" ? defaultWorkspace : workspaceIn(read.value);
+  return read.kind === "faults" ? DEFAULT_WORKSPACE : workspaceIn(read.value);
 }
 
 function workspaceIn(document: unknown): string {
   const { job } = document as { readonly job?: { readonly workspace?: unknown } };
-  return typeof job?.workspace === "string" ? job.workspace : defaultWorkspace;
+  return typeof job?.workspace === "string" ? job.workspace : DEFAULT_WORKSPACE;
 }
 
 function inWorkspace(document: unknown, workspace: string): object {
@@ -156,18 +156,18 @@ export function parseSweepFile(file: string): ParsedSweep | Faults {
     faults: [{ path: "parameters", found: many, allowed }],
   });
   const values = valueCount(space);
-  if (values > valuesMax)
-    return tooMany(`${values} values`, `at most ${valuesMax} of all parameters together`);
+  if (values > VALUES_MAX)
+    return tooMany(`${values} values`, `at most ${VALUES_MAX} of all parameters together`);
   const grids = gridsOf(space);
   const trials = trialCount(space, grids);
-  if (trials > trialsEver) return tooMany(`${trials} trials`, `at most ${trialsEver} trials`);
-  if (trials > trialsMax && found.allowManyTrials !== true)
-    return tooMany(`${trials} trials`, `at most ${trialsMax} trials, or allowManyTrials: true`);
+  if (trials > TRIALS_EVER) return tooMany(`${trials} trials`, `at most ${TRIALS_EVER} trials`);
+  if (trials > TRIALS_MAX && found.allowManyTrials !== true)
+    return tooMany(`${trials} trials`, `at most ${TRIALS_MAX} trials, or allowManyTrials: true`);
   return {
     kind: "sweep",
     name: found.name,
     trials,
-    atOnce: found.atOnce ?? atOnceDefault,
+    atOnce: found.atOnce ?? AT_ONCE_DEFAULT,
     hasShorthands: hasShorthands(found.job),
     trialsToCheck: () =>
       trialsToCheck(
@@ -208,14 +208,14 @@ export function faultsOfTrial(parameters: TrialParameters, faults: readonly Faul
   }));
 }
 
-const placeholder = /parameters\['([A-Z0-9_]+)'\]/g;
+const PLACEHOLDER = /parameters\['([A-Z0-9_]+)'\]/g;
 
 /** Replaces `parameters['NAME']` by the values. If it is the whole property, a number stays a number. */
 function fillIn(document: unknown, parameters: TrialParameters): unknown {
   if (typeof document === "string") {
-    const [whole] = document.matchAll(placeholder);
+    const [whole] = document.matchAll(PLACEHOLDER);
     const only = whole?.[0] === document ? parameters[whole[1] ?? ""] : undefined;
-    return only ?? document.replace(placeholder, (text, key: string) => String(parameters[key] ?? text));
+    return only ?? document.replace(PLACEHOLDER, (text, key: string) => String(parameters[key] ?? text));
   }
   if (Array.isArray(document)) return document.map((item) => fillIn(item, parameters));
   if (typeof document !== "object" || document === null) return document;
@@ -302,9 +302,9 @@ function trialsToCheck(trials: number, lengths: readonly number[]): Iterable<num
   let stride = trials;
   for (const length of lengths) {
     stride /= length;
-    for (let nth = 0; nth < length && found.size < trialsCheckedMax; nth++) found.add(nth * stride);
+    for (let nth = 0; nth < length && found.size < TRIALS_CHECKED_MAX; nth++) found.add(nth * stride);
   }
-  const more = Math.min(trials, trialsCheckedMax);
+  const more = Math.min(trials, TRIALS_CHECKED_MAX);
   for (let nth = 0; nth < more; nth++) found.add(Math.floor((nth * trials) / more));
   return found;
 }
@@ -315,5 +315,5 @@ function hashOf(parameters: TrialParameters): string {
   for (const letter of JSON.stringify(parameters)) {
     hash = BigInt.asUintN(64, (hash ^ BigInt(letter.codePointAt(0) ?? 0)) * 0x100000001b3n);
   }
-  return hash.toString(16).padStart(hashLength, "0");
+  return hash.toString(16).padStart(HASH_LENGTH, "0");
 }

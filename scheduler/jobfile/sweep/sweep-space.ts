@@ -27,7 +27,7 @@ export interface SweepSpace {
 }
 
 /** The most values of all parameters of a grid together. */
-export const valuesMax = 100_000;
+export const VALUES_MAX = 100_000;
 
 /** The most values that the grid needs; 0 for a random search. */
 export function valueCount({ parameters, search }: SweepSpace): number {

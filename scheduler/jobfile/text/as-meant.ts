@@ -31,7 +31,7 @@ function convert(value: unknown, forms: readonly Form[]): unknown {
     return isText && !isMeant(typeof value) ? String(value) : value;
   if (typeof value !== "string" || isText) return value;
   const word = value.trim();
-  if (isMeant("number") && numberPattern.test(word)) return Number(word);
+  if (isMeant("number") && NUMBER_PATTERN.test(word)) return Number(word);
   return isMeant("boolean") ? (BOOLEANS.get(word.toLowerCase()) ?? value) : value;
 }
 
@@ -50,7 +50,7 @@ function convertObject(value: object, forms: readonly Form[]): object {
 }
 
 /** The numbers of YAML's core schema (yaml.org/spec/1.2.2, 10.3.2), except infinity and NaN. */
-const numberPattern = /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?|0o[0-7]+|0x[\da-fA-F]+)$/;
+const NUMBER_PATTERN = /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?|0o[0-7]+|0x[\da-fA-F]+)$/;
 
 /** The booleans of YAML 1.1 (yaml.org/type/bool.html), which many tools still write. */
 const BOOLEANS: ReadonlyMap<string, boolean> = new Map(

@@ -5,7 +5,7 @@ export type Path = readonly PropertyKey[];
 export function pathText(path: Path): string {
   return path.reduce<string>((text, key) => {
     if (typeof key === "number") return `${text}[${key}]`;
-    const name = String(key).slice(0, nameLengthMax);
+    const name = String(key).slice(0, NAME_LENGTH_MAX);
     return text === "" ? name : `${text}.${name}`;
   }, "");
 }
@@ -16,4 +16,4 @@ export function placeIn(text: string, index: number): string {
   return `line ${before.length}, column ${(before.at(-1) ?? "").length + 1}`;
 }
 
-const nameLengthMax = 100;
+const NAME_LENGTH_MAX = 100;

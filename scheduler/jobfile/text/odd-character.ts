@@ -51,12 +51,12 @@ export function oddCharacter(text: string, kinds: Kinds = ODD_KINDS): OddCharact
 
 /** A value as a fault shows it. It names characters that are invisible. */
 export function shownText(value: string): string {
-  const cut = value.length > shownLengthMax ? `${value.slice(0, shownLengthMax)}...` : value;
+  const cut = value.length > SHOWN_LENGTH_MAX ? `${value.slice(0, SHOWN_LENGTH_MAX)}...` : value;
   const isPadded = value.trim() !== "" && value.trim().length < value.length;
   return `${JSON.stringify(cut)}${oddIn(value) || (isPadded ? " with a space before or after it" : "")}`;
 }
 
-const shownLengthMax = 60;
+const SHOWN_LENGTH_MAX = 60;
 
 /** ` with a non-breaking space (U+00A0)`, or nothing. */
 export function oddIn(text: string): string {
@@ -78,14 +78,14 @@ export function withPlainCharacters(text: string, kinds: Kinds): string {
  * Matches odd spaces and invisible characters anywhere, but odd quotation marks and dashes only at the start of a
  * word. Elsewhere these are normal text: `it’s`, `1 – 2`.
  */
-const oddInCommand =
+const ODD_IN_COMMAND =
   /[\u00A0\u00AD\u2000-\u200B\u202F\u205F\u2060\u3000]|(?<=[\s=(])[\u2010-\u2015\u2018-\u201F\u2212\u00AB](?=\S)/;
 
 /**
  * Matches a shell's \ at the end of a line that YAML joins with the next one. YAML joins all lines except those below
  * | and in double quotes.
  */
-const joinedLine = /^[- ]*\w+: +(?:[^|">\s].*|>[-+\d]*\s*\n.*)\\$/m;
+const JOINED_LINE = /^[- ]*\w+: +(?:[^|">\s].*|>[-+\d]*\s*\n.*)\\$/m;
 
 /**
  * The first character outside comments that a shell reads as a letter although it looks different; null if there is
@@ -93,10 +93,10 @@ const joinedLine = /^[- ]*\w+: +(?:[^|">\s].*|>[-+\d]*\s*\n.*)\\$/m;
  */
 export function oddLetter(text: string): { readonly place: string; readonly name: string } | null {
   const plain = withoutComments(text);
-  const index = plain.search(oddInCommand);
+  const index = plain.search(ODD_IN_COMMAND);
   const name = oddCharacter(text.charAt(index))?.name;
   if (name !== undefined) return { place: placeIn(text, index), name };
-  const joined = joinedLine.exec(plain);
+  const joined = JOINED_LINE.exec(plain);
   if (joined === null) return null;
   const place = placeIn(text, joined.index + joined[0].length - 1);
   return {

@@ -10,7 +10,7 @@ import {
 } from "yaml";
 import type { Fault } from "../../model/fault.ts";
 import { pathText, type Path } from "./document-path.ts";
-import { jobFileDepthMax, jobFileValuesMax } from "../limits.ts";
+import { JOB_FILE_DEPTH_MAX, JOB_FILE_VALUES_MAX } from "../limits.ts";
 import { isObject } from "../merge-patch.ts";
 
 /**
@@ -27,7 +27,7 @@ interface Plain {
   readonly height: number;
 }
 
-const nothing: Plain = { value: null, size: 1, height: 0 };
+const NOTHING: Plain = { value: null, size: 1, height: 0 };
 
 /**
  * Converts one parsed document, with its aliases and merges (`<<`), into plain values. Finds what a job file may not
@@ -47,23 +47,24 @@ export function plainValue(
   const sizeOfText = (text: string): number => (reading === "kept" ? 0 : Math.floor(text.length / 10));
   const report = (node: Node | null, found: string, allowed: string): Plain => {
     faults.push(faultAt(lines, node?.range?.[0] ?? 0, found, allowed));
-    return nothing;
+    return NOTHING;
   };
 
   const convert = (node: Node | null, path: Path): Plain => {
-    if (path.length > jobFileDepthMax) return report(node, "too many nested levels", levels);
-    if (node === null) return nothing;
+    if (path.length > JOB_FILE_DEPTH_MAX) return report(node, "too many nested levels", LEVELS);
+    if (node === null) return NOTHING;
     if (isAlias(node)) {
       const target = anchors.get(node.source);
       const known = target && done.get(target);
       if (known === undefined)
         return report(node, `the alias *${node.source}`, `an alias whose &${node.source} stands before it`);
-      if (path.length + known.height > jobFileDepthMax) return report(node, "too many nested levels", levels);
+      if (path.length + known.height > JOB_FILE_DEPTH_MAX)
+        return report(node, "too many nested levels", LEVELS);
       repeated += known.size;
-      if (repeated <= jobFileValuesMax) return known;
-      return repeated - known.size > jobFileValuesMax
-        ? nothing
-        : report(node, "too many values repeated by aliases", values);
+      if (repeated <= JOB_FILE_VALUES_MAX) return known;
+      return repeated - known.size > JOB_FILE_VALUES_MAX
+        ? NOTHING
+        : report(node, "too many values repeated by aliases", VALUES);
     }
     if ("anchor" in node && node.anchor !== undefined) anchors.set(node.anchor, node);
     const plain = convertOwn(node, path);
@@ -80,7 +81,7 @@ export function plainValue(
         items,
       );
     }
-    if (!isScalar(node)) return nothing;
+    if (!isScalar(node)) return NOTHING;
     const value = scalarValue(node, reading);
     return { value, size: 1 + (typeof value === "string" ? sizeOfText(value) : 0), height: 0 };
   };
@@ -104,7 +105,7 @@ export function plainValue(
       if (reading === "typed" && name === "<<" && isScalar(key) && key.type === "PLAIN") {
         const sources: readonly unknown[] = Array.isArray(part.value) ? part.value : [part.value];
         // A value with a fault, or beyond the limit of repetitions, has no content here.
-        if (faults.length > faultsBefore || repeated > jobFileValuesMax) continue;
+        if (faults.length > faultsBefore || repeated > JOB_FILE_VALUES_MAX) continue;
         if (!sources.every(isObject))
           report(value, "<< without a map", "an alias of a map, or a list of them");
         // If several maps have a name, the first one counts, and the map's own names count before all of them:
@@ -126,8 +127,8 @@ export function plainValue(
   return { value: convert(root, []).value, faults };
 }
 
-const levels = `at most ${jobFileDepthMax} levels`;
-const values = `at most ${jobFileValuesMax} values from aliases, or ten times as many characters`;
+const LEVELS = `at most ${JOB_FILE_DEPTH_MAX} levels`;
+const VALUES = `at most ${JOB_FILE_VALUES_MAX} values from aliases, or ten times as many characters`;
 
 function joined(value: unknown, parts: readonly Plain[]): Plain {
   const size = parts.reduce((sum, part) => sum + part.size, 1);

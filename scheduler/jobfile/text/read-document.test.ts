@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { describeFault } from "../../model/fault.ts";
-import { jobFileBytesMax, jobFileDepthMax } from "../limits.ts";
+import { JOB_FILE_BYTES_MAX, JOB_FILE_DEPTH_MAX } from "../limits.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
 import { parseJobDocument, parseJobFile } from "../parse-job-file.ts";
 import { readDocument } from "./read-document.ts";
@@ -26,16 +26,16 @@ describe("the document", () => {
     ["a: *missing", /found .*alias/i],
     ["[a]: 1", /^line 1, column 1: found a property name that is not text/],
     ["a: !!binary aGk=", /^line 1, column 4: found Unresolved tag/],
-    [`a: ${"[".repeat(jobFileDepthMax + 1)}`, /too many nested levels/],
-    [`a: ${"- ".repeat(jobFileDepthMax + 2)}`, /too many nested levels/],
+    [`a: ${"[".repeat(JOB_FILE_DEPTH_MAX + 1)}`, /too many nested levels/],
+    [`a: ${"- ".repeat(JOB_FILE_DEPTH_MAX + 2)}`, /too many nested levels/],
     [Array.from({ length: 50 }, (_, depth) => `${" ".repeat(depth)}a:`).join("\n"), /too many nested levels/],
     // So many levels that the parser's own recursion would fail.
     [
       Array.from({ length: 1_200 }, (_, depth) => `${" ".repeat(depth)}a:`).join("\n"),
       /too many nested levels/,
     ],
-    ["x".repeat(jobFileBytesMax + 1), /at most 1048576 bytes/],
-    ["é".repeat(jobFileBytesMax / 2 + 1), /at most 1048576 bytes/],
+    ["x".repeat(JOB_FILE_BYTES_MAX + 1), /at most 1048576 bytes/],
+    ["é".repeat(JOB_FILE_BYTES_MAX / 2 + 1), /at most 1048576 bytes/],
     ["a: [" + "1,".repeat(200_000) + "]", /more than 100000 tokens/],
   ])("is refused with its place: %#", (text, fault) => {
     expect(faultsOf(text).join("\n")).toMatch(fault);

@@ -1,7 +1,7 @@
 import { Composer, Lexer, LineCounter, Parser, isScalar } from "yaml";
 import type { CST } from "yaml";
 import type { Fault } from "../../model/fault.ts";
-import { jobFileBytesMax, jobFileDepthMax, jobFileTokensMax } from "../limits.ts";
+import { JOB_FILE_BYTES_MAX, JOB_FILE_DEPTH_MAX, JOB_FILE_TOKENS_MAX } from "../limits.ts";
 import { placeIn } from "./document-path.ts";
 import { withoutJsonComments } from "./json-comments.ts";
 import { otherText } from "./other-text.ts";
@@ -35,15 +35,15 @@ export function* readDocumentInSteps(text: string, reading: Reading = "typed"): 
 }
 
 /** A text of this length cannot have too many tokens. */
-const fromProgramLengthMax = jobFileTokensMax / 4;
+const FROM_PROGRAM_LENGTH_MAX = JOB_FILE_TOKENS_MAX / 4;
 
 /**
  * The value of a short text that is exactly what `JSON.stringify` writes; null for any other text. Such a text has no name
  * twice, and no number in a form that matters. So the leader needs no YAML parser for the submits of programs.
  */
 function fromProgram(text: string): object | null {
-  if (!text.startsWith('{"') || text.length > fromProgramLengthMax) return null;
-  if (text.split(/[[{]/).length > jobFileDepthMax) return null;
+  if (!text.startsWith('{"') || text.length > FROM_PROGRAM_LENGTH_MAX) return null;
+  if (text.split(/[[{]/).length > JOB_FILE_DEPTH_MAX) return null;
   try {
     const value = JSON.parse(text) as object;
     return JSON.stringify(value) === text ? value : null;
@@ -60,7 +60,7 @@ function withPlainLineEnds(text: string): string {
   return text.replaceAll(/\r+\n?/g, (ends) => (ends.endsWith("\n") ? "\n" : "\n".repeat(ends.length)));
 }
 
-const tokensPerStep = 1_000;
+const TOKENS_PER_STEP = 1_000;
 
 function* readYaml(text: string, reading: Reading): Pausable<ReadDocument> {
   const tokens = checkSize(text) ?? (yield* tokensOf(text));
@@ -100,7 +100,7 @@ function* syntaxTrees(tokens: readonly string[], lines: LineCounter): Pausable<C
   lines.addNewLine(0);
   for (const [nth, token] of tokens.entries()) {
     trees.push(...parser.next(token));
-    if (nth % tokensPerStep === 0) yield;
+    if (nth % TOKENS_PER_STEP === 0) yield;
   }
   return [...trees, ...parser.end()];
 }
@@ -121,12 +121,12 @@ function lostCharacter(text: string): Fault | null {
 
 /** UTF-8 has at least one byte for each UTF-16 unit. So a text with too many units needs no exact count. */
 function checkSize(text: string): Fault | null {
-  const bytes = text.length > jobFileBytesMax ? text.length : utf8Length(text);
-  if (bytes <= jobFileBytesMax) return null;
+  const bytes = text.length > JOB_FILE_BYTES_MAX ? text.length : utf8Length(text);
+  if (bytes <= JOB_FILE_BYTES_MAX) return null;
   return {
     path: "",
-    found: `more than ${jobFileBytesMax} bytes`,
-    allowed: `at most ${jobFileBytesMax} bytes`,
+    found: `more than ${JOB_FILE_BYTES_MAX} bytes`,
+    allowed: `at most ${JOB_FILE_BYTES_MAX} bytes`,
   };
 }
 
@@ -147,31 +147,35 @@ const isLineEnd = (token: string): boolean => token === "\n" || token === "\r\n"
  * checks it exactly.
  */
 function* tokensOf(text: string): Pausable<string[] | Fault> {
-  const tooDeep = { path: "", found: "too many nested levels", allowed: `at most ${jobFileDepthMax} levels` };
+  const tooDeep = {
+    path: "",
+    found: "too many nested levels",
+    allowed: `at most ${JOB_FILE_DEPTH_MAX} levels`,
+  };
   const tokens: string[] = [];
   let flowDepth = 0;
   let indicatorsOfLine = 0;
   let last = "";
   const indents = [0];
   for (const token of new Lexer().lex(text)) {
-    if (tokens.push(token) % tokensPerStep === 0) yield;
+    if (tokens.push(token) % TOKENS_PER_STEP === 0) yield;
     if (isLineEnd(last) && /^ +$/.test(token)) {
       while ((indents.at(-1) ?? 0) >= token.length) indents.pop();
       indents.push(token.length);
     }
     last = token;
-    if (tokens.length > jobFileTokensMax) {
+    if (tokens.length > JOB_FILE_TOKENS_MAX) {
       return {
         path: "",
-        found: `more than ${jobFileTokensMax} tokens`,
-        allowed: `at most ${jobFileTokensMax}`,
+        found: `more than ${JOB_FILE_TOKENS_MAX} tokens`,
+        allowed: `at most ${JOB_FILE_TOKENS_MAX}`,
       };
     }
     if (token === "[" || token === "{") flowDepth++;
     else if (token === "]" || token === "}") flowDepth = Math.max(0, flowDepth - 1);
     else if (token === "-" || token === "?") indicatorsOfLine++;
     else if (isLineEnd(token)) indicatorsOfLine = 0;
-    if (Math.max(flowDepth, indicatorsOfLine, indents.length / 2) > jobFileDepthMax) return tooDeep;
+    if (Math.max(flowDepth, indicatorsOfLine, indents.length / 2) > JOB_FILE_DEPTH_MAX) return tooDeep;
   }
   return tokens;
 }

@@ -5,7 +5,7 @@ import { faultAt } from "./plain-value.ts";
 
 type Cause = Partial<Pick<Fault, "found" | "allowed">>;
 
-const named = "NAME: VALUE, with a space after the colon";
+const NAMED = "NAME: VALUE, with a space after the colon";
 
 /**
  * Causes in plain words, because the package speaks of YAML's grammar. Without `found`, the package's own words are
@@ -13,7 +13,7 @@ const named = "NAME: VALUE, with a space after the colon";
  */
 const CAUSES: { readonly [Code in ErrorCode]?: Cause } = {
   TAB_AS_INDENT: { found: "a tab before it", allowed: "spaces" },
-  MULTILINE_IMPLICIT_KEY: { found: "a line without a name and its colon", allowed: named },
+  MULTILINE_IMPLICIT_KEY: { found: "a line without a name and its colon", allowed: NAMED },
   BLOCK_AS_IMPLICIT_KEY: {
     found: "a second colon, or a line that is indented further than the one before",
     allowed:
@@ -27,17 +27,17 @@ const CAUSES: { readonly [Code in ErrorCode]?: Cause } = {
   BAD_SCALAR_START: { allowed: "quotes around the value" },
 };
 
-const noComma = { found: "two properties without a comma", allowed: "a comma between them" };
-const otherLine = {
+const NO_COMMA = { found: "two properties without a comma", allowed: "a comma between them" };
+const OTHER_LINE = {
   found: "a line that does not continue the one before",
-  allowed: `${named}, and the same indentation for properties that belong together`,
+  allowed: `${NAMED}, and the same indentation for properties that belong together`,
 };
-const wholeQuoted = "quotes around the whole value";
-const afterQuote = {
+const WHOLE_QUOTED = "quotes around the whole value";
+const AFTER_QUOTE = {
   found: "more text after a closing quote or bracket",
-  allowed: `${wholeQuoted}, or a comma between two values`,
+  allowed: `${WHOLE_QUOTED}, or a comma between two values`,
 };
-const bareDash = {
+const BARE_DASH = {
   found: "a - that begins a list",
   allowed: `quotes around "-", or a line for each item`,
 };
@@ -46,13 +46,13 @@ const bareDash = {
 const SIGNS: readonly (readonly [message: RegExp, cause: Cause])[] = [
   [/^Unexpected , in/, { found: "a comma too many", allowed: "one comma between two values" }],
   [/flow-\w+-end/, { found: "a closing bracket without an opening one", allowed: "none" }],
-  [/flow-\w+-start/, { found: "a bracket within a text", allowed: wholeQuoted }],
-  [/block-seq-ind/, bareDash],
+  [/flow-\w+-start/, { found: "a bracket within a text", allowed: WHOLE_QUOTED }],
+  [/block-seq-ind/, BARE_DASH],
   [
     /YAML token|scalar header/,
-    { found: "text after | or >", allowed: `${wholeQuoted}, or the text on the next lines` },
+    { found: "text after | or >", allowed: `${WHOLE_QUOTED}, or the text on the next lines` },
   ],
-  [/scalar (?:at node end|token)/, otherLine],
+  [/scalar (?:at node end|token)/, OTHER_LINE],
 ];
 
 /** Why a text is no YAML: its first fault, which causes the others, or the odd character that causes the first one. */
@@ -85,12 +85,12 @@ function foreignComment(before: string, rest: string): Cause | null {
 /** @param sign the character at which the fault was found */
 function causeOf({ code, message }: YAMLError, sign: string | undefined, before: string): Cause {
   const isJson = before.trimStart().startsWith("{");
-  if (code === "BLOCK_IN_FLOW") return sign === "-" ? bareDash : noComma;
-  if (isJson && code === "MULTILINE_IMPLICIT_KEY") return noComma;
-  if (message.startsWith("Implicit map keys")) return otherLine;
+  if (code === "BLOCK_IN_FLOW") return sign === "-" ? BARE_DASH : NO_COMMA;
+  if (isJson && code === "MULTILINE_IMPLICIT_KEY") return NO_COMMA;
+  if (message.startsWith("Implicit map keys")) return OTHER_LINE;
   if (code !== "UNEXPECTED_TOKEN") return CAUSES[code] ?? {};
   const isAfter = /["'}\]]\s*$/.test(before) && /(?:scalar|start|anchor) (?:at node end|token)/.test(message);
-  return isAfter ? afterQuote : (SIGNS.find(([said]) => said.test(message))?.[1] ?? {});
+  return isAfter ? AFTER_QUOTE : (SIGNS.find(([said]) => said.test(message))?.[1] ?? {});
 }
 
 /**
@@ -114,7 +114,7 @@ function oddBeside(text: string, line: number, lines: LineCounter): Fault | null
 
 /** The package adds an excerpt of the text below its message, and may quote the text in it. */
 function firstLine(message: string): string {
-  return (message.split("\n")[0] ?? "").replace(/:$/, "").slice(0, messageLengthMax);
+  return (message.split("\n")[0] ?? "").replace(/:$/, "").slice(0, MESSAGE_LENGTH_MAX);
 }
 
-const messageLengthMax = 200;
+const MESSAGE_LENGTH_MAX = 200;

@@ -30,13 +30,13 @@ function decoded(bytes: Uint8Array, encoding: string): string | null {
   }
 }
 
-const newline = 0x0a;
+const NEWLINE = 0x0a;
 
 function whereNoUtf8(bytes: Uint8Array): string {
   let line = 1;
   let start = 0;
   for (;;) {
-    const end = bytes.indexOf(newline, start);
+    const end = bytes.indexOf(NEWLINE, start);
     const piece = bytes.subarray(start, end < 0 ? undefined : end);
     if (end < 0 || decoded(piece, "utf-8") === null)
       return `is not UTF-8 in line ${line}, but ${likelyEncoding(piece)}: save it as UTF-8`;

@@ -1,18 +1,18 @@
 import { z } from "zod";
-import { secretNamePattern } from "../../model/secret.ts";
-import { listEntriesMax } from "../limits.ts";
+import { SECRET_NAME_PATTERN } from "../../model/secret.ts";
+import { LIST_ENTRIES_MAX } from "../limits.ts";
 import { filledText, readable, record, relativePath, text } from "../schema/schema-parts.ts";
-import { parseVolumeUrl, volumeUrlAllowed } from "./volume-url.ts";
+import { parseVolumeUrl, VOLUME_URL_ALLOWED } from "./volume-url.ts";
 
 /** Options with which a job's user gets no more rights on the node than the job has. */
 const OPTIONS =
   /^(?:(?:vers|nfsvers|minorversion|proto|port|timeo|retrans|rsize|wsize|ac(?:reg|dir)(?:min|max)|actimeo|lookupcache|nconnect|sec|domain|cache|(?:file|dir)_mode)=[\w.:-]+|rw|ro|sync|tcp|udp|hard|soft|softerr|(?:no)?(?:lock|cto|ac|atime|diratime|relatime|resvport|serverino|sharesock|brl|perm|exec)|mfsymlinks|seal|nostrictsync)(?:,(?=.)|$)/;
-export const mountOptionsAllowed =
+export const MOUNT_OPTIONS_ALLOWED =
   'options of NFS or SMB, such as "vers=4.2,nconnect=8": vers, proto, port, timeo, retrans, rsize, wsize, actimeo, nconnect, sec, domain, cache, hard, soft, nolock, nobrl and the like';
 
-const url = readable(parseVolumeUrl, () => volumeUrlAllowed);
-const secretName = "the name of a secret: 1 to 127 letters, digits, - and _";
-const oneLine = "text of one line";
+const url = readable(parseVolumeUrl, () => VOLUME_URL_ALLOWED);
+const SECRET_NAME = "the name of a secret: 1 to 127 letters, digits, - and _";
+const ONE_LINE = "text of one line";
 
 export const volume = record({
   url: url.optional(),
@@ -24,13 +24,13 @@ export const volume = record({
     .describe("For S3 and Azure Blob: the server, if it is not the cloud's own.")
     .optional(),
   user: z
-    .string(oneLine)
+    .string(ONE_LINE)
     .regex(/^[^\0\r\n,]+$/, "a user, storage account or access key, in one line and without a comma")
     .optional(),
   password: text("a password").describe("It is taken out of the file and kept encrypted.").optional(),
   secret: z
-    .string(secretName)
-    .regex(secretNamePattern, secretName)
+    .string(SECRET_NAME)
+    .regex(SECRET_NAME_PATTERN, SECRET_NAME)
     .describe(
       "The secret that has the password, from the job file, your environment or the mesh. Default: VOLUME_PASSWORD.",
     )
@@ -38,7 +38,7 @@ export const volume = record({
   readOnly: z.boolean("true or false").optional(),
   options: readable(
     (text) => areMountOptions(text) || null,
-    () => mountOptionsAllowed,
+    () => MOUNT_OPTIONS_ALLOWED,
   ).optional(),
 });
 
@@ -49,7 +49,7 @@ export const volumes = z
     z.union([url, volume], `a URL, or an object with url, rclone or command`),
     "a map of folders to what is mounted there",
   )
-  .refine((map) => Object.keys(map).length <= listEntriesMax, `at most ${listEntriesMax} volumes`);
+  .refine((map) => Object.keys(map).length <= LIST_ENTRIES_MAX, `at most ${LIST_ENTRIES_MAX} volumes`);
 
 export function areMountOptions(options: string): boolean {
   let rest = options;

@@ -3,7 +3,7 @@ import type { Volume } from "../../model/job/volume.ts";
 /** What a URL says of a volume. */
 export type UrlVolume = Pick<Volume, "kind" | "source" | "endpoint" | "user">;
 
-export const volumeUrlAllowed =
+export const VOLUME_URL_ALLOWED =
   "s3://BUCKET/FOLDER, azblob://ACCOUNT/CONTAINER, smb://SERVER/SHARE, nfs://SERVER/EXPORT, node://NODE/FOLDER, fileserver://NAME/FOLDER, the https:// URL of an Azure " +
   "container or file share, or an absolute path of the node";
 

@@ -1,12 +1,12 @@
-import { accountPlaceholder, keyPlaceholder } from "../batch-ai/placeholders.ts";
+import { ACCOUNT_PLACEHOLDER, KEY_PLACEHOLDER } from "../batch-ai/placeholders.ts";
 import type { z } from "zod";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
-import { poolFolder, type Volume } from "../../model/job/volume.ts";
-import { fileServerFolder } from "../../model/file-server.ts";
+import { POOL_FOLDER, type Volume } from "../../model/job/volume.ts";
+import { FILE_SERVER_FOLDER } from "../../model/file-server.ts";
 import { volumeSecretName } from "../../model/secret.ts";
 import type { mountVolumes } from "../schema/resource-schema.ts";
-import { areMountOptions, mountOptionsAllowed, type volume, type volumes } from "./volume-schema.ts";
+import { areMountOptions, MOUNT_OPTIONS_ALLOWED, type volume, type volumes } from "./volume-schema.ts";
 import { parseVolumeUrl } from "./volume-url.ts";
 
 /** A volume without its password. It has exactly one of `url`, `rclone` and `command`. */
@@ -33,8 +33,8 @@ type GivenVolume = z.infer<typeof volume> & {
   readonly path: string;
 };
 
-const secretDefault = "VOLUME_PASSWORD";
-const keySecret = "AZURE_BATCHAI_STORAGE_KEY";
+const SECRET_DEFAULT = "VOLUME_PASSWORD";
+const KEY_SECRET = "AZURE_BATCHAI_STORAGE_KEY";
 
 /** By the folders on which they are mounted; undefined without volumes. */
 export function volumesOf(file: GivenVolumes): Readonly<Record<string, NormalisedVolume>> | undefined {
@@ -43,7 +43,7 @@ export function volumesOf(file: GivenVolumes): Readonly<Record<string, Normalise
   return Object.fromEntries(
     given.map(({ path, url, rclone, command, endpoint, user, password, secret, ...others }) => {
       const needsPassword = password !== undefined || (user !== undefined && rclone === undefined);
-      const known = secret ?? (needsPassword ? secretDefault : undefined);
+      const known = secret ?? (needsPassword ? SECRET_DEFAULT : undefined);
       const readOnly = others.readOnly === true ? (true as const) : undefined;
       const { options } = others;
       return [path, defined({ url, rclone, command, endpoint, user, secret: known, readOnly, options })];
@@ -84,13 +84,13 @@ export function faultsOfVolumes(file: GivenVolumes): readonly Fault[] {
     if (what !== 1)
       return fault(what === 0 ? "nothing to mount" : "several", "one of url, rclone and command");
     if (path === "") return fault("no folder", "a folder below the mount root, such as data");
-    if (isWithin(path, poolFolder)) return fault(path, "another folder: the volumes of the pool are there");
+    if (isWithin(path, POOL_FOLDER)) return fault(path, "another folder: the volumes of the pool are there");
     if (password !== undefined && secret !== undefined) return fault("password and secret", "one of the two");
     if (password !== undefined && rclone === undefined && /[\r\n]/.test(password))
       return fault("a password of several lines", "one line");
     if (url !== undefined && parseVolumeUrl(url) === null)
       return fault(url, "the URL of a file share, such as https://ACCOUNT.file.core.windows.net/SHARE");
-    if (options !== undefined && !areMountOptions(options)) return fault(options, mountOptionsAllowed);
+    if (options !== undefined && !areMountOptions(options)) return fault(options, MOUNT_OPTIONS_ALLOWED);
     const other = given.slice(0, nth).find((each) => isWithin(each.path, path) || isWithin(path, each.path));
     if (other === undefined) return [];
     return fault(
@@ -130,7 +130,7 @@ function givenIn({ volumes = {}, mountVolumes = {} }: GivenVolumes): readonly Gi
       ...accountKeyOf(share.credentials),
     })),
     ...placed("azureBlobFileSystems", azureBlobFileSystems, (blobs) => ({
-      url: `azblob://${blobs.accountName ?? accountPlaceholder}/${blobs.containerName}`,
+      url: `azblob://${blobs.accountName ?? ACCOUNT_PLACEHOLDER}/${blobs.containerName}`,
       readOnly: isReadOnly(wordsOf(blobs.mountOptions)),
       ...accountKeyOf(blobs.credentials),
     })),
@@ -139,7 +139,7 @@ function givenIn({ volumes = {}, mountVolumes = {} }: GivenVolumes): readonly Gi
       const server = fileServer.id.split("/").findLast((segment) => segment !== "") ?? "";
       const folder = sourceDirectory.startsWith("/")
         ? sourceDirectory
-        : `${fileServerFolder}/${sourceDirectory}`;
+        : `${FILE_SERVER_FOLDER}/${sourceDirectory}`;
       const options = words.filter((word) => !withoutEffect.has(word)).join(",") || undefined;
       const isNode = fileServer.id.startsWith("node://");
       const url = `${isNode ? "node" : "nfs"}://${server}${folder.replace(/\/\.?$/, "")}`;
@@ -188,8 +188,8 @@ function accountKeyOf(
     | undefined,
 ): Pick<GivenVolume, "password" | "secret"> {
   const { accountKey, accountKeySecretReference: reference } = credentials ?? {};
-  if (accountKey !== undefined && accountKey !== keyPlaceholder) return { password: accountKey };
-  return { secret: /\/secrets\/([-\w]+)/.exec(reference?.secretUrl ?? "")?.[1] ?? keySecret };
+  if (accountKey !== undefined && accountKey !== KEY_PLACEHOLDER) return { password: accountKey };
+  return { secret: /\/secrets\/([-\w]+)/.exec(reference?.secretUrl ?? "")?.[1] ?? KEY_SECRET };
 }
 
 /** The path without what does not matter in it. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-const subnetId =
+const SUBNET_ID =
   /^\/subscriptions\/([^/]+)\/resourceGroups\/([^/]+)\/providers\/Microsoft\.Network\/virtualNetworks\/[^/]+\/subnets\/[^/]+$/i;
 const text = z.string().max(2_000);
 const word = text.regex(/^[\w.()-]+$/, "must be one word");
@@ -8,7 +8,7 @@ const origin = text.regex(/^https:\/\/[^/\s]+$/, "must be https://HOST");
 
 const schema = z.object({
   subnet: text.regex(
-    subnetId,
+    SUBNET_ID,
     "must be the whole id of a subnet, as `az network vnet subnet show --query id` prints it",
   ),
   /** Where the machines are made; by default where the subnet is. */
@@ -43,6 +43,6 @@ export function azureAccountOf(given: object): AzureAccount | { readonly fault: 
   const { data, error } = schema.safeParse(Object.fromEntries(set));
   if (data === undefined)
     return { fault: error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; ") };
-  const [, subscription = "", group = ""] = subnetId.exec(data.subnet) ?? [];
+  const [, subscription = "", group = ""] = SUBNET_ID.exec(data.subnet) ?? [];
   return { ...data, subscription, resourceGroup: data.resourceGroup ?? group };
 }

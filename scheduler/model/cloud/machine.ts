@@ -35,9 +35,9 @@ export type MachineState =
   | { readonly kind: "unwanted"; readonly since: number; readonly reason: string };
 
 /** At most this many machines of one kind in one pool. */
-export const machinesMax = 1_000;
+export const MACHINES_MAX = 1_000;
 /** A machine that has not joined this long after it was made is replaced. */
-export const joinMsMax = 900_000;
+export const JOIN_MS_MAX = 900_000;
 export const PROBATION_MS = 600_000;
 /** After this time a machine is deleted with the logs and results that are still there. */
 export const EVACUATION_MS_MAX = 1_800_000;
@@ -45,7 +45,7 @@ export const EVACUATION_MS_MAX = 1_800_000;
 /** @param number from `Mesh.newestMachine`, so that no two machines of a mesh share a name */
 export function machineName(meshId: string, pool: PoolId, number: number): NodeId {
   const words = pool.toLowerCase().match(/[a-z0-9]+/g) ?? ["pool"];
-  return nodeId(`${words.join("-").slice(0, poolInNameMax)}-${markOf(meshId)}-${number}`);
+  return nodeId(`${words.join("-").slice(0, POOL_IN_NAME_MAX)}-${markOf(meshId)}-${number}`);
 }
 
 /** The number in a name that `machineName` has given in this mesh; null for any other name. */
@@ -55,7 +55,7 @@ export function machineNumber(meshId: string, name: string): number | null {
 }
 
 /** Names of nodes have at most 63 characters. */
-const poolInNameMax = 40;
+const POOL_IN_NAME_MAX = 40;
 
 /** Tells machines of several meshes in one account apart, for people. The provider's tags have the whole id. */
 function markOf(meshId: string): string {

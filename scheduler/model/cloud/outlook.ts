@@ -18,4 +18,4 @@ export interface PlannedMachine {
   readonly reason: string;
 }
 
-export const unservedMax = 10;
+export const UNSERVED_MAX = 10;

@@ -59,7 +59,7 @@ export type PlanChange = Partial<
 >;
 
 /** Of so many machines, the pool remembers how long they took to join. */
-export const joinsRememberedMax = 5;
+export const JOINS_REMEMBERED_MAX = 5;
 
 /** How long a machine of the pool takes until it has joined (ms): the middle of the last ones. Null before the first. */
 export function usualJoinMs({ joinedAfterMs = [] }: Pick<PoolPlan, "joinedAfterMs">): number | null {
@@ -108,7 +108,7 @@ export interface Trouble extends Problem {
 }
 
 /** The pause after the first failure, and the longest one. Each is twice as long as the one before. */
-const pauses: Readonly<Record<Problem["kind"], { readonly firstMs: number; readonly mostMs: number }>> = {
+const PAUSES: Readonly<Record<Problem["kind"], { readonly firstMs: number; readonly mostMs: number }>> = {
   quota: { firstMs: 300_000, mostMs: 3_600_000 },
   capacity: { firstMs: 60_000, mostMs: 900_000 },
   invalid: { firstMs: 600_000, mostMs: 3_600_000 },
@@ -130,7 +130,7 @@ export function troubleAfter(
 ): Trouble {
   const isResting = before !== undefined && before.until > at;
   const times = before?.kind === kind ? before.times + (isResting ? 0 : 1) : 1;
-  const { firstMs, mostMs } = pauses[kind];
+  const { firstMs, mostMs } = PAUSES[kind];
   const until = at + Math.min(mostMs, firstMs * 2 ** Math.min(times - 1, 20));
   const ordered = spot === undefined ? undefined : spot ? "spot" : "dedicated";
   const isOfKind = kind === "quota" || kind === "capacity";

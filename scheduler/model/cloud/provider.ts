@@ -1,7 +1,7 @@
 import type { AzureAccount } from "./azure-account.ts";
 
 /** The mesh's own provider on a development mesh: further daemons on the same machine. */
-export const localProvider = "local";
+export const LOCAL_PROVIDER = "local";
 
 /** What makes, deletes and lists machines. The leader uses it. */
 export type ProviderRecord = ProviderPrograms | (ProviderBase & { readonly azure: AzureAccount });
@@ -17,7 +17,7 @@ interface ProviderBase {
 }
 
 /** The variable with the secret of Azure's service principal. */
-export const azureSecret = "AZURE_CLIENT_SECRET";
+export const AZURE_SECRET = "AZURE_CLIENT_SECRET";
 
 export const PROVIDER_TASKS = ["create", "delete", "list"] as const;
 export type ProviderTask = (typeof PROVIDER_TASKS)[number];

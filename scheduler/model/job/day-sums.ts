@@ -30,21 +30,21 @@ export interface DaySums {
 }
 
 /** A day has at most this many sums. Further jobs are counted together, in one more. */
-export const sumsOfDayMax = 100;
+export const SUMS_OF_DAY_MAX = 100;
 /** Ten years. Then the oldest day goes. */
-export const daysMax = 3_650;
+export const DAYS_MAX = 3_650;
 
-const dayMs = 86_400_000;
+const DAY_MS = 86_400_000;
 
 export function dayOf(unixMs: number): number {
-  return Math.floor(unixMs / dayMs);
+  return Math.floor(unixMs / DAY_MS);
 }
 
 /** The sums with one more job. */
 export function withJob({ day, sums }: DaySums, job: JobRecord): DaySums {
   const one = sumOf(job);
   const place = sums.findIndex((sum) => isAlike(sum, one));
-  if (place < 0 && sums.length < sumsOfDayMax) return { day, sums: [...sums, one] };
+  if (place < 0 && sums.length < SUMS_OF_DAY_MAX) return { day, sums: [...sums, one] };
   const blank = { user: "", workspace: "", pool: "", name: "", nodeCount: 0, shape: null };
   const others = { ...one, ...blank };
   const rest = place < 0 ? sums.findIndex((sum) => isAlike(sum, others)) : place;

@@ -26,7 +26,7 @@ export interface GpuTraits {
  * The least part of the sold memory that a GPU reports, because error correction takes some: a T4 of 16 GB reports 15
  * GiB.
  */
-const partReported = 15 / 16;
+const PART_REPORTED = 15 / 16;
 
 export function gpuTraitsOf(gpus: readonly Pick<Gpu, "name" | "memoryMiB" | "mig">[]): GpuTraits {
   const names = [...new Set(gpus.map(({ name }) => name))].toSorted();
@@ -40,7 +40,7 @@ export function gpuTraitsOf(gpus: readonly Pick<Gpu, "name" | "memoryMiB" | "mig
 /** Whether the node has GPUs, and all of them are of the kind. */
 export function areOfKind({ words, sizes }: GpuTraits, wanted: GpuKind): boolean {
   if (wanted.kind === "name") return wanted.name.split("|").some((name) => wordsOf(name).isSubsetOf(words));
-  const least = wanted.leastGB * partReported;
+  const least = wanted.leastGB * PART_REPORTED;
   const most = wanted.mostGB ?? Infinity;
   return sizes.length > 0 && sizes.every((size) => size >= least && size <= most);
 }

@@ -7,9 +7,9 @@ export type GpuPart =
   /** A MIG device of this profile, such as `1g.10gb`. */
   | { readonly kind: "mig"; readonly profile: string };
 
-export const wholeGpu = 1_000;
+export const WHOLE_GPU = 1_000;
 /** Compute slices of a GPU that MIG can split. An A30 has only four, but each of them also counts as a seventh. */
-const slicesOfGpu = 7;
+const SLICES_OF_GPU = 7;
 
 /** Null where the job takes whole GPUs, or none. */
 export function gpuPartOf(shape: NodeShape): GpuPart | null {
@@ -19,9 +19,9 @@ export function gpuPartOf(shape: NodeShape): GpuPart | null {
 /** How much each GPU of a job of this shape counts, in thousandths. A MIG device counts by its compute slices. */
 export function thousandthsEach(shape: NodeShape): number {
   const part = gpuPartOf(shape);
-  if (part === null) return wholeGpu;
+  if (part === null) return WHOLE_GPU;
   if (part.kind === "fraction") return part.thousandths;
-  return Math.min(wholeGpu, Math.floor((Number.parseInt(part.profile, 10) * wholeGpu) / slicesOfGpu));
+  return Math.min(WHOLE_GPU, Math.floor((Number.parseInt(part.profile, 10) * WHOLE_GPU) / SLICES_OF_GPU));
 }
 
 /** Whether the free part is enough for the wanted one. */
@@ -32,5 +32,5 @@ export function covers(free: GpuPart, wanted: GpuPart): boolean {
 
 /** As the job file has it: `0.5`, `1g.10gb`. */
 export function describeGpuPart(part: GpuPart): string {
-  return part.kind === "mig" ? part.profile : String(part.thousandths / wholeGpu);
+  return part.kind === "mig" ? part.profile : String(part.thousandths / WHOLE_GPU);
 }

@@ -3,7 +3,7 @@ import { contains, indexesOf, lastOf, type IndexSet } from "../index-set.ts";
 import { UNTRIED, type ArrayShape, type Dependency, type JobRecord, type Submission } from "./job.ts";
 
 /** The highest index of a member. */
-export const arrayIndexMax = 99_999;
+export const ARRAY_INDEX_MAX = 99_999;
 
 /**
  * Jobs that differ only in their index, kept as one record. A member gets a record of its own when it first gets

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { ContainerImage } from "./container-image.ts";
 import type { GpuKind } from "./gpu-kind.ts";
-import { wholeGpu, type GpuPart } from "./gpu-part.ts";
+import { WHOLE_GPU, type GpuPart } from "./gpu-part.ts";
 import { jobId, poolId } from "../ids.ts";
-import { DEPENDENCY_RULES, NODE_LOSS_RULES, PRIORITIES, priorityPointsMax } from "./job.ts";
+import { DEPENDENCY_RULES, NODE_LOSS_RULES, PRIORITIES, PRIORITY_POINTS_MAX } from "./job.ts";
 import type {
   ArrayMember,
   Code,
@@ -18,10 +18,10 @@ import type {
 } from "./job.ts";
 import {
   count,
-  gangNodesMax,
-  listEntriesMax,
+  GANG_NODES_MAX,
+  LIST_ENTRIES_MAX,
   name,
-  resultCopiesMax,
+  RESULT_COPIES_MAX,
   slotCount,
   text,
   time,
@@ -76,7 +76,7 @@ const gpuPart: z.ZodType<GpuPart> = z.discriminatedUnion("kind", [
     thousandths: z
       .int()
       .min(1)
-      .max(wholeGpu - 1),
+      .max(WHOLE_GPU - 1),
   }),
   z.object({ kind: z.literal("mig"), profile: name }),
 ]);
@@ -110,9 +110,9 @@ const [sealed, kept] = [z.object({ sealed: text }), z.object({ kept: text })];
 const secretValue: z.ZodType<SecretValue> = z.union([sealed, kept]);
 const secrets: z.ZodType<readonly Secret[]> = z
   .array(z.union([sealed.extend({ name: text }), kept.extend({ name: text })]))
-  .max(listEntriesMax);
+  .max(LIST_ENTRIES_MAX);
 
-const codes = z.array(z.int()).max(listEntriesMax);
+const codes = z.array(z.int()).max(LIST_ENTRIES_MAX);
 const exitCodeRule: z.ZodType<ExitCodeRule> = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("any") }),
   z.object({ kind: z.literal("only"), codes }),
@@ -125,7 +125,7 @@ const arrayMember: z.ZodType<ArrayMember> = z.object({
 });
 
 function listOf<T>(entry: z.ZodType<T>): z.ZodType<readonly T[]> {
-  return z.array(entry).max(listEntriesMax);
+  return z.array(entry).max(LIST_ENTRIES_MAX);
 }
 
 const container: z.ZodType<ContainerImage> = z.object({
@@ -146,7 +146,7 @@ const outputDirectory: z.ZodType<OutputDirectory> = z.object({
 const stored = z.object({
   id: z.string().regex(/^[0-9a-f]{64}$/),
   bytes: count,
-  nodes: z.array(name).min(1).max(listEntriesMax),
+  nodes: z.array(name).min(1).max(LIST_ENTRIES_MAX),
 });
 const code: z.ZodType<Code> = stored;
 
@@ -191,7 +191,7 @@ const trial: z.ZodType<Trial> = z.object({
 /** Everything in which the alternatives of one job may differ: what it runs on, and the processes that fit there. */
 export const alternative = z.object({
   pool: name.transform(poolId),
-  nodeCount: z.int().min(1).max(gangNodesMax),
+  nodeCount: z.int().min(1).max(GANG_NODES_MAX),
   shape,
   /** The kind of every GPU on its nodes; absent for any kind. */
   gpu: gpuKind.exactOptional(),
@@ -214,7 +214,7 @@ export const jobSpec = z.object({
   name,
   workspace: name,
   experiment: name,
-  priority: z.union([z.enum(PRIORITIES), z.int().min(-priorityPointsMax).max(priorityPointsMax)]),
+  priority: z.union([z.enum(PRIORITIES), z.int().min(-PRIORITY_POINTS_MAX).max(PRIORITY_POINTS_MAX)]),
   ...alternative.shape,
   /** All ways in which the job may run, by preference, the preferred one first. Absent if there is only one. */
   alternatives: listOf(alternative).exactOptional(),
@@ -249,7 +249,7 @@ export const jobSpec = z.object({
   /** The data sets that the job reads. */
   data: listOf(jobData).exactOptional(),
   /** On how many nodes the job's results are when it has ended; absent for the one that made them. */
-  outputs: z.object({ keep: z.int().min(1).max(resultCopiesMax) }).exactOptional(),
+  outputs: z.object({ keep: z.int().min(1).max(RESULT_COPIES_MAX) }).exactOptional(),
   /** How often a failed attempt is tried again. An attempt that its nodes interrupted does not count. */
   maxRetries: count,
   retryOn: exitCodeRule,

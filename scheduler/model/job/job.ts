@@ -12,11 +12,11 @@ import type { JobResults } from "./results.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
-export const priorityPointsMax = 1_000;
+export const PRIORITY_POINTS_MAX = 1_000;
 /** A number from -1000 to 1000, or a name: `low` is -1000, `normal` 0 and `high` 1000. */
 export type Priority = (typeof PRIORITIES)[number] | number;
 
-const POINTS = { high: priorityPointsMax, normal: 0, low: -priorityPointsMax } as const;
+const POINTS = { high: PRIORITY_POINTS_MAX, normal: 0, low: -PRIORITY_POINTS_MAX } as const;
 
 export function priorityPoints(priority: Priority): number {
   return typeof priority === "number" ? priority : POINTS[priority];
@@ -102,7 +102,7 @@ export interface ArrayShape {
 }
 
 /** The time from SIGTERM to SIGKILL for ranks that must stop although nothing has failed: time to save a checkpoint. */
-export const noticeMs = 30_000;
+export const NOTICE_MS = 30_000;
 
 /** Identifies one attempt for ever: (recovery epoch, raft index). An order or report with another fence is stale. */
 export interface Fence {
@@ -370,7 +370,7 @@ export interface JobRecord extends Submission {
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
   readonly checkpointProblem?: string;
-  /** Newest last, at most `historyLengthMax`. */
+  /** Newest last, at most `HISTORY_LENGTH_MAX`. */
   readonly history: readonly PastAttempt[];
 }
 

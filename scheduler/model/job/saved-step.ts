@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { count, gangNodesMax, name, time } from "../schema-words.ts";
+import { count, GANG_NODES_MAX, name, time } from "../schema-words.ts";
 import type { Code } from "./job.ts";
 
 /** Which nodes of a gang save a part of each step. */
@@ -54,7 +54,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
         nodes: z.array(name).min(1).max(16),
       }),
     )
-    .max(gangNodesMax),
+    .max(GANG_NODES_MAX),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
 });
 

@@ -1,5 +1,5 @@
 import { durationSeconds } from "../text/duration.ts";
-import { noticeMs, type JobRecord, type JobSpec } from "./job.ts";
+import { NOTICE_MS, type JobRecord, type JobSpec } from "./job.ts";
 
 /** Until when the job's attempt may run (Unix ms); null without a limit, or without an attempt that could reach it. */
 export function runsUntil({
@@ -13,20 +13,20 @@ export function runsUntil({
 }
 
 /** The exit code of a job that ran for too long. `timeout` uses the same code. */
-export const overdueExitCode = 124;
+export const OVERDUE_EXIT_CODE = 124;
 
 /** Time for SIGKILL, and for the nodes to report that nothing of the job is left. */
-export const lastWordMs = 1_000;
+export const LAST_WORD_MS = 1_000;
 
 /** The time from SIGTERM to SIGKILL for a job's processes, if nothing has failed: time to save their work. */
 export function stopGraceMs({ stopGrace }: Pick<JobSpec, "stopGrace">): number {
-  return stopGrace === undefined ? noticeMs : (durationSeconds(stopGrace) ?? 0) * 1_000;
+  return stopGrace === undefined ? NOTICE_MS : (durationSeconds(stopGrace) ?? 0) * 1_000;
 }
 
-export const stopGraceSecondsMax = 600;
+export const STOP_GRACE_SECONDS_MAX = 600;
 
 /** The longest time from `stopsAt` to `runsUntil`. */
-export const stopLeadMsMax = stopGraceSecondsMax * 1_000 + lastWordMs;
+export const STOP_LEAD_MS_MAX = STOP_GRACE_SECONDS_MAX * 1_000 + LAST_WORD_MS;
 
 /**
  * When the job's attempt is told to stop (Unix ms). That is when its run time is over, or so long before its deadline
@@ -38,7 +38,7 @@ export function stopsAt(job: JobRecord): number | null {
   const { deadline } = job.spec;
   if (until === null || deadline === undefined || !("attempt" in job.state)) return until;
   const halfMs = Math.ceil((deadline - job.state.attempt.placedAt) / 2);
-  return Math.min(until, deadline - Math.min(stopGraceMs(job.spec) + lastWordMs, halfMs));
+  return Math.min(until, deadline - Math.min(stopGraceMs(job.spec) + LAST_WORD_MS, halfMs));
 }
 
 /**

@@ -29,19 +29,19 @@ export interface Volume {
 }
 
 /** Where a job's mount root has the volumes of its pool. A job has no volumes of its own there. */
-export const poolFolder = ".pool";
+export const POOL_FOLDER = ".pool";
 
 /** Where a job's mount root has the folder of its first node that all of its nodes share. */
-export const gangFolder = ".gang";
+export const GANG_FOLDER = ".gang";
 
 export function isOfPool({ path }: Pick<Volume, "path">): boolean {
-  return path.startsWith(`${poolFolder}/`);
+  return path.startsWith(`${POOL_FOLDER}/`);
 }
 
 /** The job as the nodes of an attempt get it: with the volumes of its pool. */
 export function withPoolVolumes(spec: JobSpec, { volumes: ofPool }: Pick<Attempt, "volumes">): JobSpec {
   if (ofPool === undefined) return spec;
-  const placed = ofPool.map((volume) => ({ ...volume, path: `${poolFolder}/${volume.path}` }));
+  const placed = ofPool.map((volume) => ({ ...volume, path: `${POOL_FOLDER}/${volume.path}` }));
   return { ...spec, volumes: [...(spec.volumes ?? []), ...placed] };
 }
 

@@ -12,7 +12,7 @@ export interface GangInterface extends NetworkInterface {
 export type NetworkSurvey = readonly SurveyedNetwork[];
 
 export interface SurveyedNetwork {
-  /** Its subnet, e.g. `10.1.0.0/24`, or `meshAddresses`. */
+  /** Its subnet, e.g. `10.1.0.0/24`, or `MESH_ADDRESSES`. */
   readonly name: string;
   /** The speed of its slowest interface; null if a driver does not report it. */
   readonly speedMbps: number | null;
@@ -23,7 +23,7 @@ export interface SurveyedNetwork {
 }
 
 /** The name of the network that the mesh itself uses, if that is more than one subnet. */
-export const meshAddresses = "the addresses of the mesh";
+export const MESH_ADDRESSES = "the addresses of the mesh";
 
 /** The network that the ranks use; undefined if none connects all nodes. */
 export function chosenNetwork(survey: NetworkSurvey): SurveyedNetwork | undefined {

@@ -1,11 +1,11 @@
 /** The most labels of one node. */
-export const labelsMax = 32;
-const word = "[A-Za-z0-9][-.\\w]{0,63}";
+export const LABELS_MAX = 32;
+const WORD = "[A-Za-z0-9][-.\\w]{0,63}";
 /** Matches a key, and a value. */
-export const labelPattern = new RegExp(`^${word}$`);
-export const labelAllowed =
+export const LABEL_PATTERN = new RegExp(`^${WORD}$`);
+export const LABEL_ALLOWED =
   'text of 1 to 64 letters, digits, "-", "_" and ".", the first a letter or a digit';
-const label = new RegExp(`^${word}=${word}$`);
+const LABEL = new RegExp(`^${WORD}=${WORD}$`);
 
 /** Labels that say where a node stands, the nearest level first: nodes that share one have better links than others. */
 export const LEVELS: readonly string[] = ["switch", "rack", "block", "zone"];
@@ -28,7 +28,7 @@ export function domainsOf(labels: readonly string[]): ReadonlyMap<string, string
 /** Whether these can be the labels of one node: `key=value`, each key once. */
 export function areLabels(labels: readonly string[]): boolean {
   const keys = new Set(labels.map(keyOf));
-  return labels.length <= labelsMax && keys.size === labels.length && labels.every((one) => label.test(one));
+  return labels.length <= LABELS_MAX && keys.size === labels.length && labels.every((one) => LABEL.test(one));
 }
 
 function keyOf(one: string): string {

@@ -48,7 +48,7 @@ export interface VolumeSupport {
 }
 
 /** The most faults that one machine reports at the same time. */
-export const nodeFaultsMax = 20;
+export const NODE_FAULTS_MAX = 20;
 
 export interface NodeFault {
   /** Identifies the fault, so that its daemon recognises it later. */
@@ -87,10 +87,10 @@ export interface Suspicion {
 }
 
 /** After this many jobs in a row that succeeded only elsewhere, the node counts as the cause. */
-export const suspicionsMax = 3;
+export const SUSPICIONS_MAX = 3;
 
 export function isSuspect({ suspicions = [] }: Pick<NodeRecord, "suspicions">): boolean {
-  return suspicions.length >= suspicionsMax;
+  return suspicions.length >= SUSPICIONS_MAX;
 }
 
 /** Why a machine whose daemon answers takes no jobs; null if nothing speaks against it. */
@@ -196,7 +196,7 @@ export interface NodeRecord {
   /** Who last cleared the node, and why. */
   readonly cleared?: { readonly at: number; readonly by: string; readonly reason: string };
   /**
-   * Newest last, at most `suspicionsMax`; absent for none. They outlive the node's session. A job that succeeds there
+   * Newest last, at most `SUSPICIONS_MAX`; absent for none. They outlive the node's session. A job that succeeds there
    * removes them.
    */
   readonly suspicions?: readonly Suspicion[];

@@ -1,4 +1,4 @@
-import { lastWordMs, stopGraceMs } from "../job/time-limits.ts";
+import { LAST_WORD_MS, stopGraceMs } from "../job/time-limits.ts";
 import type { JobSpec } from "../job/job.ts";
 import type { NodeFault, NodeRecord } from "./node.ts";
 
@@ -9,7 +9,7 @@ import type { NodeFault, NodeRecord } from "./node.ts";
 export type NoticeKind = "evict" | "reboot" | "freeze" | "risk";
 
 /** The kind of the `NodeFault` with which a daemon passes on a notice of its cloud. */
-export const noticeFaults = {
+export const NOTICE_FAULTS = {
   evict: "eviction",
   reboot: "reboot",
   freeze: "freeze",
@@ -17,7 +17,7 @@ export const noticeFaults = {
 } as const satisfies Record<NoticeKind, string>;
 
 /** Between the order to stop and the signal, on a busy mesh. */
-const orderMsMax = 5_000;
+const ORDER_MS_MAX = 5_000;
 
 /** When jobs have to leave the machine (Unix ms), and why. */
 export interface EvictionDeadline {
@@ -36,12 +36,12 @@ export function evictionDeadlineOf(
   jobs: readonly Pick<JobSpec, "stopGrace">[],
   now: number,
 ): EvictionDeadline | null {
-  const saveMs = Math.max(0, ...jobs.map(stopGraceMs)) + lastWordMs + orderMsMax;
+  const saveMs = Math.max(0, ...jobs.map(stopGraceMs)) + LAST_WORD_MS + ORDER_MS_MAX;
   const departures = (facts?.faults ?? []).flatMap(
     ({ kind, reason, stopsJobs, notice }): EvictionDeadline[] => {
       if (!stopsJobs) return [];
-      if (kind === noticeFaults.evict) return [{ reason, at: now }];
-      return kind === noticeFaults.reboot ? [{ reason, at: (notice?.endsAt ?? now) - saveMs }] : [];
+      if (kind === NOTICE_FAULTS.evict) return [{ reason, at: now }];
+      return kind === NOTICE_FAULTS.reboot ? [{ reason, at: (notice?.endsAt ?? now) - saveMs }] : [];
     },
   );
   return departures.toSorted((a, b) => a.at - b.at)[0] ?? null;
@@ -50,7 +50,7 @@ export function evictionDeadlineOf(
 /** When the machine's cloud ends everything there (Unix ms); Infinity if nobody knows of that. */
 export function endOf({ facts }: Pick<NodeRecord, "facts">): number {
   const ends = (fault: NodeFault): number =>
-    fault.kind === noticeFaults.evict || fault.kind === noticeFaults.reboot
+    fault.kind === NOTICE_FAULTS.evict || fault.kind === NOTICE_FAULTS.reboot
       ? (fault.notice?.endsAt ?? Infinity)
       : Infinity;
   return Math.min(...(facts?.faults ?? []).map(ends));

@@ -14,13 +14,13 @@ const iso = new RegExp(
  * .NET's TimeSpan, `[d.]hh:mm:ss`, and Slurm's `d-hh:mm:ss`. Batch AI wrote a TimeSpan in files, and its command line
  * printed it as `7 days, 0:00:00`. `24:00:00` means 24 hours, as in Slurm and unlike .NET.
  */
-const clock = /^(?:(\d{1,7})(?:[-.:]| days?, ))?(\d{1,4}):(\d{1,2}):(\d{1,2})$/;
+const CLOCK = /^(?:(\d{1,7})(?:[-.:]| days?, ))?(\d{1,4}):(\d{1,2}):(\d{1,2})$/;
 
 /** Whole seconds of a duration in any of these forms; null for any other text, and for fractions of a second. */
 export function durationSeconds(text: string): number | null {
   const word = text.trim().replaceAll(/\s/g, " ");
   const [, ...isoCounts] = iso.exec(word) ?? [];
-  const [, ...clockCounts] = clock.exec(word) ?? [];
+  const [, ...clockCounts] = CLOCK.exec(word) ?? [];
   // Some tools read 3M as three months.
   const parts = /\dM\b/.test(word) ? [] : [...word.matchAll(inUnits)];
   const isWhole = parts.reduce((length, [part]) => length + part.length, 0) === word.length;

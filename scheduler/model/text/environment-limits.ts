@@ -3,12 +3,12 @@ import type { Fault } from "../fault.ts";
 import type { NamedValue } from "../job/job.ts";
 
 /** How many variables one job's document may have, see `jobSpec` in `job-spec.ts`. */
-export const variablesMax = 10_000;
+export const VARIABLES_MAX = 10_000;
 /**
  * In UTF-16 units, of at most three bytes each. Folders have two variables each; all together stay below Linux's
  * usual limit of 2 MiB for arguments and environment.
  */
-export const variablesLengthMax = 300_000;
+export const VARIABLES_LENGTH_MAX = 300_000;
 
 /**
  * The fault of an environment with which no node could start a command. Each node checks again with the values that
@@ -16,8 +16,8 @@ export const variablesLengthMax = 300_000;
  */
 export function faultOfEnvironment(environment: readonly NamedValue[]): Fault | null {
   const fault = (found: string, allowed: string): Fault => ({ path: "environmentVariables", found, allowed });
-  if (environment.length > variablesMax)
-    return fault(`${environment.length} variables`, `at most ${variablesMax}`);
+  if (environment.length > VARIABLES_MAX)
+    return fault(`${environment.length} variables`, `at most ${VARIABLES_MAX}`);
   const definitions = environment.map(({ name, value }) => [name, { template: value, as: "value" }] as const);
   const expand = expander({}, new Map(definitions));
   let length = 0;
@@ -26,6 +26,6 @@ export function faultOfEnvironment(environment: readonly NamedValue[]): Fault | 
     if (value?.kind === "refused") return fault(value.reason, "values that the nodes can set");
     length += value?.text.length ?? 0;
   }
-  if (length <= variablesLengthMax) return null;
-  return fault(`${length} characters`, `at most ${variablesLengthMax} in all; a file may hold more`);
+  if (length <= VARIABLES_LENGTH_MAX) return null;
+  return fault(`${length} characters`, `at most ${VARIABLES_LENGTH_MAX} in all; a file may hold more`);
 }

@@ -49,8 +49,10 @@ export function expander(
     if (open.has(name)) {
       return refused(`the variables ${[...open].join(", ")} name each other: give one of them a fixed value`);
     }
-    if (open.size >= chainLengthMax)
-      return refused(`${name} ends a chain of more than ${chainLengthMax} variables that each name the next`);
+    if (open.size >= CHAIN_LENGTH_MAX)
+      return refused(
+        `${name} ends a chain of more than ${CHAIN_LENGTH_MAX} variables that each name the next`,
+      );
     open.add(name);
     const result = expand(definition, name, (other) => (other === name ? fact(name) : value(other)));
     open.delete(name);
@@ -62,11 +64,11 @@ export function expander(
 }
 
 /** Each link takes room on the stack. */
-const chainLengthMax = 1_000;
+const CHAIN_LENGTH_MAX = 1_000;
 /** In UTF-16 units of at most three bytes each: below Linux's limit of 131,072 bytes for one argument or variable. */
-const expandedLengthMax = 40_000;
+const EXPANDED_LENGTH_MAX = 40_000;
 
-const reference = /\$(?:\{(?<braced>[A-Za-z_]\w*)\}|(?<plain>[A-Za-z_]\w*)|(?<other>\{))/g;
+const REFERENCE = /\$(?:\{(?<braced>[A-Za-z_]\w*)\}|(?<plain>[A-Za-z_]\w*)|(?<other>\{))/g;
 
 function expand(
   { template, as }: Definition,
@@ -75,7 +77,7 @@ function expand(
 ): Expanded {
   let text = "";
   let end = 0;
-  for (const match of template.matchAll(reference)) {
+  for (const match of template.matchAll(REFERENCE)) {
     const name = match.groups?.["braced"] ?? match.groups?.["plain"];
     const found = name === undefined ? null : lookUp(name);
     if (found?.kind === "refused") return found;
@@ -88,11 +90,11 @@ function expand(
     }
     text += template.slice(end, match.index) + (found?.text ?? match[0]);
     end = match.index + match[0].length;
-    if (text.length > expandedLengthMax) break;
+    if (text.length > EXPANDED_LENGTH_MAX) break;
   }
   text += template.slice(end);
-  if (text.length > expandedLengthMax) {
-    return refused(`${what} becomes longer than ${expandedLengthMax} characters`);
+  if (text.length > EXPANDED_LENGTH_MAX) {
+    return refused(`${what} becomes longer than ${EXPANDED_LENGTH_MAX} characters`);
   }
   return { kind: "text", text };
 }

@@ -18,12 +18,12 @@ export function formatInstant(unixMs: number): string {
  * ISO 8601 and RFC 3339, and the forms that `date`, Python and JavaScript write: with a space, with fractions of a
  * second, with a zone such as `+0100`.
  */
-const instantPattern =
+const INSTANT_PATTERN =
   /^(\d{4}-\d\d-\d\d)(?:T|\s+)(\d\d):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?\s?(Z|UTC|GMT|[-+]\d\d(?::?\d\d)?)?$/i;
 
 /** Unix milliseconds of a date and time with its zone, cut to the second; null for any other text. */
 export function parseInstant(text: string): number | null {
-  const [, date = "", hours, minutes, seconds = 0, zone] = instantPattern.exec(text.trim()) ?? [];
+  const [, date = "", hours, minutes, seconds = 0, zone] = INSTANT_PATTERN.exec(text.trim()) ?? [];
   // Without a zone, the instant would depend on the reader's own zone.
   if (zone === undefined) return null;
   const [year = 0, month = 0, day = 0] = date.split("-").map(Number);

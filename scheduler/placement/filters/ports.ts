@@ -1,9 +1,9 @@
 import type { Filter } from "../filter.ts";
-import { rendezvousPortsMax } from "../../state/vacancy.ts";
+import { RENDEZVOUS_PORTS_MAX } from "../../state/vacancy.ts";
 
 /** The node has a free rendezvous port. Any node of a gang may become its head, so each needs one. */
 export const ports: Filter = {
   name: "ports",
   check: ({ canBeHead }) => canBeHead,
-  explain: () => `all ${rendezvousPortsMax} rendezvous ports are used by jobs whose first node it is`,
+  explain: () => `all ${RENDEZVOUS_PORTS_MAX} rendezvous ports are used by jobs whose first node it is`,
 };

@@ -10,7 +10,7 @@ import { freeFor, gpusFor, type FreeCapacity } from "../../state/vacancy.ts";
 import type { Filter } from "../filter.ts";
 
 /** An explanation names at most this many holders, and counts the rest. */
-const holdersListedMax = 3;
+const HOLDERS_LISTED_MAX = 3;
 
 /** The node has enough free for one part of the job: a share of the node, or all of it. */
 export const shape: Filter = {
@@ -108,7 +108,7 @@ function memoryLack(node: FreeCapacity, view: StateView): string {
 }
 
 function holders(allocations: readonly Allocation[], view: StateView): string {
-  const names = allocations.slice(0, holdersListedMax).map(({ job: id }) => {
+  const names = allocations.slice(0, HOLDERS_LISTED_MAX).map(({ job: id }) => {
     const job = view.jobs.get(id);
     if (job === undefined) throw new Error(`job ${id} holds something and does not exist`);
     const until = runsUntil(job);

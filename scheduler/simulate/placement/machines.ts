@@ -13,7 +13,7 @@ export interface FreeResources {
   readonly gpus: readonly number[];
 }
 
-const wholeGpu = 1_000;
+const WHOLE_GPU = 1_000;
 
 /** The rooms after the pod was placed, one for each choice of GPUs; empty where it does not fit. Memory is not counted. */
 export function freeAfter(room: FreeResources, pod: ListedPod): readonly FreeResources[] {
@@ -21,13 +21,13 @@ export function freeAfter(room: FreeResources, pod: ListedPod): readonly FreeRes
   if (cpuMilli < 0) return [];
   if (pod.gpus === 0) return [{ ...room, cpuMilli }];
   if (!takes(pod.models, room.model)) return [];
-  if (pod.gpuMilli < wholeGpu) {
+  if (pod.gpuMilli < WHOLE_GPU) {
     return room.gpus.flatMap((free, at) =>
       free < pod.gpuMilli ? [] : [{ ...room, cpuMilli, gpus: room.gpus.with(at, free - pod.gpuMilli) }],
     );
   }
   let missing = pod.gpus;
-  const gpus = room.gpus.map((free) => (free === wholeGpu && missing-- > 0 ? 0 : free));
+  const gpus = room.gpus.map((free) => (free === WHOLE_GPU && missing-- > 0 ? 0 : free));
   return missing > 0 ? [] : [{ ...room, cpuMilli, gpus }];
 }
 
@@ -42,7 +42,7 @@ export function freeGpuMilli({ gpus }: FreeResources): number {
 
 /** An empty node of the list. */
 export function emptyNode({ model, cpuMilli, gpus }: ListedNode): FreeResources {
-  return { model, cpuMilli, gpus: Array<number>(gpus).fill(wholeGpu) };
+  return { model, cpuMilli, gpus: Array<number>(gpus).fill(WHOLE_GPU) };
 }
 
 /** Where one pod could go on a node: the room that it leaves there, and how good that is. Higher is better. */

@@ -6,11 +6,11 @@ import type { JobSpec, NodeShape } from "../../model/job/job.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { apply } from "../../state/apply.ts";
 import { createState } from "../../state/state.ts";
-import { placeholderJob } from "../plain-job.ts";
+import { PLACEHOLDER_JOB } from "../plain-job.ts";
 import type { ListedNode, ListedPod } from "./read-lists.ts";
 
-const wholeGpu = 1_000;
-const at = 0;
+const WHOLE_GPU = 1_000;
+const AT = 0;
 
 /**
  * Places pods as a mesh with these nodes places jobs: each pod is submitted, and one cycle of the scheduler decides. A
@@ -24,13 +24,19 @@ export class SimulatedMesh {
     const [first] = nodes;
     const authority = { certificatePem: "", privateKeyPem: "" };
     const founder = nodeId(first?.name ?? "none");
-    this.#apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder });
-    this.#apply({ kind: "addJoinToken", at, id: "t", secretHash: "", expiresAt: Number.MAX_SAFE_INTEGER });
+    this.#apply({ kind: "initialiseMesh", at: AT, meshId: "simulated", authority, founder });
+    this.#apply({
+      kind: "addJoinToken",
+      at: AT,
+      id: "t",
+      secretHash: "",
+      expiresAt: Number.MAX_SAFE_INTEGER,
+    });
     for (const node of nodes) {
       const facts = factsOf(node);
       const asked = { requestId: `admit-${facts.id}`, node: facts.id, tokenId: "t", secretHash: "" };
-      if (node !== first) this.#apply({ kind: "admitNode", at, ...asked });
-      this.#apply({ kind: "registerNode", at, facts });
+      if (node !== first) this.#apply({ kind: "admitNode", at: AT, ...asked });
+      this.#apply({ kind: "registerNode", at: AT, facts });
     }
   }
 
@@ -38,12 +44,18 @@ export class SimulatedMesh {
   place(pod: ListedPod): boolean {
     const requestId = `pod-${this.#submitted++}`;
     const asked = { requestId, spec: specOf(pod), submittedBy: "simulation" };
-    const result = this.#apply({ kind: "submitJob", at, ...asked });
+    const result = this.#apply({ kind: "submitJob", at: AT, ...asked });
     if (result.kind !== "job") throw new Error(`a submission gave ${result.kind}`);
-    const commands = cycle(this.#state, at, { token: () => "" });
+    const commands = cycle(this.#state, AT, { token: () => "" });
     for (const command of commands) this.#apply(command);
     if (commands.length > 0) return true;
-    this.#apply({ kind: "cancelJob", at, requestId: `${requestId}-end`, job: result.job, by: "simulation" });
+    this.#apply({
+      kind: "cancelJob",
+      at: AT,
+      requestId: `${requestId}-end`,
+      job: result.job,
+      by: "simulation",
+    });
     return false;
   }
 
@@ -89,7 +101,7 @@ function factsOf({ name, cpuMilli, memoryMiB, gpus, model }: ListedNode): NodeFa
 }
 
 function specOf({ name, cpuMilli, memoryMiB, gpus, gpuMilli, models }: ListedPod): JobSpec {
-  const isPart = gpus > 0 && gpuMilli < wholeGpu;
+  const isPart = gpus > 0 && gpuMilli < WHOLE_GPU;
   const shape: NodeShape = {
     kind: "share",
     gpus,
@@ -102,7 +114,7 @@ function specOf({ name, cpuMilli, memoryMiB, gpus, gpuMilli, models }: ListedPod
     name,
     workspace: "default",
     experiment: "default",
-    ...placeholderJob,
+    ...PLACEHOLDER_JOB,
     nodeCount: 1,
     shape,
     ...(models === "" || gpus === 0 ? {} : { gpu: { kind: "name", name: types } }),

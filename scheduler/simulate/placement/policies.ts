@@ -11,7 +11,7 @@ import {
 import type { ListedNode, ListedPod } from "./read-lists.ts";
 
 /** The least share of the pods that the typical ones make up. */
-const typicalShare = 0.95;
+const TYPICAL_SHARE = 0.95;
 
 interface Typical {
   readonly pod: ListedPod;
@@ -48,7 +48,7 @@ function typicalOf(listed: readonly ListedPod[]): readonly Typical[] {
   const typical: (readonly ListedPod[])[] = [];
   let covered = 0;
   for (const pods of counts) {
-    if (covered >= typicalShare * listed.length) break;
+    if (covered >= TYPICAL_SHARE * listed.length) break;
     typical.push(pods);
     covered += pods.length;
   }

@@ -24,8 +24,8 @@ export interface ListedPod {
   readonly models: string;
 }
 
-const wholeGpu = 1_000;
-const gpusMax = 1_024;
+const WHOLE_GPU = 1_000;
+const GPUS_MAX = 1_024;
 
 /** Throws a `TraceFault` for the first line that does not fit. */
 export function readNodes(text: string): readonly ListedNode[] {
@@ -35,7 +35,7 @@ export function readNodes(text: string): readonly ListedNode[] {
     name: names[at] ?? "",
     cpuMilli: countIn(row, "cpu_milli"),
     memoryMiB: countIn(row, "memory_mib"),
-    gpus: countIn(row, "gpu", `0 to ${gpusMax}`, (gpus) => gpus <= gpusMax),
+    gpus: countIn(row, "gpu", `0 to ${GPUS_MAX}`, (gpus) => gpus <= GPUS_MAX),
     model: row.text("model"),
   }));
   if (nodes.some(({ gpus }) => gpus > 0)) return nodes;
@@ -48,8 +48,8 @@ export function readPods(text: string): readonly ListedPod[] {
   if (rows.length === 0) throw new TraceFault(2, 1, "expected at least one pod");
   const names = namesIn(rows, "name");
   return rows.map((row, at) => {
-    const gpus = countIn(row, "num_gpu", `0 to ${gpusMax}`, (count) => count <= gpusMax);
-    const [least, most] = [Math.min(gpus, 1), gpus === 0 ? 0 : wholeGpu];
+    const gpus = countIn(row, "num_gpu", `0 to ${GPUS_MAX}`, (count) => count <= GPUS_MAX);
+    const [least, most] = [Math.min(gpus, 1), gpus === 0 ? 0 : WHOLE_GPU];
     const [from, allowed] = gpus > 1 ? [most, String(most)] : [least, gpus === 0 ? "0" : `1 to ${most}`];
     const why = `${allowed}, because num_gpu is ${gpus}`;
     return {

@@ -1,5 +1,5 @@
 /** `need` and `arrival` orders of the mesh's own pools, and replicas of known policies. */
-export const queuePolicies = [
+export const QUEUE_POLICIES = [
   "gpumesh",
   "arrival",
   "fifo",
@@ -9,14 +9,14 @@ export const queuePolicies = [
   "themis",
   "easy",
 ] as const;
-export type QueuePolicy = (typeof queuePolicies)[number];
+export type QueuePolicy = (typeof QUEUE_POLICIES)[number];
 
 /**
  * What a policy sees of how long a job runs: exactly that, a time limit, or nothing. Where the trace has no limit, it
  * is twice the duration.
  */
-export const durationRules = ["known", "limits", "unknown"] as const;
-export type DurationRule = (typeof durationRules)[number];
+export const DURATION_RULES = ["known", "limits", "unknown"] as const;
+export type DurationRule = (typeof DURATION_RULES)[number];
 
-export const traceFormats = ["muri", "philly", "swf", "gpumesh"] as const;
-export type TraceFormat = (typeof traceFormats)[number];
+export const TRACE_FORMATS = ["muri", "philly", "swf", "gpumesh"] as const;
+export type TraceFormat = (typeof TRACE_FORMATS)[number];

@@ -1,8 +1,8 @@
 import type { JobSpec } from "../../model/job/job.ts";
-import { placeholderJob } from "../plain-job.ts";
+import { PLACEHOLDER_JOB } from "../plain-job.ts";
 import { simulate, type SimulatedJob, type SimulationOptions } from "../simulate.ts";
 import { machinesOf, type Cluster } from "../traces/cluster.ts";
-import { saveEveryMs, type Task, type TaskEnd } from "./task.ts";
+import { SAVE_EVERY_MS, type Task, type TaskEnd } from "./task.ts";
 
 /** Runs the tasks through the scheduler of the mesh. All tasks must fit into the empty cluster. */
 export function runInMesh(
@@ -25,7 +25,7 @@ function simulatedJob(task: Task): SimulatedJob {
     submitAt: submitMs,
     spec: specOf(task),
     runMs,
-    checkpointEveryMs: saveEveryMs,
+    checkpointEveryMs: SAVE_EVERY_MS,
     startMs,
     submittedBy: user,
   };
@@ -36,7 +36,7 @@ function specOf({ job, nodeCount, gpusPerNode, limitMs, savesOnNotice }: Task): 
     name: job.name,
     workspace: "default",
     experiment: "default",
-    ...placeholderJob,
+    ...PLACEHOLDER_JOB,
     nodeCount,
     shape: { kind: "share", gpus: gpusPerNode, slots: gpusPerNode },
     // One second more, because a job that ends at its limit has not reached it.

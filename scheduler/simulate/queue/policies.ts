@@ -28,7 +28,7 @@ export interface Rule {
 }
 
 /** GPU-ms after which Tiresias puts a job into the next queue (`queue_limit` in simulator/jobs.py of Rivendile/Muri). */
-const tiresiasSteps = [3_250_000, 7_200_000];
+const TIRESIAS_STEPS = [3_250_000, 7_200_000];
 
 export const rules = {
   /** First come, first served. */
@@ -43,10 +43,10 @@ export const rules = {
   },
   /** The least attained service first, in steps. */
   tiresias: {
-    rank: ({ task, ranMs }) => tiresiasSteps.filter((step) => ranMs * task.job.gpus >= step).length,
+    rank: ({ task, ranMs }) => TIRESIAS_STEPS.filter((step) => ranMs * task.job.gpus >= step).length,
     preempts: true,
     behind: "free",
-    steps: tiresiasSteps,
+    steps: TIRESIAS_STEPS,
     keepsRunning: true,
   },
   /** First the job that is furthest behind what a fair share of the GPUs would have given it. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseClusterSize } from "../traces/cluster.ts";
 import type { TraceJob } from "../traces/trace-job.ts";
-import { queuePolicies, type QueuePolicy } from "./choices.ts";
+import { QUEUE_POLICIES, type QueuePolicy } from "./choices.ts";
 import { simulateQueue } from "./queue.ts";
 
 const HOUR = 3_600_000;
@@ -15,7 +15,7 @@ function job(submitHour: number, gpus: number, hours: number): TraceJob {
 describe("simulateQueue", () => {
   it("runs every job under every policy", () => {
     const jobs = [job(0, 8, 3), job(0, 4, 5), job(1, 8, 1), job(1, 2, 1), job(2, 1, 10)];
-    for (const policy of queuePolicies) {
+    for (const policy of QUEUE_POLICIES) {
       const figures = simulateQueue(jobs, cluster, policy, "known");
       expect([policy, figures.finished, figures.jobs]).toEqual([policy, 5, 5]);
       expect(figures.makespanS).toBeGreaterThanOrEqual(10 * 3_600);

@@ -1,7 +1,7 @@
 import type { Cluster } from "../traces/cluster.ts";
 import { Beliefs, type Active, type Rule } from "./policies.ts";
 import { FreeGpus } from "./room.ts";
-import { saveEveryMs, type Task, type TaskEnd } from "./task.ts";
+import { SAVE_EVERY_MS, type Task, type TaskEnd } from "./task.ts";
 
 /** The task's present place, and since when it has it. */
 interface TaskPlacement {
@@ -42,7 +42,7 @@ class Entry implements Active {
   stop(now: number): void {
     const { startMs, gpus } = this.task.job;
     const worked = Math.max(0, now - (this.place?.since ?? now) - startMs);
-    const kept = this.task.savesOnNotice ? worked : Math.floor(worked / saveEveryMs) * saveEveryMs;
+    const kept = this.task.savesOnNotice ? worked : Math.floor(worked / SAVE_EVERY_MS) * SAVE_EVERY_MS;
     this.savedMs += kept;
     this.lostGpuMs += (worked - kept) * gpus;
     this.place = null;

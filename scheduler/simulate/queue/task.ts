@@ -13,7 +13,7 @@ export interface Task {
 }
 
 /** A job that does not save on notice saves its work this often. */
-export const saveEveryMs = 3_600_000;
+export const SAVE_EVERY_MS = 3_600_000;
 
 /** How a task ended. Times are in ms from the first submission. */
 export interface TaskEnd {

@@ -8,7 +8,7 @@ import { TraceFault } from "../traces/trace-fault.ts";
 import type { RecordedCommand } from "./recorded-run.ts";
 
 /** The commands that only the scheduler's cycle gives. All others come from people, nodes and clouds. */
-const decisionKinds: ReadonlySet<Command["kind"]> = new Set([
+const DECISION_KINDS: ReadonlySet<Command["kind"]> = new Set([
   "turnReservation",
   "leaveSpot",
   "endOverdue",
@@ -85,7 +85,7 @@ export function replayRun(run: readonly RecordedCommand[]): ReplayedRun {
 }
 
 function isDecision({ kind }: Command): boolean {
-  return decisionKinds.has(kind);
+  return DECISION_KINDS.has(kind);
 }
 
 function decisionsIn(view: StateView, now: number): readonly Decision[] {

@@ -13,7 +13,7 @@ export interface SpotTrace {
   readonly lengthMs: number;
 }
 
-const hourMs = 3_600_000;
+const HOUR_MS = 3_600_000;
 
 /**
  * Reads what a cloud gave over time: lines `time,count` as Bamboo and Parcae have them, or Parcae's events, one JSON
@@ -39,7 +39,7 @@ function countsIn(lines: readonly NumberedLine[]): SpotTrace {
     return { time, count: Number(count) };
   });
   const unitMs = rows.some(({ time }) => time.includes("."))
-    ? hourMs
+    ? HOUR_MS
     : rows.every(({ time }) => Number(time) % 1_000 === 0)
       ? 1
       : 1_000;
@@ -72,5 +72,5 @@ function traceOf(all: readonly Supply[]): SpotTrace {
     .filter(({ at }, index) => at !== all[index + 1]?.at)
     .filter(({ count }, index, left) => index === 0 || count !== left[index - 1]?.count);
   const lengthMs = all.at(-1)?.at ?? 0;
-  return { supply, lengthMs: lengthMs === 0 ? 24 * hourMs : lengthMs };
+  return { supply, lengthMs: lengthMs === 0 ? 24 * HOUR_MS : lengthMs };
 }

@@ -28,7 +28,7 @@ export interface PoolOptions extends Market {
 /** The name of the pool. */
 export const pool = poolId("spot");
 /** 1 January 2026, in Unix ms. */
-const beginsAt = 1_767_225_600_000;
+const BEGINS_AT = 1_767_225_600_000;
 
 /**
  * A mesh in virtual time, with a pool whose provider has as many spot machines as a trace says, and always dedicated
@@ -37,7 +37,7 @@ const beginsAt = 1_767_225_600_000;
 export class SimulatedPool {
   readonly heldMs = { spot: 0, dedicated: 0 };
   /** Unix ms */
-  now = beginsAt;
+  now = BEGINS_AT;
   readonly #options: PoolOptions;
   readonly #state = createState();
   readonly #events = new Events<() => void>();

@@ -43,8 +43,8 @@ export interface SpotEnd {
 }
 
 /** How long a machine takes to join, and a job to leave its nodes. */
-const joinMs = 180_000;
-const leaveMs = 10_000;
+const JOIN_MS = 180_000;
+const LEAVE_MS = 10_000;
 
 /** How long the job takes on machines that nobody takes away. */
 export function neededMs({ workMs, beginMs, saveMs, everyMs }: SavingJob): number {
@@ -75,7 +75,7 @@ class SpotRun {
     const { market, job, policy } = options;
     this.#options = options;
     this.#isGreedy = policy === "greedy";
-    this.#pool = new SimulatedPool({ ...market, joinMs, most: job.nodes });
+    this.#pool = new SimulatedPool({ ...market, joinMs: JOIN_MS, most: job.nodes });
     this.#submittedAt = this.#pool.now;
     this.#id = this.#submit(policy === "greedy" ? "only" : policy);
   }
@@ -122,7 +122,7 @@ class SpotRun {
       this.#later(this.#options.job.beginMs, () => this.#work());
     } else if (state.kind === "terminating") {
       this.#leave();
-      this.#later(leaveMs, () => this.#pool.report(this.#id, { kind: "stopped", exits: [] }));
+      this.#later(LEAVE_MS, () => this.#pool.report(this.#id, { kind: "stopped", exits: [] }));
     } else if (state.kind === "cancelled" && this.#isGreedy) {
       this.#isGreedy = false;
       this.#id = this.#submit("never");
@@ -165,7 +165,7 @@ class SpotRun {
     const { now } = this.#pool;
     const { kind } = this.#pool.job(this.#id).state;
     if (kind !== "queued" && kind !== "running") return;
-    const changeMs = leaveMs + joinMs + job.beginMs;
+    const changeMs = LEAVE_MS + JOIN_MS + job.beginMs;
     const leftMs = neededMs({ ...job, beginMs: 0, workMs: job.workMs - this.#savedMs });
     const latest = this.#submittedAt + deadlineMs - leftMs - (kind === "queued" ? 2 : 1) * changeMs;
     if (latest > now) this.#pool.after(latest - now);

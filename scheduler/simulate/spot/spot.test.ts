@@ -4,8 +4,8 @@ import { readSpotTrace } from "./availability.ts";
 import { keptMs } from "./saving.ts";
 import { neededMs, runOnSpot, type SavingJob, type SpotEnd, type SpotPolicy } from "./spot-run.ts";
 
-const minute = 60_000;
-const hour = 60 * minute;
+const MINUTE = 60_000;
+const hour = 60 * MINUTE;
 
 describe("a trace of spot machines", () => {
   it("may be in hours, seconds or ms, or a list of events", () => {
@@ -14,15 +14,15 @@ describe("a trace of spot machines", () => {
       { at: hour, count: 1 },
     ];
     const event = (at: number, kind: string, nodes: readonly string[]): string =>
-      JSON.stringify([at, kind, { nodes, duration: minute }]);
+      JSON.stringify([at, kind, { nodes, duration: MINUTE }]);
     expect(readSpotTrace("0.000,0\n0.000,2\n1.000,2\n1.000,1\n2.000,1")).toEqual({
       supply,
       lengthMs: 2 * hour,
     });
     expect(readSpotTrace("0,2\n3600,1\n7300,1\n")).toEqual({ supply, lengthMs: 7_300_000 });
     expect(readSpotTrace("0,2\r\n3600000,1\r\n7200000,1")).toEqual({ supply, lengthMs: 2 * hour });
-    const events = [event(0, "add", ["a", "b"]), event(minute, "no-op", []), event(hour, "remove", ["b"])];
-    expect(readSpotTrace(events.join("\n"))).toEqual({ supply, lengthMs: hour + minute });
+    const events = [event(0, "add", ["a", "b"]), event(MINUTE, "no-op", []), event(hour, "remove", ["b"])];
+    expect(readSpotTrace(events.join("\n"))).toEqual({ supply, lengthMs: hour + MINUTE });
     expect(readSpotTrace("0,8").lengthMs).toBe(24 * hour);
   });
 
@@ -39,9 +39,9 @@ describe("a job on spot machines", () => {
   const job: SavingJob = {
     nodes: 2,
     workMs: 2 * hour,
-    beginMs: minute,
-    saveMs: minute,
-    everyMs: 10 * minute,
+    beginMs: MINUTE,
+    saveMs: MINUTE,
+    everyMs: 10 * MINUTE,
   };
   const run = (text: string, policy: SpotPolicy, deadline: number): SpotEnd & { readonly met: boolean } => {
     const deadlineMs = deadline * neededMs(job);
@@ -83,9 +83,9 @@ describe("a job on spot machines", () => {
   });
 
   it("should save more often the more often it loses its nodes", () => {
-    const day = { ranMs: 24 * hour, saveMs: minute };
+    const day = { ranMs: 24 * hour, saveMs: MINUTE };
     const minutes = [0, 1, 9, 1e9].map((evictions) =>
-      Math.round(bestSaveIntervalMs(day.saveMs, { ...day, evictions }) / minute),
+      Math.round(bestSaveIntervalMs(day.saveMs, { ...day, evictions }) / MINUTE),
     );
     expect(minutes).toEqual([107, 48, 18, 1]);
   });

@@ -7,13 +7,13 @@ import { hasColumn, readCsv } from "./csv.ts";
 /** The number of GPUs of each machine. */
 export type Cluster = readonly number[];
 
-const machinesMax = 100_000;
+const MACHINES_MAX = 100_000;
 
 /** `8x4`: eight machines with four GPUs each. Null for any other text. */
 export function parseClusterSize(text: string): Cluster | null {
   const [, machines, gpus] = /^(\d{1,6})x(\d{1,4})$/i.exec(text.trim()) ?? [];
   const [count, each] = [Number(machines), Number(gpus)];
-  return count >= 1 && count <= machinesMax && each >= 1 ? Array<number>(count).fill(each) : null;
+  return count >= 1 && count <= MACHINES_MAX && each >= 1 ? Array<number>(count).fill(each) : null;
 }
 
 /**
@@ -26,7 +26,7 @@ export function readCluster(text: string): Cluster {
   return readCsv(text, ["num_switch", "num_node_p_switch", "num_gpu_p_node"]).flatMap((row) => {
     const numberOf = (name: string): number => numberIn(row.cell(name), { whole: true, least: 1 });
     const machines = numberOf("num_switch") * numberOf("num_node_p_switch");
-    return Array<number>(Math.min(machines, machinesMax)).fill(numberOf("num_gpu_p_node"));
+    return Array<number>(Math.min(machines, MACHINES_MAX)).fill(numberOf("num_gpu_p_node"));
   });
 }
 

@@ -23,8 +23,8 @@ interface Header {
 
 const SEPARATORS = [",", ";", "\t", "|"];
 /** The header is looked for in so many lines that are not empty. */
-const titleLinesMax = 100;
-const totalLabel = /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt)(?:$|[\s:])/i;
+const TITLE_LINES_MAX = 100;
+const TOTAL_LABEL = /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt)(?:$|[\s:])/i;
 
 /**
  * Reads a table with a header, as programs and spreadsheets save it. Its values may be separated by commas, semicolons,
@@ -60,7 +60,7 @@ export function readCsv(text: string, needed: readonly string[]): readonly Row[]
         extra.column,
         `the line has more values than the header's ${names.length}: expected quotes around a value with ${JSON.stringify(separator)}`,
       );
-    if (totalLabel.test(first.text)) {
+    if (TOTAL_LABEL.test(first.text)) {
       if (needed.some((name) => Number(row.text(name)) === sums.get(name))) continue;
       throw new TraceFault(
         row.line,
@@ -111,7 +111,7 @@ function headerOf(lines: readonly string[], needed: readonly string[]): Header {
   for (const [at, line] of lines
     .entries()
     .filter(([, one]) => one.trim() !== "")
-    .take(titleLinesMax)) {
+    .take(TITLE_LINES_MAX)) {
     for (const separator of SEPARATORS) {
       const names = cellsOf(line, separator).map(({ text }) => columnName(text));
       const missing = needed.filter((name) => !names.includes(name));

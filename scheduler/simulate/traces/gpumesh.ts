@@ -1,12 +1,12 @@
 import { JsonValue } from "./json.ts";
-import { traceOf, usualStartMs, type Trace, type TraceJob } from "./trace-job.ts";
+import { traceOf, USUAL_START_MS, type Trace, type TraceJob } from "./trace-job.ts";
 
-const expected = "the output of: gpumesh job list --output json";
+const EXPECTED = "the output of: gpumesh job list --output json";
 
 /** The history of a mesh, as `gpumesh job list --output json` prints it. */
 export function readHistory(text: string): Trace {
-  const list = JsonValue.parse(text, expected);
-  return traceOf((list.at("jobs") ?? list).list(expected).map(jobOf));
+  const list = JsonValue.parse(text, EXPECTED);
+  return traceOf((list.at("jobs") ?? list).list(EXPECTED).map(jobOf));
 }
 
 function jobOf(job: JsonValue): TraceJob {
@@ -23,6 +23,6 @@ function jobOf(job: JsonValue): TraceJob {
     submitMs: job.needed("submittedAtMs").number(),
     runMs: startedAt === 0 ? 0 : Math.max(0, endedAt - startedAt),
     limitMs: limitSeconds === undefined ? null : limitSeconds * 1_000,
-    startMs: usualStartMs,
+    startMs: USUAL_START_MS,
   };
 }

@@ -89,20 +89,20 @@ function faultAt(text: string, offset: number, expected: string): TraceFault {
   return new TraceFault(before.length, (before.at(-1)?.length ?? 0) + 1, expected);
 }
 
-const space = /\s*/y;
-const token = /"(?:[^"\\]|\\.)*"|[^\s,:[\]{}"]+/y;
+const SPACE = /\s*/y;
+const TOKEN = /"(?:[^"\\]|\\.)*"|[^\s,:[\]{}"]+/y;
 
 /** Where the value with this path begins in a valid JSON text. */
 function offsetOf(text: string, path: readonly (string | number)[]): number {
-  let at = skip(space, text, 0);
+  let at = skip(SPACE, text, 0);
   for (const step of path) {
-    at = skip(space, text, at + 1);
+    at = skip(SPACE, text, at + 1);
     for (let index = 0; ; index++) {
       const key =
-        typeof step === "number" ? index : (JSON.parse(text.slice(at, skip(token, text, at))) as string);
-      if (typeof step === "string") at = skip(space, text, skip(space, text, skip(token, text, at)) + 1);
+        typeof step === "number" ? index : (JSON.parse(text.slice(at, skip(TOKEN, text, at))) as string);
+      if (typeof step === "string") at = skip(SPACE, text, skip(SPACE, text, skip(TOKEN, text, at)) + 1);
       if (key === step) break;
-      at = skip(space, text, skip(space, text, endOf(text, at)) + 1);
+      at = skip(SPACE, text, skip(SPACE, text, endOf(text, at)) + 1);
     }
   }
   return at;
@@ -113,11 +113,11 @@ function endOf(text: string, at: number): number {
   let depth = 0;
   let end = at;
   do {
-    end = skip(space, text, end);
+    end = skip(SPACE, text, end);
     const next = text[end] ?? "";
     if ("[{".includes(next)) depth++;
     if ("]}".includes(next)) depth--;
-    end = "[]{},:".includes(next) ? end + 1 : skip(token, text, end);
+    end = "[]{},:".includes(next) ? end + 1 : skip(TOKEN, text, end);
   } while (depth > 0 && end < text.length);
   return end;
 }

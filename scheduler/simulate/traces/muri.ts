@@ -1,12 +1,12 @@
 import { numberIn } from "./cell.ts";
 import { readCsv } from "./csv.ts";
-import { traceOf, usualStartMs, type Trace } from "./trace-job.ts";
+import { traceOf, USUAL_START_MS, type Trace } from "./trace-job.ts";
 
 /**
  * Seconds that a job of each model takes to start on 8 GPUs, as Muri's authors measured them (`overhead_dict` in
  * simulator/run_sim.py of Rivendile/Muri).
  */
-const startSeconds: ReadonlyMap<string, number> = new Map([
+const START_SECONDS: ReadonlyMap<string, number> = new Map([
   ["vgg16", 9],
   ["vgg19", 9],
   ["resnet18", 7],
@@ -22,7 +22,7 @@ export function readMuri(text: string): Trace {
   return traceOf(
     readCsv(text, ["num_gpu", "submit_time", "duration"]).map((row) => {
       const name = row.text("model_name") || "job";
-      const seconds = startSeconds.get(name);
+      const seconds = START_SECONDS.get(name);
       return {
         name,
         user: row.text("user") || "somebody",
@@ -30,7 +30,7 @@ export function readMuri(text: string): Trace {
         submitMs: numberIn(row.cell("submit_time")),
         runMs: numberIn(row.cell("duration")),
         limitMs: null,
-        startMs: seconds === undefined ? usualStartMs : seconds * 1_000,
+        startMs: seconds === undefined ? USUAL_START_MS : seconds * 1_000,
       };
     }),
   );

@@ -1,9 +1,9 @@
 import { numberIn, type Cell } from "./cell.ts";
 import { TraceFault } from "./trace-fault.ts";
-import { traceOf, usualStartMs, type Trace, type TraceJob } from "./trace-job.ts";
+import { traceOf, USUAL_START_MS, type Trace, type TraceJob } from "./trace-job.ts";
 
 /** The columns of the Standard Workload Format, version 2.2. */
-const columns = [
+const COLUMNS = [
   "job number",
   "submit time",
   "wait time",
@@ -38,20 +38,20 @@ export function readSwf(text: string): Trace {
 
 function jobOf(text: string, line: number): TraceJob {
   const values = [...text.matchAll(/\S+/g)];
-  const [last] = values.slice(columns.length - 1);
-  if (last === undefined || values.length > columns.length) {
+  const [last] = values.slice(COLUMNS.length - 1);
+  if (last === undefined || values.length > COLUMNS.length) {
     const column =
-      values.length > columns.length ? (values[columns.length]?.index ?? 0) + 1 : text.length + 1;
-    throw new TraceFault(line, column, `the line has ${values.length} values: expected ${columns.length}`);
+      values.length > COLUMNS.length ? (values[COLUMNS.length]?.index ?? 0) + 1 : text.length + 1;
+    throw new TraceFault(line, column, `the line has ${values.length} values: expected ${COLUMNS.length}`);
   }
-  const cellOf = (name: (typeof columns)[number]): Cell => {
+  const cellOf = (name: (typeof COLUMNS)[number]): Cell => {
     const [value = "", column = 0] = [
-      values[columns.indexOf(name)]?.[0],
-      values[columns.indexOf(name)]?.index,
+      values[COLUMNS.indexOf(name)]?.[0],
+      values[COLUMNS.indexOf(name)]?.index,
     ];
     return { text: value, line, column: column + 1, name };
   };
-  const numberOf = (name: (typeof columns)[number]): number => numberIn(cellOf(name), { least: -1 });
+  const numberOf = (name: (typeof COLUMNS)[number]): number => numberIn(cellOf(name), { least: -1 });
   const requested = numberOf("requested processors");
   const limit = numberOf("requested time");
   return {
@@ -61,6 +61,6 @@ function jobOf(text: string, line: number): TraceJob {
     submitMs: numberOf("submit time") * 1_000,
     runMs: numberOf("run time") * 1_000,
     limitMs: limit > 0 ? limit * 1_000 : null,
-    startMs: usualStartMs,
+    startMs: USUAL_START_MS,
   };
 }

@@ -14,7 +14,7 @@ export interface TraceJob {
 }
 
 /** What a start costs where the trace does not say it. */
-export const usualStartMs = 10_000;
+export const USUAL_START_MS = 10_000;
 
 /** What a trace says, and how many of its jobs never ran. */
 export interface Trace {

@@ -1,5 +1,5 @@
 import {
-  apiTokensMax,
+  API_TOKENS_MAX,
   type CreateApiToken,
   type OpenLink,
   type RevokeApiToken,
@@ -22,8 +22,8 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
       );
     if (mesh.people?.some((person) => person.name === name) === true)
       return refused("already-exists", `${name} is a person of this mesh; choose another name for the token`);
-    if (valid.length >= apiTokensMax)
-      return refused("impossible", `${apiTokensMax} tokens are valid, no more can be kept: revoke one`);
+    if (valid.length >= API_TOKENS_MAX)
+      return refused("impossible", `${API_TOKENS_MAX} tokens are valid, no more can be kept: revoke one`);
     const apiTokens = [...valid, { ...token, at }].toSorted((a, b) => (a.name < b.name ? -1 : 1));
     state.setMesh({ ...mesh, apiTokens });
     return APPLIED;

@@ -9,8 +9,8 @@ import type { State } from "../state.ts";
 import type { StateView } from "../state-view.ts";
 
 /** They are all in one record. */
-const dataSetsMax = 1_000;
-const jobsNamedMax = 5;
+const DATA_SETS_MAX = 1_000;
+const JOBS_NAMED_MAX = 5;
 
 /** Jobs that name an earlier version keep it. */
 export function setDataSet(state: State, { requestId, name, content, by, at }: SetDataSet): ApplyResult {
@@ -28,8 +28,11 @@ export function setDataSet(state: State, { requestId, name, content, by, at }: S
       state.setMesh({ ...mesh, dataSets: others });
       return APPLIED;
     }
-    if (others.length >= dataSetsMax)
-      return refused("impossible", `the mesh has ${dataSetsMax} data sets, as many as it keeps: remove one`);
+    if (others.length >= DATA_SETS_MAX)
+      return refused(
+        "impossible",
+        `the mesh has ${DATA_SETS_MAX} data sets, as many as it keeps: remove one`,
+      );
     const dataSets = [...others, { ...content, name, putBy: by, putAt: at }];
     state.setMesh({ ...mesh, dataSets: dataSets.toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
     return APPLIED;
@@ -44,8 +47,8 @@ export function* specsInUse(view: StateView): Generator<readonly [JobId, JobSpec
 }
 
 function describe(jobs: readonly JobId[]): string {
-  const named = jobs.slice(0, jobsNamedMax).join(", ");
-  const rest = jobs.length > jobsNamedMax ? ` and ${jobs.length - jobsNamedMax} more` : "";
+  const named = jobs.slice(0, JOBS_NAMED_MAX).join(", ");
+  const rest = jobs.length > JOBS_NAMED_MAX ? ` and ${jobs.length - JOBS_NAMED_MAX} more` : "";
   return jobs.length === 1
     ? `job ${named} has not ended and reads`
     : `jobs ${named}${rest} have not ended and read`;

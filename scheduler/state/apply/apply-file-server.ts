@@ -5,7 +5,7 @@ import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
 /** They are all in one record. */
-const fileServersMax = 1_000;
+const FILE_SERVERS_MAX = 1_000;
 
 /** Jobs that were submitted before keep the folder that they have. */
 export function setFileServer(state: State, { requestId, name, place, by, at }: SetFileServer): ApplyResult {
@@ -16,8 +16,8 @@ export function setFileServer(state: State, { requestId, name, place, by, at }: 
     const others = before.filter((server) => server.name !== name);
     if (place === null && others.length === before.length)
       return refused("not-found", `the mesh has no file server ${name}`);
-    if (place !== null && others.length >= fileServersMax)
-      return refused("impossible", `the mesh has ${fileServersMax} file servers, as many as it keeps`);
+    if (place !== null && others.length >= FILE_SERVERS_MAX)
+      return refused("impossible", `the mesh has ${FILE_SERVERS_MAX} file servers, as many as it keeps`);
     const fileServers = place === null ? others : [...others, { name, ...place, madeBy: by, madeAt: at }];
     state.setMesh({ ...mesh, fileServers: fileServers.toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
     return APPLIED;

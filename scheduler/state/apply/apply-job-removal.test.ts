@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { jobId, type JobId } from "../../model/ids.ts";
-import { sumsOfDayMax } from "../../model/job/day-sums.ts";
+import { SUMS_OF_DAY_MAX } from "../../model/job/day-sums.ts";
 import { canonicalState } from "../digest.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
@@ -84,11 +84,11 @@ describe("removing jobs", () => {
 
   it("keeps the sums of a day short", () => {
     const { cluster } = clusterWith("waits");
-    const jobs = Array.from({ length: sumsOfDayMax + 5 }, (_, n) => cluster.submit({ name: `job-${n}` }));
+    const jobs = Array.from({ length: SUMS_OF_DAY_MAX + 5 }, (_, n) => cluster.submit({ name: `job-${n}` }));
     for (const job of jobs) cluster.cancel(job);
     remove(cluster, ...jobs);
     const [{ sums } = { sums: [] }] = cluster.state.days.values();
-    expect(sums).toHaveLength(sumsOfDayMax + 1);
+    expect(sums).toHaveLength(SUMS_OF_DAY_MAX + 1);
     expect(sums.at(-1)).toMatchObject({ name: "", jobs: 5 });
   });
 

@@ -1,6 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import type { JobId } from "../../model/ids.ts";
-import { dayOf, daysMax, withJob } from "../../model/job/day-sums.ts";
+import { dayOf, DAYS_MAX, withJob } from "../../model/job/day-sums.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { remainsOf, withoutDetails, type Removal } from "../../model/job/removal.ts";
 import type { RemoveJobs } from "../../model/removal-command.ts";
@@ -77,5 +77,5 @@ function addToDay(state: State, job: JobRecord): void {
   if (!("endedAt" in job.state)) return;
   const day = dayOf(job.state.endedAt);
   state.putDay(day, withJob(state.days.get(day) ?? { day, sums: [] }, job));
-  if (state.days.size > daysMax) state.putDay(Math.min(...state.days.keys()), null);
+  if (state.days.size > DAYS_MAX) state.putDay(Math.min(...state.days.keys()), null);
 }

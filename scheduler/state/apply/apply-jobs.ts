@@ -77,13 +77,13 @@ function cancelRest(state: State, array: JobArray, at: number, reason: string): 
  * One command ends at most this many jobs and arrays, so that applying it does not take long. Another command ends
  * the rest.
  */
-const lateAtOnceMax = 1_000;
+const LATE_AT_ONCE_MAX = 1_000;
 
 /** Ends waiting jobs and arrays that can no longer meet their deadline. */
 export function cancelLate(state: State, { at }: CancelLate): ApplyResult {
   const late: Submission[] = [];
   for (const one of state.waitingWithDeadline()) {
-    if ((startsBefore(one) ?? Infinity) > at || late.length === lateAtOnceMax) break;
+    if ((startsBefore(one) ?? Infinity) > at || late.length === LATE_AT_ONCE_MAX) break;
     late.push(one);
   }
   if (late.length === 0) return stale("nothing that waits is too late for its deadline");

@@ -5,7 +5,7 @@ import type {
   NoteMachine,
 } from "../../model/cloud/cloud-command.ts";
 import { machineName, type Machine } from "../../model/cloud/machine.ts";
-import { joinsRememberedMax } from "../../model/cloud/pool-plan.ts";
+import { JOINS_REMEMBERED_MAX } from "../../model/cloud/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { shapeSeen } from "../cloud/expected-node.ts";
@@ -81,7 +81,7 @@ export function noteMachine(state: State, { machine: name, is, cause = "", at }:
         const lacksGpus = formatOf(state) >= 3 && facts.inventory.gpus.length < expectedGpus(plan);
         const learnt = {
           ...(!lacksGpus && { seen: shapeSeen(plan, facts) }),
-          joinedAfterMs: [...joinedAfterMs, ...took].slice(-joinsRememberedMax),
+          joinedAfterMs: [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX),
         };
         state.cloud.put({ kind: "plan", plan: { ...relieved(plan, machine.spot), ...learnt } });
       }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { AdmitNode, InitialiseMesh } from "../../model/command.ts";
 import { nodeId } from "../../model/ids.ts";
 import type { JoinTerms } from "../../model/join-token.ts";
-import { joinTokensMax } from "./apply-mesh.ts";
+import { JOIN_TOKENS_MAX } from "./apply-mesh.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const initialise: InitialiseMesh = {
@@ -102,7 +102,7 @@ describe("addJoinToken", () => {
     const cluster = meshWithToken();
     const token = (id: string, at: number) =>
       ({ kind: "addJoinToken", at, id, secretHash: "hash", expiresAt: 1000 }) as const;
-    for (let i = 2; i <= joinTokensMax; i++) cluster.must(token(`t${i}`, 3));
+    for (let i = 2; i <= JOIN_TOKENS_MAX; i++) cluster.must(token(`t${i}`, 3));
     expect(cluster.apply(token("one-more", 99))).toMatchObject({ code: "impossible" });
     expect(cluster.apply(token("one-more", 100))).toEqual({ kind: "applied" });
     expect(cluster.state.tokens.has("t1")).toBe(false);

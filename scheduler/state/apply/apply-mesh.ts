@@ -5,13 +5,13 @@ import { whyNotValid, whyUsedUp } from "../../model/join-token.ts";
 import type { RevokeJoinToken } from "../../model/membership-command.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { NO_WITNESSES } from "../../model/node/witnesses.ts";
-import { voterReplaceAfterMsDefault } from "./apply-voting.ts";
+import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./apply-voting.ts";
 import { formatOf } from "../format.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
 /** At most this many join tokens are kept; expired ones make room. */
-export const joinTokensMax = 1000;
+export const JOIN_TOKENS_MAX = 1000;
 
 /** Happens only once in the life of a mesh. The founder becomes node number 1. */
 export function initialiseMesh(state: State, command: InitialiseMesh): ApplyResult {
@@ -25,7 +25,7 @@ export function initialiseMesh(state: State, command: InitialiseMesh): ApplyResu
     recoveryEpoch: 0,
     recoveredAt: null,
     jobFloor: 0,
-    voterReplaceAfterMs: voterReplaceAfterMsDefault,
+    voterReplaceAfterMs: VOTER_REPLACE_AFTER_MS_DEFAULT,
     votersMax: 5,
     witnesses: { current: NO_WITNESSES, next: null },
   });
@@ -41,14 +41,14 @@ export function addJoinToken(state: State, command: AddJoinToken): ApplyResult {
       ? APPLIED
       : refused("already-exists", `join token ${id} already exists; make a token with another id`);
   }
-  if (state.tokens.size >= joinTokensMax) {
+  if (state.tokens.size >= JOIN_TOKENS_MAX) {
     const expired = [...state.tokens.values()].filter(
       (token) => command.at >= token.expiresAt || token.revoked !== undefined || whyUsedUp(token) !== null,
     );
     if (expired.length === 0) {
       return refused(
         "impossible",
-        `${joinTokensMax} join tokens are valid, no more can be kept; use one of them`,
+        `${JOIN_TOKENS_MAX} join tokens are valid, no more can be kept; use one of them`,
       );
     }
     for (const token of expired) state.removeToken(token.id);

@@ -1,5 +1,5 @@
 import type { ApplyResult, ConfirmDead, ExpireNode, NoteSilence, RegisterNode } from "../../model/command.ts";
-import { whyOutdated } from "../../model/format.ts";
+import { WHY_OUTDATED } from "../../model/format.ts";
 import { session, type NodeId, type Session } from "../../model/ids.ts";
 import { whyLeftBehind } from "../../model/node/left-behind.ts";
 import { isOffered } from "../../model/node/inventory.ts";
@@ -29,7 +29,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (node.leftBehindAt !== null) {
     return refused("not-permitted", whyLeftBehind(node.id, node.leftBehindAt));
   }
-  if ((facts.format ?? 0) < formatOf(state)) return refused("not-permitted", whyOutdated);
+  if ((facts.format ?? 0) < formatOf(state)) return refused("not-permitted", WHY_OUTDATED);
 
   const isSameBoot = node.facts?.bootId === facts.bootId;
   const known = withGpuHistory(node, facts, at);

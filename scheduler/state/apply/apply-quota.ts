@@ -1,5 +1,5 @@
 import type { ApplyResult, SetQuota } from "../../model/command.ts";
-import { wholeGpu } from "../../model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { describeHolder, quotaKey } from "../../model/quota.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -13,7 +13,7 @@ export function setQuota(state: State, command: SetQuota): ApplyResult {
     const { workspace, user, pool, gpus = before?.gpus ?? null, jobs = before?.jobs ?? null } = command.quota;
     const quota = { workspace, ...(user !== undefined && { user }), pool, gpus, jobs };
     const usage = state.usageOf(key);
-    const used = { gpus: usage.gpuThousandths / wholeGpu, jobs: usage.jobs };
+    const used = { gpus: usage.gpuThousandths / WHOLE_GPU, jobs: usage.jobs };
     for (const what of ["gpus", "jobs"] as const) {
       const limit = quota[what];
       if (limit === null || limit >= used[what]) continue;

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Command, ReportPart } from "../../model/command.ts";
 import { nodeId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { historyLengthMax } from "../finish.ts";
-import { steadyRunMs } from "../interruption.ts";
+import { HISTORY_LENGTH_MAX } from "../finish.ts";
+import { STEADY_RUN_MS } from "../interruption.ts";
 import { testExit, TestCluster } from "../testing/cluster.fixture.ts";
 import { blamedNodes } from "../nodes/suspicion.ts";
 
@@ -314,15 +314,15 @@ describe("a report of something already known", () => {
 describe("history", () => {
   it("keeps the newest attempts", () => {
     const { cluster, job } = placed({ nodeCount: 2 });
-    for (let attempt = 1; attempt <= historyLengthMax + 2; attempt++) {
+    for (let attempt = 1; attempt <= HISTORY_LENGTH_MAX + 2; attempt++) {
       if (attempt > 1) cluster.place(job, "dev1", "dev2");
       cluster.prepare(job);
       cluster.start(job);
-      cluster.skip(steadyRunMs);
+      cluster.skip(STEADY_RUN_MS);
       cluster.stop(job);
     }
     const numbers = cluster.job(job).history.map((past) => past.number);
-    expect(numbers).toEqual(Array.from({ length: historyLengthMax }, (_, i) => i + 3));
+    expect(numbers).toEqual(Array.from({ length: HISTORY_LENGTH_MAX }, (_, i) => i + 3));
   });
 });
 
@@ -343,7 +343,7 @@ describe("a launch by mpirun that fails before any rank has started", () => {
 
   it.each([
     ["at once", 0],
-    ["after a long wait", steadyRunMs],
+    ["after a long wait", STEADY_RUN_MS],
   ])("counts as the job's own failure from the third time in a row, if each fails %s", (_, ms) => {
     const { cluster, job } = running({ ...mpi, maxRetries: 1 });
     cluster.skip(ms);

@@ -108,7 +108,7 @@ function takeStep(state: State, job: JobRecord, step: CheckpointRecord, at: numb
 }
 
 /** Saves that are closer together count as one, because several ranks or people may report the same save. */
-const saveGapMinMs = 60_000;
+const SAVE_GAP_MIN_MS = 60_000;
 
 function saved(view: State, job: JobRecord, running: Running, at: number): JobRecord {
   const gapMs = at - (running.savedAt ?? running.startedAt);
@@ -121,7 +121,7 @@ function saved(view: State, job: JobRecord, running: Running, at: number): JobRe
     ...job,
     state,
     ...(formatOf(view) >= 2 && sums),
-    ...(gapMs < saveGapMinMs ? {} : { saveGapMs: gapMs }),
+    ...(gapMs < SAVE_GAP_MIN_MS ? {} : { saveGapMs: gapMs }),
   };
 }
 

@@ -6,7 +6,7 @@ import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
 /** The most characters that all sealed secrets may have together, because they are in one record. */
-const keptLengthMax = 1_048_576;
+const KEPT_LENGTH_MAX = 1_048_576;
 
 /** Jobs get the new value from their next attempt on. Set-up tasks that use the secret run again. */
 export function setSecret(state: State, command: SetSecret, index: number): ApplyResult {
@@ -30,7 +30,7 @@ export function setSecret(state: State, command: SetSecret, index: number): Appl
       return APPLIED;
     }
     const secrets = [...others, { name, sealed, ...(workspace && { workspace }), setBy, setAt }];
-    if (secrets.reduce((length, secret) => length + secret.sealed.length, 0) > keptLengthMax)
+    if (secrets.reduce((length, secret) => length + secret.sealed.length, 0) > KEPT_LENGTH_MAX)
       return refused("impossible", "the mesh has as many secrets as it can keep: remove one first");
     const pools = Object.entries(mesh.pools ?? {}).map(([pool, settings]) => [
       pool,

@@ -5,7 +5,7 @@ import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
 /** They are all in one record. */
-const subscriptionsMax = 100;
+const SUBSCRIPTIONS_MAX = 100;
 
 /** A changed subscription begins anew with the events from then on. */
 export function setSubscription(state: State, command: SetSubscription, index: number): ApplyResult {
@@ -17,8 +17,8 @@ export function setSubscription(state: State, command: SetSubscription, index: n
     const others = before.filter((subscription) => subscription.name !== name);
     if (wish === null && others.length === before.length)
       return refused("not-found", `the mesh sends no notices named ${name}`);
-    if (wish !== null && others.length >= subscriptionsMax)
-      return refused("impossible", `the mesh sends notices to ${subscriptionsMax} places: remove one first`);
+    if (wish !== null && others.length >= SUBSCRIPTIONS_MAX)
+      return refused("impossible", `the mesh sends notices to ${SUBSCRIPTIONS_MAX} places: remove one first`);
     put(state, wish === null ? others : [...others, { ...wish, name, setBy, setAt, told: `${index}.0` }]);
     return APPLIED;
   });

@@ -3,7 +3,7 @@ import { nodeId } from "../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { canonicalState } from "../digest.ts";
-import { answersMax } from "../state-view.ts";
+import { ANSWERS_MAX } from "../state-view.ts";
 
 function cluster(...names: readonly string[]): TestCluster {
   const made = new TestCluster();
@@ -40,14 +40,14 @@ describe("answers to requests", () => {
     for (let nth = 1; nth <= 10; nth++) mesh.must(request(nth));
     let state = restoreState([...recordsOf(mesh.state)].toReversed(), mesh.state.version);
     expect(canonicalState(state)).toBe(canonicalState(mesh.state));
-    for (let nth = 11; nth < answersMax; nth++) state.remember(`request-${nth}`, { kind: "applied" });
+    for (let nth = 11; nth < ANSWERS_MAX; nth++) state.remember(`request-${nth}`, { kind: "applied" });
     expect(state.answerTo("request-0")).toEqual({ kind: "applied" });
     state = restoreState(recordsOf(state), state.version);
     state.remember("one more", { kind: "applied" });
     expect(state.answerTo("request-0")).toBeNull();
     expect(state.answerTo("request-1")).toEqual({ kind: "applied" });
     expect(state.answerTo("one more")).toEqual({ kind: "applied" });
-    expect(state.answers.size).toBe(answersMax);
+    expect(state.answers.size).toBe(ANSWERS_MAX);
   });
 });
 

@@ -5,7 +5,7 @@ import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
 /** Long enough for a voter to reboot or upgrade. Short enough that a second voter is rarely lost in this time. */
-export const voterReplaceAfterMsDefault = 5 * 60_000;
+export const VOTER_REPLACE_AFTER_MS_DEFAULT = 5 * 60_000;
 
 export function configureMesh(state: State, command: ConfigureMesh): ApplyResult {
   return once(state, command.requestId, () => {

@@ -1,6 +1,6 @@
 import type { JobArray } from "../../model/job/job-array.ts";
 import { activeAttempt, type Attempt, type JobRecord, type JobState } from "../../model/job/job.ts";
-import { eventNodesMax, type EventKind, type MeshEvent } from "../../model/mesh-event.ts";
+import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 
 /** An event without what its command gives it. */
@@ -15,7 +15,7 @@ export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happe
   const [kind, what] = meaningOf(state, before === undefined ? job.submittedBy : null);
   if (kind === null) return null;
   const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
-  const nodes = attempt?.parts.slice(0, eventNodesMax).map(({ node }) => node) ?? [];
+  const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
   return {
     kind,
     job: job.id,

@@ -11,8 +11,8 @@ interface Sum {
 }
 
 /** Logarithms are whole multiples of this part, so that a sum is exact in any order. */
-const logScale = 2 ** 28;
-const logOf = (seconds: number): number => Math.round(Math.log1p(seconds) * logScale);
+const LOG_SCALE = 2 ** 28;
+const logOf = (seconds: number): number => Math.round(Math.log1p(seconds) * LOG_SCALE);
 
 /** Each cycle asks about the same records, which never change. */
 const kinds = new WeakMap<Job, string>();
@@ -48,7 +48,8 @@ export class DurationIndex {
     const before = this.#sums.get(kind) ?? { jobs: 0, logs: 0 };
     const [jobs, logs] = [before.jobs + moreJobs, before.logs + moreLogs];
     if (jobs === 0) this.#sums.delete(kind);
-    else this.#sums.set(kind, { jobs, logs, meanMs: Math.round(Math.expm1(logs / jobs / logScale)) * 1_000 });
+    else
+      this.#sums.set(kind, { jobs, logs, meanMs: Math.round(Math.expm1(logs / jobs / LOG_SCALE)) * 1_000 });
     this.#onChange(kind);
   }
 }

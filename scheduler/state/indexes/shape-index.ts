@@ -5,7 +5,7 @@ import { isTerminal, type JobRecord, type JobSpec, type NodeShape } from "../../
 import { hasKind } from "../nodes/node-kind.ts";
 
 /** Shapes that come later do not count, because a plan looks at each of them for many nodes. */
-const shapesPerPoolMax = 500;
+const SHAPES_PER_POOL_MAX = 500;
 
 /** What jobs ask of each of their nodes, memory aside. */
 export class RequestedShape {
@@ -81,7 +81,7 @@ class PoolShapes implements RequestedShapes {
     const key = keyOf(spec);
     const asked = this.#byKey.get(key) ?? new RequestedShape(spec);
     if (!this.#byKey.has(key)) {
-      if (this.shapes.length >= shapesPerPoolMax) return;
+      if (this.shapes.length >= SHAPES_PER_POOL_MAX) return;
       this.#byKey.set(key, asked);
       this.shapes.push(asked);
     }

@@ -1,5 +1,5 @@
 import { holderKey, holdersOf, secondsOf } from "../../model/account.ts";
-import { thousandthsEach, wholeGpu } from "../../model/job/gpu-part.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { NO_USAGE, type Usage } from "../../model/quota.ts";
 
@@ -42,7 +42,7 @@ export function usageWith(usage: Usage, job: JobRecord, sign: 1 | -1): Usage {
     gpuThousandths: usage.gpuThousandths + sign * gpuThousandths,
     slots: usage.slots + slots,
     // A whole number, so that sums are exact in any order.
-    gpusSince: usage.gpusSince + sign * Math.floor((gpuThousandths * since) / wholeGpu),
+    gpusSince: usage.gpusSince + sign * Math.floor((gpuThousandths * since) / WHOLE_GPU),
     slotsSince: usage.slotsSince + slots * since,
   };
 }

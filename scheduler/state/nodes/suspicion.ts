@@ -1,13 +1,13 @@
 import type { NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import { isSuspect, suspicionsMax, type NodeRecord, type Suspicion } from "../../model/node/node.ts";
+import { isSuspect, SUSPICIONS_MAX, type NodeRecord, type Suspicion } from "../../model/node/node.ts";
 import type { State } from "../state.ts";
 
 /**
  * At most this share of a pool's nodes is suspect at a time, but always at least one node may be. If more nodes fail
  * jobs, the jobs are at fault.
  */
-const suspectShareMax = 0.25;
+const SUSPECT_SHARE_MAX = 0.25;
 
 /**
  * A job has succeeded on these nodes, so they are good. If it had failed on other nodes before, those nodes are
@@ -37,7 +37,7 @@ export function blamedNodes({ history }: Pick<JobRecord, "history">): ReadonlySe
 
 function suspect(state: State, node: NodeRecord, suspicion: Suspicion): void {
   const others = (node.suspicions ?? []).filter(({ job }) => job !== suspicion.job);
-  const suspicions = [...others, suspicion].slice(-suspicionsMax);
+  const suspicions = [...others, suspicion].slice(-SUSPICIONS_MAX);
   const next = { ...node, suspicions };
   if (!isSuspect(next) || isSuspect(node)) return state.putNode(next);
   if (mayBeSuspect(state, node)) return state.putNode({ ...next, placeable: node.placeable + 1 });
@@ -47,7 +47,7 @@ function suspect(state: State, node: NodeRecord, suspicion: Suspicion): void {
 function mayBeSuspect(state: State, { id, facts }: NodeRecord): boolean {
   const pool = [...state.nodes.values()].filter((node) => node.facts?.pool === facts?.pool);
   const suspects = pool.filter((node) => node.id !== id && isSuspect(node)).length;
-  return suspects + 1 <= Math.max(1, suspectShareMax * pool.length);
+  return suspects + 1 <= Math.max(1, SUSPECT_SHARE_MAX * pool.length);
 }
 
 export function withoutSuspicions(node: NodeRecord): NodeRecord {

@@ -233,11 +233,11 @@ const SHAPES: readonly NodeShape[] = [
   { kind: "share", gpus: 1, slots: 0, part: { kind: "mig", profile: "1g.10gb" } },
 ];
 
-const script = { interpreter: "python3", path: "train.py", arguments: "" };
+const SCRIPT = { interpreter: "python3", path: "train.py", arguments: "" };
 const TOOLKITS: readonly Toolkit[] = [
   { kind: "customToolkit", commandLine: "train" },
   { kind: "customMpi", commandLine: "train", processCount: 3 },
-  { kind: "pyTorch", script, processCount: 2, backend: "gloo" },
+  { kind: "pyTorch", script: SCRIPT, processCount: 2, backend: "gloo" },
 ];
 
 function machineOf(name: string, variant: number): TestMachine {

@@ -3,8 +3,8 @@ import { connect as connectTls, type SecureContext, type TLSSocket } from "node:
 import { hostAndPort } from "../../../daemon/mesh/channels.ts";
 import { daemonServerName } from "../../../daemon/security/identity.ts";
 
-const handshakesMax = 64;
-const probeEveryMs = 200;
+const HANDSHAKES_MAX = 64;
+const PROBE_EVERY_MS = 200;
 
 /**
  * Opens the connections of all played nodes. Real nodes have a processor each, and these share one thread. So only some
@@ -23,7 +23,7 @@ export class Dialer {
   /** Null if the node has to try again later. */
   dial(name: string, secureContext: SecureContext): TLSSocket | null {
     const address = this.addresses.get(name);
-    if (address === undefined || this.#dead.has(address) || this.#handshakes.size >= handshakesMax)
+    if (address === undefined || this.#dead.has(address) || this.#handshakes.size >= HANDSHAKES_MAX)
       return null;
     const options = { secureContext, servername: daemonServerName(name), ALPNProtocols: ["h2"] };
     const socket = connectTls({ ...hostAndPort(address), ...options }).setNoDelay();
@@ -42,6 +42,6 @@ export class Dialer {
       this.#dead.delete(address);
       socket.destroy();
     });
-    socket.once("error", () => setTimeout(() => this.#probe(address), probeEveryMs).unref());
+    socket.once("error", () => setTimeout(() => this.#probe(address), PROBE_EVERY_MS).unref());
   }
 }

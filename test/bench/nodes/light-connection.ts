@@ -3,15 +3,15 @@ import type { Duplex } from "node:stream";
 
 /* Frames, flags and sizes are those of RFC 9113, sections 3.4, 4.1 and 6. */
 const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-const types = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
-const flags = { none: 0, ack: 1, endStream: 1, endHeaders: 4 } as const;
-const headBytes = 9;
+const TYPES = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
+const FLAGS = { none: 0, ack: 1, endStream: 1, endHeaders: 4 } as const;
+const HEAD_BYTES = 9;
 const initialWindowSetting = Buffer.from([0, 4]);
-const cancelCode = 8;
+const CANCEL_CODE = 8;
 /** Far more than a played node receives, so that no window needs an update. */
-const windowBytes = 2 ** 30;
+const WINDOW_BYTES = 2 ** 30;
 /** Before each message: a byte for compression and four for the length (grpc/doc/PROTOCOL-HTTP2.md). */
-const prefixBytes = 5;
+const PREFIX_BYTES = 5;
 const nothing: Buffer = Buffer.alloc(0);
 
 export interface Method<Request, Reply> {
@@ -50,12 +50,12 @@ export class LightConnection {
     socket.on("close", () => {
       for (const id of this.#streams.keys()) this.#end(id);
     });
-    const settings = Buffer.concat([initialWindowSetting, word(windowBytes)]);
+    const settings = Buffer.concat([initialWindowSetting, word(WINDOW_BYTES)]);
     socket.write(
       Buffer.concat([
         preface,
-        frame(types.settings, flags.none, 0, settings),
-        frame(types.windowUpdate, flags.none, 0, word(windowBytes)),
+        frame(TYPES.settings, FLAGS.none, 0, settings),
+        frame(TYPES.windowUpdate, FLAGS.none, 0, word(WINDOW_BYTES)),
       ]),
     );
   }
@@ -70,7 +70,7 @@ export class LightConnection {
     const call = Object.assign(new EventEmitter(), {
       write: (request: Request): void => {
         if (this.#streams.has(id))
-          this.#send(types.data, flags.none, id, prefixed(method.requestSerialize(request)));
+          this.#send(TYPES.data, FLAGS.none, id, prefixed(method.requestSerialize(request)));
       },
       cancel: (): void => this.#end(id),
     });
@@ -79,7 +79,7 @@ export class LightConnection {
       onMessage: (bytes) => call.emit("data", method.responseDeserialize(bytes)),
       onEnd: () => call.emit("end"),
     });
-    this.#send(types.headers, flags.endHeaders, id, headersOf(method.path));
+    this.#send(TYPES.headers, FLAGS.endHeaders, id, headersOf(method.path));
     return call;
   }
 
@@ -89,29 +89,29 @@ export class LightConnection {
 
   #read(bytes: Buffer): void {
     let rest = joined(this.#unread, bytes);
-    while (rest.length >= headBytes && rest.length >= headBytes + rest.readUIntBE(0, 3)) {
-      const end = headBytes + rest.readUIntBE(0, 3);
-      this.#take(rest.readUInt8(3), rest.readUInt8(4), rest.readUInt32BE(5), rest.subarray(headBytes, end));
+    while (rest.length >= HEAD_BYTES && rest.length >= HEAD_BYTES + rest.readUIntBE(0, 3)) {
+      const end = HEAD_BYTES + rest.readUIntBE(0, 3);
+      this.#take(rest.readUInt8(3), rest.readUInt8(4), rest.readUInt32BE(5), rest.subarray(HEAD_BYTES, end));
       rest = rest.subarray(end);
     }
     this.#unread = rest.length === 0 ? nothing : rest;
   }
 
   #take(type: number, set: number, id: number, payload: Buffer): void {
-    if (type === types.data) this.#takeData(id, payload);
-    else if (type === types.reset || (type === types.headers && (set & flags.endStream) !== 0)) this.#end(id);
-    else if (type === types.settings && set !== flags.ack) this.#send(type, flags.ack, 0, nothing);
-    else if (type === types.ping && set !== flags.ack) this.#send(type, flags.ack, 0, payload);
-    else if (type === types.goAway) this.close();
+    if (type === TYPES.data) this.#takeData(id, payload);
+    else if (type === TYPES.reset || (type === TYPES.headers && (set & FLAGS.endStream) !== 0)) this.#end(id);
+    else if (type === TYPES.settings && set !== FLAGS.ack) this.#send(type, FLAGS.ack, 0, nothing);
+    else if (type === TYPES.ping && set !== FLAGS.ack) this.#send(type, FLAGS.ack, 0, payload);
+    else if (type === TYPES.goAway) this.close();
   }
 
   #takeData(id: number, payload: Buffer): void {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
     let rest = joined(stream.unread, payload);
-    while (rest.length >= prefixBytes && rest.length >= prefixBytes + rest.readUInt32BE(1)) {
-      const end = prefixBytes + rest.readUInt32BE(1);
-      stream.onMessage(rest.subarray(prefixBytes, end));
+    while (rest.length >= PREFIX_BYTES && rest.length >= PREFIX_BYTES + rest.readUInt32BE(1)) {
+      const end = PREFIX_BYTES + rest.readUInt32BE(1);
+      stream.onMessage(rest.subarray(PREFIX_BYTES, end));
       rest = rest.subarray(end);
     }
     stream.unread = rest.length === 0 ? nothing : rest;
@@ -121,7 +121,7 @@ export class LightConnection {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
     this.#streams.delete(id);
-    this.#send(types.reset, flags.none, id, word(cancelCode));
+    this.#send(TYPES.reset, FLAGS.none, id, word(CANCEL_CODE));
     process.nextTick(stream.onEnd);
   }
 
@@ -136,12 +136,12 @@ export class LightConnection {
 }
 
 function frame(type: number, set: number, id: number, payload: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(headBytes + payload.length);
+  const bytes = Buffer.allocUnsafe(HEAD_BYTES + payload.length);
   bytes.writeUIntBE(payload.length, 0, 3);
   bytes.writeUInt8(type, 3);
   bytes.writeUInt8(set, 4);
   bytes.writeUInt32BE(id, 5);
-  payload.copy(bytes, headBytes);
+  payload.copy(bytes, HEAD_BYTES);
   return bytes;
 }
 
@@ -161,10 +161,10 @@ function headersOf(path: string): Buffer {
 }
 
 function prefixed(message: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(prefixBytes + message.length);
+  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
   bytes.writeUInt8(0, 0);
   bytes.writeUInt32BE(message.length, 1);
-  message.copy(bytes, prefixBytes);
+  message.copy(bytes, PREFIX_BYTES);
   return bytes;
 }
 

@@ -1,5 +1,5 @@
 import { AgentFolder } from "../../agent-folder.ts";
-import { ticksOf, ticksPerSecond } from "../process-use.ts";
+import { ticksOf, TICKS_PER_SECOND } from "../process-use.ts";
 import type { Contender } from "./contender.ts";
 import type { Nomad } from "./nomad.ts";
 import { typed, untilEmpty, type Metrics } from "./trials.ts";
@@ -20,7 +20,7 @@ export async function* commandLoops(
 ): AsyncGenerator<readonly [system: string, figures: Metrics], void, void> {
   const agents = new AgentFolder();
   const agentMs = (): number =>
-    (agents.pids().reduce((sum, pid) => sum + ticksOf(pid), 0) * 1_000) / ticksPerSecond;
+    (agents.pids().reduce((sum, pid) => sum + ticksOf(pid), 0) * 1_000) / TICKS_PER_SECOND;
   const loop = async (shell: Pick<Contender, "environment" | "enter">, line: string): Promise<number> =>
     (await typed(shell, line, LOOP_COMMANDS)).processorMs;
 

@@ -15,9 +15,9 @@ import { afterCrash, atRest, onFreeNodes, onFullNodes, typed, type Metrics } fro
 
 /** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events, the number of rounds, and `all` or `commands`. */
 const [rawFile = "", rounds = "", scope = ""] = process.argv.slice(2);
-const inFlight = 64;
-const loadMs = 2_000;
-const listedJobs = 10_000;
+const IN_FLIGHT = 64;
+const LOAD_MS = 2_000;
+const LISTED_JOBS = 10_000;
 const waitingJob = JSON.stringify({ slotsPerNode: 1, customToolkitSettings: { commandLine: "true" } });
 
 const raw = new RawLog(rawFile);
@@ -61,15 +61,15 @@ async function compareSystems(
   );
   const load = [process.execPath, join(import.meta.dirname, "../raft/load.ts")];
   const client = own(startTied(load, { logFile: join(folder, "client.log"), ipc: true }));
-  const figure = `durable writes a second, ${inFlight} in flight`;
+  const figure = `durable writes a second, ${IN_FLIGHT} in flight`;
   await submitsPerSecond(gpumesh.mesh);
   for (let round = 0; round < Number(rounds); round++) {
-    const { report } = await measure(client, etcd, { inFlight, measureMs: loadMs });
+    const { report } = await measure(client, etcd, { inFlight: IN_FLIGHT, measureMs: LOAD_MS });
     keep("etcd", { [figure]: (report.commands * 1e9) / (report.stopNs - report.startNs) });
     keep("gpumesh", { [figure]: await submitsPerSecond(gpumesh.mesh) });
   }
 
-  while ((await gpumesh.unfinished()) < listedJobs) await submitsPerSecond(gpumesh.mesh);
+  while ((await gpumesh.unfinished()) < LISTED_JOBS) await submitsPerSecond(gpumesh.mesh);
   for (let round = 0; round < Number(rounds); round++)
     for (const [system, line] of Object.entries({ gpumesh: gpumesh.list, node: "node -e 0" }))
       keep(system, { "list of 10,000 jobs, processor ms": (await typed(gpumesh, line, 3)).processorMs });
@@ -80,9 +80,9 @@ async function submitsPerSecond(mesh: TestMesh): Promise<number> {
   const begun = performance.now();
   let jobs = 0;
   const submitter = async (): Promise<void> => {
-    for (; performance.now() - begun < loadMs; jobs++) await client.submit(waitingJob);
+    for (; performance.now() - begun < LOAD_MS; jobs++) await client.submit(waitingJob);
   };
-  await Promise.all(Array.from({ length: inFlight }, submitter));
+  await Promise.all(Array.from({ length: IN_FLIGHT }, submitter));
   client.close();
   return (jobs * 1_000) / (performance.now() - begun);
 }

@@ -11,7 +11,7 @@ import { untilOrThrow } from "../../cluster/test-daemon.ts";
 import { startTied, type TiedProcess } from "../raft/tied-process.ts";
 import type { Contender } from "./contender.ts";
 
-const nodes = ["n1", "n2", "n3"];
+const NODES = ["n1", "n2", "n3"];
 
 export function slurmMissing(): string | null {
   return spawnSync("slurmctld", ["-V"]).status === 0
@@ -21,7 +21,7 @@ export function slurmMissing(): string | null {
 
 /** Debian's Slurm 22.05. Its scheduler runs at once after a submit and every second, not every three. */
 export async function startSlurm(folder: string): Promise<Contender> {
-  for (const each of ["state", ...nodes]) mkdirSync(join(folder, each), { recursive: true });
+  for (const each of ["state", ...NODES]) mkdirSync(join(folder, each), { recursive: true });
   const environment = { SLURM_CONF: join(folder, "slurm.conf") };
   writeFileSync(environment.SLURM_CONF, configuration(folder));
   writeFileSync(join(folder, "key"), randomBytes(64), { mode: 0o600 });
@@ -45,9 +45,9 @@ export async function startSlurm(folder: string): Promise<Contender> {
     () => "munged to serve",
   );
   let controller = start("controller", "slurmctld", "-D");
-  const agents = nodes.map((node) => start(node, "slurmd", "-D", "-N", node));
+  const agents = NODES.map((node) => start(node, "slurmd", "-D", "-N", node));
   const idle = async (): Promise<boolean> =>
-    (await lines("sinfo", "-hN", "-t", "idle", "-r").catch(() => [])).length === nodes.length;
+    (await lines("sinfo", "-hN", "-t", "idle", "-r").catch(() => [])).length === NODES.length;
   await untilOrThrow(idle, 60_000, () => `Slurm's nodes to be idle; see ${folder}`);
   const sbatch = "sbatch --parsable -o /dev/null";
   return {
@@ -77,7 +77,7 @@ export async function startSlurm(folder: string): Promise<Contender> {
 }
 
 function configuration(folder: string): string {
-  const machines = nodes.map(
+  const machines = NODES.map(
     (node, nth) => `NodeName=${node} NodeHostname=localhost NodeAddr=127.0.0.1 Port=${17_001 + nth} CPUs=2`,
   );
   return `ClusterName=bench

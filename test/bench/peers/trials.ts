@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { untilOrThrow } from "../../cluster/test-daemon.ts";
-import { ownTicks, residentMb, ticksPerSecond } from "../process-use.ts";
+import { ownTicks, residentMb, TICKS_PER_SECOND } from "../process-use.ts";
 import type { Contender } from "./contender.ts";
 
 /** What one trial has measured, by the names of the table's rows. */
 export type Metrics = Readonly<Record<string, number>>;
 
-const emptyJobs = 100;
-const acknowledgedJobs = 20;
-const restS = 30;
+const EMPTY_JOBS = 100;
+const ACKNOWLEDGED_JOBS = 20;
+const REST_S = 30;
 
 /** Types a line, once or several times, and measures one time. */
 export async function typed(
@@ -32,10 +32,10 @@ export async function typed(
 
 export async function atRest(system: Contender): Promise<Metrics> {
   const pid = await system.controller();
-  await sleep(restS * 1_000);
+  await sleep(REST_S * 1_000);
   const before = ownTicks(pid);
-  await sleep(restS * 1_000);
-  const percent = ((ownTicks(pid) - before) * 100) / ticksPerSecond / restS;
+  await sleep(REST_S * 1_000);
+  const percent = ((ownTicks(pid) - before) * 100) / TICKS_PER_SECOND / REST_S;
   return { "controller at rest, MB": residentMb(pid), "controller at rest, % of a core": percent };
 }
 
@@ -47,15 +47,15 @@ export async function onFreeNodes(system: Contender): Promise<Metrics> {
   const file = join(folder, "ran");
   writeFileSync(file, "");
   const [begun, busyBefore] = [performance.now(), busyMs()];
-  await typed(system, system.submit(`echo >>${file}`, emptyJobs));
-  while (statSync(file).size < emptyJobs) await sleep(50);
+  await typed(system, system.submit(`echo >>${file}`, EMPTY_JOBS));
+  while (statSync(file).size < EMPTY_JOBS) await sleep(50);
   const seconds = (performance.now() - begun) / 1_000;
   await untilEmpty(system);
-  const processorMs = (busyMs() - busyBefore) / emptyJobs;
+  const processorMs = (busyMs() - busyBefore) / EMPTY_JOBS;
   rmSync(folder, { recursive: true });
   return {
     "run true, ms": wallMs,
-    "empty jobs a second": emptyJobs / seconds,
+    "empty jobs a second": EMPTY_JOBS / seconds,
     "empty job, processor ms": processorMs,
   };
 }
@@ -83,13 +83,13 @@ export async function onFullNodes(system: Contender): Promise<Metrics> {
 /** Leaves the nodes full. */
 export async function afterCrash(system: Contender): Promise<Metrics> {
   await typed(system, system.hold);
-  await typed(system, system.submit("true"), acknowledgedJobs - 1);
+  await typed(system, system.submit("true"), ACKNOWLEDGED_JOBS - 1);
   const begun = performance.now();
   await system.crash();
   const known = await system.unfinished();
   return {
     "controller killed and started, ms": performance.now() - begun,
-    [`controller killed: jobs kept of ${acknowledgedJobs}`]: known,
+    [`controller killed: jobs kept of ${ACKNOWLEDGED_JOBS}`]: known,
   };
 }
 

@@ -7,13 +7,13 @@ import * as x509 from "@peculiar/x509";
 import type { Group } from "./group.ts";
 import { startTied, type TiedProcess } from "./tied-process.ts";
 
-const clientPort = 2379;
-const peerPort = 2380;
-const serverName = "etcd.test";
+const CLIENT_PORT = 2379;
+const PEER_PORT = 2380;
+const SERVER_NAME = "etcd.test";
 /** Connections to any loopback address come from this one, and etcd requires it in the peer's certificate. */
-const loopback = "127.0.0.1";
-const hourMs = 3_600_000;
-const signing = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
+const LOOPBACK = "127.0.0.1";
+const HOUR_MS = 3_600_000;
+const SIGNING = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
 /** What to do if etcd is missing; null if it is installed. */
 export function etcdMissing(): string | null {
@@ -29,7 +29,7 @@ export async function startEtcd(
   options: { readonly folder: string },
 ): Promise<Group> {
   const certificates = await makeCertificates(hosts);
-  const peers = hosts.map((host, nth) => `m${nth + 1}=https://${host}:${peerPort}`).join(",");
+  const peers = hosts.map((host, nth) => `m${nth + 1}=https://${host}:${PEER_PORT}`).join(",");
   const processes: TiedProcess[] = [];
   hosts.forEach((host, nth) => {
     const name = `m${nth + 1}`;
@@ -42,8 +42,8 @@ export async function startEtcd(
     const authority = file("ca.pem", certificates.authority);
     const certificate = file("member.pem", certificates.member.certificate);
     const privateKey = file("member.key", certificates.member.privateKey);
-    const clientUrl = `https://${host}:${clientPort}`;
-    const peerUrl = `https://${host}:${peerPort}`;
+    const clientUrl = `https://${host}:${CLIENT_PORT}`;
+    const peerUrl = `https://${host}:${PEER_PORT}`;
     // prettier-ignore
     const command = [
       "etcd", "--name", name, "--data-dir", join(home, "data"),
@@ -59,9 +59,9 @@ export async function startEtcd(
   });
   return {
     name: "etcd",
-    addresses: hosts.map((host) => `${host}:${clientPort}`),
+    addresses: hosts.map((host) => `${host}:${CLIENT_PORT}`),
     pids: processes.map(({ pid }) => pid),
-    tls: { authority: certificates.authority, serverName, ...certificates.client },
+    tls: { authority: certificates.authority, serverName: SERVER_NAME, ...certificates.client },
     async stop() {
       await Promise.all(processes.map((process) => process.stop()));
     },
@@ -80,32 +80,32 @@ interface Pair {
 async function makeCertificates(
   hosts: readonly string[],
 ): Promise<{ readonly authority: string; readonly member: Pair; readonly client: Pair }> {
-  const keys = await webcrypto.subtle.generateKey(signing, true, ["sign", "verify"]);
+  const keys = await webcrypto.subtle.generateKey(SIGNING, true, ["sign", "verify"]);
   const validity = {
-    notBefore: new Date(Date.now() - hourMs),
-    notAfter: new Date(Date.now() + 24 * hourMs),
+    notBefore: new Date(Date.now() - HOUR_MS),
+    notAfter: new Date(Date.now() + 24 * HOUR_MS),
   };
   const authority = await x509.X509CertificateGenerator.createSelfSigned({
     name: "CN=benchmark authority",
     keys,
-    signingAlgorithm: signing,
+    signingAlgorithm: SIGNING,
     ...validity,
     extensions: [new x509.BasicConstraintsExtension(true, 0, true)],
   });
   const issue = async (name: string): Promise<Pair> => {
-    const own = await webcrypto.subtle.generateKey(signing, true, ["sign", "verify"]);
+    const own = await webcrypto.subtle.generateKey(SIGNING, true, ["sign", "verify"]);
     const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
-    const addresses = [loopback, ...hosts].map((value) => ({ type: "ip", value }) as const);
+    const addresses = [LOOPBACK, ...hosts].map((value) => ({ type: "ip", value }) as const);
     const certificate = await x509.X509CertificateGenerator.create({
       subject: `CN=${name}`,
       issuer: authority.subject,
       publicKey: own.publicKey,
       signingKey: keys.privateKey,
-      signingAlgorithm: signing,
+      signingAlgorithm: SIGNING,
       ...validity,
       extensions: [
         new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth]),
-        new x509.SubjectAlternativeNameExtension([{ type: "dns", value: serverName }, ...addresses]),
+        new x509.SubjectAlternativeNameExtension([{ type: "dns", value: SERVER_NAME }, ...addresses]),
       ],
     });
     const key = KeyObject.from(own.privateKey).export({ type: "pkcs8", format: "pem" });

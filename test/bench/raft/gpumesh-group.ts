@@ -1,23 +1,23 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createAuthority } from "../../../daemon/security/ca.ts";
-import { anyDaemonServerName } from "../../../daemon/security/identity.ts";
+import { ANY_DAEMON_SERVER_NAME } from "../../../daemon/security/identity.ts";
 import type { Group } from "./group.ts";
-import { benchMeshId, issue } from "./issue.ts";
+import { BENCH_MESH_ID, issue } from "./issue.ts";
 import type { MemberConfig } from "./member-network.ts";
 import { nextMessage, startTied, type TiedProcess } from "./tied-process.ts";
 
-const port = 7480;
+const PORT = 7480;
 
 /** Starts the project's members, one on each host, with their data in `folder`. */
 export async function startGpumesh(
   hosts: readonly string[],
   options: { readonly folder: string; readonly nodeArguments: readonly string[] },
 ): Promise<Group> {
-  const authority = await createAuthority(benchMeshId);
+  const authority = await createAuthority(BENCH_MESH_ID);
   const client = await issue(authority, "client", "load");
   const members = hosts.map((host, nth) => {
-    return { number: nth + 1, name: `m${nth + 1}`, address: `${host}:${port}`, host };
+    return { number: nth + 1, name: `m${nth + 1}`, address: `${host}:${PORT}`, host };
   });
   const processes: TiedProcess[] = [];
   const stop = async (): Promise<void> => {
@@ -28,7 +28,14 @@ export async function startGpumesh(
       const home = join(options.folder, name);
       mkdirSync(home, { recursive: true });
       const identity = await issue(authority, "daemon", name);
-      const config: MemberConfig = { number, folder: join(home, "raft"), host, port, identity, members };
+      const config: MemberConfig = {
+        number,
+        folder: join(home, "raft"),
+        host,
+        port: PORT,
+        identity,
+        members,
+      };
       const configFile = join(home, "member.json");
       writeFileSync(configFile, JSON.stringify(config), { mode: 0o600 });
       const program = join(import.meta.dirname, "member.ts");
@@ -50,7 +57,7 @@ export async function startGpumesh(
       authority: client.authorityPem,
       certificate: client.certificatePem,
       privateKey: client.privateKeyPem,
-      serverName: anyDaemonServerName,
+      serverName: ANY_DAEMON_SERVER_NAME,
     },
     stop,
   };

@@ -11,12 +11,12 @@ export interface Group {
   stop(): Promise<void>;
 }
 
-const electionMsMax = 30_000;
-const askMsMax = 1_000;
+const ELECTION_MS_MAX = 30_000;
+const ASK_MS_MAX = 1_000;
 
 /** The position of the member that leads. Rejects if there is none for half a minute. */
 export async function leaderOf(group: Group): Promise<number> {
-  const deadline = performance.now() + electionMsMax;
+  const deadline = performance.now() + ELECTION_MS_MAX;
   while (performance.now() < deadline) {
     const answers = await Promise.all(
       group.addresses.map((address) => ask(address, group.tls).catch(() => null)),
@@ -25,13 +25,13 @@ export async function leaderOf(group: Group): Promise<number> {
     if (leads >= 0) return leads;
     await sleep(50);
   }
-  throw new Error(`no member of the ${group.name} group leads after ${electionMsMax} ms`);
+  throw new Error(`no member of the ${group.name} group leads after ${ELECTION_MS_MAX} ms`);
 }
 
 function ask(address: string, tls: ClientTls): Promise<StatusResponse> {
   const client = new Maintenance(...clientArguments(address, tls));
   return new Promise<StatusResponse>((resolve, reject) => {
-    client.status({}, { deadline: Date.now() + askMsMax }, (error, answer) => {
+    client.status({}, { deadline: Date.now() + ASK_MS_MAX }, (error, answer) => {
       if (error !== null || answer === undefined) reject(error ?? new Error("an empty answer"));
       else resolve(answer);
     });

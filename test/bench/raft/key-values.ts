@@ -2,14 +2,14 @@ import type { CommittedEntry } from "../../../daemon/raft/driver-options.ts";
 import type { RecordChange, Restoration, StateMachine } from "../../../daemon/raft/state-machine.ts";
 import type { PutRequest } from "./kv.ts";
 
-const keyLengthBytes = 2;
+const KEY_LENGTH_BYTES = 2;
 
 /** The command of a put: the key's length, the key, the value. */
 export function encodePut({ key, value }: PutRequest): Buffer {
-  const bytes = Buffer.allocUnsafe(keyLengthBytes + key.length + value.length);
+  const bytes = Buffer.allocUnsafe(KEY_LENGTH_BYTES + key.length + value.length);
   bytes.writeUInt16BE(key.length);
-  bytes.set(key, keyLengthBytes);
-  bytes.set(value, keyLengthBytes + key.length);
+  bytes.set(key, KEY_LENGTH_BYTES);
+  bytes.set(value, KEY_LENGTH_BYTES + key.length);
   return bytes;
 }
 
@@ -20,8 +20,8 @@ export class KeyValues implements StateMachine {
 
   apply({ data }: CommittedEntry): void {
     const command = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-    const keyEnd = keyLengthBytes + command.readUInt16BE();
-    const key = command.toString("latin1", keyLengthBytes, keyEnd);
+    const keyEnd = KEY_LENGTH_BYTES + command.readUInt16BE();
+    const key = command.toString("latin1", KEY_LENGTH_BYTES, keyEnd);
     this.#values.set(key, command.subarray(keyEnd));
     this.#changed.add(key);
   }

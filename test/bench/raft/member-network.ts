@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { openChannel, peerIdentity, serverOptions } from "../../../daemon/mesh/channels.ts";
+import { openChannel, peerIdentity, SERVER_OPTIONS } from "../../../daemon/mesh/channels.ts";
 import { createListener } from "../../../daemon/mesh/listener.ts";
 import { GrpcTransport } from "../../../daemon/raft/transport/grpc-transport.ts";
 import { raftService } from "../../../daemon/raft/transport/raft-service.ts";
@@ -43,7 +43,7 @@ export async function listen(
     receiveSnapshot: (transfer) => transport.deliverSnapshot(transfer),
     brokenOff: (number) => transport.brokenOff(number),
   });
-  const mutual = new grpc.Server(serverOptions);
+  const mutual = new grpc.Server(SERVER_OPTIONS);
   raft.addTo(mutual);
   addServices(mutual);
   const listener = createListener({
@@ -51,7 +51,7 @@ export async function listen(
     port,
     identity,
     mutual,
-    joining: new grpc.Server(serverOptions),
+    joining: new grpc.Server(SERVER_OPTIONS),
     onEndedByPeer: raft.connectionEnded,
     onRefused: (reason, remote) => console.error(`refused ${remote}: ${reason}`),
   });

@@ -4,7 +4,7 @@ import * as grpc from "@grpc/grpc-js";
 import { optimize } from "../../../daemon/main/optimizer.ts";
 import { peerIdentity } from "../../../daemon/mesh/channels.ts";
 import { RaftDriver } from "../../../daemon/raft/driver.ts";
-import { benchMeshId } from "./issue.ts";
+import { BENCH_MESH_ID } from "./issue.ts";
 import { encodePut, KeyValues } from "./key-values.ts";
 import { KV, Maintenance } from "./kv.ts";
 import type { PutRequest, PutResponse, ResponseHeader, StatusResponse } from "./kv.ts";
@@ -21,7 +21,7 @@ const config = JSON.parse(readFileSync(process.argv[2] ?? "", "utf8")) as Member
 const transport = transportOf(config);
 const driver = await RaftDriver.start({
   id: config.number,
-  meshId: benchMeshId,
+  meshId: BENCH_MESH_ID,
   folder: config.folder,
   transport,
   machine: new KeyValues(),

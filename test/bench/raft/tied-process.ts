@@ -5,11 +5,11 @@ import { openSync } from "node:fs";
 export interface TiedProcess {
   readonly pid: number;
   readonly child: ChildProcess;
-  /** Sends SIGTERM and waits until the process has ended. After `endMsMax` it sends SIGKILL. */
+  /** Sends SIGTERM and waits until the process has ended. After `END_MS_MAX` it sends SIGKILL. */
   stop(): Promise<void>;
 }
 
-const endMsMax = 10_000;
+const END_MS_MAX = 10_000;
 
 /** Starts a command that writes its output to `logFile`. A Node program can use IPC with this process. */
 export function startTied(
@@ -29,7 +29,7 @@ export function startTied(
     child,
     async stop() {
       child.kill("SIGTERM");
-      const cut = setTimeout(() => child.kill("SIGKILL"), endMsMax);
+      const cut = setTimeout(() => child.kill("SIGKILL"), END_MS_MAX);
       await ended;
       clearTimeout(cut);
     },

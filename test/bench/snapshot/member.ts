@@ -8,22 +8,22 @@ import type { OpenLogOptions, RaftLog } from "../../../daemon/raft/log/raft-log.
 import { RaftStore } from "../../../daemon/store/raft-store.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { benchMeshId } from "../raft/issue.ts";
+import { BENCH_MESH_ID } from "../raft/issue.ts";
 import { listen, transportOf } from "../raft/member-network.ts";
 import type { MemberReport, Order, SnapshotMemberConfig } from "./orders.ts";
 import { PauseWatch } from "./pauses.ts";
 
 /** How many submits are in flight while jobs are submitted as fast as possible. */
-const fillInFlight = 256;
-const loadGapMs = 10;
+const FILL_IN_FLIGHT = 256;
+const LOAD_GAP_MS = 10;
 /** After this many writes in a row without a compaction, the log counts as compacted. */
-const idleWrites = 20;
-const pollMs = 20;
+const IDLE_WRITES = 20;
+const POLL_MS = 20;
 /**
  * The time to wait after a snapshot is installed: old records are deleted, and the memory of the old state is freed.
  */
-const settleMs = 3_000;
-const stepMsMax = 240_000;
+const SETTLE_MS = 3_000;
+const STEP_MS_MAX = 240_000;
 
 /*
  * One member of a group with the daemon's store: real commands make real records. It watches the pauses of its own
@@ -43,7 +43,7 @@ const transport = transportOf(config);
 const beganMs = performance.now();
 const store = await RaftStore.start({
   id: config.number,
-  meshId: benchMeshId,
+  meshId: BENCH_MESH_ID,
   folder: config.folder,
   transport,
   bootstrap: config.founds ? { voters: [config.number] } : null,
@@ -87,7 +87,7 @@ async function perform(order: Order): Promise<void> {
       return;
     case "await":
       await until(() => store.view().jobs.size >= order.jobs, `${order.jobs} jobs`);
-      return sleep(settleMs);
+      return sleep(SETTLE_MS);
     case "stop":
       return store.stop();
   }
@@ -110,22 +110,22 @@ async function fill(count: number): Promise<void> {
   const submitInTurn = async (): Promise<void> => {
     while (left-- > 0) await submit();
   };
-  await Promise.all(Array.from({ length: fillInFlight }, submitInTurn));
+  await Promise.all(Array.from({ length: FILL_IN_FLIGHT }, submitInTurn));
 }
 
 async function compact(): Promise<void> {
   await until(() => store.leadership().leads, "the leadership");
   lastCompaction = writes;
-  while (writes - lastCompaction < idleWrites) {
+  while (writes - lastCompaction < IDLE_WRITES) {
     await submit();
-    await sleep(loadGapMs);
+    await sleep(LOAD_GAP_MS);
   }
 }
 
 async function load(): Promise<void> {
   while (loading) {
     await submit();
-    await sleep(loadGapMs);
+    await sleep(LOAD_GAP_MS);
   }
 }
 
@@ -174,10 +174,10 @@ function specOf(number: number): JobSpec {
 }
 
 async function until(holds: () => boolean, what: string): Promise<void> {
-  const deadlineMs = performance.now() + stepMsMax;
+  const deadlineMs = performance.now() + STEP_MS_MAX;
   while (!holds()) {
-    if (performance.now() > deadlineMs) throw new Error(`no ${what} after ${stepMsMax} ms`);
-    await sleep(pollMs);
+    if (performance.now() > deadlineMs) throw new Error(`no ${what} after ${STEP_MS_MAX} ms`);
+    await sleep(POLL_MS);
   }
 }
 

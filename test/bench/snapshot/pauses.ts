@@ -11,11 +11,11 @@ export interface Pauses {
   readonly turns: number;
 }
 
-const timerMs = 1;
+const TIMER_MS = 1;
 
 /** Watches the event loop of this process, from its creation on. */
 export class PauseWatch {
-  readonly #delays = monitorEventLoopDelay({ resolution: timerMs });
+  readonly #delays = monitorEventLoopDelay({ resolution: TIMER_MS });
   #gapsMs: number[] = [];
   #busyMaxMs = 0;
   #lastMs = performance.now();
@@ -31,7 +31,7 @@ export class PauseWatch {
     this.#turn();
     const gaps = this.#gapsMs.toSorted((a, b) => a - b);
     const at = (p: number): number => gaps[Math.min(gaps.length - 1, Math.floor(gaps.length * p))] ?? 0;
-    const seenMs = this.#delays.max / 1e6 - timerMs;
+    const seenMs = this.#delays.max / 1e6 - TIMER_MS;
     const pauses = {
       maxMs: Math.max(at(1), seenMs),
       p99Ms: at(0.99),
@@ -51,14 +51,14 @@ export class PauseWatch {
     const timer = setTimeout(() => {
       this.#turn();
       this.#next();
-    }, timerMs);
+    }, TIMER_MS);
     timer.unref();
   }
 
   #turn(): void {
     const nowMs = performance.now();
     const cpuMs = threadCpuMs();
-    this.#gapsMs.push(Math.max(0, nowMs - this.#lastMs - timerMs));
+    this.#gapsMs.push(Math.max(0, nowMs - this.#lastMs - TIMER_MS));
     this.#busyMaxMs = Math.max(this.#busyMaxMs, cpuMs - this.#lastCpuMs);
     this.#lastMs = nowMs;
     this.#lastCpuMs = cpuMs;

@@ -18,8 +18,8 @@ const jobSchema = definitions["JobBaseProperties"] ?? {};
 const toolkits = Object.keys(jobSchema.properties ?? {}).filter(
   (name) => name.endsWith("Settings") && name !== "containerSettings",
 );
-const gpusOfNode = 4;
-const nodesMax = 3;
+const GPUS_OF_NODE = 4;
+const NODES_MAX = 3;
 
 type Values = Readonly<Record<string, unknown>>;
 type Toolkit = Readonly<Record<string, string | number | undefined>>;
@@ -59,7 +59,7 @@ const texts: readonly (readonly [RegExp, fc.Arbitrary<unknown>])[] = [
 function valueOf(given: JsonSchema, place: string): fc.Arbitrary<unknown> {
   const schema = resolve(given, definitions);
   if (schema.enum !== undefined) return fc.constantFrom(...schema.enum);
-  if (schema.type === "integer") return fc.integer({ min: 1, max: nodesMax });
+  if (schema.type === "integer") return fc.integer({ min: 1, max: NODES_MAX });
   if (schema.type === "string") return texts.find(([end]) => end.test(place))?.[1] ?? fc.string();
   if (schema.items !== undefined) {
     const selector = (item: unknown): unknown => {
@@ -169,7 +169,7 @@ function layoutOf(properties: Values): Readonly<Record<string, number>> | string
   const spec = toJobSpec(runnablePartOf(parsed.job));
   const nodes = Array.from({ length: spec.nodeCount }, (_, index) => ({
     host: `10.0.0.${index + 4}`,
-    gpus: gpusOfNode,
+    gpus: GPUS_OF_NODE,
   }));
   const processes = dryRun(spec, nodes);
   if ("kind" in processes) return processes.reason;
@@ -216,7 +216,7 @@ it.each<[string, (body: Body) => Values]>([
   ],
   [
     "more workers than GPUs",
-    ({ nodeCount }) => ({ tensorFlowSettings: { ...script, workerCount: nodeCount * gpusOfNode + 1 } }),
+    ({ nodeCount }) => ({ tensorFlowSettings: { ...script, workerCount: nodeCount * GPUS_OF_NODE + 1 } }),
   ],
   ["a registry without a password", () => registry({})],
   ["a registry with two passwords", () => registry({ password: "a", passwordSecretReference: reference })],

@@ -2,9 +2,9 @@ import { failed } from "../../../daemon/cloud/providers/provider.ts";
 import type { Done, Listing, MachineOrder, Provider } from "../../../daemon/cloud/providers/provider.ts";
 import type { MachineMaker } from "../../../daemon/leader/machines.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
-import { joinMsMax } from "../../../scheduler/model/cloud/machine.ts";
+import { JOIN_MS_MAX } from "../../../scheduler/model/cloud/machine.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
-import { noticeFaults } from "../../../scheduler/model/node/notice.ts";
+import { NOTICE_FAULTS } from "../../../scheduler/model/node/notice.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
@@ -85,7 +85,7 @@ export class Cloud {
   /** How much longer than otherwise the mesh may take to finish its work, because it waits after failures. */
   get patienceMs(): number {
     const { cloud } = this.#mesh.scenario;
-    return cloud === undefined ? 0 : (cloud.defect === undefined ? 2 : 6) * joinMsMax;
+    return cloud === undefined ? 0 : (cloud.defect === undefined ? 2 : 6) * JOIN_MS_MAX;
   }
 
   /** From now on every call works. */
@@ -251,7 +251,7 @@ export class Cloud {
     this.#evictions += 1;
     const since = node.machine.wallMs();
     const notice = { id: "eviction", endsAt: since + NOTICE_MS };
-    const fault = { kind: noticeFaults.evict, reason: "taken away", since, stopsJobs: true, notice };
+    const fault = { kind: NOTICE_FAULTS.evict, reason: "taken away", since, stopsJobs: true, notice };
     clock.after(this.#random.next() * HEARD_MS_MAX, () => node.hear(fault));
     clock.after(NOTICE_MS, () => this.#end(node.name));
   }

@@ -1,4 +1,4 @@
-import { wholeGpu } from "../../../scheduler/model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
 import type { CommandExit } from "../../../daemon/executor/executor.ts";
 import type { Verdict } from "../verdict.ts";
 
@@ -69,7 +69,7 @@ export class GroundTruth {
         others.map((other) => [`${other.job}.${other.attempt}`, other.gpuThousandths]),
       );
       const given = [...attempts.values()].reduce((sum, one) => sum + one, rank.gpuThousandths);
-      if (given > wholeGpu) {
+      if (given > WHOLE_GPU) {
         this.#verdict.fail(
           "J5 no more of a GPU is used than there is",
           `${nameOf(rank)} started on ${gpu}, which these still used: ${others.map(nameOf).join(", ")}`,

@@ -1,4 +1,4 @@
-import { wholeGpu } from "../../../scheduler/model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
 import type { CommandSpec, Executor, PartHandle, StartedCommand } from "../../../daemon/executor/executor.ts";
 import { FakeExecutor } from "../../../daemon/executor/testing/fake-executor.ts";
 import type { FakeClock, FakeProgram } from "../../../daemon/executor/testing/fake-executor.ts";
@@ -7,7 +7,7 @@ import type { MachineClock } from "../machine-clock.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
 import type { GpuUser, GpuUsers } from "../../../daemon/agent/gpus/gpu-users.ts";
-import { programCheck } from "../../../daemon/agent/part/steps/job-commands.ts";
+import { PROGRAM_CHECK } from "../../../daemon/agent/part/steps/job-commands.ts";
 import { nameOf } from "./ground-truth.ts";
 import type { GroundTruth, Rank } from "./ground-truth.ts";
 
@@ -146,7 +146,7 @@ export class Kernel {
 
   #programOf(spec: CommandSpec): FakeProgram {
     // The check of which programs the job's ranks run. It takes equally long for each job.
-    if (spec.name === programCheck) return { runsForMs: 50, code: 0, onTerm: "end" };
+    if (spec.name === PROGRAM_CHECK) return { runsForMs: 50, code: 0, onTerm: "end" };
     return this.#options.programOf(this.#rankOf(spec), spec.env["GPUMESH_JOB_NAME"] ?? "");
   }
 
@@ -158,7 +158,7 @@ export class Kernel {
       command: name,
       gpus: (env["CUDA_VISIBLE_DEVICES"] ?? "").split(",").filter((uuid) => uuid !== ""),
       meetsAt: env["MASTER_ADDR"] ?? "",
-      gpuThousandths: Math.round(Number(env["GPUMESH_GPU_FRACTION"] ?? 1) * wholeGpu),
+      gpuThousandths: Math.round(Number(env["GPUMESH_GPU_FRACTION"] ?? 1) * WHOLE_GPU),
     };
   }
 

@@ -39,7 +39,7 @@ interface Work {
 }
 
 /** How many jobs are asked about at the same time. */
-const atOnceMax = 32;
+const AT_ONCE_MAX = 32;
 
 /**
  * Does a command's work for each job that the user chose, and prints the answers in order. As JSON, one job gives its
@@ -69,8 +69,8 @@ export async function answerForJobs(
     if (ids.length === 0) note(cli, "there is no such job");
     const documents: object[] = [];
     let exitCode: number = EXIT.ok;
-    for (let at = 0; at < ids.length; at += atOnceMax) {
-      const asked = ids.slice(at, at + atOnceMax).map(async (id) => ({
+    for (let at = 0; at < ids.length; at += AT_ONCE_MAX) {
+      const asked = ids.slice(at, at + AT_ONCE_MAX).map(async (id) => ({
         id,
         answer: await ask(mesh, id, `${id}`).catch((error: unknown) => ({ error })),
       }));

@@ -1,4 +1,4 @@
-import { namePattern } from "../../../../scheduler/model/text/resource-name.ts";
+import { NAME_PATTERN } from "../../../../scheduler/model/text/resource-name.ts";
 import type { Job, JobList, JobsOptions, Mesh } from "../../../client/client.ts";
 import { jobNumber } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -13,7 +13,7 @@ type JobWord =
 /** Throws a usage error for a word that can name no job. */
 export function jobWord(text: string): JobWord {
   if (/[^-\d_]/.test(text)) {
-    if (namePattern.test(text)) return { kind: "name" };
+    if (NAME_PATTERN.test(text)) return { kind: "name" };
     const wanted = "give its number, e.g. 12, or its name";
     throw new CliError(`${JSON.stringify(text)} is not a job: ${wanted}`, EXIT.usage);
   }

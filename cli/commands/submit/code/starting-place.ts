@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { dependencyOf, jobPattern, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
+import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
@@ -149,7 +149,7 @@ function isFolder(cli: Cli, workdir: string): boolean {
 /** Whether these jobs run, or ran, in place in the folder. */
 async function allRunIn(mesh: Mesh, jobs: readonly string[], workdir: string): Promise<boolean> {
   for (const word of jobs) {
-    if (!jobPattern.test(word)) return false;
+    if (!JOB_PATTERN.test(word)) return false;
     const id = namedDependency(word) === null ? dependencyOf(word).job : (await newestNamed(mesh, word)).id;
     const { workingDirectory, toolkit } = JSON.parse((await mesh.job(id)).specJson) as JobSpec;
     const entersIt = "commandLine" in toolkit && startsIn(shownPath(workdir), toolkit.commandLine);

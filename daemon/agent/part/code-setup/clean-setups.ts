@@ -3,7 +3,7 @@ import { lstatSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { setupLinkName } from "../../../../scheduler/launch/layout.ts";
+import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 
@@ -44,7 +44,7 @@ export async function cleanSetups(dataDir: string): Promise<void> {
   const users = await readdir(join(dataDir, "setups")).catch(() => []);
   const attempts = await readdir(join(dataDir, "jobs")).catch(() => []);
   // An attempt that is over has no link.
-  const links = attempts.map((name) => join(dataDir, "jobs", name, setupLinkName)).filter(isThere);
+  const links = attempts.map((name) => join(dataDir, "jobs", name, SETUP_LINK_NAME)).filter(isThere);
   for (const uid of users) {
     const as = runAs(uid);
     if (as.kind === "refused") continue;

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { checkpointMarkName, tmpFolderName } from "../../../../scheduler/launch/layout.ts";
+import { CHECKPOINT_MARK_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import type { CheckpointLocation } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
-import { ready, type PreparationHook } from "./step.ts";
+import { READY, type PreparationHook } from "./step.ts";
 
 /** The attempt's checkpoint directory on this node; null for a job without one. */
 export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): CheckpointLocation | null {
@@ -15,8 +15,8 @@ export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): Checkp
     folder: checkpointDir ?? launch.environment["GPUMESH_CHECKPOINT_DIR"] ?? "",
     isShared: checkpointDir === null,
     attemptDir: handle.dir,
-    held: join(handle.dir, tmpFolderName, ".steps"),
-    mark: join(handle.dir, checkpointMarkName),
+    held: join(handle.dir, TMP_FOLDER_NAME, ".steps"),
+    mark: join(handle.dir, CHECKPOINT_MARK_NAME),
     user: setup.user,
   };
 }
@@ -30,7 +30,7 @@ export function checkpointOf(
   return {
     begin: async (entry, signal) => {
       const place = checkpointLocation(entry, plan);
-      if (place === null) return ready;
+      if (place === null) return READY;
       const all = entry.attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
       const counter = (verb: string): ((more: number) => void) => {
         let bytes = 0;

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { codeFolderName, tmpFolderName } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { unpackedMark } from "../../output/job-files.ts";
 import { runScript } from "./run-script.ts";
 
@@ -18,8 +18,8 @@ export async function cleanUp(
   user: string | undefined,
   log: (line: string) => void,
 ): Promise<void> {
-  const code = join(attemptDir, codeFolderName);
-  const tmp = join(attemptDir, tmpFolderName);
+  const code = join(attemptDir, CODE_FOLDER_NAME);
+  const tmp = join(attemptDir, TMP_FOLDER_NAME);
   if (!existsSync(code) && namesIn(tmp).length === 0) return;
   const fault = await runScript(SCRIPT, [tmp, code, unpackedMark(code)], user);
   if (fault !== null) log(`${attemptDir} is not cleaned up: ${fault}`);

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { codeFolderName, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
 import { unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
-import { ready, readyUnless, type PreparationHook } from "./step.ts";
+import { READY, readyUnless, type PreparationHook } from "./step.ts";
 
 const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
 
@@ -19,8 +19,8 @@ export function codeOf(
   return {
     begin: async ({ spec, attempt }, signal) => {
       const { code } = spec;
-      const folder = join(handle.dir, codeFolderName);
-      if (!hasCodeFolder(spec)) return ready;
+      const folder = join(handle.dir, CODE_FOLDER_NAME);
+      if (!hasCodeFolder(spec)) return READY;
       if (code === undefined)
         return readyUnless(await runScript(MAKE_EMPTY, [folder, unpackedMark(folder)], setup.user));
       const gang = attempt.parts.map(({ node }) => node);

@@ -6,7 +6,7 @@ import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../files/files.ts";
 import type { PartContext } from "../part-context.ts";
-import { ready, readyUnless, type PreparationHook } from "./step.ts";
+import { READY, readyUnless, type PreparationHook } from "./step.ts";
 
 const LOOK_MS_MAX = 5_000;
 
@@ -31,7 +31,7 @@ export function dataOf({ storage }: Pick<PartContext, "storage">): PreparationHo
           const result = await storage.bringData({ name, content, gang, onBytes }, signal);
           if (result.kind === "refused") return result;
         }
-        return ready;
+        return READY;
       } finally {
         activity = null;
       }

@@ -1,7 +1,7 @@
 import { whyNotInEnvironment } from "../../../../scheduler/model/job/uploaded-environment.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
-import { ready, readyUnless, type PreparationHook } from "./step.ts";
+import { READY, readyUnless, type PreparationHook } from "./step.ts";
 
 /** Brings the folders of an uploaded environment into the node's cache. */
 export function bringEnvironment({ storage }: Pick<PartContext, "storage">): PreparationHook {
@@ -10,7 +10,7 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
   const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
   return {
     begin: async ({ spec, attempt }, signal) => {
-      if (spec.uploadedEnvironment === undefined) return ready;
+      if (spec.uploadedEnvironment === undefined) return READY;
       // This node may have joined after the job was admitted.
       const why = whyNotInEnvironment(spec, { architecture: process.arch, canMount: canMount() });
       if (why !== null) return readyUnless(`this node ${why}: use --setup instead of --upload-env`);
@@ -22,7 +22,7 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
           const result = await storage.bringData({ name: path, content, owner, gang, onBytes }, signal);
           if (result.kind === "refused") return result;
         }
-        return ready;
+        return READY;
       } finally {
         bytes = null;
       }

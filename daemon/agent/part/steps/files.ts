@@ -3,7 +3,7 @@ import { constants } from "node:fs";
 import { lchown, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { setupLinkName } from "../../../../scheduler/launch/layout.ts";
+import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
 import { OutageError } from "../../../executor/containers/outage.ts";
 import type { RegistryLogin } from "../../../executor/executor.ts";
@@ -15,7 +15,7 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
 import { cleanUp } from "./clean-up.ts";
-import { ready, type PreparationHook } from "./step.ts";
+import { READY, type PreparationHook } from "./step.ts";
 
 /** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
 export function filesOf(
@@ -41,7 +41,7 @@ export function filesOf(
         if (as.kind === "user") await makeFor(as.user, launch);
         else await make(launch);
         if (setup.container !== undefined) await executor.openContainer(handle, signal, login());
-        return ready;
+        return READY;
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         return { kind: "refused", reason, ...(error instanceof OutageError && { outage: error.outage }) };
@@ -56,7 +56,7 @@ export function filesOf(
     end: async () => {
       moveBack();
       // While it is there, its target counts as in use.
-      await rm(join(handle.dir, setupLinkName), { force: true });
+      await rm(join(handle.dir, SETUP_LINK_NAME), { force: true });
       await cleanUp(handle.dir, setup.user, log);
     },
   };

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { codeFolderName, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
 import { INPUTS_MARK, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
-import { ready, readyUnless, type PreparationHook } from "./step.ts";
+import { READY, readyUnless, type PreparationHook } from "./step.ts";
 
 const IN_PLACE =
   "inputs are only laid over a copy, and the job runs in place: submit it without a working directory";
@@ -18,8 +18,8 @@ export function inputsOf(
   let activity: string | null = null;
   return {
     begin: async ({ spec, attempt: { inputs } }, signal) => {
-      const [folder, done] = [join(handle.dir, codeFolderName), join(handle.dir, INPUTS_MARK)];
-      if (inputs === undefined || existsSync(done)) return ready;
+      const [folder, done] = [join(handle.dir, CODE_FOLDER_NAME), join(handle.dir, INPUTS_MARK)];
+      if (inputs === undefined || existsSync(done)) return READY;
       if (!hasCodeFolder(spec)) return readyUnless(IN_PLACE);
       for (const input of inputs) {
         let bytes = 0;

@@ -12,7 +12,7 @@ import { toCommandSpec, type Command } from "../command-spec.ts";
 import { readyUnless, type Readiness, type PreparationHook } from "./step.ts";
 
 /** The command that checks whether the programs of a job exist. */
-export const programCheck = "programs";
+export const PROGRAM_CHECK = "programs";
 const CHECK_SCRIPT = `for program; do
   command -v "$program" >/dev/null || { echo "$program: not found, PATH is $PATH" >&2; exit 127; }
 done
@@ -56,7 +56,7 @@ export class JobCommands implements PreparationHook {
   /** True if the command of this name, which an earlier daemon has begun, is one of these. */
   adopt(name: string): boolean {
     const { setup, preparation } = this.#launch;
-    const isOwn = [programCheck, setup?.name, preparation?.name].includes(name);
+    const isOwn = [PROGRAM_CHECK, setup?.name, preparation?.name].includes(name);
     this.#wereBegun ||= isOwn;
     return isOwn;
   }
@@ -103,7 +103,7 @@ export class JobCommands implements PreparationHook {
     }
     if (programs.length === 0 && question === null) return null;
     const argv = ["/bin/sh", "-c", `${question ?? ""}\n${CHECK_SCRIPT}`, "sh", ...programs];
-    const { code, reason } = await this.#endOf({ name: programCheck, argv, environment }, session, signal);
+    const { code, reason } = await this.#endOf({ name: PROGRAM_CHECK, argv, environment }, session, signal);
     if (code === 0) return null;
     return (
       reason ?? `the check for ${programs.join(", ") || "the job's environment"} ended with exit code ${code}`

@@ -1,6 +1,6 @@
 import { writtenFolders } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
-import { ready, type PreparationHook } from "./step.ts";
+import { READY, type PreparationHook } from "./step.ts";
 
 /** Copies what the job has written to other nodes, if its file asks for that. */
 export function resultsOf(
@@ -9,7 +9,7 @@ export function resultsOf(
   let bytes: number | null = null;
   let problem = "";
   return {
-    begin: async () => ready,
+    begin: async () => READY,
     save: async (entry) => {
       const { job, attempt, spec } = entry;
       const { keep = 1 } = spec.outputs ?? {};

@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { isFolderOfFirstNode, sharedFolderName } from "../../../../scheduler/launch/shared-folder.ts";
-import { gangFolder } from "../../../../scheduler/model/job/volume.ts";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../../scheduler/launch/shared-folder.ts";
+import { GANG_FOLDER } from "../../../../scheduler/model/job/volume.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 import { files } from "../../../files/files.ts";
 import { readMounts } from "../../../files/place.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
-import { ready, type PreparationHook } from "./step.ts";
+import { READY, type PreparationHook } from "./step.ts";
 
 /** Makes the folder on the first node that the job's nodes share. The others wait for it, so it comes before all that takes long. */
 export function offerFolder(
@@ -17,14 +17,14 @@ export function offerFolder(
 ): PreparationHook {
   return {
     begin: async ({ spec, attempt, partIndex }) => {
-      if (partIndex > 0 || !isFolderOfFirstNode(spec, attempt)) return ready;
+      if (partIndex > 0 || !isFolderOfFirstNode(spec, attempt)) return READY;
       await executor.openPart(handle, setup);
       const as = runAs(setup.user);
       await files.makeFolder(
-        join(handle.dir, sharedFolderName),
+        join(handle.dir, SHARED_FOLDER_NAME),
         as.kind === "user" ? asUser(as.user, []) : [],
       );
-      return ready;
+      return READY;
     },
   };
 }
@@ -34,14 +34,14 @@ export function linkFolder(
   { executor }: Pick<PartContext, "executor">,
   { handle, setup, mountRoot }: PartPlan,
 ): PreparationHook {
-  const mounted = join(mountRoot, gangFolder);
+  const mounted = join(mountRoot, GANG_FOLDER);
   return {
     begin: async () => {
-      if (!readMounts().has(mounted)) return ready;
+      if (!readMounts().has(mounted)) return READY;
       await executor.openPart(handle, setup);
-      const link = join(handle.dir, sharedFolderName);
+      const link = join(handle.dir, SHARED_FOLDER_NAME);
       if (!existsSync(link)) await symlink(mounted, link);
-      return ready;
+      return READY;
     },
   };
 }

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { assignedEntry } from "../../testing/agent.fixture.ts";
-import { beginAll, ready, type Readiness, type PreparationHook } from "./step.ts";
+import { beginAll, READY, type Readiness, type PreparationHook } from "./step.ts";
 
 it("begins a group when the one before is done, and reports what each has found", async () => {
   const begun: string[] = [];
-  const step = (name: string, result: Readiness = ready): PreparationHook => ({
+  const step = (name: string, result: Readiness = READY): PreparationHook => ({
     begin: async () => (begun.push(name), result),
   });
   const entry = await assignedEntry();

@@ -19,11 +19,11 @@ export interface PreparationHook {
   readonly end?: () => Promise<void>;
 }
 
-export const ready: Readiness = { kind: "prepared" };
+export const READY: Readiness = { kind: "prepared" };
 
 /** @param reason null if there is none */
 export function readyUnless(reason: string | null): Readiness {
-  return reason === null ? ready : { kind: "refused", reason };
+  return reason === null ? READY : { kind: "refused", reason };
 }
 
 /** Begins the steps of a group side by side, and the next group when all are done. The first refusal in the list counts. */
@@ -32,7 +32,7 @@ export async function beginAll(
   entry: AssignedEntry,
   signal: AbortSignal,
 ): Promise<Readiness> {
-  let all = ready;
+  let all = READY;
   for (const group of groups) {
     const results = await Promise.all(group.map((step) => step.begin(entry, signal)));
     const refusal = results.find(({ kind }) => kind === "refused");

@@ -6,7 +6,7 @@ import { NEVER_MS } from "../../link/lease.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
-import { ready, type Readiness, type PreparationHook } from "./step.ts";
+import { READY, type Readiness, type PreparationHook } from "./step.ts";
 
 /** The volumes of one part. */
 export interface PartVolumes {
@@ -79,7 +79,7 @@ export class VolumesHook implements PreparationHook {
   }
 
   readonly begin = async ({ attempt, partIndex }: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
-    if (this.#isNone) return ready;
+    if (this.#isNone) return READY;
     const { storage, deadlineMs } = this.#context;
     const untilMs = attempt.onNodeLost === "wait" ? NEVER_MS : deadlineMs(attempt.parts[partIndex]?.session);
     if (untilMs === 0) throw noDeadlineAhead(this.#plan.handle);

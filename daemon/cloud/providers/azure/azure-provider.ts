@@ -5,11 +5,11 @@ import { failed } from "../provider.ts";
 import type { Done, Failure, ListedMachine, Listing, MachineOrder, Provider } from "../provider.ts";
 import { problemOf } from "./problem.ts";
 import { servicePrincipal } from "./service-principal.ts";
-import { meshTag, virtualMachine } from "./virtual-machine.ts";
+import { MESH_TAG, virtualMachine } from "./virtual-machine.ts";
 
 /** Making a virtual machine takes minutes. */
-const createMsMax = 900_000;
-const callMsMax = 120_000;
+const CREATE_MS_MAX = 900_000;
+const CALL_MS_MAX = 120_000;
 
 /** Virtual machines in one resource group of Azure. */
 export class AzureProvider implements Provider {
@@ -29,7 +29,7 @@ export class AzureProvider implements Provider {
 
   create(order: MachineOrder, signal: AbortSignal): Promise<Done> {
     const { name, mesh, userData } = order;
-    return this.#ask(createMsMax, signal, async (options): Promise<Done> => {
+    return this.#ask(CREATE_MS_MAX, signal, async (options): Promise<Done> => {
       if (userData === "")
         return failed("invalid", "the leader has no HTTPS port to install from: set it up with install.sh");
       // The same request would change a machine that exists.
@@ -42,7 +42,7 @@ export class AzureProvider implements Provider {
   }
 
   delete(name: string, mesh: string, signal: AbortSignal): Promise<Done> {
-    return this.#ask(callMsMax, signal, async (options): Promise<Done> => {
+    return this.#ask(CALL_MS_MAX, signal, async (options): Promise<Done> => {
       // The lists show what becomes of it.
       if ((await this.#ownerOf(name, options)) === mesh)
         await $delete(this.#client, this.#group, name, options).submitted();
@@ -51,14 +51,14 @@ export class AzureProvider implements Provider {
   }
 
   list(mesh: string, signal: AbortSignal): Promise<Listing> {
-    return this.#ask(callMsMax, signal, async (options): Promise<Listing> => {
+    return this.#ask(CALL_MS_MAX, signal, async (options): Promise<Listing> => {
       const machines: ListedMachine[] = [];
       for await (const { name = "", tags, provisioningState = "" } of list(
         this.#client,
         this.#group,
         options,
       ))
-        if (tags?.[meshTag] === mesh) machines.push({ name, state: stateOf(provisioningState) });
+        if (tags?.[MESH_TAG] === mesh) machines.push({ name, state: stateOf(provisioningState) });
       return { kind: "machines", machines };
     });
   }
@@ -70,7 +70,7 @@ export class AzureProvider implements Provider {
   /** The mesh in the machine's tag, or an empty text; null if there is no such machine. */
   async #ownerOf(name: string, options: { readonly abortSignal: AbortSignal }): Promise<string | null> {
     try {
-      return (await get(this.#client, this.#group, name, options)).tags?.[meshTag] ?? "";
+      return (await get(this.#client, this.#group, name, options)).tags?.[MESH_TAG] ?? "";
     } catch (error) {
       if (error instanceof Error && "statusCode" in error && error.statusCode === 404) return null;
       throw error;

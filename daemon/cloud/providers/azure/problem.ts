@@ -2,10 +2,10 @@ import type { Problem } from "../../../../scheduler/model/cloud/pool-plan.ts";
 import { oneLine } from "../provider.ts";
 
 /** An exceeded quota may also come as OperationNotAllowed, which has other causes too. */
-const quota = /QuotaExceeded|exceeding approved/i;
-const capacity = /SkuNotAvailable|AllocationFailed|Overconstrained\w*AllocationRequest/;
+const QUOTA = /QuotaExceeded|exceeding approved/i;
+const CAPACITY = /SkuNotAvailable|AllocationFailed|Overconstrained\w*AllocationRequest/;
 /** Time-out, conflict with another operation, too many requests. */
-const passingStatuses = new Set([408, 409, 429]);
+const PASSING_STATUSES = new Set([408, 409, 429]);
 
 /**
  * What an error of the SDK means for a pool. A refused request has a code and a status (`createRestError` in
@@ -14,10 +14,10 @@ const passingStatuses = new Set([408, 409, 429]);
 export function problemOf(error: unknown): Problem {
   const { code = "", statusCode = 0, message = String(error) } = error as Partial<RestError>;
   const text = code === "" ? message : `${code}: ${message}`;
-  const isRefused = statusCode >= 400 && statusCode < 500 && !passingStatuses.has(statusCode);
+  const isRefused = statusCode >= 400 && statusCode < 500 && !PASSING_STATUSES.has(statusCode);
   const other = isRefused ? "invalid" : "passing";
   return {
-    kind: quota.test(text) ? "quota" : capacity.test(text) ? "capacity" : other,
+    kind: QUOTA.test(text) ? "quota" : CAPACITY.test(text) ? "capacity" : other,
     message: oneLine(text),
   };
 }

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { AzureAccount } from "../../../../scheduler/model/cloud/azure-account.ts";
 
-const answerMsMax = 30_000;
+const ANSWER_MS_MAX = 30_000;
 
 const granted = z.object({ access_token: z.string(), expires_in: z.coerce.number() });
 const refused = z.object({ error: z.string(), error_description: z.string().default("") });
@@ -26,7 +26,7 @@ export function servicePrincipal(
           scope,
         }),
         redirect: "error",
-        signal: AbortSignal.timeout(answerMsMax),
+        signal: AbortSignal.timeout(ANSWER_MS_MAX),
       }).catch((error: unknown) => {
         const why = error instanceof Error ? (error.cause ?? error) : error;
         throw new Error(`${authority} cannot be reached: ${String(why)}`);

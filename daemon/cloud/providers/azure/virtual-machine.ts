@@ -3,8 +3,8 @@ import type { AzureAccount } from "../../../../scheduler/model/cloud/azure-accou
 import type { MachineOrder } from "../provider.ts";
 
 /** Its value is the id of the mesh that has made the machine. */
-export const meshTag = "gpumesh";
-const admin = "azureuser";
+export const MESH_TAG = "gpumesh";
+const ADMIN = "azureuser";
 
 /**
  * The request for one machine without a public address, after the examples VirtualMachine_Create_* of
@@ -17,7 +17,7 @@ export function virtualMachine(
   const card = { name, primary: true, ipConfigurations: [{ name, primary: true, subnet: { id: subnet } }] };
   return {
     location,
-    tags: { [meshTag]: mesh, pool },
+    tags: { [MESH_TAG]: mesh, pool },
     hardwareProfile: { vmSize: size },
     storageProfile: {
       imageReference: imageOf(image),
@@ -29,12 +29,12 @@ export function virtualMachine(
     },
     osProfile: {
       computerName: name,
-      adminUsername: admin,
+      adminUsername: ADMIN,
       // The script's last line is the one that joins.
       customData: Buffer.from(`${userData.trimEnd()} --cloud azure\n`).toString("base64"),
       linuxConfiguration: {
         disablePasswordAuthentication: true,
-        ssh: { publicKeys: [{ path: `/home/${admin}/.ssh/authorized_keys`, keyData: sshKey }] },
+        ssh: { publicKeys: [{ path: `/home/${ADMIN}/.ssh/authorized_keys`, keyData: sshKey }] },
       },
     },
     diagnosticsProfile: { bootDiagnostics: { enabled: true } },

@@ -1,5 +1,5 @@
 /** What all stubs share: a cloud that is a folder with one file for each machine, which holds the id of its mesh. */
-const begin = `
+const BEGIN = `
 const fs = require("node:fs");
 const { VMS: place, PROBLEM: problem } = process.env;
 const words = process.argv.slice(2);
@@ -17,8 +17,8 @@ const print = (reply) => console.log(JSON.stringify(reply));
  * Programs in place of the clouds' command line tools. They know only the calls and the fields of the replies that the
  * examples use, in the form of the public references.
  */
-export const cloudStubs = {
-  aws: `${begin}
+export const CLOUD_STUBS = {
+  aws: `${BEGIN}
 const call = words[1];
 if (call === "run-instances") {
   const [{ Tags: tags }] = JSON.parse(after("--tag-specifications"));
@@ -34,7 +34,7 @@ if (call === "run-instances") {
 } else if (call === "terminate-instances") remove(after("--instance-ids").slice(2));
 else process.exit(2);
 `,
-  az: `${begin}
+  az: `${BEGIN}
 const call = words.slice(0, 2).join(" ");
 if (words[0] === "login") print([]);
 else if (call === "vm create") make(after("--name"), after("--tags").split("=")[1]);
@@ -43,7 +43,7 @@ else if (call === "vm list")
 else if (call === "vm delete") remove(after("--name"));
 else process.exit(2);
 `,
-  gcloud: `${begin}
+  gcloud: `${BEGIN}
 const call = words[2];
 if (call === "create") make(words[3], after("--labels").split("=")[1]);
 else if (call === "list") {
@@ -53,7 +53,7 @@ else if (call === "list") {
 else process.exit(2);
 `,
   /** Also in place of virt-install. */
-  virsh: `${begin}
+  virsh: `${BEGIN}
 const call = words[2];
 if (process.argv[1].endsWith("virt-install")) make(after("--name"), after("--metadata").split(":")[1]);
 else if (call === "list") {

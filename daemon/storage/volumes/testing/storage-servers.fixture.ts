@@ -12,7 +12,7 @@ const START_MS_MAX = 30_000;
 const SMBD = "/usr/sbin/smbd";
 
 /** The storage account, or the user, and its password. */
-export const user = "ann";
+export const USER = "ann";
 export const password = Buffer.from("a key, 'quoted' = 100%").toString("base64");
 
 /** A real server of files on loopback. */
@@ -120,7 +120,7 @@ export interface AzureBlobOptions {
 
 /** @param given without it, the server has a port of its own, and speaks HTTP */
 export async function azureBlobServer(folder: string, given?: AzureBlobOptions): Promise<AzureBlobServer> {
-  const { account = user, container = "container" } = given ?? {};
+  const { account = USER, container = "container" } = given ?? {};
   const port = given === undefined ? await freePort() : 443;
   const program = join(packages, "azurite/dist/src/blob/main.js");
   mkdirSync(folder, { recursive: true });
@@ -201,7 +201,7 @@ export async function webDavServer(
     "--addr",
     `127.0.0.1:${port}`,
     "--user",
-    user,
+    USER,
     "--pass",
     password,
   ];
@@ -209,7 +209,7 @@ export async function webDavServer(
   const pass = spawnSync("rclone", ["obscure", "-"], { input: password, encoding: "utf8" }).stdout.trim();
   const lines = ["[dav]", "type = webdav", `url = http://127.0.0.1:${port}`, "vendor = other"];
   return Object.assign(server, {
-    configuration: [...lines, `user = ${user}`, `pass = ${pass}`, ""].join("\n"),
+    configuration: [...lines, `user = ${USER}`, `pass = ${pass}`, ""].join("\n"),
   });
 }
 

@@ -17,8 +17,8 @@ interface Sample {
   readonly text: string;
 }
 
-const readers: readonly Reader[] = ["query", "list", "topology", "samples", "processes"];
-const readerOfFolder: readonly (readonly [folder: string, reader: Reader])[] = [
+const READERS: readonly Reader[] = ["query", "list", "topology", "samples", "processes"];
+const READER_OF_FOLDER: readonly (readonly [folder: string, reader: Reader])[] = [
   ["xml", "query"],
   ["text", "query"],
   ["topo", "topology"],
@@ -28,12 +28,12 @@ const readerOfFolder: readonly (readonly [folder: string, reader: Reader])[] = [
 
 /** All samples. For commands without samples of their own, the corpus has their answers from the captures. */
 export function readCorpus(): readonly Sample[] {
-  const whole = readerOfFolder.flatMap(([folder, reader]) =>
+  const whole = READER_OF_FOLDER.flatMap(([folder, reader]) =>
     samplesIn(folder).map(({ file }) => ({ file, reader, text: readSample(file) })),
   );
   const sections = samplesIn("captures").flatMap(({ file }) => {
     const capture = readSample(file);
-    return sectionReaders.flatMap(([command, reader]) =>
+    return SECTION_READERS.flatMap(([command, reader]) =>
       capture
         .split(`# $ nvidia-smi ${command}`)
         .slice(1)
@@ -47,7 +47,7 @@ export function readCorpus(): readonly Sample[] {
   return [...whole, ...sections];
 }
 
-const sectionReaders: readonly (readonly [command: string, reader: Reader])[] = [
+const SECTION_READERS: readonly (readonly [command: string, reader: Reader])[] = [
   ["-L\n", "list"],
   ["-q\n", "query"],
   ["--query-compute-apps", "processes"],
@@ -66,7 +66,7 @@ export function mutantOf(corpus: readonly Sample[], number: number): Mutant {
   for (let left = 1 + random.below(MUTATIONS_MAX); left > 0; left--) {
     text = random.pick(mutations)(text, random, corpus);
   }
-  return { file: sample.file, reader: random.chance(0.9) ? sample.reader : random.pick(readers), text };
+  return { file: sample.file, reader: random.chance(0.9) ? sample.reader : random.pick(READERS), text };
 }
 
 /** Removes lines from the middle, and keeps both ends. */
@@ -83,16 +83,16 @@ const mutations: readonly Mutation[] = [
   (text, random) => text.slice(0, random.below(text.length + 1)),
   (text, random) => text.slice(random.below(text.length + 1)),
   (text, random) => spliced(text, random, ""),
-  (text, random) => spliced(text, random, random.pick(tokens)),
-  (text, random) => spliced(text, random, random.pick(tokens).repeat(1 + random.below(100))),
+  (text, random) => spliced(text, random, random.pick(TOKENS)),
+  (text, random) => spliced(text, random, random.pick(TOKENS).repeat(1 + random.below(100))),
   (text, random) => spliced(text, random, String.fromCodePoint(random.below(0x2_ff))),
   // Replaces a value, an element or a cell by another one.
   (text, random) => {
-    const parts = text.split(random.pick(separators));
+    const parts = text.split(random.pick(SEPARATORS));
     const at = random.below(parts.length);
     return parts
-      .with(at, random.chance(0.5) ? random.pick(tokens) : random.pick(parts))
-      .join(random.pick(separators));
+      .with(at, random.chance(0.5) ? random.pick(TOKENS) : random.pick(parts))
+      .join(random.pick(SEPARATORS));
   },
   (text, random) => {
     const lines = text.split("\n");
@@ -110,9 +110,9 @@ const mutations: readonly Mutation[] = [
   },
 ];
 
-const separators = ["\n", "\t", ", ", "<", ">", ": "];
+const SEPARATORS = ["\n", "\t", ", ", "<", ">", ": "];
 
-const tokens = [
+const TOKENS = [
   "GPU is lost",
   "[GPU requires reset]",
   "[N/A]",
