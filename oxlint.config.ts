@@ -1,6 +1,6 @@
 import { defineConfig, type OxlintOverride } from "oxlint";
-import { filesOf, importPatterns } from "./test/tidy/room-lint.ts";
-import { IMPURE_GLOBALS, IMPURE_METHODS, layers, type Layer } from "./test/tidy/rooms.ts";
+import { filesOf, importPatterns } from "./test/tidy/layer-lint.ts";
+import { IMPURE_GLOBALS, IMPURE_METHODS, layers, type Layer } from "./test/tidy/layers.ts";
 
 export default defineConfig({
   options: { typeAware: true, denyWarnings: true, reportUnusedDisableDirectives: "error" },

@@ -20,7 +20,7 @@ export default defineConfig({
         experimental: { viteModuleRunner: false, nodeLoader: false },
         testTimeout: suite.testTimeoutMs,
         hookTimeout: suite.testTimeoutMs,
-        setupFiles: ["test/runner/patience.ts", "test/runner/seed.ts"],
+        setupFiles: ["test/runner/wait-timeout.ts", "test/runner/seed.ts"],
         expect: { poll: { timeout: 15_000 } },
       },
     })),

@@ -7,7 +7,7 @@ import type { SubmitJobReply__Output as Submitted } from "../proto/gen/gpumesh/v
 import { actionButton, type Action } from "./actions.ts";
 import { call } from "./calls.ts";
 import { Chart } from "./chart.ts";
-import { linesIn } from "./figures.ts";
+import { linesIn } from "./log-metrics.ts";
 import { JobFiles } from "./job-files.ts";
 import { JobLog } from "./job-log.ts";
 import { jobTable, stateMark, type JobList } from "./job-table.ts";

@@ -5,7 +5,7 @@ import { JobPage } from "./job-page.ts";
 import type { Kind } from "./links.ts";
 import { keepToken, logInView, logOutButton } from "./log-in.ts";
 import { MeshPage } from "./mesh-page.ts";
-import { MeshWatch } from "./news.ts";
+import { MeshWatch } from "./mesh-watch.ts";
 import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";

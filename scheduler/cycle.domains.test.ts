@@ -7,7 +7,7 @@ import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
 import { DEFAULT_POOL } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
-import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { testSpec, TestCluster } from "./state/testing/cluster.fixture.ts";
 
 /** Nodes `n1`, `n2`, ... with the given labels, one text for each node. */

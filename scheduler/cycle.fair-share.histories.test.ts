@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { holderKey, holdersOf } from "./model/account.ts";
+import { holderKey, holdersOf } from "./model/queueing/account.ts";
 import { thousandthsEach } from "./model/job/gpu-part.ts";
 import { activeAttempt } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";

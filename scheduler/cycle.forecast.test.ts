@@ -15,15 +15,15 @@ import {
   type JobSpec,
   type NodeShape,
 } from "./model/job/job.ts";
-import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { apply } from "./state/apply.ts";
 import { memoryRequestedBy } from "./state/capacity.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { charge } from "./state/fair-share.ts";
 import { histories, specOf } from "./state/testing/history.fixture.ts";
-import { lostWork } from "./state/stake.ts";
+import { lostWork } from "./state/planning/preemption-cost.ts";
 import { backoffUntil } from "./state/interruption.ts";
-import { newJob, submissionOf } from "./state/nodes/newcomer.ts";
+import { newJob, submissionOf } from "./state/new-job.ts";
 import { recordsOf, restoreState } from "./state/records.ts";
 import type { State } from "./state/state.ts";
 

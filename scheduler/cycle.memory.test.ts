@@ -6,7 +6,7 @@ import { Forecast } from "./explain/decision.ts";
 import { explainWait } from "./explain/wait.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { memoryForJobs } from "./model/node/node.ts";
-import { STARVATION_LIMIT_MS } from "./preempt/kept-places.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 function memory(gibibytes: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {

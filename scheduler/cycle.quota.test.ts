@@ -4,7 +4,7 @@ import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
 import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
 import type { ApplyResult } from "./model/command.ts";
-import type { Quota } from "./model/quota.ts";
+import type { Quota } from "./model/queueing/quota.ts";
 import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
 
 function clusterWith(limits: Limits): TestCluster {

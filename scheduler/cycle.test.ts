@@ -9,7 +9,7 @@ import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "./model/job/gpu-part.ts";
 import { jobId } from "./model/ids.ts";
 import { activeAttempt, PRIORITIES, priorityPoints, type JobRecord, type JobSpec } from "./model/job/job.ts";
 import type { NodeRecord } from "./model/node/node.ts";
-import type { Quota } from "./model/quota.ts";
+import type { Quota } from "./model/queueing/quota.ts";
 import { apply } from "./state/apply.ts";
 import { memoryRequestedBy } from "./state/capacity.ts";
 import { lagsAt } from "./state/fair-share.ts";

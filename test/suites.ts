@@ -1,10 +1,8 @@
 import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 
-/** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
-const LASTING_FILES =
-  "test/cluster/{adoption,archive,array,azure,checkpoints,data,evictions,installed-package,lost-shim,machines,moved-folder,removal,results,room,set-up,sweep}.test.ts";
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
-const TIMER_FILES = "daemon/leader/{leases,scheduling,voters}.test.ts";
+const TIMER_FILES = "daemon/**/*.timers.test.ts";
+/** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const CI_FILES = "test/cluster/**/*.ci.test.ts";
 const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
 const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
@@ -16,41 +14,39 @@ const VOLUME_FILES = "{daemon,test}/**/*.volumes.test.ts";
 /** Containers of a real Docker, which the tests start for themselves. */
 const CONTAINER_FILES = "{daemon,test}/**/*.docker.test.ts";
 /** Real processes, deadlines and kills: right beside the code, too slow for every commit. */
-const PROCESS_FILES = [
-  "daemon/{executor,agent}/process-*.test.ts",
-  "daemon/agent/{remote-shell/shell,tunnel/tunnel-service}.test.ts",
-  "daemon/main/daemon.test.ts",
-];
+const PROCESS_FILES = "daemon/**/*.ci.test.ts";
 /** Hundreds of random histories, which have to get everywhere, and plans compared with what then happens: too slow as well. */
 const HISTORY_FILES = "scheduler/**/*.{histories,forecast}.test.ts";
 /** Five hundred times a GPU changes hands: a fifth of a second each, and more where the machine does much else. */
-const RACE_FILES = "daemon/agent/process-races.test.ts";
+const RACE_FILES = "daemon/**/*.long.test.ts";
 
 /** Public workloads, and the results that were published for them. */
 const TRACE_FILES = "test/conformance/traces.test.ts";
 
 /** As many jobs as a busy mesh runs in months: their folders are real. */
-const MANY_JOB_FILES = "test/room/{hundred-thousand,real}-jobs.test.ts";
+const MANY_JOB_FILES = "test/retention/**/*.long.test.ts";
 
 /** Further kinds of losses, networks, installations and calls. CI has one of each, and the simulators. */
-const VARIANT_FILES = [
-  "test/faults/{mpi-makes,node-loss,on-node-lost,recovery,stall,upgrade,witnesses}.test.ts",
-  "test/hosts/{addresses,mpi-faults,network,torch,*.docker}.test.ts",
-  "test/install/{install,systemd}.test.ts",
-  "test/cluster/batch-ai-lists.test.ts",
-  "test/{cluster/lost-daemon,recipes/recipes}.docker.test.ts",
-];
+const VARIANT_FILES = "test/{cluster,faults,hosts,install,recipes}/**/*.long.test.ts";
 
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "unit",
     stage: "test",
     include: [
-      "{scheduler,daemon,dashboard,cli,proto,transfer}/**/*.test.ts",
+      "{scheduler,daemon,dashboard,cli,proto,runtime,transfer}/**/*.test.ts",
       "test/*.test.ts",
       "test/{tidy,runner,bench}/**/*.test.ts",
     ],
-    exclude: [...PROCESS_FILES, TIMER_FILES, HISTORY_FILES, STORAGE_FILES, VOLUME_FILES, CONTAINER_FILES],
+    exclude: [
+      PROCESS_FILES,
+      RACE_FILES,
+      TIMER_FILES,
+      HISTORY_FILES,
+      STORAGE_FILES,
+      VOLUME_FILES,
+      CONTAINER_FILES,
+    ],
     needs: [],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -68,8 +64,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "processes",
     stage: "ci",
-    include: PROCESS_FILES,
-    exclude: [RACE_FILES],
+    include: [PROCESS_FILES],
     needs: [],
     workers: 2,
     testTimeoutMs: 30_000,
@@ -96,17 +91,8 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "cluster",
     stage: "test",
-    include: ["test/cluster/**/*.test.ts", TIMER_FILES],
-    exclude: [
-      ...VARIANT_FILES,
-      LASTING_FILES,
-      CI_FILES,
-      MPI_FILES,
-      TORCH_FILES,
-      STORAGE_FILES,
-      VOLUME_FILES,
-      CONTAINER_FILES,
-    ],
+    include: ["test/{cluster,harness}/**/*.test.ts", TIMER_FILES],
+    exclude: [VARIANT_FILES, CI_FILES, MPI_FILES, TORCH_FILES, STORAGE_FILES, VOLUME_FILES, CONTAINER_FILES],
     needs: [],
     workers: 2,
     testTimeoutMs: 120_000,
@@ -115,7 +101,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "meshes",
     stage: "ci",
-    include: [LASTING_FILES, CI_FILES],
+    include: [CI_FILES],
     needs: [],
     workers: 2,
     testTimeoutMs: 120_000,
@@ -126,7 +112,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     beside: "hosts",
     stage: "ci",
     include: ["test/faults/**/*.test.ts"],
-    exclude: VARIANT_FILES,
+    exclude: [VARIANT_FILES],
     needs: ["mpi"],
     workers: 1,
     testTimeoutMs: 120_000,
@@ -164,7 +150,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "install",
     stage: "ci",
     include: ["test/install/**/*.test.ts"],
-    exclude: VARIANT_FILES,
+    exclude: [VARIANT_FILES],
     needs: ["root", "network namespaces", "debootstrap", "faketime"],
     workers: 1,
     testTimeoutMs: 300_000,
@@ -190,10 +176,10 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 60,
   },
   {
-    name: "room",
+    name: "retention",
     beside: "containers",
     stage: "ci",
-    include: ["test/room/**/*.test.ts"],
+    include: ["test/retention/**/*.test.ts"],
     exclude: [MANY_JOB_FILES],
     needs: [],
     workers: 1,
@@ -295,7 +281,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "hosts",
     stage: "ci",
     include: ["test/hosts/**/*.test.ts"],
-    exclude: VARIANT_FILES,
+    exclude: [VARIANT_FILES],
     needs: ["root", "network namespaces", "mpi", "torch"],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -314,7 +300,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "containers",
     stage: "ci",
     include: [CONTAINER_FILES],
-    exclude: VARIANT_FILES,
     needs: ["root", "network namespaces", "mpi", "docker"],
     workers: 1,
     testTimeoutMs: 120_000,
@@ -323,7 +308,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "variants",
     stage: "long",
-    include: VARIANT_FILES,
+    include: [VARIANT_FILES],
     needs: [
       "root",
       "network namespaces",
@@ -342,7 +327,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "recipes",
     stage: "long",
     include: ["test/recipes/**/*.test.ts"],
-    exclude: [CONTAINER_FILES],
+    exclude: [VARIANT_FILES],
     needs: ["root", "network namespaces", "mpi", "docker", "storage servers", "shared data"],
     workers: 1,
     testTimeoutMs: 900_000,

@@ -1,5 +1,5 @@
 import type { ClientContext } from "../client/context.ts";
-import { openDaemonChannel, type DaemonChannel } from "../client/line.ts";
+import { openDaemonChannel, type DaemonChannel } from "../client/daemon-channel.ts";
 
 /** Short, because an idle connection does not notice that its daemon has vanished. */
 const IDLE_MS_MAX = 5_000;

@@ -27,7 +27,7 @@ import { readJobLogs, type LogsOptions } from "./job-logs.ts";
 import { readLastLines } from "./last-lines.ts";
 import { membershipCalls, type MembershipCalls } from "./calls/membership-calls.ts";
 import { nodeCalls, type NodeCalls } from "./calls/node-calls.ts";
-import { peopleCalls, type PeopleCalls } from "./calls/people-calls.ts";
+import { peopleCalls, type PeopleCalls } from "./calls/user-calls.ts";
 import { poolCalls, type PoolCalls } from "./calls/pool-calls.ts";
 import { dataCalls, type DataCalls } from "./calls/data-calls.ts";
 import { removalCalls, type RemovalCalls } from "./calls/removal-calls.ts";

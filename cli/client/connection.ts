@@ -9,7 +9,7 @@ import { addressesIn } from "../../proto/address-header.ts";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { BrokenCall, callErrorOf } from "./broken-call.ts";
 import { usableAddresses, type ClientContext } from "./context.ts";
-import { openDaemonChannel, type DaemonChannel } from "./line.ts";
+import { openDaemonChannel, type DaemonChannel } from "./daemon-channel.ts";
 import { abortReason } from "./pause.ts";
 import { Retrying } from "./retrying.ts";
 

@@ -1,7 +1,7 @@
 import { loadMesh } from "../../proto/load.ts";
 import { callErrorOf, BrokenCall } from "./broken-call.ts";
 import type { ClientContext } from "./context.ts";
-import { openDaemonChannel } from "./line.ts";
+import { openDaemonChannel } from "./daemon-channel.ts";
 
 /** Busy machines take seconds for a handshake. */
 const TIMEOUT_MS = 15_000;

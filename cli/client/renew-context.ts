@@ -6,7 +6,7 @@ import type { RenewCertificateReply__Output } from "../../proto/gen/gpumesh/v1/R
 import { loadMesh } from "../../proto/load.ts";
 import { lifeOf } from "../../proto/renewal-due.ts";
 import { replaceFile, type ClientContext } from "./context.ts";
-import { openDaemonChannel } from "./line.ts";
+import { openDaemonChannel } from "./daemon-channel.ts";
 
 /** A command that has done its work ends this long after it began at the latest. */
 const TIMEOUT_MS = 2_000;

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { Command } from "commander";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
-import { formatBytes } from "../output/bytes.ts";
+import { formatBytes } from "../../runtime/byte-size.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
 import { NAME_PATTERN, NAME_ALLOWED } from "../../scheduler/model/text/resource-name.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { AZURE_SECRET } from "../../scheduler/model/cloud/provider.ts";
+import { AZURE_SECRET } from "../../scheduler/model/pool/provider.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";

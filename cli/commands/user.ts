@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import type { Person__Output } from "../../proto/gen/gpumesh/v1/Person.ts";
-import { USER_ROLES } from "../../scheduler/model/person.ts";
+import { USER_ROLES } from "../../scheduler/model/users/user.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
-import type { PersonOptions } from "../client/calls/people-calls.ts";
+import type { PersonOptions } from "../client/calls/user-calls.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";

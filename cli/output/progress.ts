@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 import type { Cli } from "../cli.ts";
-import { formatBytes } from "./bytes.ts";
+import { formatBytes } from "../../runtime/byte-size.ts";
 import { visible } from "./visible.ts";
 
 const DRAW_EVERY_MS = 100;

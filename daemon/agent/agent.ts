@@ -9,7 +9,7 @@ import type { FromLeader__Output } from "../../proto/gen/gpumesh/v1/FromLeader.t
 import type { PrepareOrder__Output } from "../../proto/gen/gpumesh/v1/PrepareOrder.ts";
 import type { ReportSettled__Output } from "../../proto/gen/gpumesh/v1/ReportSettled.ts";
 import type { StopOrder__Output } from "../../proto/gen/gpumesh/v1/StopOrder.ts";
-import { Holds } from "../mesh/holds.ts";
+import { Holds } from "../mesh/witness/holds.ts";
 import { attemptKey, entryKey, Ledger, type AssignedEntry, type LedgerEntry } from "./ledger.ts";
 import { GpuWatch, type GpuWatchOptions } from "./gpus/gpu-watch.ts";
 import type { Lease, LeaseMove } from "./link/lease.ts";

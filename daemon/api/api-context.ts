@@ -3,7 +3,7 @@ import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts"
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../http/join-line.ts";
-import type { Directory } from "../mesh/directory.ts";
+import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { Store } from "../store/store.ts";

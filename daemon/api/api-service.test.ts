@@ -4,9 +4,9 @@ import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { SubmitJobReply__Output } from "../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
-import type { Member } from "../mesh/directory.ts";
-import { makeMesh } from "../mesh/listener.fixture.ts";
-import type { MemoryStore } from "../store/memory-store.ts";
+import type { Member } from "../mesh/members/directory.ts";
+import { makeMesh } from "../mesh/tls/listener.fixture.ts";
+import type { MemoryStore } from "../store/testing/memory-store.ts";
 import { JOB_FILE, MESH_ID, NOW, propose, reply, storeOfMesh, TestDaemons, until } from "./api.fixture.ts";
 
 const mesh = makeMesh(MESH_ID);

@@ -6,28 +6,28 @@ import type { ApiClient, ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { Job } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { GetJobRequest__Output } from "../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
-import { channelErrorOf, peerIdentity } from "../mesh/channels.ts";
+import { channelErrorOf, peerIdentity } from "../mesh/tls/channels.ts";
 import type { Leadership } from "../store/store.ts";
 import { callErrorOf, CallError } from "./call-error.ts";
-import type { Done } from "./forward.ts";
-import { Forwarder, forwardedUser } from "./forward.ts";
+import type { Done } from "./middleware/forward.ts";
+import { Forwarder, forwardedUser } from "./middleware/forward.ts";
 import type { HeldLogs } from "./jobs/read-log.ts";
 import { readLog } from "./jobs/read-log.ts";
-import { readTunnelRequest, memberNamed, mustBeConfined, openTunnel, placeOf } from "./tunnel.ts";
+import { readTunnelRequest, memberNamed, mustBeConfined, openTunnel, placeOf } from "./jobs/tunnel.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
-import { heldUntil, LeaderWait } from "./leader-wait.ts";
+import { heldUntil, LeaderWait } from "./middleware/leader-wait.ts";
 import {
   COMMAND_ON_NODE,
   isConfinedCaller,
   isDaemonItself,
   needRole,
   withRoles,
-} from "./people/needed-role.ts";
-import { authorizeRequest } from "./people/reach.ts";
+} from "./middleware/roles.ts";
+import { authorizeRequest } from "./middleware/workspace-scope.ts";
 import { addressHeader } from "../../proto/address-header.ts";
-import { entryAddresses } from "../mesh/entry-addresses.ts";
+import { entryAddresses } from "../mesh/members/entry-addresses.ts";
 
 export interface ApiOptions extends ApiContext {
   /** Null on a daemon that is not a member of raft. */

@@ -1,7 +1,7 @@
 import type { CommandExit, PartHandle } from "./executor.ts";
 import { tokenEntry } from "./part-folder.ts";
 import { ProcessExecutor } from "./process-executor.ts";
-import { findTaggedProcesses } from "./processes/carriers.ts";
+import { findTaggedProcesses } from "./processes/tagged-processes.ts";
 import { sendSignal } from "./processes/processes.ts";
 
 /** The exit code that shells give for a command that TERM has ended. */

@@ -29,7 +29,7 @@ import {
   type PartHandle,
   type PartSetup,
 } from "./executor.ts";
-import { limitMark } from "./processes/carriers.ts";
+import { limitMark } from "./processes/tagged-processes.ts";
 import { hasCode, isGone } from "./processes/processes.ts";
 
 export interface PartRecord extends PartHandle {

@@ -41,7 +41,7 @@ import {
 } from "./part-folder.ts";
 import { runAs } from "./run-as.ts";
 import { linkToShims, spawnShim, type SpawnedShim } from "./shim/spawn-shim.ts";
-import { Turns } from "./turns.ts";
+import { Turns } from "../../runtime/turns.ts";
 
 export interface ProcessExecutorOptions {
   /** Absolute path of the folder for records. Only one daemon may use it. */

@@ -1,7 +1,7 @@
 import { constants, realpathSync } from "node:fs";
 import { FileChild, FileSystemHangs } from "./file-child.ts";
 import { LocalFiles, type FileFacts } from "./local-files.ts";
-import { findMountLocation, mountOf, readMounts, type Mounts, type MountLocation } from "./place.ts";
+import { findMountLocation, mountOf, readMounts, type Mounts, type MountLocation } from "./mount-location.ts";
 import { perform, type Method, type Outcome, type Request, type Value, type Words } from "./protocol.ts";
 
 const ANSWER_MS_MAX = 10_000;

@@ -1,5 +1,5 @@
 import { LocalFiles } from "./local-files.ts";
-import { findMountLocation, readMounts } from "./place.ts";
+import { findMountLocation, readMounts } from "./mount-location.ts";
 import { perform, type Answer, type Request } from "./protocol.ts";
 
 /*

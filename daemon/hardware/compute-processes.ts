@@ -4,7 +4,7 @@ import {
   COMPUTE_APPS_QUERY,
   parseComputeApps,
 } from "./nvidia-smi-parser/compute-apps.ts";
-import { type CommandOptions, runCommand } from "./run-command.ts";
+import { type CommandOptions, runCommand } from "../../runtime/run-command.ts";
 
 /** The compute processes on the GPUs of this machine. `unknown` proves nothing: a GPU may be in use or free. */
 export type GpuProcesses =

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { killGroup } from "./run-command.ts";
+import { killGroup } from "../../runtime/run-command.ts";
 
 export interface FollowOptions {
   /** A command that writes nothing for this long is killed. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type GpuInventory, gpuInventoryOf, withMissing } from "./gpu-inventory.ts";
 import { parseNvidiaSmiQuery } from "./nvidia-smi-parser/parse-query.ts";
-import { sampleDocument, sampleUuid } from "./nvidia-smi-parser/sample-document.ts";
+import { sampleDocument, sampleUuid } from "./nvidia-smi-parser/testing/sample-document.ts";
 
 describe("gpuInventoryOf", () => {
   it("lists unhealthy GPUs as unhealthy, and degraded ones as healthy with reasons", () => {

@@ -3,7 +3,7 @@ import type { NvidiaSmiReport, ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
 import { withXids, type Xid } from "./nvidia-smi-parser/xid.ts";
 import { readGpus } from "./nvidia-smi.ts";
-import type { CommandOptions } from "./run-command.ts";
+import type { CommandOptions } from "../../runtime/run-command.ts";
 
 /** The part of a machine's inventory that describes its GPUs. */
 export interface GpuInventory {

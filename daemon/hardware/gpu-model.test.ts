@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Answers, gpuModelOf } from "./gpu-model.ts";
-import { sampleDocument, sampleUuid } from "./nvidia-smi-parser/sample-document.ts";
-import type { CommandEnd } from "./run-command.ts";
+import { sampleDocument, sampleUuid } from "./nvidia-smi-parser/testing/sample-document.ts";
+import type { CommandEnd } from "../../runtime/run-command.ts";
 
 const nothing: Answers = { query: null, list: null, topology: null };
 const list = [

@@ -2,7 +2,7 @@ import { gpusIn, listIn, topologyIn } from "./nvidia-smi-output.ts";
 import { gpuLinksOf, type GpuLinks, type GpuLocation } from "./nvidia-smi-parser/gpu-links.ts";
 import { joinMigUuids, type ListedGpu, migDeviceOf } from "./nvidia-smi-parser/list.ts";
 import type { GpuHealth, MigDevice, ParsedGpu } from "./nvidia-smi-parser/report.ts";
-import { type CommandEnd, type CommandOptions, runCommand } from "./run-command.ts";
+import { type CommandEnd, type CommandOptions, runCommand } from "../../runtime/run-command.ts";
 
 /** How each nvidia-smi command ended; null if it was not run. */
 export interface Answers {

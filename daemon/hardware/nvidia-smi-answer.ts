@@ -1,4 +1,4 @@
-import type { CommandEnd } from "./run-command.ts";
+import type { CommandEnd } from "../../runtime/run-command.ts";
 
 /** This machine has no NVIDIA GPU to offer. That is a fault only if somebody expects a GPU. */
 export interface NoGpus {

@@ -3,7 +3,7 @@ import { type NvidiaSmiList, parseNvidiaSmiList } from "./nvidia-smi-parser/list
 import { parseNvidiaSmiQuery } from "./nvidia-smi-parser/parse-query.ts";
 import type { NvidiaSmiReport } from "./nvidia-smi-parser/report.ts";
 import { parseTopologyMatrix, type TopologyMatrix } from "./nvidia-smi-parser/topology.ts";
-import type { CommandEnd } from "./run-command.ts";
+import type { CommandEnd } from "../../runtime/run-command.ts";
 
 /**
  * Reads the result of an nvidia-smi command. Its output is used whatever the exit code, because the other GPUs still work

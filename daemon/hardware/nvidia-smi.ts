@@ -1,7 +1,7 @@
 import type { LinkStrengths } from "../../scheduler/model/node/inventory.ts";
 import { whyNothing } from "./nvidia-smi-answer.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
-import { type CommandOptions, runCommand } from "./run-command.ts";
+import { type CommandOptions, runCommand } from "../../runtime/run-command.ts";
 
 /** `timeoutMs` limits each command. A healthy machine answers in about a second; a broken driver may never answer. */
 export type ReadGpusOptions = CommandOptions;

@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { certifyServer, createAuthority, type Authority } from "../security/ca.ts";
 import { HttpPort, type HttpPortOptions } from "./http-port.ts";
-import { textResponse, type PortRequest } from "./http-question.ts";
+import { textResponse, type PortRequest } from "./port-request.ts";
 import { joinLine, type InstallerEndpoint } from "./join-line.ts";
 
 const run = promisify(execFile);

@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import { pageFile, PAGE_HEADERS } from "../../package/page-files.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
-import { RequestLimiter, type AskLeader } from "./front-desk.ts";
+import { RequestLimiter, type AskLeader } from "./request-limiter.ts";
 import { urlOf, type InstallerEndpoint } from "./join-line.ts";
 import {
   readOperatorCertificate,

@@ -1,4 +1,4 @@
-import type { DrainNodes } from "../../scheduler/model/drain-command.ts";
+import type { DrainNodes } from "../../scheduler/model/node/drain-command.ts";
 import { evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";

@@ -2,7 +2,7 @@ import { nodeId } from "../../scheduler/model/ids.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
 import type { Testimony__Output } from "../../proto/gen/gpumesh/v1/Testimony.ts";
 import type { Peers } from "../mesh/peers.ts";
-import type { Witness } from "../mesh/witness.ts";
+import type { Witness } from "../mesh/witness/witness.ts";
 import { byAnyClock } from "./timing.ts";
 
 const ANSWER_TIMEOUT_MS = 1_000;

@@ -11,8 +11,8 @@ import type { FromAgent } from "../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader__Output } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PartStatus } from "../../proto/gen/gpumesh/v1/PartStatus.ts";
 import { loadMesh } from "../../proto/load.ts";
-import type { Member } from "../mesh/directory.ts";
-import { MemoryStore } from "../store/memory-store.ts";
+import type { Member } from "../mesh/members/directory.ts";
+import { MemoryStore } from "../store/testing/memory-store.ts";
 import type { SessionStream } from "./sessions.ts";
 
 /** The time (Unix ms) of every command in these tests. */

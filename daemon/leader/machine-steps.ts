@@ -1,5 +1,5 @@
-import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/cloud/cloud-command.ts";
-import { machineNumber, type Machine } from "../../scheduler/model/cloud/machine.ts";
+import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
+import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
 import { failsByVanishing } from "../../scheduler/state/cloud/probation.ts";

@@ -1,6 +1,6 @@
-import type { Machine } from "../../scheduler/model/cloud/machine.ts";
-import type { Problem } from "../../scheduler/model/cloud/pool-plan.ts";
-import type { ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
+import type { Machine } from "../../scheduler/model/pool/machine.ts";
+import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
+import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import type { Done, Provider } from "../cloud/providers/provider.ts";
 import { hashSecret, tokenOfRequest } from "../security/join-token.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Directory } from "../mesh/directory.ts";
+import { Directory } from "../mesh/members/directory.ts";
 import { storeOfMesh } from "./leader.fixture.ts";
 import { membersOfMesh } from "./membership.ts";
 

@@ -1,9 +1,9 @@
 import { indexesOf, indexSet } from "../../scheduler/model/index-set.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { Directory, Member } from "../mesh/directory.ts";
-import type { PersonOfMesh } from "../mesh/people.ts";
-import type { Removed } from "../mesh/removed.ts";
+import type { Directory, Member } from "../mesh/members/directory.ts";
+import type { PersonOfMesh } from "../mesh/members/users.ts";
+import type { Removed } from "../mesh/members/removed.ts";
 import type { Members, Store } from "../store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 import { LEASE_MS } from "./timing.ts";

@@ -1,13 +1,13 @@
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
-import type { ProviderRecord } from "../../scheduler/model/cloud/provider.ts";
-import type { PoolSettings } from "../../scheduler/model/pool.ts";
+import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
+import type { PoolSettings } from "../../scheduler/model/pool/pool.ts";
 import {
   REGISTRY_PASSWORD,
   secretsIn,
   type Secret,
   isVolumeSecret,
   volumeSecretName,
-} from "../../scheduler/model/secret.ts";
+} from "../../scheduler/model/secrets/secret.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
 import { KEPT_OWNER, unseal } from "../security/sealing.ts";

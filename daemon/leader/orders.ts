@@ -5,7 +5,7 @@ import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
 import { LAST_WORD_MS, stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import { withPoolVolumes } from "../../scheduler/model/job/volume.ts";
 import { endOf } from "../../scheduler/model/node/notice.ts";
-import { withoutSealed } from "../../scheduler/model/secret.ts";
+import { withoutSealed } from "../../scheduler/model/secrets/secret.ts";
 import { isGone } from "../../scheduler/state/finish.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";

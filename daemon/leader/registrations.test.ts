@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { FORMAT } from "../../scheduler/model/format.ts";
 import { nodeId, type Session } from "../../scheduler/model/ids.ts";
 import { testFacts, type TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
-import type { MemoryStore } from "../store/memory-store.ts";
+import type { MemoryStore } from "../store/testing/memory-store.ts";
 import { StoreError } from "../store/store.ts";
 import { NOW, propose, storeOfMesh } from "./leader.fixture.ts";
 import { Registrations } from "./registrations.ts";

@@ -2,9 +2,9 @@ import { status, type ServiceError } from "@grpc/grpc-js";
 import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
 import { EVACUATED_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
 import { dueCopies, type DueCopy } from "../../scheduler/state/files/copies.ts";
-import type { Directory } from "../mesh/directory.ts";
+import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
-import { resultSources, resultsKey } from "../mesh/preferred.ts";
+import { resultSources, resultsKey } from "../mesh/members/preferred.ts";
 import type { Store } from "../store/store.ts";
 import type { CopyResultsRequest } from "../../proto/gen/gpumesh/v1/CopyResultsRequest.ts";
 

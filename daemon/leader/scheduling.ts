@@ -1,4 +1,4 @@
-import { scalingPlanOf } from "../../scheduler/autoscale/outlook.ts";
+import { scalingPlanOf } from "../../scheduler/autoscale/scaling-plan.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";

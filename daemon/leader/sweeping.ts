@@ -3,7 +3,7 @@ import { missingDataSets } from "../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
 import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
-import type { Sweep } from "../../scheduler/model/sweep.ts";
+import type { Sweep } from "../../scheduler/model/job/sweep.ts";
 import { StoreError, type Store } from "../store/store.ts";
 import { hasTrialsLeft, SweepFiles } from "./sweep-files.ts";
 

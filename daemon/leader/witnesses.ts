@@ -1,5 +1,5 @@
 import type { Command } from "../../scheduler/model/command.ts";
-import { reliesOnWitnesses } from "../../scheduler/state/apply/apply-witnesses.ts";
+import { reliesOnWitnesses } from "../../scheduler/state/apply/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../store/store.ts";
 import { wantedWitnesses } from "../voters/wanted-witnesses.ts";

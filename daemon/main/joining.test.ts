@@ -6,11 +6,11 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Command } from "../../scheduler/model/command.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
 import { loadMesh } from "../../proto/load.ts";
-import { joinHandler } from "../api/join-service.ts";
-import { SERVER_OPTIONS } from "../mesh/channels.ts";
-import { Directory } from "../mesh/directory.ts";
-import type { Member } from "../mesh/directory.ts";
-import { createListener } from "../mesh/listener.ts";
+import { joinHandler } from "../api/nodes/join-service.ts";
+import { SERVER_OPTIONS } from "../mesh/tls/channels.ts";
+import { Directory } from "../mesh/members/directory.ts";
+import type { Member } from "../mesh/members/directory.ts";
+import { createListener } from "../mesh/tls/listener.ts";
 import { Peers } from "../mesh/peers.ts";
 import { hashSecret } from "../security/join-token.ts";
 import { readClientContext, readDaemonCredentials } from "../security/credentials-store.ts";
@@ -19,7 +19,7 @@ import { FullFolder } from "../setup/full-folder.fixture.ts";
 import { initMesh } from "../setup/init.ts";
 import { joinMesh } from "../setup/join.ts";
 import type { JoinOptions as AnyJoin } from "../setup/join.ts";
-import { MemoryStore } from "../store/memory-store.ts";
+import { MemoryStore } from "../store/testing/memory-store.ts";
 
 /** One machine has made a mesh and serves its join service. A second machine joins. */
 let dir: string;

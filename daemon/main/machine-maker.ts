@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { LOCAL_PROVIDER } from "../../scheduler/model/cloud/provider.ts";
+import { LOCAL_PROVIDER } from "../../scheduler/model/pool/provider.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { Providers } from "../cloud/providers.ts";
 import { joinLine } from "../http/join-line.ts";

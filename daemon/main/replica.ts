@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import { nodeId } from "../../scheduler/model/ids.ts";
-import { eventOfLead } from "../../scheduler/model/mesh-event.ts";
+import { eventOfLead } from "../../scheduler/model/events/mesh-event.ts";
 import { leaderCalls, type LeaderCalls } from "../api/leader-calls.ts";
 import type { InquiryOptions } from "../leader/inquiry.ts";
 import { inquire } from "../leader/inquiry.ts";
 import { Leader } from "../leader/leader.ts";
 import type { MachineMaker } from "../leader/machines.ts";
 import { decide, planScaling } from "../leader/scheduling.ts";
-import type { Directory } from "../mesh/directory.ts";
+import type { Directory } from "../mesh/members/directory.ts";
 import type { Message } from "../raft/core/core.ts";
 import { GrpcTransport } from "../raft/transport/grpc-transport.ts";
 import type { PeerGate } from "../raft/peers/peer-gate.ts";
@@ -17,7 +17,7 @@ import type { SnapshotTransfer } from "../raft/transport/transport.ts";
 import { EventTrail } from "../store/event-trail.ts";
 import { RaftStore } from "../store/raft-store.ts";
 import type { Store } from "../store/store.ts";
-import { deliver } from "./telling/tell.ts";
+import { deliver } from "../notify/deliver.ts";
 import { collectRarely, optimize } from "./optimizer.ts";
 
 export interface ReplicaOptions {

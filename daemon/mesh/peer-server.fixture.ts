@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { loadMesh } from "../../proto/load.ts";
-import { Directory, type Member } from "./directory.ts";
+import { Directory, type Member } from "./members/directory.ts";
 import { Peers } from "./peers.ts";
 
 /**

@@ -1,10 +1,10 @@
 import { connectivityState } from "@grpc/grpc-js";
 import type { Channel } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { openChannel } from "./channels.ts";
-import { Directory } from "./directory.ts";
-import type { Member } from "./directory.ts";
-import { makeMesh } from "./listener.fixture.ts";
+import { openChannel } from "./tls/channels.ts";
+import { Directory } from "./members/directory.ts";
+import type { Member } from "./members/directory.ts";
+import { makeMesh } from "./tls/listener.fixture.ts";
 import { Peers } from "./peers.ts";
 
 const mesh = makeMesh("mesh");

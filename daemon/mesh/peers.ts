@@ -4,9 +4,9 @@ import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { CertificatesClient } from "../../proto/gen/gpumesh/v1/Certificates.ts";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { UserCertificatesClient } from "../../proto/gen/gpumesh/v1/UserCertificates.ts";
-import { unusedCredentials } from "./channels.ts";
-import { watchConnecting } from "./channels-watch.ts";
-import type { Directory } from "./directory.ts";
+import { unusedCredentials } from "./tls/channels.ts";
+import { watchConnecting } from "./tls/channels-watch.ts";
+import type { Directory } from "./members/directory.ts";
 import { openRelay } from "./relay.ts";
 
 /** A connection attempt that takes longer is replaced by a new one. */

@@ -5,8 +5,8 @@ import type { Duplex } from "node:stream";
 import * as grpc from "@grpc/grpc-js";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { RelayBytes, RelayBytes__Output } from "../../proto/gen/gpumesh/v1/RelayBytes.ts";
-import { hostAndPort } from "./channels.ts";
-import type { Directory } from "./directory.ts";
+import { hostAndPort } from "./tls/channels.ts";
+import type { Directory } from "./members/directory.ts";
 
 /** One end of a call whose messages carry bytes. */
 export interface ByteStream<Message> extends EventEmitter {

@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { channelErrorOf } from "../mesh/channels.ts";
+import { channelErrorOf } from "../mesh/tls/channels.ts";
 import { SetupError } from "./data-folder.ts";
 
 const CALL_TIMEOUT_MS = 10_000;

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Directory, type Member } from "../mesh/directory.ts";
+import { Directory, type Member } from "../mesh/members/directory.ts";
 import type { DaemonConfig } from "./data-folder.ts";
 import { checkConfig, DataFolder, SetupError } from "./data-folder.ts";
 

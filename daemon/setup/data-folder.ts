@@ -14,9 +14,9 @@ import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";
-import { USER_ROLES } from "../../scheduler/model/person.ts";
+import { USER_ROLES } from "../../scheduler/model/users/user.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
-import { Directory, RAFT_ROLES } from "../mesh/directory.ts";
+import { Directory, RAFT_ROLES } from "../mesh/members/directory.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 
 /** The operator's settings for this daemon, stored in `<data>/daemon.json`. */

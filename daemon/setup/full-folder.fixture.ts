@@ -1,4 +1,4 @@
-import type { Directory } from "../mesh/directory.ts";
+import type { Directory } from "../mesh/members/directory.ts";
 import { DataFolder, type DaemonConfig, type Bootstrap, type JoinAttempt } from "./data-folder.ts";
 
 /** A data folder that accepts a given number of documents, and then fails like a full disk. */

@@ -12,11 +12,11 @@ import type { Authority, Role } from "../security/ca.ts";
 import { writeClientContext, writeDaemonCredentials } from "../security/credentials-store.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import { formatJoinToken, hashSecret, newTokenSecret } from "../security/join-token.ts";
-import { Directory } from "../mesh/directory.ts";
-import { mustBeWritable, wantsContext } from "./context-place.ts";
+import { Directory } from "../mesh/members/directory.ts";
+import { mustBeWritable, wantsContext } from "./context-location.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
 import { checkConfig, SETTINGS_DEFAULT, SetupError } from "./data-folder.ts";
-import { makePortKey } from "./installer-place.ts";
+import { makePortKey } from "./installer-endpoint.ts";
 import { daemonOf } from "./lock.ts";
 
 const TOKEN_VALID_MS = 3_600_000;

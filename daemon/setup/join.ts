@@ -2,9 +2,9 @@ import { randomUUID, X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { loadMesh } from "../../proto/load.ts";
 import type { JoinReply__Output } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
-import { ChannelError, fetchAuthority, openJoiningChannel, unusedCredentials } from "../mesh/channels.ts";
-import { Directory } from "../mesh/directory.ts";
-import { membersOf } from "../mesh/directory-wire.ts";
+import { ChannelError, fetchAuthority, openJoiningChannel, unusedCredentials } from "../mesh/tls/channels.ts";
+import { Directory } from "../mesh/members/directory.ts";
+import { membersOf } from "../mesh/members/directory-wire.ts";
 import { createKeyAndRequest, spkiDigestOf } from "../security/ca.ts";
 import {
   readDaemonCredentials,
@@ -13,11 +13,11 @@ import {
 } from "../security/credentials-store.ts";
 import { parseJoinToken } from "../security/join-token.ts";
 import { askMesh } from "./ask-mesh.ts";
-import { mustBeWritable, wantsContext } from "./context-place.ts";
+import { mustBeWritable, wantsContext } from "./context-location.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
 import { checkConfig, SETTINGS_DEFAULT, SetupError } from "./data-folder.ts";
 import { alreadyOf } from "./init.ts";
-import { makePortKey } from "./installer-place.ts";
+import { makePortKey } from "./installer-endpoint.ts";
 import { daemonOf } from "./lock.ts";
 
 /** The most daemons that a client context names. The client needs only one of them. */

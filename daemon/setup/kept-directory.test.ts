@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Directory, type Member } from "../mesh/directory.ts";
+import { Directory, type Member } from "../mesh/members/directory.ts";
 import { KeptDirectory } from "./kept-directory.ts";
 
 beforeEach(() => void vi.useFakeTimers());

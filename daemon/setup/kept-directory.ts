@@ -1,4 +1,4 @@
-import type { Directory } from "../mesh/directory.ts";
+import type { Directory } from "../mesh/members/directory.ts";
 import type { DataFolder } from "./data-folder.ts";
 
 /** In a large mesh, changes that concern only other clients are gathered for this long. */

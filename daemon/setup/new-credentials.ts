@@ -1,11 +1,11 @@
 import { X509Certificate } from "node:crypto";
 import type { IssueToUserReply__Output } from "../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
 import { loadMesh } from "../../proto/load.ts";
-import { unusedCredentials } from "../mesh/channels.ts";
+import { unusedCredentials } from "../mesh/tls/channels.ts";
 import { createKeyAndRequest, spkiDigestOf } from "../security/ca.ts";
 import { readClientContext, writeClientContext } from "../security/credentials-store.ts";
 import { askMesh } from "./ask-mesh.ts";
-import { contextAddresses, wantsContext } from "./context-place.ts";
+import { contextAddresses, wantsContext } from "./context-location.ts";
 import type { DataFolder } from "./data-folder.ts";
 import { channelToDaemon, readOwnDaemon } from "./own-daemon.ts";
 import { handOverContext, pendingContext, type ContextOwner } from "./service/context-owner.ts";

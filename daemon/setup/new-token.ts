@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { CreateJoinTokenReply__Output } from "../../proto/gen/gpumesh/v1/CreateJoinTokenReply.ts";
 import { loadApi } from "../../proto/load.ts";
-import { unusedCredentials } from "../mesh/channels.ts";
+import { unusedCredentials } from "../mesh/tls/channels.ts";
 import { askMesh } from "./ask-mesh.ts";
 import type { DataFolder } from "./data-folder.ts";
 import { channelToDaemon, readOwnDaemon } from "./own-daemon.ts";

@@ -1,5 +1,5 @@
 import type * as grpc from "@grpc/grpc-js";
-import { openChannel } from "../mesh/channels.ts";
+import { openChannel } from "../mesh/tls/channels.ts";
 import { readDaemonCredentials, type Credentials } from "../security/credentials-store.ts";
 import { SetupError, type DaemonConfig, type DataFolder } from "./data-folder.ts";
 

@@ -1,6 +1,6 @@
 import type { WantedCode } from "../agent/part/job-storage.ts";
-import { READY, type Readiness } from "../agent/part/steps/step.ts";
-import type { BlobStore } from "./contents.ts";
+import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
+import type { BlobStore } from "./blob-store.ts";
 import { unpackCode } from "./unpack-code.ts";
 
 /** Gets the folder that travels with a job, and unpacks it for the job's user. */

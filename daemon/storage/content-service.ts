@@ -6,13 +6,13 @@ import { Interrupted } from "../../transfer/faults.ts";
 import { CallError, callErrorOf } from "../api/call-error.ts";
 import { abortedBy, waitForDrain } from "../api/jobs/read-log.ts";
 import { userOfJob } from "../executor/run-as.ts";
-import { peerKey, peerIdentity } from "../mesh/channels.ts";
+import { peerKey, peerIdentity } from "../mesh/tls/channels.ts";
 import type { Peers } from "../mesh/peers.ts";
-import { WrongContent, type BlobStore } from "./contents.ts";
+import { WrongContent, type BlobStore } from "./blob-store.ts";
 import { digestsIn } from "./content-store.ts";
 import { resultCalls, type ResultCall } from "./results/result-calls.ts";
 import { mayEnter } from "./may-enter.ts";
-import type { LegacyCheckpoints } from "./steps/steps.ts";
+import type { LegacyCheckpoints } from "./legacy-checkpoints/legacy-checkpoints.ts";
 import { isDiskFull, type Transfers } from "./transfer/transfers.ts";
 
 /** A node that takes longer counts as one without the folder. */

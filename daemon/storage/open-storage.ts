@@ -2,12 +2,12 @@ import { join } from "node:path";
 import type { JobStorage } from "../agent/part/job-storage.ts";
 import { cleanSetupsUntil } from "../agent/part/code-setup/clean-setups.ts";
 import { bringCode } from "./bring-code.ts";
-import { BlobStore, type BlobStoreOptions } from "./contents.ts";
+import { BlobStore, type BlobStoreOptions } from "./blob-store.ts";
 import { bringInput } from "./results/bring-input.ts";
 import { sendResults } from "./results/send-results.ts";
 import { DataSets } from "./data-sets.ts";
 import { openVolumes } from "./volumes/open-volumes.ts";
-import { LegacyCheckpoints } from "./steps/steps.ts";
+import { LegacyCheckpoints } from "./legacy-checkpoints/legacy-checkpoints.ts";
 import { Checkpoints } from "./checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "./transfer/transfers.ts";
 

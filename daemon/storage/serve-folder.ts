@@ -9,7 +9,7 @@ import type { SharedFolder__Output } from "../../proto/gen/gpumesh/v1/SharedFold
 import { CallError } from "../api/call-error.ts";
 import { systemPath } from "../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../executor/run-as.ts";
-import { peerIdentity } from "../mesh/channels.ts";
+import { peerIdentity } from "../mesh/tls/channels.ts";
 import { joinStream } from "../mesh/relay.ts";
 
 /** Where distributions put it: Debian, Fedora, Arch, Alpine. */

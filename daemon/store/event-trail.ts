@@ -1,4 +1,4 @@
-import { isLater, type MeshEvent } from "../../scheduler/model/mesh-event.ts";
+import { isLater, type MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { LineFile } from "./line-file.ts";
 
 /** These stay in memory, and after a restart. */

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { canonicalState } from "../../scheduler/state/digest.ts";
 import { MemoryNetwork } from "../raft/testing/memory-transport.ts";
 import { RaftStore } from "./raft-store.ts";
-import { storeContract, tokenCommand } from "./store-contract.ts";
+import { storeContract, tokenCommand } from "./testing/store-contract.ts";
 
 const TIMING = { tickMs: 10, electionTicks: 10, heartbeatTicks: 2 };
 const MEMBERS = [1, 2, 3];

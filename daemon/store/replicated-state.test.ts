@@ -8,7 +8,7 @@ import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixtu
 import { canonicalState } from "../../scheduler/state/digest.ts";
 import { ReplicatedState, storedJob } from "./replicated-state.ts";
 import { encodeCommand } from "./store.ts";
-import { tokenCommand } from "./store-contract.ts";
+import { tokenCommand } from "./testing/store-contract.ts";
 
 /** Stores the changes as a database would. */
 function store(state: ReplicatedState, records: Map<string, Uint8Array>): void {

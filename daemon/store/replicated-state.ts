@@ -3,7 +3,7 @@ import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../../scheduler/model/job/job.ts";
 import { inShort } from "../../scheduler/model/job/removal.ts";
-import type { MeshEvent } from "../../scheduler/model/mesh-event.ts";
+import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { apply } from "../../scheduler/state/apply.ts";
 import { EventWatch } from "../../scheduler/state/events/event-watch.ts";
 import { formatOf } from "../../scheduler/state/format.ts";

@@ -1,9 +1,9 @@
-import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/cloud/cloud-command.ts";
-import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/cloud/machine.ts";
-import { backOffUntil, type PoolPlan } from "../model/cloud/pool-plan.ts";
+import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud-command.ts";
+import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
+import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { lastHolders } from "../state/files/copies.ts";
-import type { PlanView } from "../state/supposition.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
 import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
 import { isReady } from "../model/node/node.ts";

@@ -1,12 +1,12 @@
 import { alternativesOf } from "../model/job/alternatives.ts";
-import { backOffUntil, type PoolPlan } from "../model/cloud/pool-plan.ts";
+import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
 import type { JobRecord, JobSpec, ReservedPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { findPlacement } from "../placement/gang.ts";
-import { keepFree } from "../placement/kept-room.ts";
-import { QuotaHeadroom, gpusOf } from "../queue/allowances.ts";
+import { keepFree } from "../placement/job-reservation.ts";
+import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
 import { Queue } from "../queue/order.ts";
 import { expectedNode, isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import { lagsAt } from "../state/fair-share.ts";
@@ -14,7 +14,7 @@ import { allBranches } from "../state/indexes/order-index.ts";
 import { backoffUntil } from "../state/interruption.ts";
 import { nextAttempt } from "../state/numbering.ts";
 import { accessIn } from "../state/reservation.ts";
-import type { PlanView } from "../state/supposition.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
 
 /** What the waiting jobs would start on. */
 export interface Demand {

@@ -4,7 +4,7 @@ import { dueCopies } from "../state/files/copies.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
 import { autoscale } from "./autoscale.ts";
-import { EVACUATION_MS_MAX } from "../model/cloud/machine.ts";
+import { EVACUATION_MS_MAX } from "../model/pool/machine.ts";
 
 const pool = poolId("gpus");
 let cluster: TestCluster;

@@ -1,9 +1,9 @@
-import type { NoteMachine } from "../model/cloud/cloud-command.ts";
-import { PROBATION_MS, type Machine } from "../model/cloud/machine.ts";
+import type { NoteMachine } from "../model/pool/cloud-command.ts";
+import { PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import type { JobId } from "../model/ids.ts";
 import { isReady } from "../model/node/node.ts";
 import { expectedGpus } from "../state/cloud/probation.ts";
-import type { PlanView } from "../state/supposition.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
 
 /** The machines on probation that have just failed or passed it. */
 export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {

@@ -2,7 +2,7 @@ import { preferredWay, specBy } from "../model/job/alternatives.ts";
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { poolId, type JobId, type PoolId } from "../model/ids.ts";
 import { priorityPoints, PRIORITY_POINTS_MAX, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { pointsToPass, queuePositionOf } from "../model/queue-place.ts";
+import { pointsToPass, queuePositionOf } from "../model/queueing/queue-position.ts";
 import { memoryHeldBy, type NodeRecord } from "../model/node/node.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { shape as shapeFilter } from "../placement/filters/shape.ts";
@@ -10,9 +10,9 @@ import { isEnoughFor, isLargeEnough, memoryRequestedBy, type Allocation } from "
 import { isHeldBack } from "../state/array-limit.ts";
 import { backoffUntil } from "../state/interruption.ts";
 import { lagsAt, shareLagsAt } from "../state/fair-share.ts";
-import { lostWork, type PreemptionCost } from "../state/stake.ts";
-import type { PlanView } from "../state/supposition.ts";
-import type { FreeCapacity } from "../state/vacancy.ts";
+import { lostWork, type PreemptionCost } from "../state/planning/preemption-cost.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { respecified, type Forecast } from "./decision.ts";
 
 /** One change that by itself would start the job now. */

@@ -1,7 +1,7 @@
 import type { Fault } from "../model/fault.ts";
 import type { JobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
-import { specsInUse } from "../state/apply/apply-data-set.ts";
+import { specsInUse } from "../state/apply/data-set.ts";
 import type { StateView } from "../state/state-view.ts";
 import { retainedUntil, storedContents } from "../model/job/retention.ts";
 

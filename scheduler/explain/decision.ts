@@ -1,12 +1,12 @@
 import { choiceOf } from "../model/job/alternatives.ts";
 import type { Command, PlannedPart } from "../model/command.ts";
-import type { ScalingPlan } from "../model/cloud/outlook.ts";
+import type { ScalingPlan } from "../model/pool/scaling-plan.ts";
 import type { JobId, NodeId, PoolId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import { openDependencies } from "../state/dependencies.ts";
-import { newJob, submissionOf } from "../state/nodes/newcomer.ts";
+import { newJob, submissionOf } from "../state/new-job.ts";
 import type { StateView } from "../state/state-view.ts";
-import { overlay, type PlanView, type WhatIf } from "../state/supposition.ts";
+import { overlay, type PlanView, type WhatIf } from "../state/planning/what-if.ts";
 
 /**
  * The scheduler's cycle. It is the function that the mesh runs, so its result for a supposed state is what the mesh

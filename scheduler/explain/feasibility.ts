@@ -5,7 +5,7 @@ import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts"
 import { describeMemory } from "../model/node/inventory.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { describeHolder, gpusRequestedBy, quotasOf, type Asker } from "../model/quota.ts";
+import { describeHolder, gpusRequestedBy, quotasOf, type Asker } from "../model/queueing/quota.ts";
 import { emptyNode } from "../placement/draft.ts";
 import { kind } from "../placement/filters/kind.ts";
 import { shape } from "../placement/filters/shape.ts";
@@ -16,7 +16,7 @@ import { formatOf } from "../state/format.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import { describeRequestedKind, hasKind } from "../state/nodes/node-kind.ts";
 import type { StateView } from "../state/state-view.ts";
-import type { Traits, FreeCapacity } from "../state/vacancy.ts";
+import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
 import { count, describeShape } from "./demand.ts";
 
 /** A fault names at most this many pools; the rest are left out. */

@@ -1,5 +1,5 @@
 import type { Fault } from "../model/fault.ts";
-import { fileServerOf } from "../model/file-server.ts";
+import { fileServerOf } from "../model/data/file-server.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { StateView } from "../state/state-view.ts";
 

@@ -2,7 +2,7 @@ import { indexesOf } from "../model/index-set.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
 import { isTerminal, type JobRecord } from "../model/job/job.ts";
-import { whyNeeded, whyNotRemovable } from "../state/apply/apply-job-removal.ts";
+import { whyNeeded, whyNotRemovable } from "../state/apply/job-removal.ts";
 import { neededInputs } from "../state/files/results.ts";
 import type { StateView } from "../state/state-view.ts";
 

@@ -1,9 +1,9 @@
-import type { Machine } from "../model/cloud/machine.ts";
-import { describeFailures, usualJoinMs, type PoolPlan } from "../model/cloud/pool-plan.ts";
+import type { Machine } from "../model/pool/machine.ts";
+import { describeFailures, usualJoinMs, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { waitsForSpotUntil } from "../placement/leave-spot.ts";
+import { waitsForSpotUntil } from "../placement/spot-fallback.ts";
 import { isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import type { StateView } from "../state/state-view.ts";
 import { count } from "./demand.ts";

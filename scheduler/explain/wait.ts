@@ -12,21 +12,28 @@ import type {
   PartProgress,
 } from "../model/job/job.ts";
 import { startsBefore } from "../model/job/time-limits.ts";
-import { describeHolder, gpusRequestedBy, permits, quotaKey, quotasOf, type Quota } from "../model/quota.ts";
-import { standsSince } from "../model/queue-place.ts";
+import {
+  describeHolder,
+  gpusRequestedBy,
+  permits,
+  quotaKey,
+  quotasOf,
+  type Quota,
+} from "../model/queueing/quota.ts";
+import { standsSince } from "../model/queueing/queue-position.ts";
 import { Draft } from "../placement/draft.ts";
 import type { Filter } from "../placement/filter.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { pool } from "../placement/filters/pool.ts";
 import { findPlacement } from "../placement/gang.ts";
-import { keepFree } from "../placement/kept-room.ts";
+import { keepFree } from "../placement/job-reservation.ts";
 import { isHeldBack } from "../state/array-limit.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import { AWAITED } from "./awaited.ts";
 import { outageOf, backoffUntil } from "../state/interruption.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import type { StateView } from "../state/state-view.ts";
-import type { Traits, FreeCapacity } from "../state/vacancy.ts";
+import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeSupply } from "./supply.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";

@@ -1,4 +1,4 @@
-import { dataVariable } from "../model/data-set.ts";
+import { dataVariable } from "../model/data/data-set.ts";
 import { durationSeconds, isoDuration } from "../model/text/duration.ts";
 import type { Fault } from "../model/fault.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../model/text/resource-name.ts";

@@ -17,7 +17,7 @@ import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
 import { secretValuesOf } from "./secrets.ts";
 import { expandShorthands, type LongForm } from "./shorthands.ts";
 import { faultsOfVolumes } from "./volumes/volumes.ts";
-import { atOnce, type Pausable } from "./text/steps.ts";
+import { atOnce, type Pausable } from "./text/pausable.ts";
 
 export type ParsedJob =
   | {

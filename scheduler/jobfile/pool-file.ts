@@ -1,5 +1,5 @@
 import type { SetPool } from "../model/command.ts";
-import { QUEUE_ORDERS } from "../model/need.ts";
+import { QUEUE_ORDERS } from "../model/queueing/need.ts";
 import type { Fault } from "../model/fault.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { faultOfKind } from "./text/file-kind.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { JobSpec } from "../model/job/job.ts";
-import { CHECKPOINT_SAVERS } from "../model/job/saved-step.ts";
-import { launchInput } from "./launch-scenario.ts";
+import { CHECKPOINT_SAVERS } from "../model/job/checkpoint.ts";
+import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart, type LaunchResult } from "./launch.ts";
 
 const marked = (path: string) => ({ checkpoint: { path, savedBy: CHECKPOINT_SAVERS[0] } });

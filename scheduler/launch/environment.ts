@@ -1,4 +1,4 @@
-import { dataVariable, placeOfData } from "../model/data-set.ts";
+import { dataVariable, placeOfData } from "../model/data/data-set.ts";
 import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
 import { expander } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";

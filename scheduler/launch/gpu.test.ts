@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { launchInput, type Scenario } from "./launch-scenario.ts";
+import { launchInput, type Scenario } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 
 const toolkit = { kind: "customToolkit", commandLine: "./a.out" } as const;

@@ -6,8 +6,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import type { PythonScript, PyTorchBackend, Toolkit } from "../model/job/toolkit.ts";
-import { launchInput, network } from "./launch-scenario.ts";
-import type { Scenario } from "./launch-scenario.ts";
+import { launchInput, network } from "./testing/launch-scenario.ts";
+import type { Scenario } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import type { PartLaunch, TaskLaunch } from "./launch.ts";
 

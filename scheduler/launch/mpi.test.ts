@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { nodeId } from "../model/ids.ts";
 import type { Part } from "../model/job/job.ts";
 import type { Toolkit } from "../model/job/toolkit.ts";
-import { launchInput, network } from "./launch-scenario.ts";
-import type { Scenario } from "./launch-scenario.ts";
+import { launchInput, network } from "./testing/launch-scenario.ts";
+import type { Scenario } from "./testing/launch-scenario.ts";
 import { hostFiles, hostNames, mpiEnvironment, partOfHost } from "./mpi.ts";
 
 const mpi = (processCount: number): Toolkit => ({ kind: "customMpi", commandLine: "a.out", processCount });

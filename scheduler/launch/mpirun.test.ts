@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { nodeId } from "../model/ids.ts";
 import type { NetworkInterface } from "../model/node/inventory.ts";
-import { launchInput, network } from "./launch-scenario.ts";
+import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import { LOST_RACE } from "./lost-race.fixture.ts";
 import type { PartLaunch } from "./launch.ts";

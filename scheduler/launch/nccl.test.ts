@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { launchInput, network } from "./launch-scenario.ts";
+import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 
 it("lets the ranks meet and communicate on the network that was found", () => {

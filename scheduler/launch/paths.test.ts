@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PythonScript, Toolkit } from "../model/job/toolkit.ts";
-import { launchInput } from "./launch-scenario.ts";
+import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import type { PartLaunch } from "./launch.ts";
 import { quoteWord } from "./shell.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { Attempt } from "../model/job/job.ts";
-import type { CheckpointRecord } from "../model/job/saved-step.ts";
+import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { FRAMEWORK_LAUNCHERS, type Toolkit } from "../model/job/toolkit.ts";
-import { launchInput } from "./launch-scenario.ts";
+import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 
 const script = { interpreter: "python3", path: "t.py", arguments: "-x" };

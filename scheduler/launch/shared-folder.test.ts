@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { launchInput } from "./launch-scenario.ts";
+import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 
 it("is a folder of its attempt on each node if the job names it and its output stays on the nodes", () => {

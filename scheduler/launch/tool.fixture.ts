@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { launchInput, type Scenario } from "./launch-scenario.ts";
+import { launchInput, type Scenario } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 
-const standIns = join(import.meta.dirname, "../../test/cluster/stand-ins");
+const standIns = join(import.meta.dirname, "../../test/harness/stand-ins");
 
 /**
  * The output of a tool's stand-in when the job's first command on a node calls it. The stand-in decides as the tool's

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FRAMEWORK_LAUNCHERS, PythonScript, TensorFlow, Toolkit } from "../model/job/toolkit.ts";
-import { launchInput, type Scenario } from "./launch-scenario.ts";
+import { launchInput, type Scenario } from "./testing/launch-scenario.ts";
 import { launchPart, type TaskLaunch } from "./launch.ts";
 
 const script: PythonScript = { interpreter: "python3", path: "/code/train.py", arguments: "--lr $LR" };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { launchInput } from "./launch-scenario.ts";
+import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 
 const script = { interpreter: "python3", path: "t.py", arguments: "" };

@@ -1,29 +1,29 @@
-import type { ApiTokenCommand } from "./api-token.ts";
-import type { QueueOrder } from "./need.ts";
-import type { CloudCommand } from "./cloud/cloud-command.ts";
+import type { ApiTokenCommand } from "./tokens/api-token.ts";
+import type { QueueOrder } from "./queueing/need.ts";
+import type { CloudCommand } from "./pool/cloud-command.ts";
 import type { ArrayShape, Fence, JobSpec, ReservedPart, LaunchChoice } from "./job/job.ts";
 import type { JobId, NodeId, PoolId, Session } from "./ids.ts";
-import type { JoinTerms } from "./join-token.ts";
-import type { SetDataSet } from "./data-set.ts";
-import type { SetFileServer } from "./file-server.ts";
+import type { JoinTerms } from "./tokens/join-token.ts";
+import type { SetDataSet } from "./data/data-set.ts";
+import type { SetFileServer } from "./data/file-server.ts";
 import type {
   DrainNodes,
   ReleaseNodes,
   ReserveNodes,
   ResumeNodes,
   TurnReservation,
-} from "./drain-command.ts";
-import type { ForgetNode, RemoveNode, RevokeJoinToken } from "./membership-command.ts";
-import type { RemoveJobs } from "./removal-command.ts";
+} from "./node/drain-command.ts";
+import type { ForgetNode, RemoveNode, RevokeJoinToken } from "./node/membership-command.ts";
+import type { RemoveJobs } from "./job/removal-command.ts";
 import type { NodeFacts, VoteWish } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
-import type { PoolSettings, SetupTask } from "./pool.ts";
-import type { UserAccessCommand } from "./person-command.ts";
-import type { Quota } from "./quota.ts";
+import type { PoolSettings, SetupTask } from "./pool/pool.ts";
+import type { UserAccessCommand } from "./users/user-command.ts";
+import type { Quota } from "./queueing/quota.ts";
 import type { PutOfResource, ResourceCommand } from "./resource.ts";
-import type { NoteTold, SetSubscription } from "./subscription.ts";
-import type { CheckpointChange, CheckpointRecord } from "./job/saved-step.ts";
-import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./sweep-command.ts";
+import type { NoteTold, SetSubscription } from "./events/subscription.ts";
+import type { CheckpointChange, CheckpointRecord } from "./job/checkpoint.ts";
+import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./job/sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { PoolPlan } from "./cloud/pool-plan.ts";
+import type { PoolPlan } from "./pool/pool-plan.ts";
 import type { JobId, NodeId, PoolId } from "./ids.ts";
 
 /** What Batch AI's API knows by name: a workspace, a cluster, a file server, an experiment or a job. */

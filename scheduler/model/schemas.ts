@@ -3,11 +3,11 @@ import { nodeId, poolId, session } from "./ids.ts";
 import { areLabels } from "./node/node-label.ts";
 import { NODE_LOSS_RULES, type Attempt, type JobSpec } from "./job/job.ts";
 import { jobSpec } from "./job/job-spec.ts";
-import { checkpointRecord, type CheckpointRecord } from "./job/saved-step.ts";
+import { checkpointRecord, type CheckpointRecord } from "./job/checkpoint.ts";
 import { NODE_FAULTS_MAX, type NodeFacts } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
 import type { GangInterface } from "./node/network-survey.ts";
-import type { PoolSettings } from "./pool.ts";
+import type { PoolSettings } from "./pool/pool.ts";
 import { count, GANG_NODES_MAX, LIST_ENTRIES_MAX, name, slotCount, text, time } from "./schema-words.ts";
 import { jobResults } from "./job/results.ts";
 

@@ -4,8 +4,14 @@ import { isOffered } from "../model/node/inventory.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { allocationsBy, type Allocation, type PlacedGang } from "../state/capacity.ts";
 import type { NodeGroup, NodeIndex } from "../state/indexes/node-index.ts";
-import type { PlanView } from "../state/supposition.ts";
-import { afterGiving, gpusFor, freeCapacityOf, type Traits, type FreeCapacity } from "../state/vacancy.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+import {
+  afterGiving,
+  gpusFor,
+  freeCapacityOf,
+  type Traits,
+  type FreeCapacity,
+} from "../state/planning/free-capacity.ts";
 import { Losses, type LossView } from "./losses.ts";
 
 /**

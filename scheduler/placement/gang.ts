@@ -6,7 +6,7 @@ import { demandOn } from "../state/capacity.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import { blamedNodes } from "../state/nodes/suspicion.ts";
-import type { FreeCapacity } from "../state/vacancy.ts";
+import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";

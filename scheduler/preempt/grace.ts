@@ -1,7 +1,7 @@
 import type { JobRecord } from "../model/job/job.ts";
-import { gpusRequestedBy } from "../model/quota.ts";
-import type { PreemptionCost } from "../state/stake.ts";
-import type { Planning } from "./offers.ts";
+import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
+import type { Planning } from "./candidates.ts";
 
 /**
  * How long a job waits for others to save their work: at most this share of its time in the queue or of its time

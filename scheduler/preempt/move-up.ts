@@ -2,10 +2,10 @@ import { specBy } from "../model/job/alternatives.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import type { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
-import { keepFree } from "../placement/kept-room.ts";
+import { keepFree } from "../placement/job-reservation.ts";
 import { demandOn } from "../state/capacity.ts";
-import type { PlanView } from "../state/supposition.ts";
-import type { FreeCapacity } from "../state/vacancy.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 
 /** The job with an earlier alternative than the one it runs by, and the nodes that it would get. */
 interface Ascent {

@@ -3,7 +3,7 @@ import type { Command, Preempt } from "../model/command.ts";
 import type { PartReport } from "../model/job/part-report.ts";
 import { DEFAULT_POOL, nodeId, type JobId } from "../model/ids.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import type { QueueOrder } from "../model/need.ts";
+import type { QueueOrder } from "../model/queueing/need.ts";
 import type { NodeFacts } from "../model/node/node.ts";
 import { apply } from "../state/apply.ts";
 import { createState } from "../state/state.ts";

@@ -5,7 +5,7 @@ import { isTerminal } from "../model/job/job.ts";
 import { inShort } from "../model/job/removal.ts";
 import { apply } from "./apply.ts";
 import { canonicalState } from "./digest.ts";
-import { checkInvariants } from "./invariants.ts";
+import { checkInvariants } from "./testing/invariants.ts";
 import { recordsOf, restoreRecord, restoreState } from "./records.ts";
 import { createState, type State } from "./state.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";

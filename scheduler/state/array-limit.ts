@@ -1,5 +1,5 @@
 import type { JobRecord } from "../model/job/job.ts";
-import type { PlanView } from "./supposition.ts";
+import type { PlanView } from "./planning/what-if.ts";
 
 /** True while a member of an array has to wait for other members to end before it may start. */
 export function isHeldBack(

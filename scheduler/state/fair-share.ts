@@ -7,12 +7,12 @@ import {
   type Account,
   type Holder,
   type Spent,
-} from "../model/account.ts";
+} from "../model/queueing/account.ts";
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { ownerOf } from "../model/need.ts";
-import { NO_USAGE, type Usage } from "../model/quota.ts";
-import { STEP_MS } from "../model/queue-place.ts";
+import { ownerOf } from "../model/queueing/need.ts";
+import { NO_USAGE, type Usage } from "../model/queueing/quota.ts";
+import { STEP_MS } from "../model/queueing/queue-position.ts";
 import type { State } from "./state.ts";
 import { needLags } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";

@@ -1,4 +1,4 @@
-import { secondsOf } from "../model/account.ts";
+import { secondsOf } from "../model/queueing/account.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { Used } from "../model/job/day-sums.ts";
 import type {
@@ -14,7 +14,7 @@ import { charge, spentInAttempt } from "./fair-share.ts";
 import { formatOf } from "./format.ts";
 import { endOfRest, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
-import { afterFailedResume } from "./saved-steps.ts";
+import { afterFailedResume } from "./checkpoints.ts";
 import type { State } from "./state.ts";
 import { learnFrom } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";

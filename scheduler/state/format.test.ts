@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { nodeId } from "../model/ids.ts";
 import { parseNodeFacts } from "../model/schemas.ts";
 import { TestCluster, testFacts } from "./testing/cluster.fixture.ts";
-import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./apply/apply-voting.ts";
+import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./apply/voting.ts";
 import { formatOf } from "./format.ts";
 
 /** Upgrades the nodes one after the other. Returns the format in force after each upgrade. */

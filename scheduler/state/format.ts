@@ -1,4 +1,4 @@
-import type { QueueOrders } from "../model/need.ts";
+import type { QueueOrders } from "../model/queueing/need.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeId } from "../model/ids.ts";
-import { hasAdvanced } from "./saved-steps.ts";
+import { hasAdvanced } from "./checkpoints.ts";
 import type { JobRecord, Outage, Outcome, PastAttempt, RetryCause } from "../model/job/job.ts";
 
 /** The exit code of a job that failed although none of its commands did. `docker run` uses the same code for this. */

@@ -10,7 +10,7 @@ import type {
 } from "../model/job/job.ts";
 import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
-import { hasAdvanced } from "./saved-steps.ts";
+import { hasAdvanced } from "./checkpoints.ts";
 
 /** After this many refused preparations in a row the job fails, because no node seems able to prepare it. */
 export const REFUSALS_MAX = 3;

@@ -1,5 +1,5 @@
 import { priorityPoints, type JobRecord } from "../model/job/job.ts";
-import { standsSince } from "../model/queue-place.ts";
+import { standsSince } from "../model/queueing/queue-position.ts";
 
 /** A job is preempted at most this often. So it ends at some time, even if others keep going before it. */
 export const PREEMPTIONS_MAX = 5;

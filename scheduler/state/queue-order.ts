@@ -8,7 +8,7 @@ import {
   gpusNeeded,
   workOf,
   type Need,
-} from "../model/need.ts";
+} from "../model/queueing/need.ts";
 import type { IndexedQueue } from "./indexes/order-index.ts";
 import type { StateView } from "./state-view.ts";
 

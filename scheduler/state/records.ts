@@ -1,13 +1,13 @@
-import { holderKey, type Account } from "../model/account.ts";
+import { holderKey, type Account } from "../model/queueing/account.ts";
 import { jobId, type NodeId } from "../model/ids.ts";
-import type { JoinToken } from "../model/join-token.ts";
+import type { JoinToken } from "../model/tokens/join-token.ts";
 import type { JobArray } from "../model/job/job-array.ts";
 import type { DaySums } from "../model/job/day-sums.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import type { JobResults } from "../model/job/results.ts";
-import { quotaKey, type Quota } from "../model/quota.ts";
+import { quotaKey, type Quota } from "../model/queueing/quota.ts";
 import type { Resource } from "../model/resource.ts";
-import type { Sweep } from "../model/sweep.ts";
+import type { Sweep } from "../model/job/sweep.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { cloudKey, cloudRecordAt, cloudRecordsOf, type CloudRecord } from "./cloud/cloud-records.ts";
 import { createState, placeOf } from "./state.ts";

@@ -1,8 +1,8 @@
-import type { TurnReservation } from "../model/drain-command.ts";
+import type { TurnReservation } from "../model/node/drain-command.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import type { Reservation } from "../model/node/reservation.ts";
-import type { PlanView } from "./supposition.ts";
+import type { PlanView } from "./planning/what-if.ts";
 
 /** Who asks for nodes, and what for. */
 export type Applicant = Pick<JobRecord, "spec" | "submittedBy">;

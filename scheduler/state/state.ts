@@ -8,13 +8,13 @@ import {
   type JobRecord,
   type Submission,
 } from "../model/job/job.ts";
-import type { JoinToken } from "../model/join-token.ts";
+import type { JoinToken } from "../model/tokens/join-token.ts";
 import { contains, without } from "../model/index-set.ts";
 import { lastMemberId, type JobArray } from "../model/job/job-array.ts";
 import type { NodeRecord } from "../model/node/node.ts";
-import { holderKey, type Account } from "../model/account.ts";
-import { quotaKey, type Quota, type Usage } from "../model/quota.ts";
-import type { Sweep } from "../model/sweep.ts";
+import { holderKey, type Account } from "../model/queueing/account.ts";
+import { quotaKey, type Quota, type Usage } from "../model/queueing/quota.ts";
+import type { Sweep } from "../model/job/sweep.ts";
 import { allocationsBy, withAllocation, type Allocation } from "./capacity.ts";
 import { CloudRecords } from "./cloud/cloud-records.ts";
 import { ArrayIndex, type MemberCounts } from "./indexes/array-index.ts";
@@ -23,14 +23,14 @@ import { DurationIndex } from "./indexes/duration-index.ts";
 import { ResourceRecords } from "./resources/resource-records.ts";
 import { JobIndex, type JobClass } from "./indexes/job-index.ts";
 import { OrderIndex, type IndexedQueue } from "./indexes/order-index.ts";
-import type { PreemptionCost } from "./stake.ts";
+import type { PreemptionCost } from "./planning/preemption-cost.ts";
 import { NodeIndex } from "./indexes/node-index.ts";
 import { NumberIndex } from "./indexes/number-index.ts";
 import { PoolIndex } from "./indexes/pool-index.ts";
 import { ShapeIndex } from "./indexes/shape-index.ts";
 import { TrialIndex } from "./indexes/trial-index.ts";
 import { UsageIndex } from "./indexes/usage-index.ts";
-import { afterGiving, freeCapacityOf, type FreeCapacity } from "./vacancy.ts";
+import { afterGiving, freeCapacityOf, type FreeCapacity } from "./planning/free-capacity.ts";
 import { ANSWERS_MAX, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
 import type { RecordKey, StateView } from "./state-view.ts";
 import { FileRecords } from "./files/file-records.ts";

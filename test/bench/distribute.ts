@@ -9,7 +9,7 @@ import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts
 import { packFolder } from "../../cli/commands/submit/code/pack-folder.ts";
 import type { StoredContent } from "../../cli/client/client.ts";
 import { makeTestMesh } from "../../cli/client/test-mesh.fixture.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 
 const NODES_DEFAULT = 8;

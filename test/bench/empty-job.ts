@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import { repositoryRoot } from "../machine.ts";
 import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";

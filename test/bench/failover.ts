@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { HELD_POOL, SubmitLoad, type Submit } from "../cluster/submit-load.ts";
-import type { TestDaemon } from "../cluster/test-daemon.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { HELD_POOL, SubmitLoad, type Submit } from "../harness/submit-load.ts";
+import type { TestDaemon } from "../harness/test-daemon.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, RawLog, readRawLog } from "./raw-log.ts";

@@ -3,8 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { sampleDocument, sampleUuid } from "../../daemon/hardware/nvidia-smi-parser/sample-document.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import {
+  sampleDocument,
+  sampleUuid,
+} from "../../daemon/hardware/nvidia-smi-parser/testing/sample-document.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, monotonicNs, RawLog, readRawLog, unanswered } from "./raw-log.ts";

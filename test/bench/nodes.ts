@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { untilOrThrow } from "../cluster/test-daemon.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { Crowd } from "./nodes/crowd.ts";
 import { ownTicks, residentMb, TICKS_PER_SECOND } from "./process-use.ts";

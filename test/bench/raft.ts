@@ -8,7 +8,7 @@ import { etcdMissing, startEtcd } from "./raft/etcd-group.ts";
 import { startGpumesh } from "./raft/gpumesh-group.ts";
 import { leaderOf, type Group } from "./raft/group.ts";
 import type { LoadOrder, LoadReport } from "./raft/load.ts";
-import { metricsOf } from "./raft/figures.ts";
+import { metricsOf } from "./raft/metrics.ts";
 import { nextMessage, startTied, type TiedProcess } from "./raft/tied-process.ts";
 import { RawLog } from "./raw-log.ts";
 

@@ -1,4 +1,4 @@
-import { presentMesh } from "../../daemon/api/present-mesh.ts";
+import { presentMesh } from "../../daemon/api/nodes/present-mesh.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import { changesThatStart } from "../../scheduler/explain/changes.ts";
 import { Forecast } from "../../scheduler/explain/decision.ts";
@@ -10,7 +10,7 @@ import type { JobSpec } from "../../scheduler/model/job/job.ts";
 import { apply } from "../../scheduler/state/apply.ts";
 import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { newJob, submissionOf } from "../../scheduler/state/nodes/newcomer.ts";
+import { newJob, submissionOf } from "../../scheduler/state/new-job.ts";
 import { createState } from "../../scheduler/state/state.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";

@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { bestSaveIntervalMs, type Past } from "../../scheduler/model/job/save-interval.ts";
-import { readSpotTrace, type SpotTrace } from "../../scheduler/simulate/spot/availability.ts";
-import type { Market } from "../../scheduler/simulate/spot/pool.ts";
-import { keptMs } from "../../scheduler/simulate/spot/saving.ts";
-import { neededMs, runOnSpot, type SpotPolicy } from "../../scheduler/simulate/spot/spot-run.ts";
+import { readSpotTrace, type SpotTrace } from "../../scheduler/simulate/testing/spot/availability.ts";
+import type { Market } from "../../scheduler/simulate/testing/spot/pool.ts";
+import { keptMs } from "../../scheduler/simulate/testing/spot/saving.ts";
+import { neededMs, runOnSpot, type SpotPolicy } from "../../scheduler/simulate/testing/spot/spot-run.ts";
 import { describeFault, TraceFault } from "../../scheduler/simulate/traces/trace-fault.ts";
 import { sharedData } from "../machine.ts";
 import { Random } from "../sim/random.ts";

@@ -10,7 +10,7 @@ import { makeTestMesh } from "../../cli/client/test-mesh.fixture.ts";
 import { saveFiles } from "../../cli/commands/job/save-files.ts";
 import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts";
 import { table } from "../../cli/output/table.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";

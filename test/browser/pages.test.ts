@@ -6,7 +6,7 @@ import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import { samplePath } from "../peers/nvidia-smi/samples.ts";
 import { cliProgram } from "../programs.ts";

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { TestDaemon } from "../cluster/test-daemon.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import type { TestDaemon } from "../harness/test-daemon.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import { cliProgram } from "../programs.ts";
 import { MovedClock } from "./clock.ts";
 

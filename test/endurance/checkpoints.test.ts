@@ -1,4 +1,4 @@
 import { describe } from "vitest";
-import { itResumesFromCheckpoints } from "../cluster/checkpoints-suite.ts";
+import { itResumesFromCheckpoints } from "../cluster/storage/checkpoints-suite.ts";
 
 describe("a job of two nodes that saves steps", () => itResumesFromCheckpoints(20));

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Job } from "../../cli/client/client.ts";
-import { MetadataService } from "../cluster/metadata-service.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { MetadataService } from "../harness/metadata-service.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 const noticeMs = { azure: 30_000, aws: 120_000, gcp: 30_000 };
 /** How long the gang takes to save in each round, in seconds. Its first node always takes one. */

@@ -8,7 +8,7 @@ import {
   smbServer,
   type StorageServer,
 } from "../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 const FROZEN_MS = 600_000;
 const ROUND_EVERY_MS = 15_000;

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LogFollower } from "../cluster/log-follower.ts";
-import { countLines, writeLinePrinter } from "../cluster/rank-scripts.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { LogFollower } from "../harness/log-follower.ts";
+import { countLines, writeLinePrinter } from "../harness/rank-scripts.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 const ranks = ["task-0", "task-1"];
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 /** This program needs more time to save its work than a failed gang gets. */
 const SAVER = `

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 describe("the voters of a mesh of four", () => {
   let mesh: TestMesh;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
 
 const relayProgram = fileURLToPath(import.meta.resolve("./relay.ts"));
 const START_MS_MAX = 20_000;

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { makeInstalledLike } from "../cluster/installed-like.ts";
+import { makeInstalledLike } from "../harness/installed-like.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 const COUNT = 3;

@@ -1,4 +1,4 @@
-import { TestMesh, type TestMeshOptions } from "../cluster/test-mesh.ts";
+import { TestMesh, type TestMeshOptions } from "../harness/test-mesh.ts";
 import { Hosts } from "./hosts.ts";
 
 const PORT = 7480;

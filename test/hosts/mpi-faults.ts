@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRemoteShell } from "../cluster/test-daemon.ts";
+import { isRemoteShell } from "../harness/test-daemon.ts";
 import type { Mpi, MpiJobs } from "./mpi-jobs.ts";
 
 /**

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Job } from "../../cli/client/client.ts";
-import { commandOf } from "../cluster/test-daemon.ts";
-import type { TestMesh } from "../cluster/test-mesh.ts";
+import { commandOf } from "../harness/test-daemon.ts";
+import type { TestMesh } from "../harness/test-mesh.ts";
 import type { Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 

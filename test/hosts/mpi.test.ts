@@ -10,15 +10,15 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { commandOf, type TestDaemon } from "../cluster/test-daemon.ts";
-import type { TestMesh } from "../cluster/test-mesh.ts";
+import { commandOf, type TestDaemon } from "../harness/test-daemon.ts";
+import type { TestMesh } from "../harness/test-mesh.ts";
 import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import { ancestorsOf, type Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 const PORT = 7480;
 const nodes = ["n1", "n2", "n3"];
-const allreduce = join(repositoryRoot, "test/cluster/jobs/allreduce.py");
+const allreduce = join(repositoryRoot, "test/harness/jobs/allreduce.py");
 /**
  * Programs that a launcher could use as a remote shell. A trap that records its use replaces each of them on the
  * hosts.

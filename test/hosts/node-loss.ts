@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { bootSeconds, overlaps, rankLives, writeRecorder } from "../cluster/rank-scripts.ts";
-import type { TestDaemon } from "../cluster/test-daemon.ts";
-import type { TestMesh } from "../cluster/test-mesh.ts";
+import { bootSeconds, overlaps, rankLives, writeRecorder } from "../harness/rank-scripts.ts";
+import type { TestDaemon } from "../harness/test-daemon.ts";
+import type { TestMesh } from "../harness/test-mesh.ts";
 import type { Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { findCgroup2, removeCgroup } from "../../daemon/executor/processes/cgroup.ts";
-import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
 import { Hosts } from "../hosts/hosts.ts";
 import { cleanDebian, USER_NAME } from "./clean-debian.ts";
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Job } from "../../cli/client/client.ts";
-import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { CleanMachines, type CleanMachine } from "../install/clean-machines.ts";
 import { FRAMEWORKS_PREFIX } from "../machine.ts";

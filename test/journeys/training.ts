@@ -1,4 +1,4 @@
-import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
 import type { CleanMachine } from "../install/clean-machines.ts";
 
 const WAIT_MS_MAX = 400_000;

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TestMesh } from "../cluster/test-mesh.ts";
+import type { TestMesh } from "../harness/test-mesh.ts";
 import { cliProgram } from "../programs.ts";
 
 /** The variables of a shell in which `gpumesh` calls this mesh, and whose home is an empty folder. */

@@ -2,7 +2,7 @@ import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import type { NodeProber } from "../../daemon/agent/network/prober.ts";
-import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
 import type { HostRequest } from "./host.ts";
 import { HOSTS_MAX, type Layout, type Segment } from "./layout.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
 import { writeBundle } from "../../package/bundle.ts";
 import { AgentFolder } from "../agent-folder.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 let mesh: TestMesh;
 let other: TestMesh;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Project } from "../cluster/installed-package.ts";
+import { Project } from "../harness/installed-package.ts";
 import { repositoryRoot } from "../machine.ts";
 
 const place = mkdtempSync(join(tmpdir(), "gm-packages-"));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { findStacks } from "../../cli/commands/job/stacks.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "./fake-nvidia-smi.ts";
 import { readSample, samplePath } from "./nvidia-smi/samples.ts";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "./fake-nvidia-smi.ts";
 import { samplePath } from "./nvidia-smi/samples.ts";
 

@@ -26,7 +26,7 @@ import {
 import { openMpiFiles } from "../hosts/open-mpi-files.ts";
 import { readRecipe, recipePath, RECIPES } from "../peers/batch-ai/recipes.ts";
 import { cliProgram } from "../programs.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
 
 export interface Outcome {
   readonly recipe: string;

@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { install } from "../cluster/install.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
-import { Versions } from "../cluster/versions.ts";
+import { install } from "../harness/install.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
+import { Versions } from "../harness/versions.ts";
 import { installRelease } from "./release.ts";
 
 const names = ["n1", "n2", "n3"];

@@ -5,9 +5,9 @@ import { promisify } from "node:util";
 import { afterEach, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
 import { WHY_OUTDATED } from "../../scheduler/model/format.ts";
-import { install } from "../cluster/install.ts";
-import { TestMesh } from "../cluster/test-mesh.ts";
-import { Versions } from "../cluster/versions.ts";
+import { install } from "../harness/install.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
+import { Versions } from "../harness/versions.ts";
 import { installRelease, releases, type Release } from "./release.ts";
 
 const names = ["n1", "n2", "n3"];

@@ -1,6 +1,6 @@
 import type { LogDatabase, LogDevice, MarkBytes, Operation } from "../../daemon/raft/log/log-device.ts";
 import type { LogBatch } from "../../daemon/raft/log/raft-log.ts";
-import { DatabaseContents } from "./contents.ts";
+import { DatabaseContents } from "./database-contents.ts";
 import { DiskBytes } from "./disk-bytes.ts";
 import { isOfSnapshot, livePuts } from "./disk-contents.ts";
 import type { Process } from "./process.ts";

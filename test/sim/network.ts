@@ -1,6 +1,6 @@
 import type { Message } from "../../daemon/raft/core/core.ts";
 import type { StateRecord } from "../../daemon/raft/log/raft-log.ts";
-import { StreamAdmission } from "../../daemon/raft/transport/stream-admission.ts";
+import { StreamAdmission } from "../../daemon/raft/testing/stream-admission.ts";
 import type { Introduction, RaftTransport, SnapshotTransfer } from "../../daemon/raft/transport/transport.ts";
 import type { Clock } from "./clock.ts";
 import type { Process } from "./process.ts";

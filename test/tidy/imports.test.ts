@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { importComplaints } from "./imports.ts";
-import { layerOf, layers } from "./rooms.ts";
+import { layerOf, layers } from "./layers.ts";
 
 describe("importComplaints", () => {
   it.each([

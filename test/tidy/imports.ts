@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { layerOf, layers, type Layer } from "./rooms.ts";
+import { layerOf, layers, type Layer } from "./layers.ts";
 import { isTestCode, lineAt, type Complaint, type SourceFile } from "./source-file.ts";
 import { moduleUses, parseModule, type ModuleUse } from "./syntax.ts";
 
@@ -12,7 +12,7 @@ export function importComplaints(file: SourceFile, table: readonly Layer[] = lay
         path: file.path,
         what: "stands in no layer",
         remedy:
-          "Move it into the layer it belongs to, or add its layer to test/tidy/rooms.ts and ARCHITECTURE.md",
+          "Move it into the layer it belongs to, or add its layer to test/tidy/layers.ts and ARCHITECTURE.md",
       },
     ];
   }

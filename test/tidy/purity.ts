@@ -1,5 +1,5 @@
 import { isBuiltin } from "node:module";
-import { IMPURE_GLOBALS, IMPURE_METHODS, PURE_PACKAGES, layerOf, layers, type Layer } from "./rooms.ts";
+import { IMPURE_GLOBALS, IMPURE_METHODS, PURE_PACKAGES, layerOf, layers, type Layer } from "./layers.ts";
 import { isTestCode, lineAt, type Complaint, type SourceFile } from "./source-file.ts";
 import { identifierName, moduleUses, parseModule, walk, type SyntaxNode } from "./syntax.ts";
 
@@ -34,7 +34,7 @@ function packageFault(specifier: string): Fault | undefined {
   if (PURE_PACKAGES.includes(specifier)) return undefined;
   return {
     what: `pure code imports the package ${specifier}`,
-    remedy: `Only ${PURE_PACKAGES.join(", ")} are known to be pure; test/tidy/rooms.ts holds the list`,
+    remedy: `Only ${PURE_PACKAGES.join(", ")} are known to be pure; test/tidy/layers.ts holds the list`,
   };
 }
 

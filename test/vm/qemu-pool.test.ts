@@ -2,7 +2,7 @@ import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { untilOrThrow } from "../cluster/test-daemon.ts";
+import { untilOrThrow } from "../harness/test-daemon.ts";
 import { examplePrograms } from "../hosts/example-programs.ts";
 import { startOnHosts } from "../hosts/mesh-on-hosts.ts";
 import { makeArchive } from "../install/archive.ts";

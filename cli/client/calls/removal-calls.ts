@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { FindEndedJobsReply__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { Leftovers__Output } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { RemoveJobsReply__Output } from "../../../proto/gen/gpumesh/v1/RemoveJobsReply.ts";
-import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/removal-command.ts";
+import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/job/removal-command.ts";
 import type { Connection } from "../connection.ts";
 
 export interface EndedJobsOptions {

@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
-import { formatBytes } from "../../output/bytes.ts";
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import { table } from "../../output/table.ts";
 import { visible } from "../../output/visible.ts";
 import { askMachine } from "../doctor/ask-machine.ts";

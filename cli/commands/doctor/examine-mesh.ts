@@ -1,4 +1,4 @@
-import type { Finding } from "../../../scheduler/model/finding.ts";
+import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import type { MeshStatus, Node, Voters } from "../../client/client.ts";
 import { instant } from "../../output/times.ts";
 import { nextStep } from "../node/describe-node.ts";

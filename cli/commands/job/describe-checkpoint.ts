@@ -1,5 +1,5 @@
 import type { Job } from "../../client/client.ts";
-import { formatBytes } from "../../output/bytes.ts";
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import { instant, span } from "../../output/times.ts";
 
 const HOLDERS_NAMED_MAX = 8;

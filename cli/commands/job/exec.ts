@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { withMesh, type Bind } from "../../cli.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
-import { runExecSession, commandLineOrShell } from "./attend-command.ts";
+import { runExecSession, commandLineOrShell } from "./exec-session.ts";
 import { wholeNumber } from "../whole-number.ts";
 
 /** `gpumesh job exec` */

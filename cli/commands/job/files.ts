@@ -4,7 +4,7 @@ import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { jobNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { formatBytes } from "../../output/bytes.ts";
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import { table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";

@@ -3,7 +3,7 @@ import { Option, type Command } from "commander";
 import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { FreedRoom, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { formatBytes } from "../../output/bytes.ts";
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import { spanOf } from "../time-flags.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 

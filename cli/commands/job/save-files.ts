@@ -8,7 +8,7 @@ import { stampFile } from "../../../transfer/download-files.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { formatBytes } from "../../output/bytes.ts";
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import { Progress } from "../../output/progress.ts";
 import { describe, placeFiles, resolveConflicts, type PlacedFile } from "./place-files.ts";
 

@@ -1,7 +1,7 @@
 import { formatIndexes, indexSet } from "../../../scheduler/model/index-set.ts";
 import { describeReservation } from "../../../scheduler/model/node/reservation.ts";
 import type { Gpu, HeldShare, Leftovers, Node } from "../../client/client.ts";
-import { formatBytes } from "../../output/bytes.ts";
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";

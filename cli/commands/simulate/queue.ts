@@ -7,7 +7,7 @@ import {
   type QueuePolicy,
   type TraceFormat,
 } from "../../../scheduler/simulate/queue/choices.ts";
-import type { QueueMetrics } from "../../../scheduler/simulate/queue/figures.ts";
+import type { QueueMetrics } from "../../../scheduler/simulate/queue/metrics.ts";
 import type { Cluster } from "../../../scheduler/simulate/traces/cluster.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

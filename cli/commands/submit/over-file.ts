@@ -1,7 +1,7 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { NamedValue } from "../../../scheduler/model/job/job.ts";
-import type { WorkingDirectory } from "./code/starting-place.ts";
+import type { WorkingDirectory } from "./code/working-directory.ts";
 import { variablesOf } from "./file-path.ts";
 import {
   commonProperties,

@@ -1,5 +1,5 @@
 import type { Cli } from "../../cli.ts";
-import { secretsIn } from "../../../scheduler/model/secret.ts";
+import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 
 /** Values from the caller's environment for the secrets that have no value in the job file. */
 export async function ownSecrets(

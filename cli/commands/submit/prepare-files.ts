@@ -11,7 +11,7 @@ import { readGitCommit } from "./code/git-commit.ts";
 import type { JobNodes } from "./code/node-folders.ts";
 import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
-import { notePlace, findWorkingDirectory, type PlaceRequest } from "./code/starting-place.ts";
+import { notePlace, findWorkingDirectory, type PlaceRequest } from "./code/working-directory.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { filePath } from "./file-path.ts";
 import { withPlace } from "./over-file.ts";

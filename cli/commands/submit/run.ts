@@ -11,7 +11,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
-import { reportStateChanges } from "../job/attend-state.ts";
+import { reportStateChanges } from "../job/report-state.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { addResumeOptions, withCallerValues, type ResumeFlags } from "./common-options.ts";
 import { copyLogs } from "../job/copy-logs.ts";
@@ -25,7 +25,7 @@ import {
   UPLOAD_ENV_HELP,
   uploadEnvironment,
 } from "./environment/upload-environment.ts";
-import { notePlace, requestFromOptions, findWorkingDirectory } from "./code/starting-place.ts";
+import { notePlace, requestFromOptions, findWorkingDirectory } from "./code/working-directory.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { ARRAY_HELP, printFaults } from "./job-file.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";

@@ -1,4 +1,4 @@
-import type { Directory } from "../../mesh/directory.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
 
 /** A member that this daemon calls as the possible leader. */
 export interface Callee {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { until } from "../../executor/testing/process-executor-harness.ts";
-import type { Member } from "../../mesh/directory.ts";
+import type { Member } from "../../mesh/members/directory.ts";
 import { attemptOf, cleanUp, JOB, jobSpec, SUCCEEDS } from "../testing/agent.fixture.ts";
 import { commandStarts, connected, daemonOn, machineWith } from "../testing/daemon.fixture.ts";
 import { kindOf, ScriptedLeader } from "../testing/scripted-leader.fixture.ts";

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import { assignedEntry, attemptOf, jobSpec } from "../testing/agent.fixture.ts";
-import type { Readiness } from "../part/steps/step.ts";
+import type { Readiness } from "../part/hooks/hook.ts";
 import { findNetwork } from "./find-network.ts";
 import { serveProbe } from "./remote-prober.ts";
 

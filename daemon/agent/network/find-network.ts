@@ -4,7 +4,7 @@ import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { READY, type Readiness } from "../part/steps/step.ts";
+import { READY, type Readiness } from "../part/hooks/hook.ts";
 import { Prober } from "./prober.ts";
 import { reachNodes } from "./reach-nodes.ts";
 import { surveyNetworks, type Surveyed, type SurveyedNode } from "./survey.ts";

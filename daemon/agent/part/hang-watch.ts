@@ -6,7 +6,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { fileSize, type CommandLog } from "../output/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
 import { RankMark } from "./rank-mark.ts";
-import { IdleDetector, type PartIdleness, type Work } from "./stillness.ts";
+import { IdleDetector, type PartIdleness, type Work } from "./idle-detector.ts";
 
 const HANG_AFTER_SECONDS = 600;
 const RANKS_LOOK_MS = 500;

@@ -1,8 +1,8 @@
 import type { Code } from "../../../scheduler/model/job/job.ts";
-import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import type { Readiness } from "./steps/step.ts";
-import type { VolumeMounts } from "./steps/volumes.ts";
+import type { Readiness } from "./hooks/hook.ts";
+import type { VolumeMounts } from "./hooks/volumes.ts";
 import type { JobResults } from "../../../scheduler/model/job/results.ts";
 
 interface Wanted {

@@ -4,7 +4,7 @@ import type { Executor } from "../../executor/executor.ts";
 import type { GpuWatch } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry, Ledger } from "../ledger.ts";
 import type { JobStorage } from "./job-storage.ts";
-import type { Readiness } from "./steps/step.ts";
+import type { Readiness } from "./hooks/hook.ts";
 
 /** What a part uses of its node. */
 export interface PartContext {

@@ -3,7 +3,7 @@ import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
-import { placeOfData } from "../../../scheduler/model/data-set.ts";
+import { placeOfData } from "../../../scheduler/model/data/data-set.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { GANG_FOLDER, isOfPool, POOL_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
 import type { PartHandle, PartSetup } from "../../executor/executor.ts";

@@ -26,8 +26,8 @@ import { after, stateOf, type PartEvent, type PartState } from "./part-state.ts"
 import { stoppedReport } from "./part-status.ts";
 import { Preparation } from "./preparation.ts";
 import { hasNoRankBegun } from "./rank-mark.ts";
-import { writeNoticeFile } from "./told-file.ts";
-import { checkpointLocation } from "./steps/checkpoint.ts";
+import { writeNoticeFile } from "./notice-file.ts";
+import { checkpointLocation } from "./hooks/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */

@@ -5,18 +5,18 @@ import type { AssignedEntry } from "../ledger.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
-import { checkpointOf } from "./steps/checkpoint.ts";
-import { codeOf } from "./steps/code.ts";
-import { dataOf } from "./steps/data.ts";
-import { bringEnvironment } from "./steps/environment.ts";
-import { filesOf } from "./steps/files.ts";
-import { inputsOf } from "./steps/inputs.ts";
-import { JobCommands } from "./steps/job-commands.ts";
-import { freePorts } from "./steps/ports.ts";
-import { linkFolder, offerFolder } from "./steps/shared-folder.ts";
-import { VolumesHook } from "./steps/volumes.ts";
-import { resultsOf } from "./steps/results.ts";
-import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./steps/step.ts";
+import { checkpointOf } from "./hooks/checkpoint.ts";
+import { codeOf } from "./hooks/code.ts";
+import { dataOf } from "./hooks/data.ts";
+import { bringEnvironment } from "./hooks/environment.ts";
+import { filesOf } from "./hooks/files.ts";
+import { inputsOf } from "./hooks/inputs.ts";
+import { JobCommands } from "./hooks/job-commands.ts";
+import { freePorts } from "./hooks/ports.ts";
+import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
+import { VolumesHook } from "./hooks/volumes.ts";
+import { resultsOf } from "./hooks/results.ts";
+import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./hooks/hook.ts";
 
 /** What a node does for a part before any rank starts, and after the last one has ended. */
 export class Preparation {

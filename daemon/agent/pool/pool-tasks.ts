@@ -1,9 +1,9 @@
 import { homedir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
-import type { HealthCheck, PoolSettings, SetupTask } from "../../../scheduler/model/pool.ts";
+import type { HealthCheck, PoolSettings, SetupTask } from "../../../scheduler/model/pool/pool.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
-import { runCommand } from "../../hardware/run-command.ts";
+import { runCommand } from "../../../runtime/run-command.ts";
 import { lastLineOf } from "./last-line.ts";
 import { setUp } from "./setup-task.ts";
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdir, open, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
-import type { SetupTask } from "../../../scheduler/model/pool.ts";
+import type { SetupTask } from "../../../scheduler/model/pool/pool.ts";
 import { needProgram } from "../../executor/processes/system-programs.ts";
 import { lastLineOf } from "./last-line.ts";
 

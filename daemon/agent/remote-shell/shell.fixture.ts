@@ -6,7 +6,7 @@ import { REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { ProcessHarness, until } from "../../executor/testing/process-executor-harness.ts";
-import type { Directory } from "../../mesh/directory.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
 import { Agent } from "../agent.ts";
 import {
   afterwards,

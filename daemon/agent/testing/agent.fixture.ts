@@ -13,7 +13,7 @@ import type { CommandSpec, Executor } from "../../executor/executor.ts";
 import type { FakeProgram } from "../../executor/testing/fake-executor.ts";
 import { FakeExecutor } from "../../executor/testing/fake-executor.ts";
 import { ManualClock } from "../../executor/testing/manual-clock.ts";
-import { PROGRAM_CHECK } from "../part/steps/job-commands.ts";
+import { PROGRAM_CHECK } from "../part/hooks/job-commands.ts";
 import type { AssignedEntry } from "../ledger.ts";
 
 /** Runs until it is ended, and exits on TERM. */

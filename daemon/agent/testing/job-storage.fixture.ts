@@ -1,5 +1,5 @@
 import type { JobStorage } from "../part/job-storage.ts";
-import { READY } from "../part/steps/step.ts";
+import { READY } from "../part/hooks/hook.ts";
 import { noVolumes } from "./no-volumes.fixture.ts";
 
 /** Has everything that a job asks for. */

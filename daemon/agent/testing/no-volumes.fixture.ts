@@ -1,5 +1,5 @@
-import { READY } from "../part/steps/step.ts";
-import type { VolumeMounts } from "../part/steps/volumes.ts";
+import { READY } from "../part/hooks/hook.ts";
+import type { VolumeMounts } from "../part/hooks/volumes.ts";
 
 /** For nodes whose jobs have no volumes. */
 export const noVolumes: VolumeMounts = {

@@ -7,8 +7,8 @@ import type { PartStatus__Output } from "../../../proto/gen/gpumesh/v1/PartStatu
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import { until } from "../../executor/testing/process-executor-harness.ts";
-import type { Member } from "../../mesh/directory.ts";
-import { Directory } from "../../mesh/directory.ts";
+import type { Member } from "../../mesh/members/directory.ts";
+import { Directory } from "../../mesh/members/directory.ts";
 import { Peers } from "../../mesh/peers.ts";
 import { afterwards, JOB } from "./agent.fixture.ts";
 

@@ -6,8 +6,8 @@ import { joinStream } from "../../mesh/relay.ts";
 import type { Agent } from "../agent.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import type { CommandSite } from "../remote-shell/run-shell.ts";
-import type { ExecTask, TunnelCall } from "./attended-command.ts";
-import type { ExecSessions } from "./attended-commands.ts";
+import type { ExecTask, TunnelCall } from "./exec-session.ts";
+import type { ExecSessions } from "./exec-sessions.ts";
 import { connectToPort } from "./connect-to-port.ts";
 import { parseUserCommand, type UserCommand } from "./user-command.ts";
 

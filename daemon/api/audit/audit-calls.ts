@@ -4,7 +4,7 @@ import type { AuditEntry } from "../../../proto/gen/gpumesh/v1/AuditEntry.ts";
 import type { ListAuditReply__Output } from "../../../proto/gen/gpumesh/v1/ListAuditReply.ts";
 import type { ListAuditRequest__Output } from "../../../proto/gen/gpumesh/v1/ListAuditRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
-import type { Directory } from "../../mesh/directory.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
 import type { AuditTrail } from "./audit-trail.ts";

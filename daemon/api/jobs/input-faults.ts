@@ -3,7 +3,7 @@ import type { JobId } from "../../../scheduler/model/ids.ts";
 import { countIndexes } from "../../../scheduler/model/index-set.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Store } from "../../store/store.ts";
-import { mustBeOwn, workspaceOfJob } from "../people/reach.ts";
+import { mustBeOwn, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
 /** Every node of the dependent job fetches the files of each task. */
 const ARRAY_TASKS_MAX = 1_000;

@@ -17,7 +17,7 @@ import type { Store } from "../../store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { seenBy } from "../people/reach.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
 import { withActivity } from "./job-activity.ts";
 import { presentArray, stateOfArray } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";

@@ -6,9 +6,9 @@ import type {
 } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { jobResults } from "../../../scheduler/model/job/results.ts";
-import { checkpointRecord } from "../../../scheduler/model/job/saved-step.ts";
+import { checkpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
-import { askLeader } from "../ask-leader.ts";
+import { askLeader } from "../middleware/ask-leader.ts";
 import { callErrorOf } from "../call-error.ts";
 
 const fileLocations = z.object({

@@ -11,16 +11,16 @@ import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/expl
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { explainWait } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
-import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secret.ts";
+import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
-import type { Trial } from "../../../scheduler/model/sweep.ts";
+import type { Trial } from "../../../scheduler/model/job/sweep.ts";
 import type { Store } from "../../store/store.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
 import type { AttemptNetwork } from "../../../proto/gen/gpumesh/v1/AttemptNetwork.ts";
 import type { AttemptPart } from "../../../proto/gen/gpumesh/v1/AttemptPart.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
-import { presentSlots } from "../present-slots.ts";
+import { presentSlots } from "../nodes/present-slots.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
 

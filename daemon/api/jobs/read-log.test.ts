@@ -4,8 +4,8 @@ import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { LogChunk__Output } from "../../../proto/gen/gpumesh/v1/LogChunk.ts";
 import type { ReadLogRequest } from "../../../proto/gen/gpumesh/v1/ReadLogRequest.ts";
-import { makeMesh } from "../../mesh/listener.fixture.ts";
-import type { MemoryStore } from "../../store/memory-store.ts";
+import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
+import type { MemoryStore } from "../../store/testing/memory-store.ts";
 import { JOB_FILE, MESH_ID, NOW, propose, reply, storeOfMesh, TestDaemons, until } from "../api.fixture.ts";
 
 const mesh = makeMesh(MESH_ID);

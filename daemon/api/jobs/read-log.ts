@@ -9,7 +9,7 @@ import type { ReadLogRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadL
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { CallError } from "../call-error.ts";
-import { relay } from "../forward.ts";
+import { relay } from "../middleware/forward.ts";
 
 /** Reads a log on this daemon's own disk. Throws a CallError if there is no such log. */
 export type HeldLogs = (request: ReadHeldLogRequest, signal: AbortSignal) => AsyncIterable<HeldLogChunk>;

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { nodesOf, removableJobs, settledAmong } from "../../../scheduler/explain/removal.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/removal-command.ts";
+import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/job/removal-command.ts";
 import type { FindEndedJobsReply } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { FindEndedJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsRequest.ts";
 import type { HeldJobsRequest } from "../../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
@@ -14,7 +14,7 @@ import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/S
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { seenBy, workspaceOfJob } from "../people/reach.ts";
+import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
 /** Voters of an older format do not know this command. */
 const REMOVES_FROM_FORMAT = 2;

@@ -6,7 +6,7 @@ import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
 import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import { retainedUntil } from "../../../scheduler/model/job/retention.ts";
-import { secretsIn, withValues } from "../../../scheduler/model/secret.ts";
+import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { seal, unseal } from "../../security/sealing.ts";
 import type { Store } from "../../store/store.ts";

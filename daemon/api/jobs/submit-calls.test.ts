@@ -1,11 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
-import { REGISTRY_PASSWORD } from "../../../scheduler/model/secret.ts";
+import { REGISTRY_PASSWORD } from "../../../scheduler/model/secrets/secret.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import { unseal } from "../../security/sealing.ts";
-import { MemoryStore } from "../../store/memory-store.ts";
+import { MemoryStore } from "../../store/testing/memory-store.ts";
 import { StoreError } from "../../store/store.ts";
 import {
   contextOf,

@@ -12,7 +12,7 @@ import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.t
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
-import { whyNotAs, workspaceOf } from "../../../scheduler/model/confinement.ts";
+import { whyNotAs, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { PutOfResource } from "../../../scheduler/model/resource.ts";
@@ -26,7 +26,7 @@ import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { authorizeJobNeeds } from "../people/reach.ts";
+import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
 import { submitterFacts } from "./submitter-facts.ts";

@@ -7,11 +7,11 @@ import {
   parseSweepFile,
   type ParsedSweep,
 } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
-import { workspaceOf } from "../../../scheduler/model/confinement.ts";
+import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { indexesOf } from "../../../scheduler/model/index-set.ts";
-import type { Sweep as SweepRecord } from "../../../scheduler/model/sweep.ts";
+import type { Sweep as SweepRecord } from "../../../scheduler/model/job/sweep.ts";
 import type { ChangeSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeSweepRequest.ts";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import type { GetSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/GetSweepRequest.ts";
@@ -23,7 +23,7 @@ import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { seenBy, workspaceOfJob } from "../people/reach.ts";
+import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
 
 const SWEEPS_LISTED_MAX = 200;

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
-import type { DrainNodes } from "../../../scheduler/model/drain-command.ts";
+import type { DrainNodes } from "../../../scheduler/model/node/drain-command.ts";
 import { nodeId, poolId, type NodeId } from "../../../scheduler/model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";
 import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/DrainNodesRequest.ts";
@@ -11,8 +11,8 @@ import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
-import { consensusOf } from "../mesh-calls.ts";
-import { presentNode } from "../present-mesh.ts";
+import { consensusOf } from "./mesh-calls.ts";
+import { presentNode } from "./present-mesh.ts";
 
 const NODES_MAX = 1_000;
 export const REASON_LENGTH_MAX = 500;

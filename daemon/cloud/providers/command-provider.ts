@@ -1,9 +1,9 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
-import { PROBLEM_KINDS } from "../../../scheduler/model/cloud/pool-plan.ts";
-import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/cloud/provider.ts";
-import { runCommand } from "../../hardware/run-command.ts";
+import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
+import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/pool/provider.ts";
+import { runCommand } from "../../../runtime/run-command.ts";
 import {
   failed,
   MACHINE_STATES,

@@ -1,4 +1,4 @@
-import type { Problem } from "../../../scheduler/model/cloud/pool-plan.ts";
+import type { Problem } from "../../../scheduler/model/pool/pool-plan.ts";
 
 /**
  * Makes and deletes machines, each by its name. Only `list` says what is true. The other two ask for a change, and may be

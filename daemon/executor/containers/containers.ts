@@ -1,7 +1,7 @@
 import { readlinkSync } from "node:fs";
 import { ExecutorError, type ContainerSetup, type RegistryLogin } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
-import { findTaggedProcesses } from "../processes/carriers.ts";
+import { findTaggedProcesses } from "../processes/tagged-processes.ts";
 import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";

@@ -3,7 +3,7 @@ import { bootClockMs } from "../boot-clock.ts";
 import { cgroupIsEmpty, cgroupMembers, killCgroup } from "./cgroup.ts";
 import type { CommandGroup } from "./command-group.ts";
 import type { LeftProcess, PartEnd } from "../executor.ts";
-import { findTaggedProcesses } from "./carriers.ts";
+import { findTaggedProcesses } from "./tagged-processes.ts";
 import { commandLine, killAll, sendSignal } from "./processes.ts";
 
 /** How long KILL may take to work (K of the lease rule). A process that is left after that is stuck in the kernel. */

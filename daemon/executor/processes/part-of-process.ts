@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { PartFolder, readIfThere, tokenEntry } from "../part-folder.ts";
-import { limitMark } from "./carriers.ts";
+import { limitMark } from "./tagged-processes.ts";
 import { hasCode, isGone } from "./processes.ts";
 
 /**

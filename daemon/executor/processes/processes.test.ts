@@ -3,7 +3,7 @@ import { once } from "node:events";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sleeperWith } from "../testing/sleeper.ts";
-import { findTaggedProcesses } from "./carriers.ts";
+import { findTaggedProcesses } from "./tagged-processes.ts";
 import { isAlive, liveProcess, parseStat, sendSignal } from "./processes.ts";
 
 const tail = "S 41 42 43 0 -1 4194304 56 0 0 0 1 2 3 4 20 0 1 0 228893 2703360 312";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseNvidiaSmiQuery } from "./parse-query.ts";
-import { sampleDocument } from "./sample-document.ts";
+import { sampleDocument } from "./testing/sample-document.ts";
 import type { GpuHealth } from "./report.ts";
 
 const rows = (content: string) => ({ remapped_rows: content });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { joinMigUuids, parseNvidiaSmiList } from "./list.ts";
 import { parseNvidiaSmiQuery } from "./parse-query.ts";
-import { sampleDocument, sampleUuid } from "./sample-document.ts";
+import { sampleDocument, sampleUuid } from "./testing/sample-document.ts";
 
 const list = [
   `GPU 0: NVIDIA A100-SXM4-40GB (UUID: ${sampleUuid(0)})`,

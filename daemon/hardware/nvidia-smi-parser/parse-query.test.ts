@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parseNvidiaSmiQuery } from "./parse-query.ts";
 import type { ParsedGpu } from "./report.ts";
 import { REPORT_LIMITS } from "./report.ts";
-import { sampleDocument, type SampleGpu, sampleUuid } from "./sample-document.ts";
+import { sampleDocument, type SampleGpu, sampleUuid } from "./testing/sample-document.ts";
 
 describe("parseNvidiaSmiQuery", () => {
   it("reads the driver, the CUDA version and the values of a GPU", () => {

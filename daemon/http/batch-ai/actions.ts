@@ -1,5 +1,5 @@
-import { mayDo, type UserRole } from "../../../scheduler/model/person.ts";
-import type { Need } from "../../api/people/needed-role.ts";
+import { mayDo, type UserRole } from "../../../scheduler/model/users/user.ts";
+import type { Need } from "../../api/middleware/roles.ts";
 
 const PROVIDER = "Microsoft.BatchAI";
 

@@ -1,5 +1,5 @@
-import type { MachineShape, PoolPlan } from "../../../scheduler/model/cloud/pool-plan.ts";
-import { LOCAL_PROVIDER } from "../../../scheduler/model/cloud/provider.ts";
+import type { MachineShape, PoolPlan } from "../../../scheduler/model/pool/pool-plan.ts";
+import { LOCAL_PROVIDER } from "../../../scheduler/model/pool/provider.ts";
 import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";

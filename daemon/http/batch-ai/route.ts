@@ -1,5 +1,5 @@
 import type { ApiContext } from "../../api/api-context.ts";
-import type { TokenHolder } from "../../api/people/api-token-calls.ts";
+import type { TokenHolder } from "../../api/users/api-token-calls.ts";
 import type { Store } from "../../store/store.ts";
 import type { ActionName } from "./actions.ts";
 

@@ -2,9 +2,9 @@ import { status } from "@grpc/grpc-js";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { callErrorOf } from "../../api/call-error.ts";
-import { consensusOf } from "../../api/mesh-calls.ts";
-import { holderOf } from "../../api/people/api-token-calls.ts";
-import { textResponse, type PortResponse, type PortRequest } from "../http-question.ts";
+import { consensusOf } from "../../api/nodes/mesh-calls.ts";
+import { holderOf } from "../../api/users/api-token-calls.ts";
+import { textResponse, type PortResponse, type PortRequest } from "../port-request.ts";
 import { meshMetrics } from "./mesh-metrics.ts";
 import { CONTENT_TYPE, exposition } from "./text-format.ts";
 

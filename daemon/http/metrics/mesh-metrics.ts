@@ -5,7 +5,7 @@ import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { gpusOf, idleJobs } from "../../api/jobs/idle-jobs.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
-import { devicesOf, type Consensus } from "../../api/present-mesh.ts";
+import { devicesOf, type Consensus } from "../../api/nodes/present-mesh.ts";
 import { Sums } from "./sums.ts";
 import type { Metric, Series } from "./text-format.ts";
 

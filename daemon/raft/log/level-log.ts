@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { EntryId, HardState } from "../core/core.ts";
 import { checkAgainstMark, clearKeys, entriesUpTo, readContents, recordRange } from "./log-contents.ts";
 import type { LogContents } from "./log-contents.ts";
-import { FullDiskSafeDatabase } from "./lasting-database.ts";
+import { FullDiskSafeDatabase } from "./full-disk-safe-database.ts";
 import type { KeyRange, LogDevice, LogDatabase, Operation } from "./log-device.ts";
 import {
   EMPTY_LOG_SUM,
@@ -32,7 +32,7 @@ import type {
 } from "./raft-log.ts";
 import { openLogSnapshot } from "./log-snapshot.ts";
 import { readRecord } from "./read-record.ts";
-import { FullDiskRetry } from "./room-on-disk.ts";
+import { FullDiskRetry } from "./full-disk-retry.ts";
 import { StagedGeneration } from "./staged-generation.ts";
 import { openMarkBytes, SyncedMarkFile } from "./synced-mark.ts";
 import type { RecordChange } from "../state-machine.ts";

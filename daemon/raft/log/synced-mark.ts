@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { crc32c } from "./crc32c.ts";
 import type { MarkBytes } from "./log-device.ts";
-import { FullDiskRetry } from "./room-on-disk.ts";
+import { FullDiskRetry } from "./full-disk-retry.ts";
 
 /** The newest batch that is known to be synced, and the end of the log after it. */
 export interface SyncedMark {

@@ -2,7 +2,7 @@ import * as grpc from "@grpc/grpc-js";
 import type { SnapshotPart } from "../../../proto/gen/gpumesh/v1/SnapshotPart.ts";
 import type { SnapshotReceipt__Output } from "../../../proto/gen/gpumesh/v1/SnapshotReceipt.ts";
 import { loadMesh } from "../../../proto/load.ts";
-import { unusedCredentials } from "../../mesh/channels.ts";
+import { unusedCredentials } from "../../mesh/tls/channels.ts";
 import { helloToWire } from "../transport/hello-wire.ts";
 import type { OpenChannel } from "../transport/peer-link.ts";
 import type { StateRecord } from "../log/raft-log.ts";

@@ -1,5 +1,5 @@
 import type { Message } from "../core/core.ts";
-import { StreamAdmission } from "../transport/stream-admission.ts";
+import { StreamAdmission } from "./stream-admission.ts";
 import type { Introduction, RaftTransport, SnapshotTransfer } from "../transport/transport.ts";
 
 /** Decides what happens to one message: it is dropped, or delivered after this many milliseconds. */

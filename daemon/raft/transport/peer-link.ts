@@ -2,7 +2,7 @@ import type * as grpc from "@grpc/grpc-js";
 import type { RaftBatch } from "../../../proto/gen/gpumesh/v1/RaftBatch.ts";
 import type { RaftReceipt__Output } from "../../../proto/gen/gpumesh/v1/RaftReceipt.ts";
 import { loadMesh } from "../../../proto/load.ts";
-import { channelErrorOf, unusedCredentials } from "../../mesh/channels.ts";
+import { channelErrorOf, unusedCredentials } from "../../mesh/tls/channels.ts";
 import type { RaftHello__Output } from "../../../proto/gen/gpumesh/v1/RaftHello.ts";
 import { helloFromWire, helloToWire } from "./hello-wire.ts";
 import type { PeerRefusal } from "../peers/peer-identity.ts";

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { mustBeWritable, wantsContext } from "../context-place.ts";
+import { mustBeWritable, wantsContext } from "../context-location.ts";
 import type { DataFolder } from "../data-folder.ts";
 import { SetupError } from "../data-folder.ts";
 import { spkiDigestOf } from "../../security/ca.ts";

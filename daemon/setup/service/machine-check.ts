@@ -1,4 +1,4 @@
-import type { Finding } from "../../../scheduler/model/finding.ts";
+import type { Finding } from "../../../scheduler/model/node/finding.ts";
 
 /** What the set-up has found out about this machine. */
 export interface MachineFacts {

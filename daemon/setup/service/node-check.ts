@@ -1,4 +1,4 @@
-import type { Finding } from "../../../scheduler/model/finding.ts";
+import type { Finding } from "../../../scheduler/model/node/finding.ts";
 
 /** What this machine shows of its own node, with or without a daemon. */
 export interface NodeStanding {

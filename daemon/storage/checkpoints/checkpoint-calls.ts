@@ -3,7 +3,7 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { CallError } from "../../api/call-error.ts";
 import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
-import { peerKey, peerIdentity } from "../../mesh/channels.ts";
+import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import { messageOf } from "../bring-code.ts";
 import { isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import type { CaptureRequest } from "./checkpoint-directory.ts";

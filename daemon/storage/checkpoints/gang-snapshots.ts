@@ -1,6 +1,6 @@
 import type { CaptureDirectoryReply__Output } from "../../../proto/gen/gpumesh/v1/CaptureDirectoryReply.ts";
 import type { DirectoryObservation__Output } from "../../../proto/gen/gpumesh/v1/DirectoryObservation.ts";
-import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
+import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { messageOf } from "../bring-code.ts";

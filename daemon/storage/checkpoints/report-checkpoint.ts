@@ -1,5 +1,5 @@
 import type { ReportCheckpointReply__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
-import type { CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import type { Peers } from "../../mesh/peers.ts";

@@ -12,7 +12,7 @@ import { openOutput, type CommandLog } from "../../agent/output/output-file.ts";
 import { CallError } from "../../api/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
-import { resultsKey } from "../../mesh/preferred.ts";
+import { resultsKey } from "../../mesh/members/preferred.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { Copy } from "../transfer/copy-results.ts";
 import type { Results } from "../transfer/serve-results.ts";

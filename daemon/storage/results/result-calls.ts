@@ -1,14 +1,14 @@
 import { status, type sendUnaryData, type ServerWritableStream } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
-import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/saved-step.ts";
+import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { abortedBy, waitForDrain } from "../../api/jobs/read-log.ts";
 import { files as fileSystems } from "../../files/files.ts";
-import { peerKey, peerIdentity } from "../../mesh/channels.ts";
+import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Checkpoints } from "../checkpoints/checkpoints.ts";
 import type { Transfers } from "../transfer/transfers.ts";
 import type { KeptResults, PartOfJob } from "./kept-results.ts";

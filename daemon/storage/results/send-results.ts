@@ -6,9 +6,9 @@ import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/Tra
 import { findFiles } from "../../agent/output/find-files.ts";
 import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
-import type { Directory } from "../../mesh/directory.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers, PeerConnection } from "../../mesh/peers.ts";
-import { preferred, resultsKey } from "../../mesh/preferred.ts";
+import { preferred, resultsKey } from "../../mesh/members/preferred.ts";
 import { messageOf } from "../bring-code.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
 

@@ -12,8 +12,8 @@ import { BLOCK_BYTES, decodeManifest, digestBlock, encodeManifest } from "../../
 import { TransferStream, WINDOW_BYTES, type StreamOptions } from "../../../transfer/stream.ts";
 import { Throttle } from "../../../transfer/throttle.ts";
 import { uploadTree } from "../../../transfer/upload-tree.ts";
-import { makeMesh } from "../../mesh/listener.fixture.ts";
-import { secureContextOptions } from "../../mesh/listener.ts";
+import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
+import { secureContextOptions } from "../../mesh/tls/listener.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { unpackTree } from "../trees/unpack-tree.ts";

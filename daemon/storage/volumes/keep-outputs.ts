@@ -1,6 +1,6 @@
 import { existsSync, lchownSync, mkdirSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { KeptFolder, PartVolumes } from "../../agent/part/steps/volumes.ts";
+import type { KeptFolder, PartVolumes } from "../../agent/part/hooks/volumes.ts";
 import { asUser, runAs } from "../../executor/run-as.ts";
 import { attempt } from "./attempt.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { readMounts } from "../../files/place.ts";
+import { readMounts } from "../../files/mount-location.ts";
 import { attempt } from "./attempt.ts";
 
 /** A file system that is not in use is unmounted in this time, with what it has written. */

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { PartVolumes, VolumeMounts } from "../../agent/part/steps/volumes.ts";
-import { readyUnless, type Readiness } from "../../agent/part/steps/step.ts";
+import type { PartVolumes, VolumeMounts } from "../../agent/part/hooks/volumes.ts";
+import { readyUnless, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { isOfPool } from "../../../scheduler/model/job/volume.ts";
 import { ExecutorError, type Executor, type PartHandle } from "../../executor/executor.ts";
 import { runAs } from "../../executor/run-as.ts";

@@ -1,7 +1,7 @@
 import type { JobRecord } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
-import { startIn, type Load } from "./course.ts";
-import { forecastInputOf, type Expected, type ForecastInput } from "./prospect.ts";
+import { startIn, type Load } from "./forecast-sample.ts";
+import { forecastInputOf, type Expected, type ForecastInput } from "./forecast-input.ts";
 
 /** Unix ms. */
 export interface Interval {

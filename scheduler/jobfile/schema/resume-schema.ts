@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { CHECKPOINT_SAVERS } from "../../model/job/saved-step.ts";
+import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
 import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
 import { anyPath, filledText, list, record } from "./schema-parts.ts";
 

@@ -6,7 +6,7 @@ import { placeIn } from "./document-path.ts";
 import { withoutJsonComments } from "./json-comments.ts";
 import { otherText } from "./other-text.ts";
 import { plainValue, type Reading } from "./plain-value.ts";
-import { atOnce, type Pausable } from "./steps.ts";
+import { atOnce, type Pausable } from "./pausable.ts";
 import { faultsOfSyntax } from "./syntax-faults.ts";
 
 export type ReadDocument =

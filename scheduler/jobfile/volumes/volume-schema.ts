@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SECRET_NAME_PATTERN } from "../../model/secret.ts";
+import { SECRET_NAME_PATTERN } from "../../model/secrets/secret.ts";
 import { LIST_ENTRIES_MAX } from "../limits.ts";
 import { filledText, readable, record, relativePath, text } from "../schema/schema-parts.ts";
 import { parseVolumeUrl, VOLUME_URL_ALLOWED } from "./volume-url.ts";

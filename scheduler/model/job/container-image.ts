@@ -1,4 +1,4 @@
-import type { SecretValue } from "../secret.ts";
+import type { SecretValue } from "../secrets/secret.ts";
 
 /** The image whose files a job's commands see in place of the node's own. */
 export interface ContainerImage {

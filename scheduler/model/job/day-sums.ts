@@ -1,4 +1,4 @@
-import { secondsOf, type Spent } from "../account.ts";
+import { secondsOf, type Spent } from "../queueing/account.ts";
 import type { JobRecord, NodeShape } from "./job.ts";
 
 /** What the attempts of a job have used together. */

@@ -26,10 +26,10 @@ import {
   text,
   time,
 } from "../schema-words.ts";
-import type { Secret, SecretValue } from "../secret.ts";
-import type { Trial } from "../sweep.ts";
+import type { Secret, SecretValue } from "../secrets/secret.ts";
+import type { Trial } from "./sweep.ts";
 import { volume } from "./volume.ts";
-import { CHECKPOINT_SAVERS } from "./saved-step.ts";
+import { CHECKPOINT_SAVERS } from "./checkpoint.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 
 const jobNumber = z.int().min(1).transform(jobId);

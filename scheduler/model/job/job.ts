@@ -4,7 +4,7 @@ import type { jobSpec } from "./job-spec.ts";
 import type { Used } from "./day-sums.ts";
 import type { Removal } from "./removal.ts";
 import type { Volume } from "./volume.ts";
-import type { CheckpointRecord } from "./saved-step.ts";
+import type { CheckpointRecord } from "./checkpoint.ts";
 import type { JobId, NodeId, Session } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";

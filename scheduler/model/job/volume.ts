@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { name, text } from "../schema-words.ts";
 import type { Attempt, JobSpec } from "./job.ts";
-import type { SecretValue } from "../secret.ts";
+import type { SecretValue } from "../secrets/secret.ts";
 
 /** What nodes can mount; each kind has a file in `daemon/storage/volumes/`. */
 export const VOLUME_KINDS = ["s3", "azureBlob", "smb", "nfs", "folder", "node", "rclone", "command"] as const;

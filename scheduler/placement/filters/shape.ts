@@ -6,7 +6,7 @@ import { isEnoughFor, memoryRequestedBy, offeredGpus, type Allocation } from "..
 import type { ResourceRequest } from "../../state/indexes/job-index.ts";
 import { runsUntil } from "../../model/job/time-limits.ts";
 import type { StateView } from "../../state/state-view.ts";
-import { freeFor, gpusFor, type FreeCapacity } from "../../state/vacancy.ts";
+import { freeFor, gpusFor, type FreeCapacity } from "../../state/planning/free-capacity.ts";
 import type { Filter } from "../filter.ts";
 
 /** An explanation names at most this many holders, and counts the rest. */

@@ -1,4 +1,4 @@
-import type { Traits } from "../../state/vacancy.ts";
+import type { Traits } from "../../state/planning/free-capacity.ts";
 import type { Score } from "../score.ts";
 
 /**

@@ -2,7 +2,7 @@ import type { SimulationOptions } from "../simulate.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { TraceJob } from "../traces/trace-job.ts";
 import type { DurationRule, QueuePolicy } from "./choices.ts";
-import { metricsOf, type QueueMetrics } from "./figures.ts";
+import { metricsOf, type QueueMetrics } from "./metrics.ts";
 import { runInMesh } from "./mesh.ts";
 import { rules, type Replica } from "./policies.ts";
 import { replay } from "./replay.ts";

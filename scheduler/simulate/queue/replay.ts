@@ -1,6 +1,6 @@
 import type { Cluster } from "../traces/cluster.ts";
 import { Beliefs, type Active, type Rule } from "./policies.ts";
-import { FreeGpus } from "./room.ts";
+import { FreeGpus } from "./free-gpus.ts";
 import { SAVE_EVERY_MS, type Task, type TaskEnd } from "./task.ts";
 
 /** The task's present place, and since when it has it. */

@@ -1,9 +1,9 @@
-import type { Machine } from "../../model/cloud/machine.ts";
-import type { MachineShape, PoolPlan } from "../../model/cloud/pool-plan.ts";
+import type { Machine } from "../../model/pool/machine.ts";
+import type { MachineShape, PoolPlan } from "../../model/pool/pool-plan.ts";
 import { nodeId, session, type NodeId } from "../../model/ids.ts";
 import type { Gpu } from "../../model/node/inventory.ts";
 import { isReady, type NodeFacts, type NodeRecord } from "../../model/node/node.ts";
-import type { PlanView } from "../supposition.ts";
+import type { PlanView } from "../planning/what-if.ts";
 
 /** What a machine of the pool really has. It counts from then on, because the plan may promise more. */
 export function shapeSeen({ machine }: PoolPlan, { inventory }: NodeFacts): MachineShape {

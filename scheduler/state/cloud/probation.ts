@@ -1,5 +1,5 @@
-import type { Machine } from "../../model/cloud/machine.ts";
-import type { PoolPlan } from "../../model/cloud/pool-plan.ts";
+import type { Machine } from "../../model/pool/machine.ts";
+import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { NodeId, PoolId } from "../../model/ids.ts";
 import type { State } from "../state.ts";
 

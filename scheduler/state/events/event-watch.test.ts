@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Command } from "../../model/command.ts";
-import type { MeshEvent } from "../../model/mesh-event.ts";
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { apply } from "../apply.ts";
 import { recordKey, recordsOf } from "../records.ts";
 import type { RecordKey } from "../state-view.ts";

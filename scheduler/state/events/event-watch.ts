@@ -1,8 +1,8 @@
-import type { Machine } from "../../model/cloud/machine.ts";
-import { describeFailures, type PoolPlan } from "../../model/cloud/pool-plan.ts";
+import type { Machine } from "../../model/pool/machine.ts";
+import { describeFailures, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
-import type { MeshEvent } from "../../model/mesh-event.ts";
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { recordAt, type StateRecord } from "../records.ts";

@@ -1,6 +1,6 @@
 import type { JobArray } from "../../model/job/job-array.ts";
 import { activeAttempt, type Attempt, type JobRecord, type JobState } from "../../model/job/job.ts";
-import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/mesh-event.ts";
+import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 
 /** An event without what its command gives it. */

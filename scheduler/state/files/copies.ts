@@ -1,7 +1,7 @@
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import type { ResultPart } from "../../model/job/results.ts";
 import type { StateView } from "../state-view.ts";
-import type { PlanView } from "../supposition.ts";
+import type { PlanView } from "../planning/what-if.ts";
 import { neededInputs, resultParts, stays } from "./results.ts";
 
 /** How likely files on a node are to be there later, from worst to best. */

@@ -6,7 +6,7 @@ import type { Attempt, JobRecord, JobSpec, PastAttempt } from "../../model/job/j
 import type { NoteResultCopy, ResultPart } from "../../model/job/results.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
-import type { PlanView } from "../supposition.ts";
+import type { PlanView } from "../planning/what-if.ts";
 import { formatOf } from "../format.ts";
 
 type View = Pick<PlanView, "jobs" | "array" | "arrays" | "files">;

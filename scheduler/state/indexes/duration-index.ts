@@ -1,4 +1,4 @@
-import { kindOf } from "../../model/need.ts";
+import { kindOf } from "../../model/queueing/need.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 
 type Job = Pick<JobRecord, "spec" | "submittedBy">;

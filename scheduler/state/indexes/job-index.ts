@@ -8,11 +8,11 @@ import {
   type JobSpec,
   type Priority,
 } from "../../model/job/job.ts";
-import { nameOfKind } from "../../model/need.ts";
+import { nameOfKind } from "../../model/queueing/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
 import { movesUpFrom, runsUntil } from "../../model/job/time-limits.ts";
 import { mayYield } from "../preemption.ts";
-import { preemptionCostOf, type PreemptionCost } from "../stake.ts";
+import { preemptionCostOf, type PreemptionCost } from "../planning/preemption-cost.ts";
 
 const { default: BTree } = sortedBTree;
 

@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
 import type { NodeId } from "../../model/ids.ts";
-import type { Traits, FreeCapacity } from "../vacancy.ts";
+import type { Traits, FreeCapacity } from "../planning/free-capacity.ts";
 
 const { default: BTree } = sortedBTree;
 type Nodes = InstanceType<typeof BTree<NodeId, FreeCapacity>>;

@@ -1,4 +1,4 @@
-import type { Traits } from "../vacancy.ts";
+import type { Traits } from "../planning/free-capacity.ts";
 
 interface HasTraits {
   readonly traits: Traits;

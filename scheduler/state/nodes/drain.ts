@@ -2,7 +2,7 @@ import type { JobRecord } from "../../model/job/job.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { isGone } from "../finish.ts";
 import { reservedForOthers } from "../reservation.ts";
-import type { PlanView } from "../supposition.ts";
+import type { PlanView } from "../planning/what-if.ts";
 
 /**
  * The drained or reserved node that the job's gang has to leave at `now` (Unix ms), or null. The plan and the check

@@ -17,11 +17,11 @@ import { apply } from "../apply.ts";
 import { demandOn } from "../capacity.ts";
 import { backoffUntil } from "../interruption.ts";
 import { nextAttempt } from "../numbering.ts";
-import { checkStep } from "../check-step.ts";
-import { checkInvariants } from "../invariants.ts";
+import { checkStep } from "./check-step.ts";
+import { checkInvariants } from "./invariants.ts";
 import { recordsOf } from "../records.ts";
 import { createState, type State } from "../state.ts";
-import { gpusFor, freeCapacityOf } from "../vacancy.ts";
+import { gpusFor, freeCapacityOf } from "../planning/free-capacity.ts";
 
 /** The properties of a machine that a test cares about; defaults fill in the rest. */
 export interface TestMachine {

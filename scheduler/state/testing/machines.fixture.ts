@@ -1,4 +1,4 @@
-import type { PoolPlan } from "../../model/cloud/pool-plan.ts";
+import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { Command } from "../../model/command.ts";
 import { nodeId, poolId } from "../../model/ids.ts";
 import type { State } from "../state.ts";

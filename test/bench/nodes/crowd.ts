@@ -1,17 +1,17 @@
 import { randomUUID } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { fetchAuthority, openJoiningChannel, unusedCredentials } from "../../../daemon/mesh/channels.ts";
-import { Directory } from "../../../daemon/mesh/directory.ts";
-import { membersOf, witnessesOf } from "../../../daemon/mesh/directory-wire.ts";
+import { fetchAuthority, openJoiningChannel, unusedCredentials } from "../../../daemon/mesh/tls/channels.ts";
+import { Directory } from "../../../daemon/mesh/members/directory.ts";
+import { membersOf, witnessesOf } from "../../../daemon/mesh/members/directory-wire.ts";
 import { createKeyAndRequest } from "../../../daemon/security/ca.ts";
 import { parseJoinToken, type JoinToken } from "../../../daemon/security/join-token.ts";
 import { askMesh } from "../../../daemon/setup/ask-mesh.ts";
 import type { JoinReply__Output } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import { loadMesh } from "../../../proto/load.ts";
-import type { TestMesh } from "../../cluster/test-mesh.ts";
+import type { TestMesh } from "../../harness/test-mesh.ts";
 import { Dialer } from "./dialer.ts";
 import { LightPeers } from "./light-peers.ts";
-import { SimulatedNode } from "./played-node.ts";
+import { SimulatedNode } from "./simulated-node.ts";
 
 type Key = Awaited<ReturnType<typeof createKeyAndRequest>>;
 

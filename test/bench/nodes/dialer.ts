@@ -1,6 +1,6 @@
 import { connect as connectTcp } from "node:net";
 import { connect as connectTls, type SecureContext, type TLSSocket } from "node:tls";
-import { hostAndPort } from "../../../daemon/mesh/channels.ts";
+import { hostAndPort } from "../../../daemon/mesh/tls/channels.ts";
 import { daemonServerName } from "../../../daemon/security/identity.ts";
 
 const HANDSHAKES_MAX = 64;

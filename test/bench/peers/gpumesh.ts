@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { TestMesh } from "../../cluster/test-mesh.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
 import { repositoryRoot } from "../../machine.ts";
 import type { Contender } from "./contender.ts";
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { TestMesh } from "../../cluster/test-mesh.ts";
+import type { TestMesh } from "../../harness/test-mesh.ts";
 import { measure } from "../raft.ts";
 import { startEtcd } from "../raft/etcd-group.ts";
 import { startTied } from "../raft/tied-process.ts";

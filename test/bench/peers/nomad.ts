@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { untilOrThrow } from "../../cluster/test-daemon.ts";
+import { untilOrThrow } from "../../harness/test-daemon.ts";
 import { startTied } from "../raft/tied-process.ts";
 import type { Contender } from "./contender.ts";
 

@@ -5,9 +5,9 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { findTaggedProcesses } from "../../../daemon/executor/processes/carriers.ts";
+import { findTaggedProcesses } from "../../../daemon/executor/processes/tagged-processes.ts";
 import { sendSignal } from "../../../daemon/executor/processes/processes.ts";
-import { untilOrThrow } from "../../cluster/test-daemon.ts";
+import { untilOrThrow } from "../../harness/test-daemon.ts";
 import { startTied, type TiedProcess } from "../raft/tied-process.ts";
 import type { Contender } from "./contender.ts";
 

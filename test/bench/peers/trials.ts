@@ -4,7 +4,7 @@ import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { untilOrThrow } from "../../cluster/test-daemon.ts";
+import { untilOrThrow } from "../../harness/test-daemon.ts";
 import { ownTicks, residentMb, TICKS_PER_SECOND } from "../process-use.ts";
 import type { Contender } from "./contender.ts";
 

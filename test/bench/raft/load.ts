@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { monotonicNs } from "../raw-log.ts";
 import { clientArguments, KV } from "./kv.ts";
 import type { ClientTls, KvClient } from "./kv.ts";
-import { processorMs } from "./processor-time.ts";
+import { processorMs } from "./cpu-time.ts";
 
 /** One round of load on one member. */
 export interface LoadOrder {

@@ -1,6 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
-import { openChannel, peerIdentity, SERVER_OPTIONS } from "../../../daemon/mesh/channels.ts";
-import { createListener } from "../../../daemon/mesh/listener.ts";
+import { openChannel, peerIdentity, SERVER_OPTIONS } from "../../../daemon/mesh/tls/channels.ts";
+import { createListener } from "../../../daemon/mesh/tls/listener.ts";
 import { GrpcTransport } from "../../../daemon/raft/transport/grpc-transport.ts";
 import { raftService } from "../../../daemon/raft/transport/raft-service.ts";
 import type { RaftPeer } from "../../../daemon/raft/transport/transport.ts";

@@ -2,7 +2,7 @@ import "../../../daemon/main/runtime.js";
 import { readFileSync } from "node:fs";
 import * as grpc from "@grpc/grpc-js";
 import { optimize } from "../../../daemon/main/optimizer.ts";
-import { peerIdentity } from "../../../daemon/mesh/channels.ts";
+import { peerIdentity } from "../../../daemon/mesh/tls/channels.ts";
 import { RaftDriver } from "../../../daemon/raft/driver.ts";
 import { BENCH_MESH_ID } from "./issue.ts";
 import { encodePut, KeyValues } from "./key-values.ts";

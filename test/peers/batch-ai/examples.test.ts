@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "../../../daemon/api/api.fixture.ts";
 import type { ApiContext } from "../../../daemon/api/api-context.ts";
-import { answerBatchAi } from "../../../daemon/http/batch-ai/answer-people.ts";
+import { answerBatchAi } from "../../../daemon/http/batch-ai/answer-batch-ai.ts";
 import { createAuthority } from "../../../daemon/security/ca.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
 import { FORMAT } from "../../../scheduler/model/format.ts";

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { TestMesh } from "../../cluster/test-mesh.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../fake-nvidia-smi.ts";
 import { samplePath } from "../nvidia-smi/samples.ts";
 import { layoutPath, readRecipe, RECIPES } from "./recipes.ts";
@@ -18,7 +18,7 @@ import { layoutPath, readRecipe, RECIPES } from "./recipes.ts";
 /** The programs that the recipes call. */
 const programs = ["python3", "cntk", "bash", "apt", "pip"];
 const recorder = join(import.meta.dirname, "recorder.sh");
-const mpi = join(import.meta.dirname, "../../cluster/stand-ins/open-mpi-5");
+const mpi = join(import.meta.dirname, "../../harness/stand-ins/open-mpi-5");
 
 let folder = "";
 let mesh: TestMesh;

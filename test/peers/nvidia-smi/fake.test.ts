@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { readInventory } from "../../../daemon/hardware/inventory.ts";
 import { readGpus } from "../../../daemon/hardware/nvidia-smi.ts";
 import { topologyIn } from "../../../daemon/hardware/nvidia-smi-output.ts";
-import { runCommand } from "../../../daemon/hardware/run-command.ts";
+import { runCommand } from "../../../runtime/run-command.ts";
 import { writeFakeNvidiaSmi } from "../fake-nvidia-smi.ts";
 import { samplePath } from "./samples.ts";
 

@@ -2,7 +2,7 @@ import type { JobId } from "../../../scheduler/model/ids.ts";
 import { isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import { inShort } from "../../../scheduler/model/job/removal.ts";
 import { canonicalState } from "../../../scheduler/state/digest.ts";
-import { checkInvariants } from "../../../scheduler/state/invariants.ts";
+import { checkInvariants } from "../../../scheduler/state/testing/invariants.ts";
 import { recordsOf, restoreState, type StateRecord } from "../../../scheduler/state/records.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { hashText } from "../random.ts";

@@ -1,5 +1,5 @@
 import type { Daemon } from "./daemon.ts";
-import { ExpiryDetector } from "./judge.ts";
+import { ExpiryDetector } from "./expiry-detector.ts";
 import type { Answer, Order, Renewal } from "./node.ts";
 import type { Command, State } from "./state.ts";
 import { isFree } from "./state.ts";

@@ -2,7 +2,7 @@ import { failed } from "../../../daemon/cloud/providers/provider.ts";
 import type { Done, Listing, MachineOrder, Provider } from "../../../daemon/cloud/providers/provider.ts";
 import type { MachineMaker } from "../../../daemon/leader/machines.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
-import { JOIN_MS_MAX } from "../../../scheduler/model/cloud/machine.ts";
+import { JOIN_MS_MAX } from "../../../scheduler/model/pool/machine.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { NOTICE_FAULTS } from "../../../scheduler/model/node/notice.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
@@ -12,7 +12,7 @@ import { nameOf, type EndedBy, type Rank } from "./ground-truth.ts";
 import type { MeshNode } from "./mesh-node.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
-import { backOffUntil } from "../../../scheduler/model/cloud/pool-plan.ts";
+import { backOffUntil } from "../../../scheduler/model/pool/pool-plan.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 
 export const DEFECTS = ["fails its set-up task", "lacks GPUs", "never joins"] as const;

@@ -1,6 +1,6 @@
 import { mount } from "./simulated-node.ts";
 import { expect, it } from "vitest";
-import { Directory } from "../../../daemon/mesh/directory.ts";
+import { Directory } from "../../../daemon/mesh/members/directory.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import { Random } from "../random.ts";
 import { FileDisk } from "./file-disk.ts";

@@ -7,7 +7,7 @@ import type { MachineClock } from "../machine-clock.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
 import type { GpuUser, GpuUsers } from "../../../daemon/agent/gpus/gpu-users.ts";
-import { PROGRAM_CHECK } from "../../../daemon/agent/part/steps/job-commands.ts";
+import { PROGRAM_CHECK } from "../../../daemon/agent/part/hooks/job-commands.ts";
 import { nameOf } from "./ground-truth.ts";
 import type { GroundTruth, Rank } from "./ground-truth.ts";
 

@@ -3,7 +3,7 @@ import type { Command } from "../../../scheduler/model/command.ts";
 import { FORMAT } from "../../../scheduler/model/format.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
-import type { Member } from "../../../daemon/mesh/directory.ts";
+import type { Member } from "../../../daemon/mesh/members/directory.ts";
 import { Clock } from "../clock.ts";
 import { MachineClock } from "../machine-clock.ts";
 import { enterProcess, withSimulatedGlobals } from "../node-globals.ts";

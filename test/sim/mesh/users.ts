@@ -11,7 +11,7 @@ import type {
   ConfirmDead,
   SubmitJob,
 } from "../../../scheduler/model/command.ts";
-import type { DrainNodes } from "../../../scheduler/model/drain-command.ts";
+import type { DrainNodes } from "../../../scheduler/model/node/drain-command.ts";
 import type { FakeProgram } from "../../../daemon/executor/testing/fake-executor.ts";
 import { Random } from "../random.ts";
 import { cloudPlan } from "./cloud.ts";

@@ -57,22 +57,28 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     "    this.afterNextRound(() => {\n      const present",
     "    this.#after(this.#round, () => {\n      const present",
   ]),
-  rule("9", "oneFriend", "a new leader does not wait for what an earlier one has acknowledged", "judge.ts", [
-    "Math.max(this.#heardAtMs.get(session) ?? 0, this.#electedAtMs)",
-    "this.#heardAtMs.get(session) ?? 0",
-  ]),
+  rule(
+    "9",
+    "oneFriend",
+    "a new leader does not wait for what an earlier one has acknowledged",
+    "expiry-detector.ts",
+    ["Math.max(this.#heardAtMs.get(session) ?? 0, this.#electedAtMs)", "this.#heardAtMs.get(session) ?? 0"],
+  ),
   rule(
     "10a",
     "lateTestimony",
     "a witness's silence counts from its answer, not from the question",
-    "judge.ts",
+    "expiry-detector.ts",
     ["DRIFT * (LEASE_MS + sinceMs)", "DRIFT * (LEASE_MS + 0 * sinceMs)"],
   ),
-  rule("10b", "lateTestimony", "the leader's sleep is not counted as time since the question", "judge.ts", [
-    "this.#daemon.machine.bootMs - askedAtMs.boot",
-    "this.#nowMs - askedAtMs.monotonic",
-  ]),
-  rule("10c", "fades", "clocks that differ are not allowed for", "judge.ts", [
+  rule(
+    "10b",
+    "lateTestimony",
+    "the leader's sleep is not counted as time since the question",
+    "expiry-detector.ts",
+    ["this.#daemon.machine.bootMs - askedAtMs.boot", "this.#nowMs - askedAtMs.monotonic"],
+  ),
+  rule("10c", "fades", "clocks that differ are not allowed for", "expiry-detector.ts", [
     "DRIFT * (LEASE_MS + sinceMs)",
     "LEASE_MS + sinceMs",
   ]),
@@ -80,7 +86,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     "10d",
     "moves",
     "answers to several questions are added up",
-    "judge.ts",
+    "expiry-detector.ts",
     ["  #nextQuestionMs = 0;", "  #nextQuestionMs = 0;\n  readonly #said = new Map();"],
     [
       "    this.#leaselessAtMs.delete(session);",
@@ -91,15 +97,15 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
       "    const silent = this.#said.get(session) ?? question.silent.get(session);\n    this.#said.set(session, silent);",
     ],
   ),
-  rule("10e", "unheardCalls", "a node testifies against itself", "judge.ts", [
+  rule("10e", "unheardCalls", "a node testifies against itself", "expiry-detector.ts", [
     "witness !== node && silentMs",
     "silentMs",
   ]),
-  rule("11", "moves", "fewer than half of the witnesses are enough", "judge.ts", [
+  rule("11", "moves", "fewer than half of the witnesses are enough", "expiry-detector.ts", [
     ".length >= members.length",
     ".length >= members.length - 1",
   ]),
-  rule("12a", "fades", "the shims get no time to kill", "judge.ts", [">= KILL_MS", ">= 0"]),
+  rule("12a", "fades", "the shims get no time to kill", "expiry-detector.ts", [">= KILL_MS", ">= 0"]),
   rule("12b", "noOrders", "the expiry of a deposed leader is handed to the next one", "raft.ts", [
     "if (term === this.#term)",
     'if (term === this.#term || command.kind === "expire")',
@@ -128,7 +134,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     "if (isWelcome) this.#rely(set);\n    else this",
     "this",
   ]),
-  rule("16", "moves", "a dead witness testifies at once", "judge.ts", [
+  rule("16", "moves", "a dead witness testifies at once", "expiry-detector.ts", [
     "sinceMs >= DRIFT * LEASE_MS);",
     "sinceMs >= 0);",
   ]),

@@ -49,7 +49,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
         put: "",
       },
       {
-        file: "scheduler/state/apply/apply-reports.ts",
+        file: "scheduler/state/apply/reports.ts",
         find: "  if (command.attempt !== attempt.number || command.fence.epoch !== epoch || command.fence.index !== index) {",
         put: "  if (index < 0 || epoch < 0) {",
       },
@@ -60,17 +60,17 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "a hold counts from its receipt, not from the send of the ping",
     edits: [
       {
-        file: "daemon/mesh/holds.ts",
+        file: "daemon/mesh/witness/holds.ts",
         find: "      this.heldSinceMs = answered.sentMs;",
         put: "      this.heldSinceMs = answered.sentMs + (performance.now() - answered.at);",
       },
       {
-        file: "daemon/mesh/holds.ts",
+        file: "daemon/mesh/witness/holds.ts",
         find: "#pings: { readonly sequence: number; readonly sentMs: number }[]",
         put: "#pings: { readonly sequence: number; readonly sentMs: number; readonly at: number }[]",
       },
       {
-        file: "daemon/mesh/holds.ts",
+        file: "daemon/mesh/witness/holds.ts",
         find: "{ sequence: this.#sequence, sentMs: nowMs }",
         put: "{ sequence: this.#sequence, sentMs: nowMs, at: performance.now() }",
       },
@@ -129,7 +129,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "a witness that was started again forgets whom it has answered",
     edits: [
       {
-        file: "daemon/mesh/witness.ts",
+        file: "daemon/mesh/witness/witness.ts",
         find: "?? this.#startedMs",
         put: "?? this.#startedMs - 60_000",
       },
@@ -140,7 +140,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "the set of witnesses is changed in one step",
     edits: [
       {
-        file: "scheduler/state/apply/apply-witnesses.ts",
+        file: "scheduler/state/apply/witnesses.ts",
         find: "witnesses: { current, next: { generation, members } }",
         put: "witnesses: { current: { generation, members }, next: null }",
       },
@@ -200,7 +200,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "a job of low priority goes before one of high priority",
     edits: [
       {
-        file: "scheduler/model/queue-place.ts",
+        file: "scheduler/model/queueing/queue-position.ts",
         find: "queuedFrom - priorityPoints",
         put: "queuedFrom + priorityPoints",
       },

@@ -65,6 +65,7 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
       "daemon",
       "scheduler",
       "proto",
+      "runtime",
       "transfer",
       "test",
       "package.json",

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import { formatBytes } from "../../../output/bytes.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 import type { FolderFile } from "./files-of-folder.ts";
 
 const GIB_MAX = 1;

@@ -2,7 +2,7 @@ import type { PutProgress } from "../../../client/calls/content-calls.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import { formatBytes } from "../../../output/bytes.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 import { Progress } from "../../../output/progress.ts";
 import type { Listing } from "./files-of-folder.ts";
 import { estimatePackedBytes, packFolder, type PackOptions } from "./pack-folder.ts";

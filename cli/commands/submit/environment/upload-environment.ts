@@ -4,7 +4,7 @@ import type { Mesh, SubmitOptions } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import type { FolderFile, Listing } from "../code/files-of-folder.ts";
-import type { PlaceRequest, WorkingDirectory } from "../code/starting-place.ts";
+import type { PlaceRequest, WorkingDirectory } from "../code/working-directory.ts";
 import { shownPath } from "../file-path.ts";
 import { planUpload, type JobCode, type PlannedFolder } from "./plan-upload.ts";
 import { activeEnvironment, type PythonEnvironment } from "./python-environment.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { AzureAccount } from "../../../../scheduler/model/cloud/azure-account.ts";
+import type { AzureAccount } from "../../../../scheduler/model/pool/azure-account.ts";
 
 const ANSWER_MS_MAX = 30_000;
 

@@ -2,8 +2,8 @@ import type { ApplyResult, Command } from "../../../../scheduler/model/command.t
 import { activeAttempt } from "../../../../scheduler/model/job/job.ts";
 import type { Attempt, JobRecord } from "../../../../scheduler/model/job/job.ts";
 import { isGone } from "../../../../scheduler/state/finish.ts";
-import { checkStep } from "../../../../scheduler/state/check-step.ts";
-import { checkInvariants } from "../../../../scheduler/state/invariants.ts";
+import { checkStep } from "../../../../scheduler/state/testing/check-step.ts";
+import { checkInvariants } from "../../../../scheduler/state/testing/invariants.ts";
 import type { StateView } from "../../../../scheduler/state/state-view.ts";
 import type { Verdict } from "../../verdict.ts";
 import { nameOf } from "../ground-truth.ts";

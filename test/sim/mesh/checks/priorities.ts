@@ -1,7 +1,7 @@
 import type { Preempt, PlaceGang } from "../../../../scheduler/model/command.ts";
 import type { JobRecord } from "../../../../scheduler/model/job/job.ts";
 import { Draft } from "../../../../scheduler/placement/draft.ts";
-import { keepFree } from "../../../../scheduler/placement/kept-room.ts";
+import { keepFree } from "../../../../scheduler/placement/job-reservation.ts";
 import { findPlacement } from "../../../../scheduler/placement/gang.ts";
 import { lagsAt } from "../../../../scheduler/state/fair-share.ts";
 import { backoffUntil } from "../../../../scheduler/state/interruption.ts";

@@ -1,0 +1,54 @@
+import { join } from "node:path";
+import { CHECKPOINT_MARK_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import type { AssignedEntry } from "../../ledger.ts";
+import type { CheckpointLocation } from "../job-storage.ts";
+import type { PartContext } from "../part-context.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { READY, type PreparationHook } from "./hook.ts";
+
+/** The attempt's checkpoint directory on this node; null for a job without one. */
+export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): CheckpointLocation | null {
+  const { handle, setup, launch, checkpointDir } = plan;
+  if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
+  return {
+    entry,
+    folder: checkpointDir ?? launch.environment["GPUMESH_CHECKPOINT_DIR"] ?? "",
+    isShared: checkpointDir === null,
+    attemptDir: handle.dir,
+    held: join(handle.dir, TMP_FOLDER_NAME, ".steps"),
+    mark: join(handle.dir, CHECKPOINT_MARK_NAME),
+    user: setup.user,
+  };
+}
+
+/** Restores the checkpoint with which the attempt begins, and replicates the last one when it ends. */
+export function checkpointOf(
+  { storage: { checkpoints } }: Pick<PartContext, "storage">,
+  plan: PartPlan,
+): PreparationHook {
+  let activity: string | null = null;
+  return {
+    begin: async (entry, signal) => {
+      const place = checkpointLocation(entry, plan);
+      if (place === null) return READY;
+      const all = entry.attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
+      const counter = (verb: string): ((more: number) => void) => {
+        let bytes = 0;
+        return (more) => {
+          bytes += more;
+          activity = `${verb} the checkpoint: ${Math.round(bytes / 1e6)} of ${Math.round(all / 1e6)} MB`;
+        };
+      };
+      const progress = { signal, onFetched: counter("fetches"), onWritten: counter("restores") };
+      return checkpoints.restore(place, progress).finally(() => (activity = null));
+    },
+    activity: () => activity,
+    save: async (entry) => {
+      const place = checkpointLocation(entry, plan);
+      if (place === null) return null;
+      if (!place.isShared) activity = "replicates the last checkpoint";
+      await checkpoints.finish(place).finally(() => (activity = null));
+      return null;
+    },
+  };
+}

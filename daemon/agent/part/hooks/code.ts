@@ -1,0 +1,36 @@
+import { join } from "node:path";
+import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
+import { unpackedMark } from "../../output/job-files.ts";
+import type { PartContext } from "../part-context.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { runScript } from "./run-script.ts";
+import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+
+const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
+
+/** Brings the folder that travels with the job, or makes an empty one for a job that needs a folder of its own. */
+export function codeOf(
+  { storage }: Pick<PartContext, "storage">,
+  { handle, setup }: PartPlan,
+): PreparationHook {
+  /** Null while none is on its way. */
+  let bytes: number | null = null;
+  const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
+  return {
+    begin: async ({ spec, attempt }, signal) => {
+      const { code } = spec;
+      const folder = join(handle.dir, CODE_FOLDER_NAME);
+      if (!hasCodeFolder(spec)) return READY;
+      if (code === undefined)
+        return readyUnless(await runScript(MAKE_EMPTY, [folder, unpackedMark(folder)], setup.user));
+      const gang = attempt.parts.map(({ node }) => node);
+      bytes = 0;
+      try {
+        return await storage.bringCode({ code, gang, folder, user: setup.user, onBytes }, signal);
+      } finally {
+        bytes = null;
+      }
+    },
+    activity: () => (bytes === null ? null : `gets the job's code: ${Math.round(bytes / 1e6)} MB so far`),
+  };
+}

@@ -1,0 +1,66 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import type { JobData } from "../../../../scheduler/model/job/job.ts";
+import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
+import { canMount } from "../../../executor/processes/own-mounts.ts";
+import { systemPath } from "../../../executor/processes/system-programs.ts";
+import { files } from "../../../files/files.ts";
+import type { PartContext } from "../part-context.ts";
+import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+
+const LOOK_MS_MAX = 5_000;
+
+/** Brings the data sets that the job reads. */
+export function dataOf({ storage }: Pick<PartContext, "storage">): PreparationHook {
+  let activity: string | null = null;
+  return {
+    begin: async ({ spec: { data = [], container }, attempt }, signal) => {
+      const gang = attempt.parts.map(({ node }) => node);
+      try {
+        for (const one of data) {
+          const { name, content } = one;
+          const obstacle = container === undefined ? await obstacleAt(one) : null;
+          if (content === undefined) return readyUnless(`the mesh has no data set ${name} any more`);
+          if (obstacle !== null) return readyUnless(obstacle);
+          let bytes = 0;
+          const onBytes = (more: number): void => {
+            bytes += more;
+            const [come, all] = [bytes, content.bytes].map((size) => Math.round(size / 1e6));
+            activity = `gets data set ${name}: ${come} of ${all} MB`;
+          };
+          const result = await storage.bringData({ name, content, gang, onBytes }, signal);
+          if (result.kind === "refused") return result;
+        }
+        return READY;
+      } finally {
+        activity = null;
+      }
+    },
+    activity: () => activity,
+  };
+}
+
+/** Why the data set cannot be at its path outside a container; null if it can. */
+async function obstacleAt({ name, path }: JobData): Promise<string | null> {
+  if (path === undefined) return null;
+  const instead = `leave out its path and use $${dataVariable(name)}`;
+  if (!canMount()) {
+    const why = "the daemon of this node may not mount";
+    return `the data set ${name} can be at ${path} only in a container, because ${why}: ${instead}`;
+  }
+  try {
+    await files.makeFolder(path);
+    const options = { env: { PATH: systemPath }, timeout: LOOK_MS_MAX };
+    const { stdout } = await promisify(execFile)(
+      "find",
+      [path, "-mindepth", "1", "-print", "-quit"],
+      options,
+    );
+    return stdout === ""
+      ? null
+      : `this node has other files in ${path}: for the data set ${name}, ${instead}`;
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    return `the data set ${name} cannot be at ${path}: ${why}; ${instead}`;
+  }
+}

@@ -1,0 +1,100 @@
+import { execFile } from "node:child_process";
+import { constants } from "node:fs";
+import { lchown, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
+import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
+import { OutageError } from "../../../executor/containers/outage.ts";
+import type { RegistryLogin } from "../../../executor/executor.ts";
+import { asUser, runAs, type User } from "../../../executor/run-as.ts";
+import { FileSystemHangs } from "../../../files/file-child.ts";
+import { files } from "../../../files/files.ts";
+import { moveFromJobFolder, moveToJobFolder } from "../job-folder.ts";
+import type { PartContext } from "../part-context.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
+import { cleanUp } from "./clean-up.ts";
+import { READY, type PreparationHook } from "./hook.ts";
+
+/** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
+export function filesOf(
+  { executor, log }: Pick<PartContext, "executor" | "log">,
+  { handle, setup, owner, jobFolder }: PartPlan,
+  launch: PartLaunch,
+  login: () => RegistryLogin | undefined,
+): PreparationHook {
+  const moveBack = (): void => {
+    if (jobFolder !== undefined) moveFromJobFolder(handle.dir, jobFolder);
+  };
+  return {
+    begin: async (_, signal) => {
+      try {
+        await executor.openPart(handle, setup);
+        if (jobFolder !== undefined) moveToJobFolder(handle.dir, jobFolder);
+        if (launch.setup !== null) await makeSetupsFolder(dirname(dirname(handle.dir)), owner);
+        const as = runAs(setup.user);
+        const home = as.kind === "user" ? [as.user.home] : [];
+        // A command that starts on a file system that hangs could be neither watched nor ended.
+        for (const path of [launch.workingDirectory, ...home, ...launch.directories])
+          await files.mustAnswer(path);
+        if (as.kind === "user") await makeFor(as.user, launch);
+        else await make(launch);
+        if (setup.container !== undefined) await executor.openContainer(handle, signal, login());
+        return READY;
+      } catch (error) {
+        const reason = error instanceof Error ? error.message : String(error);
+        return { kind: "refused", reason, ...(error instanceof OutageError && { outage: error.outage }) };
+      }
+    },
+    activity: () => executor.pullOf(handle),
+    // The next attempt may need the name as soon as this one has reported its end.
+    save: async () => {
+      moveBack();
+      return null;
+    },
+    end: async () => {
+      moveBack();
+      // While it is there, its target counts as in use.
+      await rm(join(handle.dir, SETUP_LINK_NAME), { force: true });
+      await cleanUp(handle.dir, setup.user, log);
+    },
+  };
+}
+
+async function make({ directories, files: own }: PartLaunch): Promise<void> {
+  await Promise.all(directories.map((directory) => files.makeFolder(directory)));
+  await Promise.all(own.map(({ path, content, mode }) => writeFile(path, content, { mode })));
+}
+
+/**
+ * The job's own user makes the job's folders. So the folders are where that user may write, and a link that the user
+ * has made cannot lead root elsewhere. The files are directly in the attempt folder, which root has made.
+ */
+async function makeFor(user: User, { directories, files: own }: PartLaunch): Promise<void> {
+  const made = directories.map((directory) => files.makeFolder(directory, asUser(user, [])));
+  await Promise.all(made).catch(async (error: unknown) => {
+    if (error instanceof FileSystemHangs) throw error;
+    const closed = await closedFolder(user, directories);
+    const said = error instanceof Error ? error.message : String(error);
+    const why = closed === "" ? said : `it may not enter ${closed}. Run: chmod o+x ${closed}`;
+    throw new Error(`user ${user.name} cannot make the job's folders: ${why}`);
+  });
+  const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
+  for (const { path, content, mode } of own) {
+    await writeFile(path, content, { mode, flag });
+    await lchown(path, user.uid, user.gid);
+  }
+}
+
+/** The first folder on the way to these that the user may not enter; empty if there is none. */
+async function closedFolder(user: User, directories: readonly string[]): Promise<string> {
+  const onTheWay = directories.flatMap((path) =>
+    path.split("/").map((_, depth, names) => names.slice(0, depth + 1).join("/") || "/"),
+  );
+  const script =
+    'for folder; do if [ -d "$folder" ] && ! [ -x "$folder" ]; then printf %s "$folder"; exit; fi; done';
+  const [program = "", ...words] = asUser(user, ["/bin/sh", "-c", script, "sh", ...new Set(onTheWay)]);
+  const { stdout } = await promisify(execFile)(program, words, { env: {} });
+  return stdout;
+}

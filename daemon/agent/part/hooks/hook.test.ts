@@ -1,0 +1,22 @@
+import { expect, it } from "vitest";
+import { assignedEntry } from "../../testing/agent.fixture.ts";
+import { beginAll, READY, type Readiness, type PreparationHook } from "./hook.ts";
+
+it("begins a group when the one before is done, and reports what each has found", async () => {
+  const begun: string[] = [];
+  const step = (name: string, result: Readiness = READY): PreparationHook => ({
+    begin: async () => (begun.push(name), result),
+  });
+  const entry = await assignedEntry();
+  const signal = AbortSignal.timeout(9_000);
+  const refusal = { kind: "refused", reason: "the port is taken" } as const;
+  const network = { kind: "prepared", interfaces: [] } as const;
+  expect(await beginAll([[step("files"), step("network", network)], [step("code")]], entry, signal)).toEqual(
+    network,
+  );
+  expect(begun.splice(0)).toEqual(["files", "network", "code"]);
+  expect(await beginAll([[step("files"), step("ports", refusal)], [step("code")]], entry, signal)).toEqual(
+    refusal,
+  );
+  expect(begun).toEqual(["files", "ports"]);
+});

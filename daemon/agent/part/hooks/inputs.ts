@@ -1,0 +1,40 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
+import { INPUTS_MARK, unpackedMark } from "../../output/job-files.ts";
+import type { PartContext } from "../part-context.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { runScript } from "./run-script.ts";
+import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+
+const IN_PLACE =
+  "inputs are only laid over a copy, and the job runs in place: submit it without a working directory";
+
+/** Lays the results of other jobs over the working directory. */
+export function inputsOf(
+  { storage }: Pick<PartContext, "storage">,
+  { handle, setup: { user } }: PartPlan,
+): PreparationHook {
+  let activity: string | null = null;
+  return {
+    begin: async ({ spec, attempt: { inputs } }, signal) => {
+      const [folder, done] = [join(handle.dir, CODE_FOLDER_NAME), join(handle.dir, INPUTS_MARK)];
+      if (inputs === undefined || existsSync(done)) return READY;
+      if (!hasCodeFolder(spec)) return readyUnless(IN_PLACE);
+      for (const input of inputs) {
+        let bytes = 0;
+        const onBytes = (more: number): void => {
+          bytes += more;
+          activity = `gets its inputs from job ${input.job}: ${Math.round(bytes / 1e6)} MB so far`;
+        };
+        const brought = await storage
+          .bringInput({ input, folder, user, onBytes }, signal)
+          .finally(() => (activity = null));
+        if (brought.kind === "refused") return brought;
+      }
+      // Under a newer mark, the inputs do not count as the job's own results.
+      return readyUnless(await runScript(`touch "$1" "$2"`, [unpackedMark(folder), done], user));
+    },
+    activity: () => activity,
+  };
+}

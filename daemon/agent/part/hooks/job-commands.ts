@@ -1,0 +1,128 @@
+import type { Session } from "../../../../scheduler/model/ids.ts";
+import type { ReportedExit } from "../../../../scheduler/model/job/job.ts";
+import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
+import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
+import { ExecutorError } from "../../../executor/executor.ts";
+import type { AssignedEntry } from "../../ledger.ts";
+import { reportedExit } from "../command-exit.ts";
+import type { PartContext } from "../part-context.ts";
+import { outputFilesOf, type PartPlan } from "../part-plan.ts";
+import type { PartSecrets } from "../part-secrets.ts";
+import { toCommandSpec, type Command } from "../command-spec.ts";
+import { readyUnless, type Readiness, type PreparationHook } from "./hook.ts";
+
+/** The command that checks whether the programs of a job exist. */
+export const PROGRAM_CHECK = "programs";
+const CHECK_SCRIPT = `for program; do
+  command -v "$program" >/dev/null || { echo "$program: not found, PATH is $PATH" >&2; exit 127; }
+done
+`;
+
+/**
+ * The commands that run on each node before any rank: the set-up of what its code needs, the job's own preparation, and a check for the programs that the job
+ * runs. Each runs once, even if an earlier daemon of this node began it.
+ */
+export class JobCommands implements PreparationHook {
+  readonly #context: Pick<PartContext, "executor" | "deadlineMs">;
+  readonly #plan: PartPlan;
+  readonly #launch: PartLaunch;
+  readonly #secrets: PartSecrets;
+  #isRunning = false;
+  #activity: string | null = null;
+  #wereBegun = false;
+
+  constructor(
+    context: Pick<PartContext, "executor" | "deadlineMs">,
+    plan: PartPlan,
+    launch: PartLaunch,
+    secrets: PartSecrets,
+  ) {
+    this.#context = context;
+    this.#plan = plan;
+    this.#launch = plan.jobLaunch.kind === "launch" ? plan.jobLaunch : launch;
+    this.#secrets = secrets;
+  }
+
+  /** One of them may be running, under the lease that the node had when it began. */
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** An earlier daemon has begun them. */
+  get wereBegun(): boolean {
+    return this.#wereBegun;
+  }
+
+  /** True if the command of this name, which an earlier daemon has begun, is one of these. */
+  adopt(name: string): boolean {
+    const { setup, preparation } = this.#launch;
+    const isOwn = [PROGRAM_CHECK, setup?.name, preparation?.name].includes(name);
+    this.#wereBegun ||= isOwn;
+    return isOwn;
+  }
+
+  readonly activity = (): string | null => (this.#isRunning ? this.#activity : null);
+
+  /** @throws ExecutorError `no-deadline-ahead` while the node has no lease for the session of the part: call again */
+  readonly begin = async (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
+    const session = entry.attempt.parts[entry.partIndex]?.session;
+    try {
+      return readyUnless(
+        (await this.#setupFailure(entry, session, signal)) ?? (await this.#failure(session, signal)),
+      );
+    } catch (error) {
+      if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
+      return readyUnless(error instanceof Error ? error.message : String(error));
+    } finally {
+      this.#isRunning = false;
+    }
+  };
+
+  async #setupFailure(
+    entry: AssignedEntry,
+    session: Session | undefined,
+    signal: AbortSignal,
+  ): Promise<string | null> {
+    const { setup } = this.#launch;
+    if (setup === null) return null;
+    this.#activity = `sets up what the job's code needs; see gpumesh job logs ${entry.job} --command ${setup.name}`;
+    const argv = setupWords(entry.spec, this.#plan.setups, setup.argv);
+    const exit = await this.#endOf({ ...setup, argv }, session, signal);
+    return exit.code === 0 ? null : setupFailure(entry.job, exit);
+  }
+
+  /** Runs the others one after the other. Returns why one failed, or null. */
+  async #failure(session: Session | undefined, signal: AbortSignal): Promise<string | null> {
+    const { preparation, programs, check: question, environment } = this.#launch;
+    this.#activity = null;
+    if (preparation !== null) {
+      this.#activity = "runs the job's preparation";
+      const { code, reason } = await this.#endOf(preparation, session, signal);
+      const failure = `the job's preparation ended with exit code ${code}`;
+      if (code !== 0) return reason === null ? failure : `${failure}: ${reason}`;
+    }
+    if (programs.length === 0 && question === null) return null;
+    const argv = ["/bin/sh", "-c", `${question ?? ""}\n${CHECK_SCRIPT}`, "sh", ...programs];
+    const { code, reason } = await this.#endOf({ name: PROGRAM_CHECK, argv, environment }, session, signal);
+    if (code === 0) return null;
+    return (
+      reason ?? `the check for ${programs.join(", ") || "the job's environment"} ended with exit code ${code}`
+    );
+  }
+
+  async #endOf(command: Command, session: Session | undefined, signal: AbortSignal): Promise<ReportedExit> {
+    const { handle, owner } = this.#plan;
+    const { executor, deadlineMs } = this.#context;
+    const { name } = command;
+    const output = outputFilesOf(this.#plan.launch, handle.dir, name);
+    const untilMs = deadlineMs(session);
+    // Without a lease the command does not start, so the next lease finds nothing here that it would have to end.
+    this.#isRunning = untilMs > 0 || this.#wereBegun;
+    await executor.setDeadline(handle, untilMs);
+    await executor.start(handle, await toCommandSpec(command, this.#launch, this.#plan, this.#secrets));
+    const exit = await executor.wait(handle, name, signal);
+    if (exit.endedBy === "deadline")
+      throw new Error("this node lost touch with the mesh while it prepared the job, and its lease ran out");
+    return reportedExit(name, exit, { ...output, owner }, true);
+  }
+}

@@ -1,0 +1,31 @@
+import { createServer } from "node:net";
+import { parseAddress } from "../../../../scheduler/model/text/address.ts";
+import { readyUnless, type PreparationHook } from "./hook.ts";
+
+/** Proves that the ports are free on which ranks will listen. The leader chose them, and cannot know what else listens here. */
+export function freePorts(ports: readonly number[]): PreparationHook {
+  return {
+    begin: async ({ attempt, partIndex }) => {
+      const host = parseAddress(attempt.parts[partIndex]?.address ?? "")?.host;
+      const reasons = await Promise.all(ports.map((port) => portRefusal(host, port)));
+      return readyUnless(reasons.find((reason) => reason !== null) ?? null);
+    },
+  };
+}
+
+/** @param host by which other nodes reach this one; undefined for all of its addresses */
+async function portRefusal(host: string | undefined, port: number): Promise<string | null> {
+  const server = createServer();
+  try {
+    await new Promise<void>((resolve, reject) => {
+      server.once("error", reject);
+      server.listen({ host, port }, resolve);
+    });
+    return null;
+  } catch (error) {
+    const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
+    return `port ${port} of ${host}, on which the job listens, is not free (${code})`;
+  } finally {
+    await new Promise<void>((resolve) => server.close(() => resolve()));
+  }
+}

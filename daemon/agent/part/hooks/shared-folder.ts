@@ -1,0 +1,47 @@
+import { existsSync } from "node:fs";
+import { symlink } from "node:fs/promises";
+import { join } from "node:path";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../../scheduler/launch/shared-folder.ts";
+import { GANG_FOLDER } from "../../../../scheduler/model/job/volume.ts";
+import { asUser, runAs } from "../../../executor/run-as.ts";
+import { files } from "../../../files/files.ts";
+import { readMounts } from "../../../files/mount-location.ts";
+import type { PartContext } from "../part-context.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { READY, type PreparationHook } from "./hook.ts";
+
+/** Makes the folder on the first node that the job's nodes share. The others wait for it, so it comes before all that takes long. */
+export function offerFolder(
+  { executor }: Pick<PartContext, "executor">,
+  { handle, setup }: PartPlan,
+): PreparationHook {
+  return {
+    begin: async ({ spec, attempt, partIndex }) => {
+      if (partIndex > 0 || !isFolderOfFirstNode(spec, attempt)) return READY;
+      await executor.openPart(handle, setup);
+      const as = runAs(setup.user);
+      await files.makeFolder(
+        join(handle.dir, SHARED_FOLDER_NAME),
+        as.kind === "user" ? asUser(as.user, []) : [],
+      );
+      return READY;
+    },
+  };
+}
+
+/** Puts that folder, which is mounted now, where each node of the job has it. A node that could not mount it gets one of its own. */
+export function linkFolder(
+  { executor }: Pick<PartContext, "executor">,
+  { handle, setup, mountRoot }: PartPlan,
+): PreparationHook {
+  const mounted = join(mountRoot, GANG_FOLDER);
+  return {
+    begin: async () => {
+      if (!readMounts().has(mounted)) return READY;
+      await executor.openPart(handle, setup);
+      const link = join(handle.dir, SHARED_FOLDER_NAME);
+      if (!existsSync(link)) await symlink(mounted, link);
+      return READY;
+    },
+  };
+}

@@ -1,0 +1,53 @@
+import { posix } from "node:path";
+import { status } from "@grpc/grpc-js";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { ListFileServersReply } from "../../../proto/gen/gpumesh/v1/ListFileServersReply.ts";
+import type { ListFileServersRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFileServersRequest.ts";
+import type { SetFileServerReply } from "../../../proto/gen/gpumesh/v1/SetFileServerReply.ts";
+import type { SetFileServerRequest__Output } from "../../../proto/gen/gpumesh/v1/SetFileServerRequest.ts";
+import {
+  checkName,
+  checkRequestId,
+  freshStore,
+  needFormat,
+  resultOf,
+  storeOf,
+  type ApiContext,
+} from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+export async function setFileServer(
+  context: ApiContext,
+  { requestId, name, node, path }: SetFileServerRequest__Output,
+  by: string,
+): Promise<SetFileServerReply> {
+  checkRequestId(requestId);
+  checkName(name);
+  const { nodes, mesh } = (await freshStore(context)).view();
+  needFormat(context, "serve files");
+  const known = mesh?.fileServers?.map((server) => server.name) ?? [];
+  if (node === "" && !known.includes(name))
+    throw new CallError(status.NOT_FOUND, unknownName("file server", name, known));
+  if (node !== "" && !nodes.has(nodeId(node)))
+    throw new CallError(status.NOT_FOUND, unknownName("node", node, [...nodes.keys()]));
+  if (node !== "" && (!path.startsWith("/") || /[\0\n]/.test(path)))
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      `${JSON.stringify(path)} is no folder of a node: give an absolute path, such as /srv/team`,
+    );
+  const place = node === "" ? null : { node, path: posix.join(path, ".").replace(/\/$/, "") };
+  const command = { kind: "setFileServer", at: context.now(), requestId, name, place, by } as const;
+  await resultOf(storeOf(context).propose(command));
+  return {};
+}
+
+export async function listFileServers(
+  context: ApiContext,
+  _request: ListFileServersRequest__Output,
+): Promise<ListFileServersReply> {
+  const { mesh } = (await freshStore(context)).view();
+  return {
+    fileServers: (mesh?.fileServers ?? []).map(({ madeAt, ...server }) => ({ ...server, madeAtMs: madeAt })),
+  };
+}

@@ -1,0 +1,32 @@
+import { isLater, type MeshEvent } from "../../../scheduler/model/events/mesh-event.ts";
+import type { Event } from "../../../proto/gen/gpumesh/v1/Event.ts";
+import type { ListEventsReply } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
+import type { ListEventsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListEventsRequest.ts";
+import type { EventTrail } from "../../store/event-trail.ts";
+import type { ApiContext } from "../api-context.ts";
+import { freshStore } from "../api-context.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+
+const EVENTS_MAX = 1_000;
+
+export const listEventsOf =
+  (trail: Pick<EventTrail, "all">) =>
+  async (context: ApiContext, request: ListEventsRequest__Output, user: string): Promise<ListEventsReply> => {
+    const isSeen = seenBy((await freshStore(context)).view(), user);
+    const all = trail.all();
+    const limit = request.limit > 0 ? Math.min(request.limit, EVENTS_MAX) : EVENTS_MAX;
+    const found = all.filter((event) => isSeen(event.workspace) && isWanted(event, request)).slice(-limit);
+    return { events: found.map(present), newest: all.at(-1)?.id ?? "" };
+  };
+
+function isWanted(event: MeshEvent, wish: ListEventsRequest__Output): boolean {
+  const { jobId, node, pool, sinceMs, after } = wish;
+  if (event.at < sinceMs || (after !== "" && !isLater(event.id, after))) return false;
+  if (jobId !== 0 && event.job !== jobId && event.array !== jobId) return false;
+  if (node !== "" && event.nodes?.some((name) => name === node) !== true) return false;
+  return pool === "" || String(event.pool) === pool;
+}
+
+function present({ id, at, kind, job, nodes = [], pool, user = "", text }: MeshEvent): Event {
+  return { id, atMs: at, kind, jobId: job ?? 0, nodes: [...nodes], pool: pool ?? "", user, text };
+}

@@ -1,0 +1,100 @@
+import { status } from "@grpc/grpc-js";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import {
+  SUBSCRIPTION_TOPICS,
+  SUBSCRIPTION_WAYS,
+  type SetSubscription,
+  type SubscriptionWay,
+} from "../../../scheduler/model/events/subscription.ts";
+import type { ListSubscriptionsReply } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsReply.ts";
+import type { ListSubscriptionsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsRequest.ts";
+import type { SetSubscriptionReply } from "../../../proto/gen/gpumesh/v1/SetSubscriptionReply.ts";
+import type { SetSubscriptionRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSubscriptionRequest.ts";
+import { seal, SUBSCRIPTION_OWNER } from "../../security/sealing.ts";
+import type { ApiContext } from "../api-context.ts";
+import {
+  authorityKeyOf,
+  checkName,
+  checkRequestId,
+  freshStore,
+  needFormat,
+  resultOf,
+  storeOf,
+} from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+const PLACE_LENGTH_MAX = 4_096;
+
+export async function setSubscription(
+  context: ApiContext,
+  request: SetSubscriptionRequest__Output,
+  by: string,
+): Promise<SetSubscriptionReply> {
+  const { requestId, name } = request;
+  checkRequestId(requestId);
+  checkName(name);
+  needFormat(context, "send notices");
+  const store = storeOf(context);
+  const wish = request.way === "" ? null : wishOf(request, authorityKeyOf(store));
+  await resultOf(store.propose({ kind: "setSubscription", at: context.now(), requestId, name, wish, by }));
+  return {};
+}
+
+export async function listSubscriptions(
+  context: ApiContext,
+  _request: ListSubscriptionsRequest__Output,
+): Promise<ListSubscriptionsReply> {
+  const { subscriptions = [] } = (await freshStore(context)).view().mesh ?? {};
+  return {
+    subscriptions: subscriptions.map(({ name, on, user = "", way, shown, setBy, setAt, trouble }) => ({
+      name,
+      on: [...on],
+      user,
+      way,
+      shown,
+      setBy,
+      setAtMs: setAt,
+      failure: trouble?.message ?? "",
+      failedAtMs: trouble?.at ?? 0,
+      failures: trouble?.times ?? 0,
+    })),
+  };
+}
+
+function wishOf(
+  { name, on, user, way: asked, place }: SetSubscriptionRequest__Output,
+  authorityKey: string,
+): SetSubscription["wish"] {
+  const way = SUBSCRIPTION_WAYS.find((one) => one === asked);
+  if (way === undefined) throw unfit(unknownName("way", asked, SUBSCRIPTION_WAYS));
+  const unknown = on.find((topic) => !SUBSCRIPTION_TOPICS.includes(topic));
+  if (unknown !== undefined) throw unfit(unknownName("kind of event", unknown, SUBSCRIPTION_TOPICS));
+  if (on.length === 0) throw unfit("name the events, such as job.failed or node");
+  if (place.length > PLACE_LENGTH_MAX || /[\0\r\n]/.test(place))
+    throw unfit(`give one line of at most ${PLACE_LENGTH_MAX} characters`);
+  const shown = shownOf(way, place);
+  const sealed = seal(authorityKey, { owner: SUBSCRIPTION_OWNER, name }, place);
+  return { on: [...new Set(on)], ...(user === "" ? {} : { user }), way, sealed, shown };
+}
+
+/** What people may see of the place. Throws a CallError if nothing could be sent there. */
+function shownOf(way: SubscriptionWay, place: string): string {
+  switch (way) {
+    case "webhook": {
+      const url = URL.parse(place);
+      if (url === null || !/^https?:$/.test(url.protocol) || url.username !== "")
+        throw unfit("give the whole URL, such as https://hooks.example.com/services/T0/B0/X, without a user");
+      return url.host;
+    }
+    case "mail":
+      if (/^[^\s<>,;:"@]+@[\w.-]+$/.test(place)) return place;
+      throw unfit(`${JSON.stringify(place)} is no address: give one such as ops@example.com`);
+    case "command":
+      if (place.trim() !== "") return "";
+      throw unfit("give a command line, such as /usr/local/bin/page-me");
+  }
+}
+
+function unfit(message: string): CallError {
+  return new CallError(status.INVALID_ARGUMENT, message);
+}

@@ -1,0 +1,109 @@
+import { once } from "node:events";
+import { status } from "@grpc/grpc-js";
+import type { ServerDuplexStream } from "@grpc/grpc-js";
+import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
+import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
+import type { TunnelOpen__Output } from "../../../proto/gen/gpumesh/v1/TunnelOpen.ts";
+import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { rankCount, ranksOfPart } from "../../../scheduler/model/job/ranks.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
+import { channelErrorOf } from "../../mesh/tls/channels.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
+import type { Peers } from "../../mesh/peers.ts";
+import { CallError, callErrorOf } from "../call-error.ts";
+import { forwardedFor, relayBoth } from "../middleware/forward.ts";
+
+type TunnelCall = ServerDuplexStream<TunnelInput__Output, TunnelOutput>;
+
+/** Reads the first message, which says what the caller wants. The call is then paused, so later messages are not lost. */
+export async function readTunnelRequest(call: TunnelCall): Promise<TunnelOpen__Output> {
+  const [first] = (await once(call, "data")) as [TunnelInput__Output];
+  call.pause();
+  if (first.open) return first.open;
+  throw new CallError(status.INVALID_ARGUMENT, "the first message of a tunnel must be `open`");
+}
+
+interface TunnelTarget {
+  readonly node: string;
+  readonly attempt: number;
+}
+
+/** Carries bytes between the caller and the attempt on that node. Throws a CallError. */
+export function openTunnel(
+  peers: Peers,
+  { node, attempt }: TunnelTarget,
+  open: TunnelOpen__Output,
+  user: string,
+  call: TunnelCall,
+): void {
+  if (open.port !== undefined && (open.port < 1 || open.port > 65_535))
+    throw new CallError(status.INVALID_ARGUMENT, `port is ${open.port}; give one from 1 to 65535`);
+  const line = peers.connection(node);
+  if (line === null) throw new CallError(status.UNAVAILABLE, `the address of node ${node} is not known here`);
+  const far = line.peer.tunnel(forwardedFor(user));
+  far.write({ open: { ...open, attempt } });
+  relayBoth(far, call, (error) => {
+    // The message must name the far node. Otherwise the caller would blame the daemon that it called.
+    const { retryable, message } = channelErrorOf(error, `node ${node}`);
+    const isUnreached = error.code === status.UNAVAILABLE && retryable;
+    return isUnreached ? new CallError(status.UNAVAILABLE, message) : callErrorOf(error);
+  });
+}
+
+/** Returns the name if there is such a node. Throws a CallError if not. */
+export function memberNamed(directory: Directory, name: string): string {
+  if (directory.byName(name) !== undefined) return name;
+  const known = directory.members().map((member) => member.name);
+  throw new CallError(status.NOT_FOUND, unknownName("node", name, known.toSorted()));
+}
+
+/** Throws a CallError if commands in this job have rights that only operators have. */
+export function mustBeConfined({ id, specJson = "", submittedBy }: Job): void {
+  const { confined } = JSON.parse(specJson) as Partial<JobSpec>;
+  if (confined === true) return;
+  const why = `job ${Number(id)} of ${submittedBy} may run with the rights of the machine`;
+  throw new CallError(status.PERMISSION_DENIED, `${why}, so a command in it needs the role operator`);
+}
+
+/**
+ * The node where the rank runs now, or `partNode` if the job has a part there. Throws a CallError if there is neither.
+ */
+export function placeOf(
+  job: Job,
+  { jobId, attempt, rank, partNode }: Pick<TunnelOpen__Output, "jobId" | "attempt" | "rank" | "partNode">,
+): TunnelTarget {
+  if (job.array) {
+    const example = `${jobId}_${Number.parseInt(job.array.indexes ?? "", 10)}`;
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${jobId} is an array: name a member, e.g. ${example}`,
+    );
+  }
+  const newest = job.attempts?.at(-1);
+  if (job.state !== "running" || newest?.number === undefined) {
+    const why = job.reason ? `: ${job.reason}` : "";
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${jobId} does not run; its state is ${job.state}${why}`,
+    );
+  }
+  if (attempt !== 0 && attempt !== newest.number)
+    throw new CallError(status.FAILED_PRECONDITION, `attempt ${attempt} of job ${jobId} is over`);
+  if (partNode !== "") {
+    if (newest.parts?.some(({ node }) => node === partNode) === true)
+      return { node: partNode, attempt: newest.number };
+    throw new CallError(status.NOT_FOUND, `job ${jobId} does not run on node ${partNode}`);
+  }
+  const spec = parseJobSpec(job.specJson ?? "");
+  if (spec.kind === "malformed") throw new Error(`the spec of job ${jobId} does not parse: ${spec.reason}`);
+  const part = newest.parts?.find((_, index) => {
+    const { first, count } = ranksOfPart(spec.value, index);
+    return rank >= first && rank < first + count;
+  });
+  if (part?.node !== undefined) return { node: part.node, attempt: newest.number };
+  const last = rankCount(spec.value) - 1;
+  const known = last === 0 ? "it has only rank 0" : `its ranks are 0 to ${last}`;
+  throw new CallError(status.NOT_FOUND, `job ${jobId} has no rank ${rank}: ${known}`);
+}

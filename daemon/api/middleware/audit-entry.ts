@@ -1,0 +1,63 @@
+import { status } from "@grpc/grpc-js";
+import type { CallError } from "../call-error.ts";
+import { roleForCall } from "./roles.ts";
+import type { AuditNote, AuditTrail } from "../audit/audit-trail.ts";
+
+/** Nobody would look for these: an upload belongs to the call that uses it, and a note changes nothing for people. */
+const MINOR = new Set(["PutContent", "PutTree", "NoteCheckpoint"]);
+const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);
+const SUBJECTS = [
+  ["jobId", "job"],
+  ["sweepId", "sweep"],
+  ["node", "node"],
+  ["nodes", "nodes"],
+  ["pool", "pool"],
+  ["workspace", "workspace"],
+  ["name", ""],
+] as const;
+const SUBJECT_LENGTH_MAX = 200;
+
+export interface NotedCall {
+  readonly caller: Pick<AuditNote, "atMs" | "user" | "from">;
+  readonly call: string;
+  readonly subject: string;
+  /** Null if the call succeeded. */
+  readonly error: CallError | null;
+}
+
+/** Notes a call of the users' service, unless nobody would look for it. */
+export function noteCall(trail: AuditTrail, { caller, call, subject, error }: NotedCall): void {
+  if (isNoted(call, error?.code ?? null))
+    trail.note({ ...caller, call, subject, refusal: error?.details ?? "" });
+}
+
+/** Each call that changes something is noted, and each that was refused to its caller. */
+function isNoted(call: string, code: status | null): boolean {
+  if (code !== null && refusals.has(code)) return true;
+  return roleForCall(call) !== "reader" && !MINOR.has(call);
+}
+
+/** What a call is about. It never has more of the messages than these names, since people write secrets into the rest. */
+export function subjectOf(request: object, reply: object = {}): string {
+  const values = Object.entries({ ...request, ...pick(reply, "jobId"), ...jobsOf(reply) });
+  const known = new Map<string, unknown>(values);
+  const words = SUBJECTS.flatMap(([field, word]) => {
+    const value = known.get(field);
+    const parts = [value].flat().filter((part) => typeof part === "string" || typeof part === "number");
+    const text = parts.join(", ");
+    return text === "" || text === "0" ? [] : `${word} ${text}`.trim();
+  });
+  return words.join(", ").slice(0, SUBJECT_LENGTH_MAX);
+}
+
+function pick(reply: object, field: string): object {
+  const value = (reply as Readonly<Record<string, unknown>>)[field];
+  return value === undefined ? {} : { [field]: value };
+}
+
+/** The numbers of jobs that were submitted together. */
+function jobsOf(reply: object): object {
+  const { jobs } = reply as { readonly jobs?: unknown };
+  if (!Array.isArray(jobs)) return {};
+  return { jobId: jobs.map((job: { readonly jobId?: unknown }) => job.jobId) };
+}

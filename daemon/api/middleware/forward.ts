@@ -1,0 +1,124 @@
+import { Metadata, status } from "@grpc/grpc-js";
+import type {
+  ClientDuplexStream,
+  ClientReadableStream,
+  ServerDuplexStream,
+  ServerWritableStream,
+  ServiceError,
+} from "@grpc/grpc-js";
+import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
+import type { Peers } from "../../mesh/peers.ts";
+import { saysRemoved } from "../../mesh/members/removed.ts";
+import { CallError, callErrorOf } from "../call-error.ts";
+
+/**
+ * Marks a forwarded call. No daemon forwards such a call again, so it cannot go round between two daemons that take
+ * each other for the leader.
+ */
+const FORWARDED_KEY = "gpumesh-forwarded-for";
+const FORWARD_TIMEOUT_MS = 15_000;
+
+/** Forwards users' calls to the leader and names the user of each. */
+export class Forwarder {
+  readonly #peers: Peers;
+  readonly #leader: () => string | null;
+
+  constructor(peers: Peers, leader: () => string | null) {
+    this.#peers = peers;
+    this.#leader = leader;
+  }
+
+  unary<Reply>(
+    call: { readonly metadata: Metadata },
+    user: string,
+    send: (api: ApiClient, metadata: Metadata, deadline: Date, done: Done<Reply>) => void,
+  ): Promise<Reply> {
+    const api = this.#leaderApi(call.metadata);
+    const deadline = new Date(Date.now() + FORWARD_TIMEOUT_MS);
+    return new Promise((resolve, reject) => {
+      send(api, forwardedFor(user), deadline, (error, reply) => {
+        if (error !== null) reject(errorOfLeader(error));
+        else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+        else resolve(reply);
+      });
+    });
+  }
+
+  stream<Request, Reply>(
+    call: ServerWritableStream<Request, Reply>,
+    user: string,
+    open: (api: ApiClient, metadata: Metadata) => ClientReadableStream<Reply>,
+  ): void {
+    relay(open(this.#leaderApi(call.metadata), forwardedFor(user)), call, errorOfLeader);
+  }
+
+  #leaderApi(metadata: Metadata): ApiClient {
+    const name = metadata.get(FORWARDED_KEY).length > 0 ? null : this.#leader();
+    const line = name === null ? null : this.#peers.connection(name);
+    if (line === null) {
+      const why =
+        "this daemon does not lead and knows no leader at the moment; try again shortly, or another daemon";
+      throw new CallError(status.UNAVAILABLE, why);
+    }
+    return line.api;
+  }
+}
+
+/** If the leader refuses this daemon and not the user, another daemon can still forward the call. */
+function errorOfLeader(error: ServiceError): CallError {
+  const isAboutDaemon = error.code === status.PERMISSION_DENIED && saysRemoved(error.details);
+  return isAboutDaemon
+    ? new CallError(status.UNAVAILABLE, "this daemon was removed from the mesh; ask another daemon")
+    : callErrorOf(error);
+}
+
+export type Done<Reply> = (error: ServiceError | null, reply?: Reply) => void;
+
+/**
+ * The user of a forwarded call; null if the user's client makes the call itself. Trust it only if the caller is a
+ * daemon.
+ */
+export function forwardedUser(metadata: Metadata): string | null {
+  const value = metadata.get(FORWARDED_KEY)[0];
+  return typeof value === "string" ? value : null;
+}
+
+/** The metadata of a call that a daemon makes for a user. */
+export function forwardedFor(user: string): Metadata {
+  const metadata = new Metadata();
+  metadata.set(FORWARDED_KEY, user);
+  return metadata;
+}
+
+/** Copies a stream from another daemon to the caller, no faster than the caller reads. */
+export function relay<Request, Reply>(
+  source: ClientReadableStream<Reply>,
+  call: ServerWritableStream<Request, Reply> | ServerDuplexStream<Request, Reply>,
+  toCallError: (error: ServiceError) => CallError = callErrorOf,
+): void {
+  source.on("data", (message: Reply) => {
+    if (call.write(message)) return;
+    source.pause();
+    call.once("drain", () => source.resume());
+  });
+  source.on("end", () => call.end());
+  source.on("error", (error: ServiceError) => call.emit("error", toCallError(error)));
+  call.on("cancelled", () => source.cancel());
+  if (call.cancelled) source.cancel();
+}
+
+/** Copies messages both ways between the caller and another daemon, no faster than each side reads. */
+export function relayBoth<Request, Reply>(
+  far: ClientDuplexStream<Request, Reply>,
+  call: ServerDuplexStream<Request, Reply>,
+  toCallError: (error: ServiceError) => CallError,
+): void {
+  relay(far, call, toCallError);
+  call.on("data", (message: Request) => {
+    if (far.write(message)) return;
+    call.pause();
+    far.once("drain", () => call.resume());
+  });
+  call.on("end", () => far.end());
+  call.resume();
+}

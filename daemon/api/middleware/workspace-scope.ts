@@ -1,0 +1,83 @@
+import { status } from "@grpc/grpc-js";
+import { workspaceInSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { jobId, poolId, type JobId } from "../../../scheduler/model/ids.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import type { Store } from "../../store/store.ts";
+import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+type StateView = ReturnType<Store["view"]>;
+
+/** What belongs to a workspace, or to everybody if that is undefined. */
+type Thing = readonly [name: string, workspace: string | undefined];
+
+/** Whether the user may see what belongs to this workspace. */
+export function seenBy(
+  { mesh }: Pick<StateView, "mesh">,
+  user: string,
+): (workspace: string | undefined) => boolean {
+  const only = workspaceOf(mesh, user);
+  return (workspace) => only === null || workspace === undefined || workspace === only;
+}
+
+/** Throws a CallError if the request of somebody with a role for one workspace names a thing of another one. */
+export async function authorizeRequest(
+  context: Pick<ApiContext, "store">,
+  user: string,
+  request: object,
+): Promise<void> {
+  if (workspaceOf(storeOf(context).view().mesh, user) === null) return;
+  const view = (await freshStore(context)).view();
+  mustBeOwn(view, user, thingsNamedBy(view, request));
+}
+
+/** The same for what the job needs. */
+export function authorizeJobNeeds(view: StateView, user: string, spec: JobSpec): void {
+  mustBeOwn(view, user, thingsOf(view, spec));
+}
+
+export function mustBeOwn(view: StateView, user: string, things: Iterable<Thing>): void {
+  const isSeen = seenBy(view, user);
+  for (const [name, workspace] of things) {
+    if (isSeen(workspace)) continue;
+    const only = workspaceOf(view.mesh, user);
+    const why = `${user} has a role for workspace ${only}, and ${name} belongs to workspace ${workspace}`;
+    throw new CallError(status.PERMISSION_DENIED, why);
+  }
+}
+
+function* thingsNamedBy(view: StateView, request: object): Iterable<Thing> {
+  const {
+    jobIds = [],
+    pool,
+    ...named
+  } = request as {
+    readonly [Name in "jobId" | "arrayId" | "sweepId"]?: number;
+  } & { readonly jobIds?: readonly number[]; readonly pool?: string };
+  for (const id of [named.jobId, named.arrayId, named.sweepId, ...jobIds])
+    if (id) yield [`job ${id}`, workspaceOfJob(view, jobId(id))];
+  if (pool) yield thingOfPool(view, pool);
+}
+
+function* thingsOf(view: StateView, spec: JobSpec): Iterable<Thing> {
+  yield ["the job", spec.workspace];
+  yield thingOfPool(view, spec.pool);
+  for (const { pool } of spec.alternatives ?? []) if (pool !== undefined) yield thingOfPool(view, pool);
+  for (const { job } of spec.after ?? []) yield [`job ${job}`, workspaceOfJob(view, job)];
+  const kept = new Map(view.mesh?.secrets?.map(({ name, workspace }) => [name, workspace]));
+  for (const secret of secretsIn(spec))
+    if ("kept" in secret) yield [`secret ${secret.kept}`, kept.get(secret.kept)];
+}
+
+function thingOfPool({ cloud }: StateView, name: string): Thing {
+  return [`pool ${name}`, cloud.plans.get(poolId(name))?.workspace];
+}
+
+/** The workspace of a job, an array or a sweep; undefined if there is none of this number. */
+export function workspaceOfJob(view: StateView, id: JobId): string | undefined {
+  const job = view.job(id) ?? view.array(id) ?? view.trialsOf(id).values().next().value;
+  const sweep = view.sweeps.get(id);
+  return job?.spec.workspace ?? (sweep && workspaceInSweep(sweep.file));
+}

@@ -1,0 +1,60 @@
+import type { GetMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/GetMeshRequest.ts";
+import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
+import type { ListNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListNodesRequest.ts";
+import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
+import { accessOf } from "../../mesh/members/users.ts";
+import type { ApiContext } from "../api-context.ts";
+import { freshStore, storeOf } from "../api-context.ts";
+import { idleJobs } from "../jobs/idle-jobs.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+import type { Consensus } from "./present-mesh.ts";
+import { presentMesh, presentNode } from "./present-mesh.ts";
+
+/** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
+const NODES_LISTED_MAX = 200;
+const IDLE_JOBS_MAX = 100;
+
+export async function listNodes(
+  context: ApiContext,
+  { cursor, name, pool }: ListNodesRequest__Output,
+): Promise<ListNodesReply> {
+  const view = (await freshStore(context)).view();
+  const consensus = consensusOf(context);
+  const left = [...view.nodes.values()].filter(
+    ({ id, number, facts }) =>
+      number > cursor && (name === "" || id === name) && (pool === "" || facts?.pool === pool),
+  );
+  const nodes = left.toSorted((a, b) => a.number - b.number).slice(0, NODES_LISTED_MAX);
+  return {
+    nodes: nodes.map((node) => presentNode(view, node, consensus)),
+    cursor: nodes.length < left.length ? (nodes.at(-1)?.number ?? 0) : 0,
+  };
+}
+
+export async function getMesh(
+  context: ApiContext,
+  _request: GetMeshRequest__Output,
+  user: string,
+): Promise<Mesh> {
+  const view = (await freshStore(context)).view();
+  const isSeen = seenBy(view, user);
+  const idle = idleJobs(view.activeJobs(), context.activityOf)
+    .filter(({ job }) => isSeen(job.spec.workspace))
+    .slice(0, IDLE_JOBS_MAX);
+  return {
+    ...presentMesh(view, consensusOf(context), context.version),
+    ...accessOf(context.directory.people(), { name: user }),
+    idleJobs: idle.map(({ job: { id, spec, submittedBy }, gpus, since }) => {
+      return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
+    }),
+  };
+}
+
+/** What the leader knows about the members beyond the replicated state. */
+export function consensusOf(context: ApiContext): Consensus {
+  const { leader, term } = storeOf(context).leadership();
+  const members = new Map(context.directory.members().map((member) => [member.name, member]));
+  const { silentMs } = context;
+  const leaderName = leader === null ? undefined : context.directory.byNumber(leader)?.name;
+  return { leader: leaderName ?? "", term, members, silentMs };
+}

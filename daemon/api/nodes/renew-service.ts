@@ -1,0 +1,102 @@
+import { status } from "@grpc/grpc-js";
+import type { CertificatesHandlers } from "../../../proto/gen/gpumesh/v1/Certificates.ts";
+import type { RenewCertificateReply } from "../../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
+import type { RenewCertificateReply__Output } from "../../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
+import type { RenewCertificateRequest__Output } from "../../../proto/gen/gpumesh/v1/RenewCertificateRequest.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import { whyLeftBehind } from "../../../scheduler/model/node/left-behind.ts";
+import type { Identity } from "../../security/ca.ts";
+import { NOBODY, whyRemoved } from "../../mesh/members/removed.ts";
+import { readIssued, renewed } from "../../security/renewal.ts";
+import type { Store } from "../../store/store.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
+import { callErrorOf, CallError } from "../call-error.ts";
+import { logIn } from "../users/log-in.ts";
+
+const FORWARD_TIMEOUT_MS = 10_000;
+
+type StateView = ReturnType<Store["view"]>;
+
+/**
+ * Renews certificates, and gives people theirs. Anybody can call this. A daemon that does not lead forwards the request to the leader.
+ */
+export function certificatesService(
+  context: ApiContext,
+  leaderName: () => string | null,
+): CertificatesHandlers {
+  return {
+    Renew: (call, callback) => {
+      renew(context, call.request, leaderName()).then(
+        (reply) => callback(null, reply),
+        (error: unknown) => callback(callErrorOf(error)),
+      );
+    },
+    LogIn: (call, callback) => {
+      logIn(context, call.request, leaderName()).then(
+        (reply) => callback(null, reply),
+        (error: unknown) => callback(callErrorOf(error)),
+      );
+    },
+  };
+}
+
+async function renew(
+  context: ApiContext,
+  request: RenewCertificateRequest__Output,
+  leaderName: string | null,
+): Promise<RenewCertificateReply> {
+  const known = context.store();
+  if (known?.leadership().leads === true) {
+    // Checked before the raft round, so that strangers cannot make the voters work.
+    issuedCertificate(known.view(), request.certificate);
+    const store = await freshStore(context);
+    return { certificate: await renewFrom(store.view(), request.certificate, context.now()) };
+  }
+  const line = leaderName === null ? null : context.peers.connection(leaderName);
+  if (line === null)
+    throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
+  const deadline = Date.now() + FORWARD_TIMEOUT_MS;
+  return new Promise<RenewCertificateReply__Output>((resolve, reject) => {
+    line.certificates.renew(request, { deadline }, (error, reply) => {
+      if (error !== null) reject(callErrorOf(error));
+      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+      else resolve(reply);
+    });
+  });
+}
+
+/**
+ * The new certificate (PEM), signed with the authority's key in this state. Throws a CallError if the member gets none.
+ */
+export async function renewFrom(view: StateView, certificatePem: string, now: number): Promise<string> {
+  const { present, authority } = issuedCertificate(view, certificatePem);
+  const { identity } = present;
+  const refusal =
+    whyRemoved(view.mesh?.removed ?? NOBODY, identity) ??
+    (identity.role === "client"
+      ? refusalOfClient(present.certificate.validToDate, now)
+      : refusalOfNode(view, identity));
+  if (refusal !== null) throw new CallError(status.PERMISSION_DENIED, refusal);
+  return renewed(authority, present, new Date(now));
+}
+
+function issuedCertificate(view: StateView, certificatePem: string) {
+  if (view.mesh === null)
+    throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+  const { authority } = view.mesh;
+  const present = readIssued(authority.certificatePem, certificatePem);
+  if (present !== null) return { present, authority };
+  throw new CallError(status.PERMISSION_DENIED, "this mesh has not issued that certificate");
+}
+
+/** A forgotten copy of a context, such as one in a backup, is worth nothing after a year. */
+function refusalOfClient(endedAt: Date, now: number): string | null {
+  if (now < endedAt.getTime()) return null;
+  return `these credentials ended at ${endedAt.toISOString()}; the mesh's clock shows ${new Date(now).toISOString()}`;
+}
+
+function refusalOfNode(view: StateView, { name }: Identity): string | null {
+  const node = view.nodes.get(nodeId(name));
+  if (node === undefined) return `${name} is no node of this mesh; join it again with a token`;
+  return node.leftBehindAt === null ? null : whyLeftBehind(node.id, node.leftBehindAt);
+}

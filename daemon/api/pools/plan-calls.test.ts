@@ -1,0 +1,127 @@
+import { beforeEach, expect, it } from "vitest";
+import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import type { PlanScaling } from "../../../scheduler/explain/decision.ts";
+import { jobId } from "../../../scheduler/model/ids.ts";
+import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { ApiContext } from "../api-context.ts";
+import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { planPoolBy } from "./scaling-plan-calls.ts";
+import { changePool, createPool, deletePool } from "./plan-calls.ts";
+import { drainNodes, resumeNodes } from "../nodes/drain-calls.ts";
+import { listPools, setPool } from "./pool-calls.ts";
+import { setProvider } from "./provider-calls.ts";
+
+let store: MemoryStore;
+let context: ApiContext;
+beforeEach(async () => {
+  store = await storeOfMesh();
+  context = contextOf(store, { ownProviders: ["local"] });
+});
+
+const shape: PoolPlan__Output = { cpus: 4, memoryMib: 8_192, dedicatedLeast: 0, dedicatedMost: 2 };
+const create = (plan: PoolPlan__Output, requestId = "create-cloud"): Promise<unknown> =>
+  createPool(context, { requestId, pool: "cloud", plan });
+const useFormat = (format: number): Promise<void> =>
+  propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+
+it("makes no pool before all nodes know what it is", async () => {
+  await expect(create(shape)).rejects.toThrow("before all nodes have this version");
+  await useFormat(2);
+  await create(shape);
+  await create(shape);
+  await expect(create(shape, "create-again")).rejects.toThrow("pool cloud exists");
+  await changePool(context, { requestId: "resize-cloud", pool: "cloud", change: { dedicatedMost: 3 } });
+  const { pools = [] } = await listPools(context, {}, "ann");
+  const plan = { provider: "local", cpus: 4, dedicatedLeast: 0, dedicatedMost: 3, spotMost: 0 };
+  expect(pools.find(({ name }) => name === "cloud")).toMatchObject({ nodes: 0, plan, trouble: "" });
+  await deletePool(context, { requestId: "delete-cloud", pool: "cloud", atOnce: false });
+  expect(store.view().cloud.plans.size).toBe(0);
+});
+
+it("names what is missing or wrong in a plan", async () => {
+  await useFormat(2);
+  await expect(create({ dedicatedMost: 1 })).rejects.toThrow("--cpus and --memory");
+  await expect(create({ ...shape, dedicatedLeast: 3 })).rejects.toThrow(
+    "--dedicated 3-2: the fewest are more",
+  );
+  await expect(create({ ...shape, dedicatedMost: 0 })).rejects.toThrow("say how many machines");
+  await expect(create({ ...shape, provider: "locl" })).rejects.toThrow("local");
+  const program = "#!/bin/sh\n";
+  const provider = {
+    name: "mine",
+    create: program,
+    delete: program,
+    list: program,
+    secrets: {},
+    azure: null,
+  };
+  await setProvider(context, { requestId: "set-provider", name: "mine", provider });
+  await expect(create(shape)).rejects.toThrow("--provider local or mine");
+  const bad = { ...provider, list: "echo" };
+  await expect(setProvider(context, { requestId: "set-worse", name: "mine", provider: bad })).rejects.toThrow(
+    "program list must be a script",
+  );
+});
+
+it("asks what the pool would make for a job file, and whether the job runs there at all", async () => {
+  await useFormat(2);
+  await create({ ...shape, pricePerHour: 2 });
+  // The first job of each request gets no machine.
+  const planScaling: PlanScaling = (_view, _pool, _now, supposed) => ({
+    machines: supposed.map(() => ({ name: null, spot: true, action: "order", at: null, reason: "needed" })),
+    unserved: [jobId(999), ...supposed.slice(0, 1).map(({ id }) => id)],
+  });
+  const plan = (job: object | null, array = "") => {
+    const request = {
+      requestId: "",
+      jobFile: JSON.stringify(job),
+      array,
+      secrets: {},
+      azure: null,
+      code: null,
+    };
+    return planPoolBy(planScaling)(context, { pool: "cloud", job: job === null ? null : request }, "alice");
+  };
+  const job = { nodeCount: 1, customToolkitSettings: { commandLine: "hostname" } };
+  const order = { name: "", spot: true, action: "order", atMs: 0, reason: "needed" };
+  expect(await plan(null)).toMatchObject({ machines: [], unserved: [999], pricePerHour: 2 });
+  expect(await plan({ ...job, pool: "cloud" })).toMatchObject({ machines: [order], unserved: [999, 0] });
+  expect(await plan({ ...job, pool: "cloud" }, "0-9%2")).toMatchObject({ machines: [order, order] });
+  expect((await plan({ pool: "cloud" })).faults).toHaveLength(1);
+  await expect(plan(job)).rejects.toThrow("the job runs in pool default: write pool: cloud into its file");
+});
+
+it("drains a pool that has no nodes yet, and says so until people resume it", async () => {
+  await useFormat(2);
+  await create(shape);
+  const drain = { requestId: "drain-cloud", nodes: [], reason: "budget", deadlineAfterMs: 0 };
+  await drainNodes(context, { ...drain, pool: "cloud" }, "alice");
+  const trouble = async (): Promise<string | undefined> =>
+    (await listPools(context, {}, "ann")).pools?.find(({ name }) => name === "cloud")?.trouble;
+  expect(await trouble()).toBe(
+    "pool cloud was drained by alice: budget; to end that: gpumesh pool resume cloud",
+  );
+  await resumeNodes(context, { requestId: "resume-cloud", nodes: [], pool: "cloud" });
+  expect(await trouble()).toBe("");
+  const unknown = { ...drain, requestId: "drain-clod", pool: "clod" };
+  await expect(drainNodes(context, unknown, "alice")).rejects.toThrow("did you mean cloud?");
+  const both = { ...drain, requestId: "drain-both", nodes: ["one"], pool: "cloud" };
+  await expect(drainNodes(context, both, "alice")).rejects.toThrow("give nodes or a pool, not both");
+});
+
+it("sets the order of a pool's queue once all nodes know what that is", async () => {
+  const set = (poolFile: string, requestId: string): Promise<unknown> =>
+    setPool(context, { requestId, pool: "default", poolFile });
+  const order = async (): Promise<unknown> => (await listPools(context, {}, "ann")).pools?.[0]?.order;
+  await expect(set("order: need", "too-early")).rejects.toThrow("cannot choose the order of a queue");
+  expect(await order()).toBe("arrival");
+  await useFormat(2);
+  await set("order: arrival", "by-arrival");
+  expect(await order()).toBe("arrival");
+  await set("order: need", "order-by-need");
+  await set("{}", "order-no-task");
+  expect(await order()).toBe("need");
+  expect(await set("order: size", "unknown-order")).toMatchObject({
+    faults: [{ path: "order", found: '"size"', allowed: "need or arrival" }],
+  });
+});

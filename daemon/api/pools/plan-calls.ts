@@ -1,0 +1,230 @@
+import { status } from "@grpc/grpc-js";
+import { z } from "zod";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { describeTrouble } from "../../../scheduler/explain/supply.ts";
+import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
+import type { PlanChange, PoolPlan as Plan, Range } from "../../../scheduler/model/pool/pool-plan.ts";
+import { poolId } from "../../../scheduler/model/ids.ts";
+import type { ChangePoolReply } from "../../../proto/gen/gpumesh/v1/ChangePoolReply.ts";
+import type { ChangePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangePoolRequest.ts";
+import type { CreatePoolReply } from "../../../proto/gen/gpumesh/v1/CreatePoolReply.ts";
+import type { CreatePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/CreatePoolRequest.ts";
+import type { DeletePoolReply } from "../../../proto/gen/gpumesh/v1/DeletePoolReply.ts";
+import type { DeletePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/DeletePoolRequest.ts";
+import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
+import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import type { Store } from "../../store/store.ts";
+import type { ApiContext } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+/** Voters of an older format do not know machines that the mesh makes. */
+const PLANS_FROM_FORMAT = 2;
+
+const count = z.int().min(0).max(MACHINES_MAX);
+/** What people may say of a pool; the names are those of the command line. */
+const words = z.object({
+  provider: z.string().min(1).max(64),
+  workspace: z.string().regex(NAME_PATTERN, NAME_ALLOWED),
+  size: z.string().max(200),
+  gpus: z.int().min(0).max(64),
+  gpuName: z.string().max(200),
+  cpus: z.int().min(1).max(10_000),
+  memoryMib: z.int().min(1),
+  pricePerHour: z.number().min(0),
+  dedicatedLeast: count,
+  dedicatedMost: count,
+  spotLeast: count,
+  spotMost: count,
+  idleSeconds: z
+    .int()
+    .min(1, "give 1 s or more")
+    .max(30 * 86_400, "give at most 30 days"),
+});
+
+export async function createPool(
+  context: ApiContext,
+  { requestId, pool, plan }: CreatePoolRequest__Output,
+): Promise<CreatePoolReply> {
+  checkRequestId(requestId);
+  checkName(pool);
+  const store = await storeWithPlans(context);
+  const said = wordsOf(plan);
+  const provider = providerOf(context, store, said.provider);
+  const { cpus, memoryMib: memoryMiB } = said;
+  if (cpus === undefined || memoryMiB === undefined)
+    throw invalid("say what one machine has: --cpus and --memory, and --gpus if it has any");
+  const { size = "", gpus = 0, gpuName = "", pricePerHour = null, idleSeconds = 300, workspace } = said;
+  const made: Plan = {
+    pool: poolId(pool),
+    provider,
+    machine: { size, gpus, gpuName, cpus, memoryMiB, pricePerHour },
+    dedicated: { least: said.dedicatedLeast ?? 0, most: said.dedicatedMost ?? 0 },
+    spot: { least: said.spotLeast ?? 0, most: said.spotMost ?? 0 },
+    idleSeconds,
+    ...(workspace !== undefined && { workspace }),
+  };
+  checkRanges(made);
+  if (made.dedicated.most + made.spot.most === 0)
+    throw invalid("say how many machines there may be, such as --dedicated 0-4 or --spot 0-8");
+  await resultOf(store.propose({ kind: "createPool", at: context.now(), requestId, plan: made }));
+  return {};
+}
+
+export async function changePool(
+  context: ApiContext,
+  { requestId, pool, change }: ChangePoolRequest__Output,
+): Promise<ChangePoolReply> {
+  checkRequestId(requestId);
+  const store = await storeWithPlans(context);
+  const known = planNamed(store, pool);
+  const said = wordsOf(change);
+  const { size, gpus, gpuName, cpus, memoryMib: memoryMiB, pricePerHour } = said;
+  const machine = given({ size, gpus, gpuName, cpus, memoryMiB, pricePerHour });
+  const range = (before: Range, least: number | undefined, most: number | undefined): Range => ({
+    least: least ?? before.least,
+    most: most ?? before.most,
+  });
+  const made: PlanChange = {
+    ...(said.provider === undefined ? {} : { provider: providerOf(context, store, said.provider) }),
+    ...(Object.keys(machine).length === 0 ? {} : { machine: { ...known.machine, ...machine } }),
+    dedicated: range(known.dedicated, said.dedicatedLeast, said.dedicatedMost),
+    spot: range(known.spot, said.spotLeast, said.spotMost),
+    idleSeconds: said.idleSeconds ?? known.idleSeconds,
+  };
+  checkRanges({ ...known, ...made });
+  const own = store
+    .view()
+    .cloud.machines.values()
+    .some((one) => one.pool === known.pool);
+  if (made.provider !== undefined && made.provider !== known.provider && own)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `pool ${pool} still has machines of ${known.provider}: first run gpumesh pool resize ${pool} --dedicated 0 --spot 0`,
+    );
+  const command = {
+    kind: "changePool",
+    at: context.now(),
+    requestId,
+    pool: known.pool,
+    change: made,
+  } as const;
+  await resultOf(store.propose(command));
+  return {};
+}
+
+export async function deletePool(
+  context: ApiContext,
+  { requestId, pool, atOnce }: DeletePoolRequest__Output,
+): Promise<DeletePoolReply> {
+  checkRequestId(requestId);
+  const store = await storeWithPlans(context);
+  if (store.view().answerTo(requestId) !== null) return {};
+  const { pool: id } = planNamed(store, pool);
+  await resultOf(store.propose({ kind: "deletePool", at: context.now(), requestId, pool: id, atOnce }));
+  return {};
+}
+
+/** What the mesh makes for the pool, and why it may not. */
+export function presentPlan(
+  plan: Plan | undefined,
+  machines: Iterable<Machine>,
+  now: number,
+): Pick<Pool, "plan" | "machines" | "trouble" | "leaving"> {
+  if (plan === undefined) return {};
+  const { provider, machine, dedicated, spot, idleSeconds, workspace = "", leaving } = plan;
+  const { size, gpus, gpuName, cpus, memoryMiB: memoryMib, pricePerHour } = machine;
+  return {
+    plan: {
+      provider,
+      size,
+      gpus,
+      gpuName,
+      cpus,
+      memoryMib,
+      ...(pricePerHour === null ? {} : { pricePerHour }),
+      dedicatedLeast: dedicated.least,
+      dedicatedMost: dedicated.most,
+      spotLeast: spot.least,
+      spotMost: spot.most,
+      idleSeconds,
+      workspace,
+    },
+    machines: [...machines]
+      .filter(({ pool }) => pool === plan.pool)
+      .map(({ name, spot: isSpot, state, idleSince }) => ({
+        name,
+        spot: isSpot,
+        state: state.kind,
+        sinceMs: state.since,
+        reason: state.kind === "unwanted" ? state.reason : "",
+        idleSinceMs: idleSince ?? 0,
+      })),
+    trouble: describeTrouble(plan, now),
+    leaving: leaving !== undefined,
+  };
+}
+
+export async function storeWithPlans(context: ApiContext): Promise<Store> {
+  const store = await freshStore(context);
+  if ((store.view().mesh?.format ?? 0) >= PLANS_FROM_FORMAT) return store;
+  throw new CallError(
+    status.FAILED_PRECONDITION,
+    "the mesh cannot make machines before all nodes have this version of gpumesh (see gpumesh node list)",
+  );
+}
+
+export function planNamed(store: Store, pool: string): Plan {
+  const { plans } = store.view().cloud;
+  const plan = plans.get(poolId(pool));
+  if (plan !== undefined) return plan;
+  throw new CallError(
+    status.NOT_FOUND,
+    plans.size === 0
+      ? `the mesh makes no machines for pool ${pool}: gpumesh pool create ${pool}`
+      : unknownName("pool that was created", pool, [...plans.keys()].toSorted()),
+  );
+}
+
+/** The provider that people name, or else the only one. */
+function providerOf({ ownProviders }: ApiContext, store: Store, named: string | undefined): string {
+  const known = [...store.view().cloud.providers.keys(), ...ownProviders].toSorted();
+  const [only] = known;
+  if (only === undefined)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      "nobody makes machines for this mesh yet: gpumesh provider set NAME FOLDER, see docs/pools.md",
+    );
+  if (named === undefined && known.length > 1)
+    throw invalid(`say who makes the machines: --provider ${known.join(" or ")}`);
+  if (named !== undefined && !known.includes(named))
+    throw new CallError(status.NOT_FOUND, unknownName("provider", named, known));
+  return named ?? only;
+}
+
+type Words = { readonly [K in keyof z.infer<typeof words>]?: z.infer<typeof words>[K] | undefined };
+
+function wordsOf(plan: PoolPlan__Output | null): Words {
+  const said = words.partial().safeParse(given({ ...plan }));
+  if (said.success) return said.data;
+  const [issue] = said.error.issues;
+  throw invalid(`${issue?.path.join(".")}: ${issue?.message}`);
+}
+
+/** Without the fields that are undefined. */
+function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
+}
+
+function checkRanges({ dedicated, spot }: Pick<Plan, "dedicated" | "spot">): void {
+  for (const [name, { least, most }] of [
+    ["--dedicated", dedicated],
+    ["--spot", spot],
+  ] as const)
+    if (least > most) throw invalid(`${name} ${least}-${most}: the fewest are more than the most`);
+}
+
+function invalid(message: string): CallError {
+  return new CallError(status.INVALID_ARGUMENT, message);
+}

@@ -1,0 +1,72 @@
+import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
+import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
+import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
+import { orderOf } from "../../../scheduler/model/queueing/need.ts";
+import { isReady, type NodeRecord } from "../../../scheduler/model/node/node.ts";
+import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
+import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
+import type { SetPoolReply } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
+import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPoolRequest.ts";
+import type { ApiContext } from "../api-context.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+import { presentPlan } from "./plan-calls.ts";
+import { checkName, checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
+
+export async function setPool(
+  context: ApiContext,
+  { requestId, pool, poolFile }: SetPoolRequest__Output,
+): Promise<SetPoolReply> {
+  checkRequestId(requestId);
+  checkName(pool);
+  const parsed = parsePoolFile(poolFile);
+  if (parsed.kind === "faults") return { faults: [...parsed.faults] };
+  const { kind: _, ...settings } = parsed;
+  if (settings.volumes !== undefined) needFormat(context, "mount volumes");
+  if (settings.order !== undefined) needFormat(context, "choose the order of a queue");
+  const missing = missingFileServers(storeOf(context).view(), settings);
+  if (missing.length > 0) return { faults: [...missing] };
+  await resultOf(
+    storeOf(context).propose({
+      kind: "setPool",
+      at: context.now(),
+      requestId,
+      pool: poolId(pool),
+      ...settings,
+    }),
+  );
+  return { faults: [] };
+}
+
+/** Lists the pools that have nodes, settings or a plan. */
+export async function listPools(
+  context: ApiContext,
+  _request: ListPoolsRequest__Output,
+  user: string,
+): Promise<ListPoolsReply> {
+  const { mesh, nodes, cloud } = (await freshStore(context)).view();
+  const isSeen = seenBy({ mesh }, user);
+  const members = new Map<PoolId, NodeRecord[]>();
+  for (const name of [...Object.keys(mesh?.pools ?? {}), ...cloud.plans.keys()])
+    members.set(poolId(name), []);
+  for (const node of nodes.values())
+    if (node.facts !== null) members.set(node.facts.pool, [...(members.get(node.facts.pool) ?? []), node]);
+  return {
+    pools: [...members]
+      .filter(([name]) => isSeen(cloud.plans.get(name)?.workspace))
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, own]) => {
+        const settings = mesh?.pools?.[name];
+        return {
+          name,
+          nodes: own.length,
+          ready: own.filter(isReady).length,
+          gpus: own.reduce((sum, { facts }) => sum + (facts?.inventory.gpus.length ?? 0), 0),
+          setupTask: settings?.setupTask?.commandLine ?? "",
+          healthChecks: (settings?.healthChecks ?? []).map((check) => check.name),
+          volumes: (settings?.volumes ?? []).map(({ path }) => path),
+          order: orderOf(mesh, name),
+          ...presentPlan(cloud.plans.get(name), cloud.machines.values(), context.now()),
+        };
+      }),
+  };
+}

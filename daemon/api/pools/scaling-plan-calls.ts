@@ -1,0 +1,48 @@
+import { status } from "@grpc/grpc-js";
+import { asSubmitted, type PlanScaling } from "../../../scheduler/explain/decision.ts";
+import { describeTrouble } from "../../../scheduler/explain/supply.ts";
+import { jobId } from "../../../scheduler/model/ids.ts";
+import { countIndexes } from "../../../scheduler/model/index-set.ts";
+import { alternativesOf } from "../../../scheduler/model/job/alternatives.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
+import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
+import type { ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+import { validateJob } from "../jobs/submit-calls.ts";
+import { planNamed, storeWithPlans } from "./plan-calls.ts";
+
+/** Of a longer array, only the first jobs count. */
+const MEMBERS_MAX = 1_000;
+
+export const planPoolBy =
+  (planScaling: PlanScaling) =>
+  async (context: ApiContext, request: PlanPoolRequest__Output, user: string): Promise<PlanPoolReply> => {
+    const store = await storeWithPlans(context);
+    const plan = planNamed(store, request.pool);
+    const now = context.now();
+    const judged = request.job === null ? null : await validateJob(context, request.job, user);
+    if (judged?.kind === "faults") return { faults: [...judged.faults] };
+    const view = store.view();
+    const supposed: JobRecord[] = [];
+    if (judged !== null) {
+      const { array, spec } = judged;
+      const first = asSubmitted(view, spec, user, now);
+      if (!alternativesOf(first).some((job) => job.spec.pool === plan.pool))
+        throw new CallError(
+          status.INVALID_ARGUMENT,
+          `the job runs in pool ${spec.pool}: write pool: ${plan.pool} into its file, or run gpumesh pool plan ${spec.pool}`,
+        );
+      const count =
+        array === null ? 1 : Math.min(countIndexes(array.indexes), array.atOnce ?? Infinity, MEMBERS_MAX);
+      for (let nth = 0; nth < count; nth += 1) supposed.push({ ...first, id: jobId(first.id + nth) });
+    }
+    const { machines = [], unserved = [] } = planScaling(view, plan.pool, now, supposed) ?? {};
+    const { pricePerHour } = plan.machine;
+    return {
+      machines: machines.map(({ name, at, ...rest }) => ({ ...rest, name: name ?? "", atMs: at ?? 0 })),
+      trouble: describeTrouble(plan, now),
+      unserved: unserved.map((id) => (supposed.some((job) => job.id === id) ? 0 : id)),
+      ...(pricePerHour === null ? {} : { pricePerHour }),
+    };
+  };

@@ -1,0 +1,75 @@
+import { status } from "@grpc/grpc-js";
+import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { SECRET_NAME_PATTERN } from "../../../scheduler/model/secrets/secret.ts";
+import type { ListSecretsReply } from "../../../proto/gen/gpumesh/v1/ListSecretsReply.ts";
+import type { ListSecretsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSecretsRequest.ts";
+import type { SetSecretReply } from "../../../proto/gen/gpumesh/v1/SetSecretReply.ts";
+import type { SetSecretRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSecretRequest.ts";
+import { KEPT_OWNER, seal } from "../../security/sealing.ts";
+import type { ApiContext } from "../api-context.ts";
+import {
+  authorityKeyOf,
+  checkName,
+  checkRequestId,
+  freshStore,
+  needFormat,
+  resultOf,
+  storeOf,
+} from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+import { secretValueSchema } from "../jobs/job-secrets.ts";
+
+export async function setSecret(
+  context: ApiContext,
+  { requestId, name, value, workspace: given }: SetSecretRequest__Output,
+  by: string,
+): Promise<SetSecretReply> {
+  checkRequestId(requestId);
+  const issue = secretValueSchema.safeParse(value ?? "").error?.issues[0];
+  const allowed = SECRET_NAME_PATTERN.test(name)
+    ? issue?.message
+    : "1 to 127 letters, digits, - and _ as the name of a secret";
+  if (allowed !== undefined) throw new CallError(status.INVALID_ARGUMENT, `give ${allowed}`);
+  if (given !== "") checkName(given);
+  const store = storeOf(context);
+  const { mesh } = store.view();
+  const only = workspaceOf(mesh, by);
+  const known = mesh?.secrets?.find((secret) => secret.name === name);
+  const isOthers = (known !== undefined && known.workspace !== only) || (given !== "" && given !== only);
+  if (only !== null && isOthers)
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `${by} has a role for workspace ${only}, and secret ${name} does not belong to it`,
+    );
+  const workspace = given || (only ?? "");
+  if (workspace !== "") needFormat(context, "keep secrets for one workspace");
+  const label = { owner: KEPT_OWNER, name };
+  const sealed = value === undefined ? null : seal(authorityKeyOf(store), label, value);
+  const command = {
+    kind: "setSecret",
+    at: context.now(),
+    requestId,
+    name,
+    sealed,
+    ...(workspace !== "" && { workspace }),
+    by,
+  } as const;
+  await resultOf(store.propose(command));
+  return {};
+}
+
+export async function listSecrets(
+  context: ApiContext,
+  _request: ListSecretsRequest__Output,
+  user: string,
+): Promise<ListSecretsReply> {
+  const view = (await freshStore(context)).view();
+  const isSeen = seenBy(view, user);
+  const secrets = (view.mesh?.secrets ?? []).filter(({ workspace }) => isSeen(workspace));
+  return {
+    secrets: secrets.map(({ name, workspace = "", setBy, setAt }) => {
+      return { name, workspace, setBy, setAtMs: setAt };
+    }),
+  };
+}

@@ -1,0 +1,62 @@
+import { status } from "@grpc/grpc-js";
+import type { LogInReply, LogInReply__Output } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
+import type { LogInRequest__Output } from "../../../proto/gen/gpumesh/v1/LogInRequest.ts";
+import { whyNotForLogin } from "../../../scheduler/model/tokens/join-token.ts";
+import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
+import { hashSecret, secretMatches } from "../../security/join-token.ts";
+import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
+import { CallError, callErrorOf } from "../call-error.ts";
+
+const FORWARD_TIMEOUT_MS = 10_000;
+const ADDRESSES_MAX = 16;
+
+/** Exchanges a person's token for a certificate. Anybody can call this. A daemon that does not lead asks the leader. */
+export async function logIn(
+  context: ApiContext,
+  request: LogInRequest__Output,
+  leaderName: string | null,
+): Promise<LogInReply> {
+  if (context.store()?.leadership().leads === true) return admit(context, request);
+  const line = leaderName === null ? null : context.peers.connection(leaderName);
+  if (line === null)
+    throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
+  const deadline = Date.now() + FORWARD_TIMEOUT_MS;
+  return new Promise<LogInReply__Output>((resolve, reject) => {
+    line.certificates.logIn(request, { deadline }, (error, reply) => {
+      if (error !== null) reject(callErrorOf(error));
+      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+      else resolve(reply);
+    });
+  });
+}
+
+/** A stranger cannot make the log grow: nothing is proposed until the token fits and the certificate could be issued. */
+async function admit(context: ApiContext, request: LogInRequest__Output): Promise<LogInReply> {
+  const { requestId, tokenId, tokenSecret, certificateRequest: requestPem } = request;
+  checkRequestId(requestId);
+  const store = await freshStore(context);
+  const { mesh, tokens } = store.view();
+  const token = tokens.get(tokenId);
+  if (mesh === null || token === undefined || !secretMatches(tokenSecret, token.secretHash))
+    throw forbidden(
+      "the mesh does not know this token; copy the whole token again, or ask an owner for a new one",
+    );
+  const fault = whyNotForLogin(token, context.now());
+  if (fault !== null || token.person === undefined) throw forbidden(fault ?? "");
+  const { name, number: person } = token.person;
+  const now = new Date(context.now());
+  const issued = await issueCertificate(
+    { ...mesh.authority, spkiDigest: "" },
+    { meshId: mesh.id, role: "client", name, person, requestPem, days: CERTIFICATE_DAYS, now },
+  );
+  if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
+  const secretHash = hashSecret(tokenSecret);
+  await resultOf(store.propose({ kind: "logIn", at: context.now(), requestId, tokenId, secretHash }));
+  const known = context.directory.members().map(({ address }) => address);
+  const addresses = known.filter((address) => address !== "").slice(0, ADDRESSES_MAX);
+  return { meshId: mesh.id, name, certificate: issued.certificatePem, addresses };
+}
+
+function forbidden(why: string): CallError {
+  return new CallError(status.PERMISSION_DENIED, why);
+}

@@ -1,0 +1,90 @@
+import { status } from "@grpc/grpc-js";
+import { sharesOf } from "../../../scheduler/explain/shares.ts";
+import { WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
+import { poolId } from "../../../scheduler/model/ids.ts";
+import type { Quota } from "../../../scheduler/model/queueing/quota.ts";
+import type { ListQuotasReply } from "../../../proto/gen/gpumesh/v1/ListQuotasReply.ts";
+import type { ListQuotasRequest__Output } from "../../../proto/gen/gpumesh/v1/ListQuotasRequest.ts";
+import type { ListSharesReply } from "../../../proto/gen/gpumesh/v1/ListSharesReply.ts";
+import type { ListSharesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSharesRequest.ts";
+import type { SetQuotaReply } from "../../../proto/gen/gpumesh/v1/SetQuotaReply.ts";
+import type { SetQuotaRequest__Output } from "../../../proto/gen/gpumesh/v1/SetQuotaRequest.ts";
+import type { ApiContext } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+import { requireUserSupport } from "./user-calls.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+import { presentSlots } from "../nodes/present-slots.ts";
+
+export async function setQuota(
+  context: ApiContext,
+  request: SetQuotaRequest__Output,
+): Promise<SetQuotaReply> {
+  const { requestId, workspace, user, pool, gpus, jobs } = request;
+  checkRequestId(requestId);
+  if (user !== "" && workspace !== "")
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      "a quota is for a workspace or for a user; give one of them",
+    );
+  checkName(user || workspace);
+  if (user !== "") requireUserSupport(storeOf(context));
+  checkName(pool);
+  if (gpus === undefined && jobs === undefined)
+    throw new CallError(status.INVALID_ARGUMENT, "the call names no limit; give gpus, jobs or both");
+  const quota = {
+    workspace,
+    ...(user !== "" && { user }),
+    pool: poolId(pool),
+    ...limit("gpus", gpus),
+    ...limit("jobs", jobs),
+  };
+  await resultOf(storeOf(context).propose({ kind: "setQuota", at: context.now(), requestId, quota }));
+  return {};
+}
+
+function limit(what: "gpus" | "jobs", most: number | undefined): Partial<Pick<Quota, "gpus" | "jobs">> {
+  if (most === undefined) return {};
+  if (most < -1)
+    throw new CallError(status.INVALID_ARGUMENT, `${what} is ${most}; give 0 or more, or -1 for no limit`);
+  return { [what]: most === -1 ? null : most };
+}
+
+export async function listQuotas(
+  context: ApiContext,
+  _request: ListQuotasRequest__Output,
+  user: string,
+): Promise<ListQuotasReply> {
+  const view = (await freshStore(context)).view();
+  const isSeen = seenBy(view, user);
+  const seen = [...view.quotas].filter(([, quota]) => quota.user !== undefined || isSeen(quota.workspace));
+  const quotas = seen.toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return {
+    quotas: quotas.map(([key, { gpus, jobs, ...holder }]) => {
+      const used = view.usageOf(key);
+      const limits = { ...(gpus === null ? {} : { gpus }), ...(jobs === null ? {} : { jobs }) };
+      return { ...holder, ...limits, gpusUsed: used.gpuThousandths / WHOLE_GPU, jobsUsed: used.jobs };
+    }),
+  };
+}
+
+export async function listShares(
+  context: ApiContext,
+  _request: ListSharesRequest__Output,
+  user: string,
+): Promise<ListSharesReply> {
+  const view = (await freshStore(context)).view();
+  const isSeen = seenBy(view, user);
+  const shares = sharesOf(view, context.now()).filter(({ kind, name }) => kind === "user" || isSeen(name));
+  return {
+    shares: shares.map(({ pool, kind, name, gpus, slots, gpuSeconds, slotSeconds, lagMs }) => ({
+      pool,
+      [kind]: name,
+      gpus,
+      ...presentSlots(slots),
+      gpuHours: gpuSeconds / 3_600,
+      slotHours: slotSeconds / 3_600,
+      lagSeconds: lagMs / 1_000,
+    })),
+  };
+}

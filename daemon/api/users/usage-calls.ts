@@ -1,0 +1,42 @@
+import { status } from "@grpc/grpc-js";
+import type { GetUsageReply } from "../../../proto/gen/gpumesh/v1/GetUsageReply.ts";
+import type { GetUsageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetUsageRequest.ts";
+import { usageBy, USAGE_WORDS, type UsageWord } from "../../../scheduler/explain/usage.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+
+const LINES_MAX = 10_000;
+
+export async function getUsage(
+  context: ApiContext,
+  { by, sinceMs }: GetUsageRequest__Output,
+  user: string,
+): Promise<GetUsageReply> {
+  const words = by.map(wordOf);
+  const view = (await freshStore(context)).view();
+  const lines = usageBy(view, words, { since: sinceMs, now: context.now(), counts: seenBy(view, user) });
+  if (lines.length > LINES_MAX)
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      `these are ${lines.length} sums, and ${LINES_MAX} is the most: ask for a shorter time, or add up by less`,
+    );
+  return {
+    lines: lines.map(({ gpuSeconds, slotSeconds, by: values, ...counts }) => ({
+      ...counts,
+      by: [...values],
+      gpuHours: gpuSeconds / 3_600,
+      slotHours: slotSeconds / 3_600,
+    })),
+  };
+}
+
+function wordOf(text: string): UsageWord {
+  const word = USAGE_WORDS.find((known) => known === text);
+  if (word !== undefined) return word;
+  const shown = JSON.stringify(text.slice(0, 40));
+  throw new CallError(
+    status.INVALID_ARGUMENT,
+    `nothing is added up by ${shown}: give ${USAGE_WORDS.join(", ")}`,
+  );
+}

@@ -1,0 +1,110 @@
+import { status } from "@grpc/grpc-js";
+import type { ListPeopleReply } from "../../../proto/gen/gpumesh/v1/ListPeopleReply.ts";
+import type { ListPeopleRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPeopleRequest.ts";
+import type { Person as PresentedPerson } from "../../../proto/gen/gpumesh/v1/Person.ts";
+import type { RemovePersonReply } from "../../../proto/gen/gpumesh/v1/RemovePersonReply.ts";
+import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/RemovePersonRequest.ts";
+import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
+import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPersonRequest.ts";
+import { USER_ROLES, type UserRecord, type UserRole } from "../../../scheduler/model/users/user.ts";
+import { nodeNameSchema } from "../../security/ca.ts";
+import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
+import type { Store } from "../../store/store.ts";
+import {
+  authorityKeyOf,
+  checkName,
+  checkRequestId,
+  freshStore,
+  resultOf,
+  storeOf,
+  type ApiContext,
+} from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+const DAY_MS = 86_400_000;
+const VALID_MAX_MS = 7 * DAY_MS;
+/** Voters of an older format do not know these commands. */
+const PEOPLE_FROM_FORMAT = 2;
+
+export async function setPerson(
+  context: ApiContext,
+  request: SetPersonRequest__Output,
+  by: string,
+): Promise<SetPersonReply> {
+  const { requestId, name, workspace, login, validMs } = request;
+  checkRequestId(requestId);
+  if (workspace) checkName(workspace);
+  const named = nodeNameSchema.safeParse(name);
+  if (!named.success)
+    throw invalid(
+      `${JSON.stringify(name.slice(0, 70))} cannot be a person's name: ${named.error.issues[0]?.message}`,
+    );
+  if (validMs < 0 || validMs > VALID_MAX_MS)
+    throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (7 days)`);
+  const store = storeOf(context);
+  requireUserSupport(store);
+  const at = context.now();
+  const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by, requestId }) : null;
+  const role = roleNamed(request.role);
+  await resultOf(
+    store.propose({
+      kind: "setPerson",
+      at,
+      requestId,
+      name,
+      by,
+      ...(role !== undefined && { role }),
+      ...(workspace !== undefined && { workspace: workspace || null }),
+      ...(made !== null && {
+        token: { id: made.id, secretHash: hashSecret(made.secret), expiresAt: at + (validMs || DAY_MS) },
+      }),
+    }),
+  );
+  const person = store.view().mesh?.people?.find((one) => one.name === name);
+  return {
+    person: person === undefined ? null : presentPerson(person),
+    token: made === null ? "" : context.joinToken(made),
+    // An earlier try of this request may have made the token. Then that token's expiry holds.
+    expiresAtMs: made === null ? 0 : (store.view().tokens.get(made.id)?.expiresAt ?? 0),
+  };
+}
+
+export async function listPeople(
+  context: ApiContext,
+  _request: ListPeopleRequest__Output,
+): Promise<ListPeopleReply> {
+  const people = (await freshStore(context)).view().mesh?.people ?? [];
+  return { people: people.filter(({ removed }) => removed === undefined).map(presentPerson) };
+}
+
+export async function removePerson(
+  context: ApiContext,
+  { requestId, name }: RemovePersonRequest__Output,
+  by: string,
+): Promise<RemovePersonReply> {
+  checkRequestId(requestId);
+  const store = storeOf(context);
+  requireUserSupport(store);
+  await resultOf(store.propose({ kind: "removePerson", at: context.now(), requestId, name, by }));
+  return {};
+}
+
+function presentPerson({ name, role, workspace = "", at, by }: UserRecord): PresentedPerson {
+  return { name, role, workspace, sinceMs: at, addedBy: by };
+}
+
+export function roleNamed(text: string): UserRole | undefined {
+  const role = USER_ROLES.find((known) => known === text);
+  if (role !== undefined || text === "") return role;
+  throw invalid(`there is no role ${JSON.stringify(text.slice(0, 70))}: give ${USER_ROLES.join(", ")}`);
+}
+
+export function requireUserSupport(store: Store): void {
+  if ((store.view().mesh?.format ?? 0) >= PEOPLE_FROM_FORMAT) return;
+  const why = "people can get roles once all nodes have this version of gpumesh (see gpumesh node list)";
+  throw new CallError(status.FAILED_PRECONDITION, why);
+}
+
+function invalid(message: string): CallError {
+  return new CallError(status.INVALID_ARGUMENT, message);
+}

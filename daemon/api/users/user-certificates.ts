@@ -1,0 +1,58 @@
+import { status } from "@grpc/grpc-js";
+import type {
+  IssueToUserReply,
+  IssueToUserReply__Output,
+} from "../../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
+import type { IssueToUserRequest__Output } from "../../../proto/gen/gpumesh/v1/IssueToUserRequest.ts";
+import type { UserCertificatesHandlers } from "../../../proto/gen/gpumesh/v1/UserCertificates.ts";
+import { peerIdentity } from "../../mesh/tls/channels.ts";
+import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
+import { askLeader } from "../middleware/ask-leader.ts";
+import { callErrorOf, CallError } from "../call-error.ts";
+
+/**
+ * Issues certificates to users. Only daemons may ask: who controls a machine of the mesh may use the mesh. A daemon that
+ * does not lead forwards the request to the leader.
+ */
+export function userCertificates(
+  context: ApiContext,
+  leaderName: () => string | null,
+): UserCertificatesHandlers {
+  const answer = (request: IssueToUserRequest__Output): Promise<IssueToUserReply> =>
+    context.store()?.leadership().leads === true
+      ? issue(context, request)
+      : askLeader<IssueToUserReply__Output>(context, leaderName(), (leader, options, done) =>
+          leader.userCertificates.issue(request, options, done),
+        );
+  return {
+    Issue: (call, callback) => {
+      if (peerIdentity(call)?.role !== "daemon")
+        return callback(
+          new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may ask for this"),
+        );
+      return void answer(call.request).then(
+        (reply) => callback(null, reply),
+        (error: unknown) => callback(callErrorOf(error)),
+      );
+    },
+  };
+}
+
+async function issue(context: ApiContext, request: IssueToUserRequest__Output): Promise<IssueToUserReply> {
+  const { mesh } = (await freshStore(context)).view();
+  if (mesh === null) throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+  const issued = await issueCertificate(
+    { ...mesh.authority, spkiDigest: "" },
+    {
+      meshId: mesh.id,
+      role: "client",
+      name: request.name,
+      requestPem: request.certificateRequest,
+      days: CERTIFICATE_DAYS,
+      now: new Date(context.now()),
+    },
+  );
+  if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
+  return { certificate: issued.certificatePem };
+}

@@ -1,0 +1,44 @@
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { cgroupFolders, killCgroup, removeCgroup } from "../executor/processes/cgroup.ts";
+import { findTmpfs } from "../executor/shim/deadline-file.ts";
+import { removeShortPaths } from "../executor/short-path.ts";
+import { SetupError, type DataFolder } from "../setup/data-folder.ts";
+import { processesOf } from "../node/processes-of.ts";
+
+/** Without control groups, the shims end the jobs when the lease has run out, 6 s after the daemon. */
+const END_MS_MAX = 30_000;
+const LOOK_INTERVAL_MS = 50;
+
+/** Ends all processes of a node whose daemon has ended, and removes what it has outside its data folder. */
+export async function endNode(folder: DataFolder): Promise<void> {
+  const config = folder.readConfig();
+  if (config === null) return;
+  const { cgroupBaseName } = processesOf(folder, config);
+  const groups = cgroupFolders(cgroupBaseName);
+  for (const group of groups) await killCgroup(group);
+  for (let waited = 0; processesIn(folder).length > 0; waited += LOOK_INTERVAL_MS) {
+    if (waited >= END_MS_MAX)
+      throw new SetupError(`processes of jobs do not end: ${processesIn(folder).join(", ")}`);
+    await sleep(LOOK_INTERVAL_MS);
+  }
+  for (const group of groups) await removeCgroup(group);
+  const parent = findTmpfs() ?? tmpdir();
+  rmSync(join(parent, cgroupBaseName), { recursive: true, force: true });
+  removeShortPaths(folder.path, parent);
+}
+
+/** The shims and the programs from this folder. */
+function processesIn({ path }: DataFolder): readonly number[] {
+  return readdirSync("/proc")
+    .map(Number)
+    .filter((pid) => {
+      try {
+        return pid > 0 && readFileSync(`/proc/${pid}/cmdline`, "latin1").includes(`${path}/`);
+      } catch {
+        return false;
+      }
+    });
+}

@@ -1,0 +1,63 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { Duplex } from "node:stream";
+import { Command } from "commander";
+import { loadMesh } from "../../proto/load.ts";
+import { openChannel, unusedCredentials } from "../mesh/tls/channels.ts";
+import { joinStream } from "../mesh/relay.ts";
+import { DataFolder, SetupError } from "../setup/data-folder.ts";
+import { readOwnDaemon } from "../setup/own-daemon.ts";
+
+/** What other nodes have written is seen at once: two programs may append to one file. */
+const OPTIONS = "passive,direct_io,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
+const isRoot = process.getuid?.() === 0;
+
+interface MountedFolder {
+  /** The data folder of this node's daemon. */
+  readonly data: string;
+  /** `NODE:/PATH`, or `NODE:12.1/shared` for the folder that the nodes of an attempt share. */
+  readonly source: string;
+  readonly target: string;
+  /** The job's user, by name; empty for the one that the other node gives to such jobs. */
+  readonly user: string;
+  readonly readOnly: boolean;
+}
+
+/** `gpumeshd mount-folder`, which daemons run for the volumes of jobs. */
+export function mountFolderCommand(): Command {
+  return new Command("mount-folder")
+    .description("mount a folder of another node; daemons run this")
+    .requiredOption("--data <dir>", "data folder of this node's daemon")
+    .requiredOption("--source <node:path>", "the folder")
+    .requiredOption("--target <dir>", "where to mount it")
+    .option("--user <name>", "whose rights it has on the other node", "")
+    .option("--read-only", "only for reading", false)
+    .action(async (options: MountedFolder) => {
+      process.exit(await mountFolder(options));
+    });
+}
+
+/** Mounts a folder of another node, and serves it over a stream of the mesh until it is unmounted. Returns the exit code. */
+async function mountFolder({ data, source, target, user, readOnly }: MountedFolder): Promise<number> {
+  const folder = new DataFolder(data);
+  const { credentials } = await readOwnDaemon(folder);
+  const colon = source.indexOf(":");
+  const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
+  const address = folder.readDirectory()?.byName(node)?.address ?? "";
+  if (address === "") throw new SetupError(`this mesh has no node ${node} with a known address`);
+  const channel = openChannel({ address, peerName: node, identity: credentials });
+  const call = new (loadMesh().Peer)(address, unusedCredentials, { channelOverride: channel }).shareFolder();
+  call.on("error", ({ details }: { readonly details?: string }) => {
+    if (details !== undefined && details !== "") process.stderr.write(`${node}: ${details}\n`);
+  });
+  call.write({ open: { user, shared: path.startsWith("/") ? "" : path } });
+  const more = [...(isRoot ? ["allow_other", "default_permissions"] : []), ...(readOnly ? ["ro"] : [])];
+  const words = ["-f", "-o", [OPTIONS, ...more].join(","), `mesh:${path}`, target];
+  const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
+  joinStream(Duplex.from({ readable: sshfs.stdout, writable: sshfs.stdin }), call, (bytes) => ({
+    data: bytes,
+  }));
+  const [code] = (await once(sshfs, "exit")) as [number | null];
+  channel.close();
+  return code ?? 1;
+}

@@ -1,0 +1,224 @@
+import { flushCompileCache } from "node:module";
+import { pipeline } from "node:stream/promises";
+import { fileURLToPath } from "node:url";
+import { Command } from "commander";
+import { Lease } from "../agent/link/lease.ts";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { ChannelError } from "../mesh/tls/channels.ts";
+import { setExitDeadline } from "./exit-deadline.ts";
+import { holdOn } from "../node/hold-on.ts";
+import { loadLateModules } from "./late-modules.ts";
+import { configOf, defaultDataDir, nodeCommand, wholeNumber, type NodeOptions } from "./node-options.ts";
+import { keepLogShort } from "../node/own-log.ts";
+import { probeCommand } from "./probe-command.ts";
+import { EXIT_REFUSED, isRefusal } from "../main/refusal.ts";
+import type { RecoverOptions } from "./recover-command.ts";
+import { LogError } from "../raft/log/raft-log.ts";
+import { parseJoinToken } from "../security/join-token.ts";
+import { DataFolder, SetupError } from "../setup/data-folder.ts";
+import { startDevMesh, stopDevMesh } from "../setup/dev-mesh.ts";
+import { checkAddress } from "../setup/free-address.ts";
+import { initMesh } from "../setup/init.ts";
+import { adviceToJoin } from "../setup/installer-endpoint.ts";
+import { joinMesh } from "../setup/join.ts";
+import { daemonOf } from "../setup/lock.ts";
+import { newJoinToken } from "../setup/new-token.ts";
+import { startInBackground } from "../setup/start.ts";
+import { leaveSurroundings } from "../node/surroundings.ts";
+import { VERSION } from "../setup/version.ts";
+
+/**
+ * `gpumesh` runs this program for some of its commands, and passes the command that the user typed as the program's
+ * name.
+ */
+const NAME = /^gpumesh( mesh)?$/.test(process.argv0) ? process.argv0 : "gpumeshd";
+const PROGRAM = fileURLToPath(new URL("../main.js", import.meta.url));
+/** The exit code after a storage error or a broken invariant. The supervisor then starts the daemon again. */
+const EXIT_FATAL = 70;
+/** A daemon is killed this long after it began to stop. Its data survives that like any crash. */
+const EXIT_SECONDS_MAX = 10;
+
+function log(line: string): void {
+  process.stdout.write(`${new Date().toISOString()} ${line}\n`);
+}
+
+interface Started extends NodeOptions {
+  readonly start: boolean;
+}
+
+async function started(options: Started, folder: DataFolder): Promise<void> {
+  await loadLateModules();
+  if (options.start) {
+    const pid = await startInBackground(PROGRAM, folder);
+    process.stdout.write(`The daemon runs (pid ${pid}); its log is ${folder.logFile}.\n`);
+  } else {
+    process.stdout.write(`To start the daemon: gpumeshd run --data ${shellWord(folder.path)}\n`);
+  }
+}
+
+/** Checks that the daemon can listen on its address before anything is written. */
+async function checkStart({ start }: Started, folder: DataFolder, advertise: string): Promise<void> {
+  if (/^(?:0\.0\.0\.0|\[::\]):/.test(advertise))
+    process.stderr.write(
+      `Note: no other machine reaches this one at ${advertise}. To have others join, give its own address with --advertise\n`,
+    );
+  if (start && daemonOf(folder) === null)
+    await checkAddress(advertise, "nothing was set up. Give another HOST:PORT with --advertise");
+}
+
+async function init(options: Started, command: Command): Promise<void> {
+  const folder = new DataFolder(options.data);
+  const { contextDir } = options;
+  const config = await configOf(command, null, null);
+  await checkStart(options, folder, config.advertise);
+  const { meshId, token } = await initMesh({ folder, contextDir, now: () => Date.now(), ...config });
+  const made = token === null ? "was made before" : "is made";
+  process.stdout.write(`Mesh ${meshId} ${made}; this node is ${options.name}.\n`);
+  await started(options, folder);
+  if (token === null && !options.start) return;
+  const word = token ?? (await newJoinToken(folder));
+  const line = await adviceToJoin(folder, word);
+  process.stdout.write(`\nOn each further machine, within the hour:\n\n  ${line}\n\n`);
+}
+
+async function joinExisting(token: string, options: Started, command: Command): Promise<void> {
+  const folder = new DataFolder(options.data);
+  const parsed = parseJoinToken(token);
+  if (parsed.kind === "fault") throw new SetupError(parsed.message);
+  const config = await configOf(command, null, parsed.token.address);
+  await checkStart(options, folder, config.advertise);
+  const { meshId } = await joinMesh({ folder, token, contextDir: options.contextDir, ...config });
+  process.stdout.write(`${options.name} has joined mesh ${meshId}.\n`);
+  await started(options, folder);
+}
+
+async function run(options: { readonly data: string }): Promise<void> {
+  const onFatal = (error: Error): never => {
+    log(`fatal: ${error.message}`);
+    process.exit(isRefusal(error) ? EXIT_REFUSED : EXIT_FATAL);
+  };
+  process.once("exit", () => setExitDeadline(EXIT_SECONDS_MAX));
+  // The log may be on a full disk. Then lines are lost, but the daemon goes on.
+  process.stdout.on("error", () => undefined);
+  const folder = new DataFolder(options.data);
+  keepLogShort(folder.logFile);
+  leaveSurroundings();
+  const lease = new Lease();
+  const letGo = await holdOn(folder, lease);
+  const { Daemon } = await import("../main/daemon.ts");
+  const daemon = await Daemon.start({ folder, lease, log, onFatal });
+  letGo();
+  // Node writes this cache when a process ends by itself, but a daemon is mostly ended by a signal.
+  flushCompileCache();
+  const stop = (): void => {
+    setExitDeadline(EXIT_SECONDS_MAX);
+    log("stopping");
+    daemon.stop().then(() => process.exit(0), onFatal);
+  };
+  process.once("SIGTERM", stop);
+  process.once("SIGINT", stop);
+}
+
+interface DevOptions {
+  readonly dev: number;
+  readonly data: string;
+  readonly slots?: number;
+  readonly stop: boolean;
+}
+
+async function dev(options: DevOptions): Promise<void> {
+  if (options.stop) {
+    const stopped = await stopDevMesh(options.data);
+    process.stdout.write(
+      `Stopped ${stopped.length === 0 ? "nothing: no daemon was running" : stopped.join(", ")}.\n`,
+    );
+    return;
+  }
+  const { dev: daemons, data: dir, slots = null } = options;
+  const mesh = await startDevMesh({ daemons, dir, program: PROGRAM, slots });
+  const lines = mesh.daemons.map(({ name, address, pid }) => `  ${name}  ${address}  pid ${pid}`);
+  process.stdout.write(
+    [
+      lines.length === 1 ? "1 daemon runs:" : `${lines.length} daemons run:`,
+      ...lines,
+      "",
+      `  export GPUMESH_CONTEXT=${shellWord(mesh.contextDir)}`,
+      "",
+    ].join("\n"),
+  );
+}
+
+const program = new Command(NAME).description("the gpumesh daemon").version(VERSION);
+const NO_START = ["--no-start", "only set up; start it later with gpumeshd run"] as const;
+program.addCommand(
+  nodeCommand("init")
+    .option(...NO_START)
+    .description("make a new mesh")
+    .action(init),
+);
+program.addCommand(
+  nodeCommand("join")
+    .option(...NO_START)
+    .description("join a mesh")
+    .argument("<token>", "from gpumesh init or join-token")
+    .action(joinExisting),
+);
+program
+  .command("run")
+  .description("run the daemon in the foreground")
+  .option("--data <dir>", "data folder of the daemon", defaultDataDir())
+  .action(run);
+for (const name of ["up", "dev"])
+  program
+    .command(name, { hidden: name === "dev" })
+    .description("start a mesh of several daemons on this machine")
+    .option("--dev <number>", "daemons", wholeNumber, 3)
+    .option("--data <dir>", "folder of the development mesh", ".gpumesh-dev")
+    .option("--slots <number>", "CPU slots of each daemon", wholeNumber)
+    .option("--stop", "stop the daemons of that folder", false)
+    .action(dev);
+program.addCommand(probeCommand());
+if (process.argv[2] === "doctor") program.addCommand((await import("./doctor-command.ts")).doctorCommand());
+if (process.argv[2] === "login") program.addCommand((await import("./login-command.ts")).loginCommand());
+if (process.argv[2] === "credentials")
+  program.addCommand((await import("./credentials-command.ts")).credentialsCommand());
+
+program
+  .command("recover")
+  .description(
+    "after the permanent loss of a majority of the voters, continue with the data of this stopped member",
+  )
+  .option("--data <dir>", "data folder of the daemon", defaultDataDir())
+  .option("-y, --yes", "do it; without this option the command only shows what the folder holds", false)
+  .action(async (options: RecoverOptions) => {
+    const { recover } = await import("./recover-command.ts");
+    process.stdout.write(await recover(options, () => Date.now()));
+  });
+
+program
+  .command("record")
+  .description("print all that the mesh has committed, from the log of this stopped voter")
+  .option("--data <dir>", "data folder of the daemon", defaultDataDir())
+  .action(async ({ data }: { readonly data: string }) => {
+    const { recordRun } = await import("./record-command.ts");
+    await pipeline(await recordRun(new DataFolder(data)), process.stdout);
+  });
+
+// Mounts of this kind outlive the daemon that makes them.
+if (process.argv[2] === "mount-folder")
+  program.addCommand((await import("./mount-folder-command.ts")).mountFolderCommand());
+
+// Only install.sh needs this, and no daemon should load it.
+if (process.argv[2] === "service")
+  program.addCommand((await import("./service-command.ts")).serviceCommand());
+
+program.parseAsync().catch((error: unknown) => {
+  // The message of a system error, such as EACCES, already names the operation and the file.
+  const fromSystem = error instanceof Error && "syscall" in error;
+  const told = [SetupError, ChannelError, LogError].some((kind) => error instanceof kind);
+  const expected = error instanceof Error && (told || fromSystem);
+  process.stderr.write(
+    `${NAME.split(" ", 1)[0]}: ${expected ? error.message : String(error instanceof Error ? error.stack : error)}\n`,
+  );
+  process.exit(isRefusal(error) ? EXIT_REFUSED : 1);
+});

@@ -1,0 +1,266 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { rmdirSync, rmSync } from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+import { Command } from "commander";
+import { inOneLine } from "../../scheduler/model/node/finding.ts";
+import { findUser, type User } from "../executor/run-as.ts";
+import { readClientContext, writeClientContext } from "../security/credentials-store.ts";
+import { parseJoinToken } from "../security/join-token.ts";
+import { DataFolder, SetupError } from "../setup/data-folder.ts";
+import { adviceToJoin, installerOf } from "../setup/installer-endpoint.ts";
+import { newJoinToken } from "../setup/new-token.ts";
+import { bringUp, type BroughtUp } from "../setup/service/bring-up.ts";
+import { Installation } from "../setup/service/installation.ts";
+import { problemsOf } from "../setup/service/machine-check.ts";
+import type { Service } from "../setup/service/service.ts";
+import { setUpNode } from "../setup/service/set-up-node.ts";
+import { Supervisor } from "../setup/service/supervisor.ts";
+import { hasSystemd, Systemd } from "../setup/service/systemd.ts";
+import { endNode } from "./end-node.ts";
+import { loadLateModules } from "./late-modules.ts";
+import { readMachineFacts } from "./machine-facts.ts";
+import {
+  configOf,
+  defaultContextDir,
+  defaultDataDir,
+  nodeCommand,
+  type NodeOptions,
+} from "./node-options.ts";
+import { readOwnDaemon } from "../setup/own-daemon.ts";
+import { overSshCommand } from "./over-ssh-command.ts";
+
+const HTTP_PORT = 7481;
+/** The daemons that are asked to remove this node. One is enough. */
+const ADDRESSES_MAX = 16;
+
+/** `gpumeshd service`: this machine's node as a service. `install.sh` calls it once the programs are in place. */
+export function serviceCommand(): Command {
+  const user = caller();
+  const defaults = { contextDir: defaultContextDir(user.home), httpPort: HTTP_PORT };
+  const command = new Command("service").description("this machine's node as a service, for install.sh");
+  command.addCommand(
+    nodeCommand("init", defaults)
+      .description("make a new mesh")
+      .action((_: NodeOptions, init: Command) => setUp(init, null, user)),
+  );
+  command.addCommand(
+    nodeCommand("join", defaults)
+      .description("join a mesh")
+      .argument("<token>", "from gpumesh join-token")
+      .option(
+        "--credentials",
+        "give the calling user credentials that may do everything, as --context-dir does",
+      )
+      .action((token: string, _: NodeOptions, join: Command) => setUp(join, token, user)),
+  );
+  command
+    .command("upgrade")
+    .description("run this version; a node that was set up by hand becomes a service")
+    .option("--data <dir>", "data folder of the node")
+    .action((options: { readonly data?: string }) => upgrade(options, defaults.contextDir));
+  command
+    .command("uninstall")
+    .description("end the node and remove its service")
+    .option("--purge", "also remove the node's data and the client's credentials", false)
+    .option("--force", "also if the mesh does not let the node go, or cannot be reached", false)
+    .action(uninstall);
+  command
+    .command("start")
+    .description("start the service")
+    .action(() => installedNode().service.start());
+  command
+    .command("stop")
+    .description("stop the service; jobs run on for 6 s")
+    .action(() => installedNode().service.stop());
+  command
+    .command("show")
+    .description("what is installed here, as JSON for gpumesh mesh upgrade")
+    .action(show);
+  command.addCommand(overSshCommand());
+  return command;
+}
+
+async function setUp(command: Command, token: string | null, user: User): Promise<void> {
+  const { data, contextDir, credentials } = command.opts<NodeOptions & { readonly credentials?: true }>();
+  const givesCredentials = credentials ?? command.getOptionValueSource("contextDir") === "cli";
+  const parsed = token === null ? null : parseJoinToken(token);
+  if (parsed?.kind === "fault") throw new SetupError(parsed.message);
+  const { installation, version } = installed();
+  const folder = new DataFolder(data);
+  const existing = folder.readConfig();
+  if (existing === null) await checkMachine(folder);
+  const config = await configOf(command, existing, parsed?.token.address ?? null);
+  const service = serviceFor(installation, folder);
+  await loadLateModules();
+  const owner = { uid: user.uid, gid: user.gid, contextDir };
+  const done = await setUpNode({
+    installation,
+    service,
+    folder,
+    version,
+    config,
+    token,
+    owner,
+    givesCredentials,
+  });
+  say(summary(done, config.name, config.advertise, service));
+  if (token !== null && !givesCredentials)
+    say("To type gpumesh commands on this machine too: sudo gpumesh credentials");
+  if (token !== null) return;
+  const line = await adviceToJoin(folder, await newJoinToken(folder));
+  say(`\nOn each further machine, within the hour:\n\n  ${line}\n`);
+}
+
+async function upgrade({ data }: { readonly data?: string }, contextDir: string): Promise<void> {
+  const { installation, version } = installed();
+  const known = installation.readNode();
+  const folder = new DataFolder(data ?? known?.data ?? defaultDataDir());
+  const config = folder.readConfig();
+  if (config === null)
+    throw new SetupError(
+      `${folder.path} holds no node. Make one with init or join, or name its folder with --data`,
+    );
+  const service = serviceFor(installation, folder);
+  // A node that was set up by hand becomes like all others.
+  if (known === null && config.httpPort === undefined)
+    await folder.writeConfig({ ...config, httpPort: HTTP_PORT });
+  // If this version cannot be loaded here, the old one runs on.
+  await loadLateModules();
+  const done = await bringUp({ installation, service, folder, version });
+  installation.writeNode(known ?? { data: folder.path, contextDir });
+  say(summary(done, config.name, config.advertise, service));
+}
+
+async function show(): Promise<void> {
+  const { installation, folder } = installedNode();
+  const config = folder.readConfig();
+  const installer = config === null ? null : await installerOf(folder, config);
+  const shown = {
+    node: config?.name ?? "",
+    build: installation.version() ?? "",
+    arch: process.arch,
+    isRoot: process.getuid?.() === 0,
+    installer,
+  };
+  say(JSON.stringify(shown));
+}
+
+interface UninstallOptions {
+  readonly purge: boolean;
+  readonly force: boolean;
+}
+
+async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
+  const { installation, service, folder, contextDir } = installedNode();
+  if (!force) await leaveMesh(installation, folder);
+  await service.stop();
+  await service.remove();
+  await endNode(folder);
+  installation.forget();
+  if (!purge) return say(`The node's data stays in ${folder.path}.`);
+  const [found, meshId] = [await readClientContext(contextDir), folder.readConfig()?.meshId];
+  rmSync(folder.path, { recursive: true, force: true });
+  const cache = join(caller().home, ".cache/gpumesh");
+  rmSync(cache, { recursive: true, force: true });
+  removeIfEmpty(dirname(cache));
+  // The folder may have credentials of another mesh.
+  if (found.kind !== "found" || found.identity.meshId !== meshId) return;
+  rmSync(contextDir, { recursive: true });
+  removeIfEmpty(dirname(contextDir));
+}
+
+/**
+ * Has the mesh forget this node, unless it is the last one or was removed before. The jobs here get time to save their work,
+ * and start elsewhere.
+ */
+async function leaveMesh(installation: Installation, folder: DataFolder): Promise<void> {
+  const members = folder.readDirectory()?.members() ?? [];
+  if (folder.readConfig() === null || members.length < 2) return;
+  const { config, credentials } = await readOwnDaemon(folder);
+  const { name, meshId } = config;
+  // The node asks with its own certificate. Its daemon ends when it is removed, so it asks the others.
+  const context = join(folder.path, "leaving");
+  const others = members.filter((member) => member.name !== name && member.address !== "");
+  const addresses = others.map(({ address }) => address).slice(0, ADDRESSES_MAX);
+  await writeClientContext(context, { credentials, meshId, addresses });
+  const words = ["--context", context, "node", "remove", name];
+  const leaving = spawn(installation.client, words, { stdio: ["ignore", "ignore", "pipe"] });
+  let told = "";
+  leaving.stderr.setEncoding("utf8").on("data", (text: string) => {
+    told += text;
+    process.stderr.write(text);
+  });
+  const [code] = (await once(leaving, "close")) as [number | null];
+  rmSync(context, { recursive: true, force: true });
+  if (code !== 0 && !/was removed from this mesh|there is no node/.test(told))
+    throw new SetupError(
+      `the mesh has not let ${name} go, so nothing was changed. To uninstall it all the same, add --force`,
+    );
+}
+
+/** Throws if this machine cannot be a node, and tells what else it lacks. */
+async function checkMachine(folder: DataFolder): Promise<void> {
+  const problems = problemsOf(await readMachineFacts(folder.path));
+  const stops = problems.filter(({ grade }) => grade === "error");
+  if (stops.length > 0) throw new SetupError(stops.map(inOneLine).join("\n"));
+  for (const problem of problems) say(`Note: ${inOneLine(problem)}`);
+}
+
+function summary(done: BroughtUp, name: string, address: string, service: Service): string {
+  const { version } = installed();
+  const what = {
+    "ran already": `${name} (${address}) runs ${version} already.`,
+    started: `${name} (${address}) is ready.`,
+    upgraded: `${name} (${address}) now runs ${version}.`,
+  }[done];
+  return `${what} Its log: ${service.logCommand}${service.atBoot === null ? "" : `\n${service.atBoot}`}`;
+}
+
+/** The installation and the version that this process belongs to. */
+function installed(): { readonly installation: Installation; readonly version: string } {
+  const installation = new Installation();
+  const version = installation.versionOf(process.execPath);
+  if (version === null)
+    throw new SetupError("this program is not installed. Run install.sh from an archive or a checkout");
+  return { installation, version };
+}
+
+/** The node that `install.sh` has set up here. */
+function installedNode(): {
+  readonly installation: Installation;
+  readonly service: Service;
+  readonly folder: DataFolder;
+  readonly contextDir: string;
+} {
+  const { installation } = installed();
+  const node = installation.readNode();
+  if (node === null) throw new SetupError("no node is set up here. Run install.sh init or join");
+  const folder = new DataFolder(node.data);
+  return { installation, service: serviceFor(installation, folder), folder, contextDir: node.contextDir };
+}
+
+function serviceFor(installation: Installation, folder: DataFolder): Service {
+  const { program, compileCache } = installation;
+  const settings = { program, compileCache, data: folder.path };
+  return hasSystemd() ? new Systemd(settings) : new Supervisor(installation.serviceFolder, settings);
+}
+
+/** The user who called `sudo`, else the one who runs this. */
+function caller(): User {
+  const own = { name: "", uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0, home: homedir() };
+  return findUser(process.env["SUDO_USER"] ?? "") ?? own;
+}
+
+function removeIfEmpty(folder: string): void {
+  try {
+    rmdirSync(folder);
+  } catch {
+    // Others have files there.
+  }
+}
+
+function say(text: string): void {
+  process.stdout.write(`${text}\n`);
+}

@@ -1,0 +1,28 @@
+import type { Agent } from "../agent/agent.ts";
+import { fetchSettledJobs } from "./settled-jobs.ts";
+import { Retention } from "./retention.ts";
+import { retentionPolicyOf } from "./retention-policy.ts";
+import type { DaemonConfig } from "../setup/data-folder.ts";
+
+type Asking = Parameters<typeof fetchSettledJobs>[0] & { readonly log: (line: string) => void };
+
+/** Keeps the disk free of what ended jobs have left, until the signal aborts. */
+export function openRetention(
+  folder: string,
+  config: DaemonConfig,
+  agent: Agent,
+  asking: Asking,
+  signal: AbortSignal,
+): Retention {
+  const { log } = asking;
+  const rules = retentionPolicyOf(config);
+  const room = new Retention({
+    folder,
+    agent,
+    rules,
+    askLeader: (jobs) => fetchSettledJobs(asking, jobs),
+    log,
+  });
+  room.tidyUntil(signal);
+  return room;
+}

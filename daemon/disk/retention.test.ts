@@ -1,0 +1,111 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { jobId } from "../../scheduler/model/ids.ts";
+import { Ledger } from "../agent/ledger.ts";
+import { Retention, type Settled } from "./retention.ts";
+import { DEFAULT_RETENTION_POLICY, type RetentionPolicy } from "./retention-policy.ts";
+
+const DAY_MS = 86_400_000;
+let folder: string;
+let ledger: Ledger;
+let answer: Omit<Settled, "term">;
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), "gm-room-"));
+  ledger = await Ledger.open(join(folder, "ledger"));
+  answer = { removed: [], ended: [] };
+  writeFileSync(join(folder, "job-room"), `${Date.now() - 100 * DAY_MS}\n`);
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const roomWith = (rules: Partial<RetentionPolicy> = {}): Retention =>
+  new Retention({
+    folder,
+    agent: {
+      forget: (jobs, term) => ledger.forget(jobs, term),
+      endedAtMs: (attempt) => ledger.endedAtMs(attempt),
+    },
+    rules: { ...DEFAULT_RETENTION_POLICY, outputShare: 1, ...rules },
+    askLeader: () => Promise.resolve({ ...answer, term: 5 }),
+    log: () => undefined,
+  });
+
+/** The folder of an attempt that ended so many days ago, with an output text and a model. */
+async function attempt(job: number, daysAgo: number): Promise<string> {
+  await ledger.write({
+    kind: "tombstone",
+    job: jobId(job),
+    attemptNumber: 1,
+    fence: { epoch: 0, index: job },
+  });
+  const seconds = (Date.now() - daysAgo * DAY_MS) / 1_000;
+  utimesSync(join(folder, `ledger/${job}.1.json`), seconds, seconds);
+  const path = join(folder, `jobs/${job}.1`);
+  for (const name of ["logs", "work"]) mkdirSync(join(path, name), { recursive: true });
+  writeFileSync(join(path, "logs/stdout.txt"), "x".repeat(100_000));
+  writeFileSync(join(path, "work/model"), "x".repeat(50_000));
+  return path;
+}
+
+describe("the room of ended jobs", () => {
+  it("loses old output, and keeps what may be the only copy", async () => {
+    const [old, young] = [await attempt(1, 40), await attempt(2, 1)];
+    const open = await attempt(3, 40);
+    answer = { removed: [], ended: [1, 2] };
+    const room = roomWith();
+    await room.tidy();
+    expect(readdirSync(old)).toEqual(["work"]);
+    expect(readdirSync(young)).toEqual(["logs", "work"]);
+    expect(readdirSync(open)).toEqual(["logs", "work"]);
+    expect(room.isGone("1.1", join(old, "logs/stdout.txt"))).toBe(true);
+    expect(room.isGone("2.1", join(young, "logs/stdout.txt"))).toBe(false);
+    expect(await room.leftovers()).toMatchObject({ jobs: 3 });
+  });
+
+  it("loses everything once the operator says after how long", async () => {
+    const [old, young] = [await attempt(1, 40), await attempt(2, 1)];
+    answer = { removed: [], ended: [1, 2] };
+    await roomWith({ filesMs: 5 * DAY_MS }).tidy();
+    expect([existsSync(old), existsSync(young)]).toEqual([false, true]);
+    expect(readdirSync(join(folder, "ledger")).toSorted()).toEqual(["2.1.json", "term"]);
+  });
+
+  it("loses nothing from before the node had these rules", async () => {
+    const old = await attempt(1, 40);
+    answer = { removed: [], ended: [1] };
+    rmSync(join(folder, "job-room"));
+    await roomWith({ filesMs: 1, outputMs: 1 }).tidy();
+    expect(readdirSync(old)).toEqual(["logs", "work"]);
+  });
+
+  it("loses what was removed while the node was away, and obeys no older leader then", async () => {
+    const removed = await attempt(1, 1);
+    answer = { removed: [1], ended: [] };
+    await roomWith().tidy();
+    expect(existsSync(removed)).toBe(false);
+    expect(ledger.get("1.1")).toBeUndefined();
+    expect(await ledger.acceptTerm(4)).toBe(false);
+    const other = await attempt(2, 1);
+    await expect(roomWith().remove(new Set([jobId(2)]), 4)).rejects.toThrow(
+      "the leader of term 4 was replaced",
+    );
+    expect(existsSync(other)).toBe(true);
+  });
+
+  it.skipIf(process.getuid?.() !== 0)("never empties what is mounted in a job's folder", async () => {
+    const path = await attempt(1, 1);
+    const [mount, data] = [join(path, "work/data"), join(folder, "data")];
+    for (const made of [mount, data]) mkdirSync(made);
+    writeFileSync(join(data, "precious"), "");
+    execFileSync("mount", ["--bind", data, mount]);
+    try {
+      await expect(roomWith().remove(new Set([jobId(1)]), 5)).rejects.toThrow(`still mounted on ${mount}`);
+    } finally {
+      execFileSync("umount", [mount]);
+    }
+    expect(existsSync(join(data, "precious"))).toBe(true);
+  });
+});

@@ -1,0 +1,256 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readdir, statfs } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { setImmediate as pause } from "node:timers/promises";
+import type { HeldJobsReply } from "../../proto/gen/gpumesh/v1/HeldJobsReply.ts";
+import type { HeldJobsRequest__Output } from "../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
+import type { Leftovers } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
+import type { SettledJobsReply__Output } from "../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
+import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
+import { jobId, type JobId } from "../../scheduler/model/ids.ts";
+import type { Agent } from "../agent/agent.ts";
+import { jobOfKey } from "../agent/ledger.ts";
+import { TRACES, unpackedMark } from "../agent/output/job-files.ts";
+import { timesFolder } from "../agent/output/output-times.ts";
+import { diskUseOf, removeEmptyFolders, removeFolders } from "./disk-use.ts";
+import { selectForDeletion, type EndedAttempt, type RetentionPolicy } from "./retention-policy.ts";
+
+/** Between two looks at the disk; less where the rules have shorter times. */
+const LOOK_MS_MAX = 600_000;
+const LOOK_MS_MIN = 10_000;
+/** While no leader answers. */
+const AGAIN_MS = 5_000;
+const ASKED_AT_ONCE = 10_000;
+const NAMES_AT_ONCE = 500;
+/** The folders of an attempt with nothing but output texts. */
+const OUTPUT_FOLDERS = [LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME] as const;
+/** Besides its texts, an attempt has its own folder and an entry in the ledger. */
+const ATTEMPT_BYTES = 8_192;
+
+/** What the leader says about jobs of which this node has files. */
+export type Settled = Pick<SettledJobsReply__Output, "removed" | "ended" | "term">;
+
+export interface RetentionOptions {
+  /** The daemon's data folder. */
+  readonly folder: string;
+  readonly agent: Pick<Agent, "forget" | "endedAtMs">;
+  readonly rules: RetentionPolicy;
+  /** Rejects while no leader answers. */
+  readonly askLeader: (jobs: readonly number[]) => Promise<Settled>;
+  readonly log: (line: string) => void;
+}
+
+/** What ended jobs take of this node's disk, and how it becomes free. */
+export class Retention {
+  readonly #options: RetentionOptions;
+  readonly #jobsDir: string;
+  readonly #sinceMs: number;
+
+  constructor(options: RetentionOptions) {
+    this.#options = options;
+    this.#jobsDir = join(options.folder, "jobs");
+    this.#sinceMs = firstUse(join(options.folder, "job-room"));
+  }
+
+  /** Answers the leader. */
+  async clear({ jobIds, onlyCount, term }: HeldJobsRequest__Output): Promise<HeldJobsReply> {
+    const jobs = new Set(jobIds.map(jobId));
+    return { bytes: onlyCount ? await this.bytesOf(jobs) : await this.remove(jobs, term) };
+  }
+
+  /** What the folders of these jobs take on the disk. */
+  async bytesOf(jobs: ReadonlySet<JobId>): Promise<number> {
+    return sum(await diskUseOf(await this.#foldersOf(jobs)));
+  }
+
+  /**
+   * Removes all files of these jobs from this node, and returns how many bytes that frees. What still ends here stays
+   * until the next look.
+   */
+  async remove(jobs: ReadonlySet<JobId>, term: number): Promise<number> {
+    const open = await this.#options.agent.forget(jobs, term);
+    const folders = await this.#foldersOf(new Set([...jobs].filter((job) => !open.has(job))));
+    const bytes = sum(await diskUseOf(folders));
+    await removeFolders([...folders, ...this.#timesOf(folders)]);
+    return bytes;
+  }
+
+  async leftovers(): Promise<Leftovers> {
+    const ended = (await this.#endedAmong(await this.#names())).map(({ name }) => name);
+    const folders = ended.map((name) => join(this.#jobsDir, name));
+    return {
+      jobs: new Set(ended.map(jobOfKey)).size,
+      bytes: sum(await diskUseOf(folders)),
+      outputBytes: sum(await this.#outputsOf(ended)),
+    };
+  }
+
+  /** Removes what was removed while this node was away, and then what the rules say. */
+  async tidy(nowMs = Date.now()): Promise<void> {
+    const names = await this.#names();
+    const jobs = [...new Set(names.flatMap((name) => jobOfKey(name) ?? []))];
+    const ended = new Set<number>();
+    let term = 0;
+    for (let at = 0; at < jobs.length; at += ASKED_AT_ONCE) {
+      const settled = await this.#options.askLeader(jobs.slice(at, at + ASKED_AT_ONCE));
+      ({ term } = settled);
+      if (settled.removed.length > 0) await this.remove(new Set(settled.removed.map(jobId)), term);
+      for (const job of settled.ended) ended.add(job);
+    }
+    await this.#keepRules(
+      names.filter((name) => ended.has(jobOfKey(name) ?? 0)),
+      term,
+      nowMs,
+    );
+  }
+
+  /** Tidies as soon as a leader answers, and then from time to time. */
+  tidyUntil(signal: AbortSignal): void {
+    const { rules, log } = this.#options;
+    const shortestMs = Math.min(rules.outputMs, rules.filesMs) / 10;
+    const everyMs = Math.max(LOOK_MS_MIN, Math.min(LOOK_MS_MAX, shortestMs));
+    let timer: NodeJS.Timeout | undefined;
+    let told = "";
+    const later = (ms: number): void => {
+      if (!signal.aborted) timer = setTimeout(look, ms).unref();
+    };
+    const look = (): void => {
+      this.tidy().then(
+        () => later(everyMs),
+        (error: unknown) => {
+          const why = String(error);
+          if (why !== told) log(`the files of ended jobs cannot be looked at: ${why}`);
+          told = why;
+          later(AGAIN_MS);
+        },
+      );
+    };
+    signal.addEventListener("abort", () => clearTimeout(timer), { once: true });
+    later(AGAIN_MS);
+  }
+
+  /** Whether this node has removed the output texts of the ended attempt, of which `path` was one. */
+  isGone(attempt: string, path: string): boolean {
+    const folders = OUTPUT_FOLDERS.map((name) => join(this.#jobsDir, attempt, name));
+    const folder = folders.find((known) => path.startsWith(`${known}/`));
+    return folder !== undefined && !existsSync(folder) && this.#options.agent.endedAtMs(attempt) !== null;
+  }
+
+  async #keepRules(names: readonly string[], term: number, nowMs: number): Promise<void> {
+    const { rules, log } = this.#options;
+    const { bsize, blocks, bfree } = await statfs(this.#options.folder);
+    const diskBytes = bsize * blocks;
+    const isNew = ({ endedAtMs }: { readonly endedAtMs: number }): boolean => endedAtMs >= this.#sinceMs;
+    const oldMs = nowMs - Math.min(rules.outputMs, rules.filesMs);
+    const ended = (await this.#endedAmong(names)).filter(isNew);
+    const untidy = ended.filter(({ name }) => existsSync(join(this.#jobsDir, name, TRACES[0])));
+    await this.#prune(
+      untidy.map(({ name }) => name),
+      TRACES,
+      term,
+    );
+    // Measuring takes long with many jobs, and is seldom needed.
+    const isTight = bsize * (blocks - bfree) > rules.outputShare * diskBytes;
+    if (!isTight && !ended.some(({ endedAtMs }) => endedAtMs < oldMs)) return;
+    const sizes = await this.#outputsOf(ended.map(({ name }) => name));
+    const attempts = ended.map((one, at): EndedAttempt => ({
+      ...one,
+      outputBytes: sizes[at] ? sizes[at] + ATTEMPT_BYTES : 0,
+    }));
+    const { folders, outputs } = selectForDeletion(attempts, rules, {
+      nowMs,
+      sinceMs: this.#sinceMs,
+      diskBytes,
+    });
+    // A job's attempts go together, after the last one.
+    const kept = new Set(names.filter((name) => !folders.includes(name)).map(jobOfKey));
+    const jobs = new Set(folders.flatMap((name) => jobOfKey(name) ?? []).filter((job) => !kept.has(job)));
+    if (jobs.size > 0) {
+      const bytes = await this.remove(jobs, term);
+      log(`removed the files of ${jobs.size} ended jobs (${mib(bytes)}), as --keep-job-files says`);
+    }
+    if (outputs.length === 0) return;
+    const gone = new Set(outputs);
+    const bytes = sum(attempts.map(({ name, outputBytes }) => (gone.has(name) ? outputBytes : 0)));
+    await this.#prune(outputs, OUTPUT_FOLDERS, term);
+    log(`removed old output of ${outputs.length} ended attempts (${mib(bytes)})`);
+  }
+
+  /** Removes this of ended attempts. Where nothing else is left, the attempt itself goes too. */
+  async #prune(attempts: readonly string[], what: readonly string[], term: number): Promise<void> {
+    if (attempts.length === 0) return;
+    const folders = attempts.map((name) => join(this.#jobsDir, name));
+    await removeFolders(folders.flatMap((folder) => what.map((name) => join(folder, name))));
+    await removeEmptyFolders(folders);
+    for (const folder of folders) {
+      const code = join(folder, CODE_FOLDER_NAME);
+      if (existsSync(folder) && !existsSync(code)) rmSync(unpackedMark(code), { force: true });
+    }
+    await removeEmptyFolders(folders.filter((folder) => existsSync(folder)));
+    await removeFolders(this.#timesOf(folders.filter((folder) => !existsSync(folder))));
+    const left = new Set((await this.#names()).map(jobOfKey));
+    const jobs = new Set(attempts.flatMap((name) => jobOfKey(name) ?? []).filter((job) => !left.has(job)));
+    if (jobs.size > 0) await this.#options.agent.forget(jobs, term);
+  }
+
+  async #endedAmong(names: readonly string[]): Promise<readonly Pick<EndedAttempt, "name" | "endedAtMs">[]> {
+    const ended: Pick<EndedAttempt, "name" | "endedAtMs">[] = [];
+    for (const [nth, name] of names.entries()) {
+      // The daemon has to renew its lease meanwhile.
+      if (nth % NAMES_AT_ONCE === 0) await pause();
+      const endedAtMs = this.#options.agent.endedAtMs(name);
+      if (endedAtMs !== null) ended.push({ name, endedAtMs });
+    }
+    return ended;
+  }
+
+  /** What the output texts of each of these attempts take. */
+  async #outputsOf(names: readonly string[]): Promise<readonly number[]> {
+    const folders = names.flatMap((name) => this.#outputFolders(name));
+    const uses = await diskUseOf(folders);
+    return names.map((_, at) =>
+      sum(uses.slice(at * OUTPUT_FOLDERS.length, (at + 1) * OUTPUT_FOLDERS.length)),
+    );
+  }
+
+  #outputFolders(name: string): readonly string[] {
+    return OUTPUT_FOLDERS.map((folder) => join(this.#jobsDir, name, folder));
+  }
+
+  async #foldersOf(jobs: ReadonlySet<JobId>): Promise<readonly string[]> {
+    const names = await this.#names();
+    return names
+      .filter((name) => {
+        const job = jobOfKey(name);
+        return job !== null && jobs.has(job);
+      })
+      .map((name) => join(this.#jobsDir, name));
+  }
+
+  /** Where the node has noted when these attempts wrote their output. */
+  #timesOf(folders: readonly string[]): readonly string[] {
+    return folders.map((folder) => join(timesFolder(this.#options.folder), basename(folder)));
+  }
+
+  /** The attempts with a folder here; none before the first job. */
+  async #names(): Promise<readonly string[]> {
+    const names = await readdir(this.#jobsDir).catch(() => []);
+    return names.filter((name) => jobOfKey(name) !== null);
+  }
+}
+
+/** When this node first had these rules (Unix ms). */
+function firstUse(path: string): number {
+  if (existsSync(path)) return Number(readFileSync(path, "utf8"));
+  const nowMs = Date.now();
+  writeFileSync(path, `${nowMs}\n`);
+  return nowMs;
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((all, one) => all + one, 0);
+}
+
+function mib(bytes: number): string {
+  return `${Math.round(bytes / 2 ** 20)} MiB`;
+}

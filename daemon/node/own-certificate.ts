@@ -1,0 +1,155 @@
+import type { Channel } from "@grpc/grpc-js";
+import { lifeOf } from "../../proto/renewal-due.ts";
+import { renewFrom } from "../api/nodes/renew-service.ts";
+import { askForRenewal, type RenewalAnswer } from "../mesh/tls/ask-renewal.ts";
+import { openChannel } from "../mesh/tls/channels.ts";
+import type { Directory } from "../mesh/members/directory.ts";
+import type { OpenPeerChannel } from "../mesh/peers.ts";
+import type { Credentials } from "../security/credentials-store.ts";
+import { writeDaemonCredentials } from "../security/credentials-store.ts";
+import { withRenewed } from "../security/renewal.ts";
+import type { Store } from "../store/store.ts";
+
+const CHECK_INTERVAL_MS = 10_000;
+/** The pause after a failure, unless the certificate has ended. */
+const RETRY_MS = 600_000;
+
+/** Gets a new certificate (PEM) for the present one. */
+export type Renew = (certificatePem: string) => Promise<RenewalAnswer>;
+
+/**
+ * A voter signs its new certificate itself, because the state holds the key of the mesh's authority. So a mesh whose
+ * certificates have all ended comes back. Other daemons ask the mesh.
+ */
+export function renewalBy(
+  self: { readonly name: string; readonly authorityPem: string },
+  directory: Directory,
+  store: () => Store | null,
+): Renew {
+  return async (certificatePem) => {
+    const view = store()?.view();
+    if (view?.mesh)
+      return { kind: "renewed", certificatePem: await renewFrom(view, certificatePem, Date.now()) };
+    return askForRenewal(certificatePem, directory, self);
+  };
+}
+
+export interface OwnCertificateOptions {
+  readonly credentials: Credentials;
+  /** Holds the credentials on disk. */
+  readonly folder: string;
+  readonly renew: Renew;
+  /** Called with the new credentials, for all connections from now on. Open ones keep the old certificate. */
+  readonly onRenewed: (credentials: Credentials) => void;
+  /** The wall clock (Unix ms). */
+  readonly now: () => number;
+  readonly log: (line: string) => void;
+}
+
+/**
+ * The credentials of this daemon. It replaces them after two thirds of their life, or as soon as it can if they have
+ * ended. It looks at the clock again and again, because a machine may sleep for months.
+ */
+export class OwnCertificate {
+  readonly #options: OwnCertificateOptions;
+  #credentials: Credentials;
+  #life: ReturnType<typeof lifeOf>;
+  #renewing: Promise<void> | null = null;
+  /** On the monotonic clock: nothing is tried before. */
+  #pauseEndsAt = 0;
+  #told = "";
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: OwnCertificateOptions) {
+    this.#options = options;
+    this.#credentials = options.credentials;
+    this.#life = lifeOf(options.credentials.certificatePem);
+  }
+
+  get credentials(): Credentials {
+    return this.#credentials;
+  }
+
+  /** Opens a channel that presents the newest certificate. */
+  readonly openChannel: OpenPeerChannel = ({ name, address }) =>
+    openChannel({ address, peerName: name, identity: this.#credentials });
+
+  /** Opens a channel to whichever daemon of the mesh is at this address. */
+  readonly openChannelTo = (address: string): Channel =>
+    openChannel({ address, peerName: null, identity: this.#credentials });
+
+  start(): void {
+    this.#timer = setInterval(() => void this.check(), CHECK_INTERVAL_MS).unref();
+    void this.check();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  /** Renews the certificate if it is time. Never rejects. */
+  check(): Promise<void> {
+    if (this.#renewing === null && this.#isDue && performance.now() >= this.#pauseEndsAt)
+      this.#renewing = this.#renew().then((pauseMs) => {
+        this.#pauseEndsAt = performance.now() + pauseMs;
+        this.#renewing = null;
+      });
+    return this.#renewing ?? Promise.resolve();
+  }
+
+  get #isDue(): boolean {
+    return this.#options.now() >= this.#life.dueAt;
+  }
+
+  /** Resolves with the pause before the next try, in ms. */
+  async #renew(): Promise<number> {
+    const { renew, onRenewed, now } = this.#options;
+    const answer = await renew(this.#credentials.certificatePem).catch((error: unknown) => ({
+      kind: "failed" as const,
+      reasons: [error instanceof Error ? error.message : String(error)],
+    }));
+    if (answer.kind === "failed") {
+      this.#failed(answer.reasons);
+      return now() < this.#life.endsAt ? RETRY_MS : 0;
+    }
+    const credentials = withRenewed(this.#credentials, answer.certificatePem);
+    if (credentials === null) {
+      this.#failed(["the answer is no certificate of this daemon"]);
+      return RETRY_MS;
+    }
+    this.#credentials = credentials;
+    this.#life = lifeOf(credentials.certificatePem);
+    onRenewed(credentials);
+    this.#deliver(`this daemon has a new certificate, valid until ${this.#end}`);
+    await this.#keep();
+    // If the new certificate is due at once, this machine's clock is wrong.
+    return this.#isDue ? RETRY_MS : 0;
+  }
+
+  /** Without its new certificate on disk, the next daemon of this node begins with the old one, and renews that. */
+  async #keep(): Promise<void> {
+    try {
+      await writeDaemonCredentials(this.#options.folder, this.#credentials);
+    } catch (error) {
+      this.#deliver(`the new certificate could not be written to disk: ${String(error)}`);
+    }
+  }
+
+  #failed(reasons: readonly string[]): void {
+    const verb = this.#options.now() < this.#life.endsAt ? "ends" : "ended";
+    const what = `this daemon's certificate ${verb} at ${this.#end}`;
+    const why = reasons.length === 0 ? "no other daemon is known" : reasons.join("; ");
+    this.#deliver(`${what}, and nobody has renewed it yet: ${why}`);
+  }
+
+  get #end(): string {
+    return new Date(this.#life.endsAt).toISOString();
+  }
+
+  /** The same line is not repeated. */
+  #deliver(line: string): void {
+    if (line === this.#told) return;
+    this.#told = line;
+    this.#options.log(line);
+  }
+}

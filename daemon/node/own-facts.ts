@@ -1,0 +1,229 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { FORMAT } from "../../scheduler/model/format.ts";
+import { nodeId, poolId } from "../../scheduler/model/ids.ts";
+import type { NodeFacts, NodeFault } from "../../scheduler/model/node/node.ts";
+import { parsePoolSettings } from "../../scheduler/model/schemas.ts";
+import type { NoticeWatch } from "../cloud/notices/notice-watch.ts";
+import type { PoolTasks } from "../agent/pool/pool-tasks.ts";
+import { readBootId } from "../executor/boot-clock.ts";
+import { files } from "../files/files.ts";
+import type { GpuInventory } from "../hardware/gpu-inventory.ts";
+import type { GpuSample } from "../hardware/nvidia-smi-parser/samples.ts";
+import type { InventoryWatch } from "../hardware/inventory-watch.ts";
+import { interfaceOfAddress } from "../hardware/interfaces.ts";
+import { readInventory } from "../hardware/inventory.ts";
+import { hasNvidiaGpu, checkMachineHealth, readDisk } from "../hardware/machine-health.ts";
+import { KernelLog } from "../hardware/kernel-log.ts";
+import { XidLog } from "../hardware/xid-log.ts";
+import { canMount } from "../executor/processes/own-mounts.ts";
+import { mountableKinds } from "../storage/volumes/kinds.ts";
+import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
+import { VERSION } from "../setup/version.ts";
+
+const GPU_READ_TIMEOUT_MS = 30_000;
+const HEALTH_INTERVAL_MS = 30_000;
+
+export interface OwnFactsOptions {
+  readonly config: DaemonConfig;
+  /** The folder in which jobs run. */
+  readonly dataDir: string;
+  /** See `MachineReadings`. */
+  readonly folderProblem: () => string | null;
+  readonly log: (line: string) => void;
+}
+
+/** The facts about this machine that the daemon reports to the leader. They are kept current while it runs. */
+export class OwnFacts {
+  readonly #options: OwnFactsOptions;
+  readonly #xids: XidLog;
+  #gpus: GpuInventory;
+  #facts: NodeFacts;
+  #clockAheadMs = 0;
+  #machineFaults: readonly NodeFault[] = [];
+  #poolTasks: PoolTasks | null = null;
+  #watch: InventoryWatch | null = null;
+  #notices: NoticeWatch | null = null;
+  #healthTimer: NodeJS.Timeout | undefined;
+  #diskFilledBy: string | null = null;
+  #onChange = (): void => {};
+  #stopped = false;
+
+  private constructor(options: OwnFactsOptions, xids: XidLog, gpus: GpuInventory, facts: NodeFacts) {
+    this.#options = options;
+    this.#xids = xids;
+    this.#gpus = gpus;
+    this.#facts = facts;
+  }
+
+  static async read(options: OwnFactsOptions): Promise<OwnFacts> {
+    const { config, log } = options;
+    const xids = new XidLog(new KernelLog());
+    const { inventory, gpus } = await readInventory({
+      timeoutMs: GPU_READ_TIMEOUT_MS,
+      xids: () => xids.read(),
+      ...(config.slots === null ? {} : { slots: config.slots }),
+    });
+    for (const problem of gpus.problems) log(`GPUs: ${problem}`);
+    const host = parseAddress(config.advertise)?.host ?? "";
+    const facts: NodeFacts = {
+      id: nodeId(config.name),
+      address: config.advertise,
+      network: interfaceOfAddress(inventory.interfaces, host),
+      pool: poolId(config.pool),
+      spot: config.spot,
+      failureDomain: config.failureDomain,
+      ...(config.labels === undefined ? {} : { labels: config.labels.toSorted() }),
+      bootId: readBootId(),
+      version: VERSION,
+      format: FORMAT,
+      inventory,
+      volumes: mountableKinds(),
+      architecture: process.arch,
+      canMount: canMount(),
+    };
+    const own = new OwnFacts(options, xids, gpus, facts);
+    await own.#judge();
+    return own;
+  }
+
+  current(): NodeFacts {
+    // Also a daemon that no longer votes may still have this folder.
+    const holdsKey = existsSync(new DataFolder(this.#options.dataDir).raft);
+    return holdsKey ? { ...this.#facts, holdsKey } : this.#facts;
+  }
+
+  /** Null before the first sample. */
+  gpuSample(uuid: string): GpuSample | null {
+    return this.#watch?.latest(uuid)?.sample ?? null;
+  }
+
+  /** How long the samples have shown the GPU idle; 0 if there are none. */
+  gpuIdleMs(uuid: string): number {
+    return this.#watch?.latest(uuid)?.idleMs ?? 0;
+  }
+
+  /** Takes the time that the leader's wall clock showed a moment ago (Unix ms). */
+  leaderClock(nowMs: number): void {
+    this.#clockAheadMs = Date.now() - nowMs;
+  }
+
+  /** Checks the machine for faults at once. */
+  diskChanged(filledBy: string | null): void {
+    this.#diskFilledBy = filledBy;
+    void this.#judge();
+  }
+
+  /** Runs the set-up task and the health checks that the node's pool defines. */
+  async followPool(settingsJson: string): Promise<void> {
+    const settings = parsePoolSettings(settingsJson);
+    const { dataDir, log } = this.#options;
+    if (settings.kind === "malformed") return log(`the pool's settings do not parse: ${settings.reason}`);
+    // This module is loaded on first use, because most pools define no such tasks.
+    const { PoolTasks } = await import("../agent/pool/pool-tasks.ts");
+    if (this.#stopped) return;
+    this.#poolTasks ??= new PoolTasks({
+      folder: join(dataDir, "pool"),
+      bootId: this.#facts.bootId,
+      onChange: () => this.#deliver(),
+      now: () => Date.now(),
+      log,
+    });
+    this.#poolTasks.follow(settings.value);
+  }
+
+  /** Calls `onChange` whenever the facts change, until `stop`. On a machine without nvidia-smi, GPUs are not watched. */
+  async watch(onChange: () => void): Promise<void> {
+    this.#onChange = onChange;
+    files.onChange = () => void this.#judge();
+    this.#healthTimer = setInterval(() => void this.#judge(), HEALTH_INTERVAL_MS).unref();
+    await this.#heedCloud();
+    if (this.#gpus.state === "absent") return;
+    const { InventoryWatch } = await import("../hardware/inventory-watch.ts");
+    if (this.#stopped) return;
+    this.#watch = new InventoryWatch({
+      first: this.#gpus,
+      log: this.#options.log,
+      xids: () => this.#xids.read(),
+      onChange: (told) => {
+        const { driver, gpus } = told;
+        this.#gpus = told;
+        this.#facts = { ...this.#facts, inventory: { ...this.#facts.inventory, driver, gpus } };
+        onChange();
+      },
+    });
+    this.#watch.start();
+  }
+
+  /** Listens to the cloud that the settings name, and to no other. */
+  async #heedCloud(): Promise<void> {
+    const { config, log } = this.#options;
+    const { cloud, metadataUrl: url } = config;
+    if (cloud === undefined) return;
+    const { NoticeWatch } = await import("../cloud/notices/notice-watch.ts");
+    if (this.#stopped) return;
+    const hasGpus = this.#gpus.state !== "absent";
+    this.#notices = new NoticeWatch({ cloud, url, hasGpus, log, onChange: () => this.#deliver() });
+  }
+
+  /** Reads the health of the GPUs again. Resolves when it is known. */
+  async refreshGpus(): Promise<void> {
+    await this.#watch?.refresh();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    clearInterval(this.#healthTimer);
+    files.onChange = () => {};
+    this.#watch?.stop();
+    this.#poolTasks?.stop();
+    this.#notices?.stop();
+    this.#xids.close();
+  }
+
+  /** Checks the machine as a whole for faults. */
+  async #judge(): Promise<void> {
+    const { dataDir, log } = this.#options;
+    const disk = await readDisk(dataDir);
+    const { state, gpus, problems } = this.#gpus;
+    // If GPUs were known before, each of them is reported as unhealthy instead.
+    const isBlind = state === "failed" && gpus.length === 0 && (await hasNvidiaGpu());
+    const readings = {
+      disk,
+      diskFilledBy: this.#diskFilledBy,
+      folderProblem: this.#options.folderProblem(),
+      hanging: files.hanging(),
+      gpuProblem: isBlind ? problems.join("; ") : null,
+      clockAheadMs: this.#clockAheadMs,
+    };
+    const known = this.#machineFaults;
+    const faults = checkMachineHealth(readings, known, Date.now());
+    const areSameVolumes = isDeepStrictEqual(mountableKinds(), this.#facts.volumes);
+    if (areSameVolumes && faults.length === known.length && faults.every((fault) => known.includes(fault)))
+      return;
+    for (const { reason } of faults) log(`this machine: ${reason}`);
+    this.#machineFaults = faults;
+    this.#deliver();
+  }
+
+  /** Updates the facts after the faults or the set-up of the machine have changed. */
+  #deliver(): void {
+    const { faults: _faults, setup: _setup, ...facts } = this.#facts;
+    const faults = [
+      ...(this.#notices?.faults() ?? []),
+      ...this.#machineFaults,
+      ...(this.#poolTasks?.faults() ?? []),
+    ];
+    const setup = this.#poolTasks?.setup ?? null;
+    this.#facts = {
+      ...facts,
+      // The set-up task may have installed what mounts them.
+      volumes: mountableKinds(),
+      ...(faults.length === 0 ? {} : { faults }),
+      ...(setup === null ? {} : { setup }),
+    };
+    this.#onChange();
+  }
+}

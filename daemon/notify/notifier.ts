@@ -1,0 +1,66 @@
+import type { Subscription } from "../../scheduler/model/events/subscription.ts";
+import { SUBSCRIPTION_OWNER, unseal } from "../security/sealing.ts";
+import type { EventTrail } from "../store/event-trail.ts";
+import type { Store } from "../store/store.ts";
+import { messageFor, type Message } from "./message.ts";
+
+/** Sends a message to a place: a URL, an address or a command line. Rejects with the reason, without secrets. */
+export type Deliver = (
+  way: Subscription["way"],
+  place: string,
+  message: Message & { readonly mesh: string },
+) => Promise<void>;
+
+export interface NotifierOptions {
+  readonly store: Store;
+  readonly events: Pick<EventTrail, "all">;
+  readonly deliver: Deliver;
+  readonly now: () => number;
+  readonly log: (line: string) => void;
+}
+
+const CHECK_EVERY_MS = 1_000;
+const FAILURE_LENGTH_MAX = 300;
+
+/**
+ * Tells people of events while this daemon leads. What was told is in the log only after the message has arrived. So each
+ * event is told at least once, and after a change of leader perhaps twice. Returns the stop function.
+ */
+export function startNotifier({ store, events, deliver, now, log }: NotifierOptions): () => void {
+  const busy = new Set<string>();
+  const sentAt = new Map<string, number>();
+
+  const send = async (subscription: Subscription, message: Message): Promise<void> => {
+    const { name, way, sealed } = subscription;
+    const { id = "", authority } = store.view().mesh ?? {};
+    const place = unseal(authority?.privateKeyPem ?? "", { owner: SUBSCRIPTION_OWNER, name }, sealed);
+    const failure = await (
+      place === null
+        ? Promise.reject(new Error("add it again"))
+        : deliver(way, place, { ...message, mesh: id })
+    ).then(
+      () => null,
+      (error: unknown) => (error instanceof Error ? error.message : String(error)),
+    );
+    const told = message.events.at(-1)?.id ?? "";
+    if (failure === null) sentAt.set(name, now());
+    else log(`${name} was not told of events: ${failure}`);
+    const result = failure === null ? { told } : { failure: failure.slice(0, FAILURE_LENGTH_MAX) };
+    await store.propose({ kind: "noteTold", at: now(), name, result });
+  };
+
+  const check = (): void => {
+    for (const subscription of store.view().mesh?.subscriptions ?? []) {
+      const { name } = subscription;
+      const last = sentAt.get(name) ?? 0;
+      const message = busy.has(name) ? null : messageFor(subscription, events.all(), now(), last);
+      if (message === null) continue;
+      busy.add(name);
+      send(subscription, message)
+        .catch((error: unknown) => log(`events may be told twice: ${String(error)}`))
+        .finally(() => busy.delete(name));
+    }
+  };
+  const timer = setInterval(check, CHECK_EVERY_MS);
+  return () => clearInterval(timer);
+}

@@ -1,0 +1,15 @@
+import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
+import { nodeId } from "../../scheduler/model/ids.ts";
+import type { DaemonConfig, Bootstrap } from "./data-folder.ts";
+
+/** The first commands of a new mesh. The token comes last: once it is committed, the others are too. */
+export function bootstrapCommands(
+  meshBootstrap: Bootstrap,
+  { meshId, name }: DaemonConfig,
+): readonly (InitialiseMesh | AddJoinToken)[] {
+  const at = Date.now();
+  return [
+    { kind: "initialiseMesh", at, meshId, authority: meshBootstrap.authority, founder: nodeId(name) },
+    { kind: "addJoinToken", at, ...meshBootstrap.token },
+  ];
+}

@@ -1,0 +1,120 @@
+import { describe, expect, it } from "vitest";
+import { plan } from "./cycle.fixture.ts";
+import { nextDue } from "./cycle.ts";
+import { describeTurn } from "./explain/turn.ts";
+import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
+import type { JobSpec } from "./model/job/job.ts";
+import { LENDING_FACTOR } from "./model/queueing/need.ts";
+import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
+import { PREEMPTIONS_MAX } from "./state/preemption.ts";
+import { TestCluster } from "./state/testing/cluster.fixture.ts";
+
+const HOUR_MS = 3_600_000;
+const sized = (gpus: number): Partial<JobSpec> => ({ shape: { kind: "share", gpus, slots: 1 } });
+
+/** Carries out what the scheduler wants. Jobs start and leave at once. Returns those that run. */
+function settle(on: TestCluster): readonly JobId[] {
+  for (let commands = plan(on); commands.length > 0; commands = plan(on))
+    for (const command of commands) {
+      on.must(command);
+      if (command.kind === "placeGang") on.prepare(command.job);
+      if (command.kind === "makeRoom") for (const { job } of command.victims) on.stop(job);
+    }
+  return [...on.state.activeJobs()].map(({ id }) => id);
+}
+
+function finish(on: TestCluster, job: JobId): void {
+  on.exit(job, "dev1");
+  on.stop(job);
+}
+
+/** A node with 4 GPUs, which one job of alice fills. */
+function filledBy(spec: Partial<JobSpec>): { readonly on: TestCluster; readonly long: JobId } {
+  const on = new TestCluster();
+  on.register("dev1", { gpus: 4, format: 2 });
+  const long = on.submit({ name: "long", ...sized(4), ...spec }, undefined, "alice");
+  settle(on);
+  return { on, long };
+}
+
+const short = { name: "short", ...sized(4), maxRunSeconds: 3_600 };
+
+describe("a job without a time limit", () => {
+  it("gives way once it has had four times what a job of its owner needs, and then goes on", () => {
+    const { on, long } = filledBy({ savesOnNotice: true });
+    const startedAt = on.now;
+    const small = on.submit({ ...short, maxRunSeconds: 1_800 }, undefined, "alice");
+    const due = nextDue(on.state, on.now) ?? 0;
+    expect((due - startedAt) / HOUR_MS).toBeCloseTo(2, 2);
+    on.skip(due - on.now - 60_000);
+    expect(settle(on)).toEqual([long]);
+    on.skip(60_000);
+    expect(settle(on)).toEqual([small]);
+    expect(on.job(long).history[0]?.outcome).toMatchObject({
+      reason: `job ${small} (much smaller) takes its place`,
+    });
+    expect(describeTurn(on.state, on.job(long), on.now)).toContain("4 GPUs for 2 h, as it has run so far");
+    finish(on, small);
+    expect(settle(on)).toEqual([long]);
+  });
+
+  it("gives way to a job of which nothing is known, as if that ran for an hour", () => {
+    const { on, long } = filledBy({ savesOnNotice: true });
+    const fresh = on.submit({ name: "fresh", ...sized(4) }, undefined, "alice");
+    on.skip(3.9 * HOUR_MS);
+    expect(settle(on)).toEqual([long]);
+    on.skip(0.2 * HOUR_MS);
+    expect(settle(on)).toEqual([fresh]);
+  });
+
+  it("waits for its next save if it does not save on notice", () => {
+    const { on, long } = filledBy({});
+    on.must({ kind: "noteCheckpoint", at: on.now + 1, job: long });
+    on.skip(10 * HOUR_MS);
+    const small = on.submit(short, undefined, "alice");
+    expect(settle(on)).toEqual([long]);
+    on.must({ kind: "noteCheckpoint", at: on.now, job: long });
+    expect(settle(on)).toEqual([small]);
+  });
+
+  it("gives way only so often", () => {
+    const { on, long } = filledBy({ savesOnNotice: true });
+    for (let round = 0; round <= PREEMPTIONS_MAX; round++) {
+      on.skip(4 ** round * 5 * HOUR_MS);
+      const small = on.submit(short, undefined, "alice");
+      expect(settle(on)).toEqual([round < PREEMPTIONS_MAX ? small : long]);
+      if (round < PREEMPTIONS_MAX) finish(on, small);
+      settle(on);
+    }
+  });
+
+  it.each([
+    ["never saves", {}, "alice", "need"],
+    ["has a time limit after all", { savesOnNotice: true, maxRunSeconds: 400_000 }, "alice", "need"],
+    ["belongs to somebody else", { savesOnNotice: true }, "bob", "need"],
+    ["is in a pool that goes by arrival", { savesOnNotice: true }, "alice", "arrival"],
+  ] as const)("stays if it %s", (_, spec, user, order) => {
+    const { on, long } = filledBy(spec);
+    const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], order };
+    on.must({ kind: "setPool", at: on.now, requestId: "order", ...settings });
+    on.submit(short, undefined, user);
+    on.skip(100 * HOUR_MS);
+    expect(settle(on)).toEqual([long]);
+  });
+
+  it("lends a place that is kept for it to its owner's jobs, for a limited time", () => {
+    const { on, long: first } = filledBy({ name: "wide" });
+    on.skip(HOUR_MS);
+    finish(on, first);
+    const holder = on.submit({ name: "holder", ...sized(1) }, undefined, "alice");
+    settle(on);
+    on.submit({ name: "wide", ...sized(4) }, undefined, "alice");
+    on.skip(STARVATION_LIMIT_MS);
+    settle(on);
+    const own = on.submit({ name: "own", ...sized(1) }, undefined, "alice");
+    expect(settle(on)).toEqual([holder, own]);
+    on.skip(LENDING_FACTOR * 4 * 1.01 * HOUR_MS);
+    on.submit({ name: "late", ...sized(1) }, undefined, "alice");
+    expect(settle(on)).toEqual([holder, own]);
+  });
+});

@@ -1,0 +1,119 @@
+import type { PoolId } from "../../model/ids.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { ownerOf, ageingLimitMs, workOf } from "../../model/queueing/need.ts";
+import { standsSince } from "../../model/queueing/queue-position.ts";
+import { lagsAt } from "../../state/fair-share.ts";
+import { letsSmallerGo, needIn } from "../../state/queue-order.ts";
+import type { StateView } from "../../state/state-view.ts";
+import type { Load } from "./forecast-sample.ts";
+
+/** A job whose run time is not certain. Times are in ms from now. */
+export interface Expected extends Omit<Load, "runMs"> {
+  readonly limitMs: number;
+  /** For how long it has run. */
+  readonly ranMs: number;
+}
+
+/** What the start of a queued job depends on, and what the past says of that. */
+export interface ForecastInput {
+  readonly own: Expected;
+  readonly freeGpus: number;
+  readonly running: readonly Expected[];
+  /** Those that go before it, or may still do so. */
+  readonly waiting: readonly Expected[];
+  readonly newestAt: number;
+  /** The owner's earlier jobs, the oldest first; none where jobs that come later cannot go first. */
+  readonly came: readonly (Expected & { readonly at: number })[];
+  /** Which part of their time limits the newest jobs of the pool have used that succeeded. */
+  readonly usedOfLimits: readonly number[];
+}
+
+/** So many of the newest jobs are the past. */
+const PAST_JOBS_MAX = 2_000;
+/** With more jobs that run or may go first, an answer would hold up the leader. */
+const JOBS_MAX = 2_000;
+/** Earlier than any time, and exact. */
+const LONG_AGO = -(2 ** 50);
+
+/**
+ * Null if the mesh makes machines for the pool, if the queue is too long, or if a job that runs or may go first has no time limit. What jobs like it took before
+ * does not say enough: on one of Muri's traces only one start in six was then within the interval for nine in ten.
+ *
+ * @param now Unix ms
+ */
+export function forecastInputOf(view: StateView, job: JobRecord, now: number): ForecastInput | null {
+  const { pool } = job.spec;
+  if (view.cloud.plans.has(pool)) return null;
+  const isOfPool = ({ spec }: JobRecord): boolean => spec.pool === pool;
+  const rivals = letsSmallerGo(view, job) && needIn(view, job) !== null ? ownerOf(job) : null;
+  const lagOf = lagsAt(view, now);
+  const placeOf = (one: JobRecord): number => standsSince(one) + lagOf(one);
+  const place = placeOf(job);
+  const mayGoFirst = (one: JobRecord): boolean =>
+    one.id !== job.id && isOfPool(one) && (ownerOf(one) === rivals || placeOf(one) <= place);
+  const running = Iterator.from(view.activeJobs()).filter(isOfPool).take(JOBS_MAX).toArray();
+  const waiting = Iterator.from(view.queuedJobs()).filter(mayGoFirst).take(JOBS_MAX).toArray();
+  if (running.length + waiting.length >= JOBS_MAX || ![...running, ...waiting].every(hasLimit)) return null;
+
+  const { all, gpusOf } = sizesIn(view, pool);
+  const expected = (one: JobRecord): Expected => {
+    const need = needIn(view, one);
+    const isPatient = need !== null && ownerOf(one) === rivals && letsSmallerGo(view, one);
+    return {
+      gpus: gpusOf(one),
+      work: need === null ? 0 : workOf(need),
+      patientUntil: isPatient
+        ? one.queuedFrom + ageingLimitMs(need) - now
+        : one === job
+          ? LONG_AGO / 2
+          : LONG_AGO + one.id,
+      limitMs: (one.spec.maxRunSeconds ?? 0) * 1_000,
+      ranMs: one.state.kind === "running" ? now - one.state.startedAt : 0,
+    };
+  };
+  const past = [...view.jobNumbers().take(PAST_JOBS_MAX)]
+    .flatMap((id) => view.jobs.get(id) ?? [])
+    .filter((one) => isOfPool(one) && hasLimit(one))
+    .toReversed();
+  const came = past
+    .filter((one) => ownerOf(one) === rivals)
+    .map((one) => ({ ...expected(one), ranMs: 0, at: one.queuedFrom - now }));
+  return {
+    own: expected(job),
+    freeGpus: running.reduce((free, one) => free - gpusOf(one), all),
+    running: running.map(expected),
+    waiting: waiting.map(expected),
+    newestAt: came.at(-1)?.at ?? 0,
+    came,
+    usedOfLimits: past.flatMap(({ state, used, spec }) =>
+      state.kind === "succeeded" && used !== undefined ? used.runSeconds / (spec.maxRunSeconds ?? 1) : [],
+    ),
+  };
+}
+
+function hasLimit({ spec }: JobRecord): boolean {
+  return spec.maxRunSeconds !== undefined;
+}
+
+/** The size of a pool, and how much of it a job takes: in GPUs, or in slots where the pool has no GPUs. */
+function sizesIn(
+  view: StateView,
+  pool: PoolId,
+): { readonly all: number; readonly gpusOf: (job: JobRecord) => number } {
+  const { gpus, slots } = view.poolSize(pool);
+  const all = gpus || slots;
+  const nodes = view.nodes
+    .values()
+    .filter(({ facts, state }) => facts?.pool === pool && state.kind === "ready");
+  const ofNode = all / Math.max(1, nodes.toArray().length);
+  const gpusOf = ({ spec: { nodeCount, shape } }: JobRecord): number => {
+    const each =
+      shape.kind === "wholeNode"
+        ? ofNode
+        : Math.max((shape.gpus * thousandthsEach(shape)) / WHOLE_GPU, (shape.slots * all) / slots);
+    // In 1,024ths, so that sums are exact.
+    return Math.floor(1_024 * nodeCount * each) / 1_024;
+  };
+  return { all, gpusOf };
+}

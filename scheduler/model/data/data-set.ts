@@ -1,0 +1,37 @@
+import type { Code, JobData } from "../job/job.ts";
+
+/** A folder that people have put into the mesh, for jobs to read. A job gets the version that is there when it is submitted. */
+export interface DataSet extends Code {
+  readonly name: string;
+  readonly files: number;
+  /** The size of the files, whereas `bytes` is that of their tar file. Only from format 3 on. */
+  readonly fileBytes?: number;
+  readonly putBy: string;
+  /** Unix ms. */
+  readonly putAt: number;
+}
+
+/** Puts a data set, or a new version of it, under this name. Only from format 2 on. */
+export interface SetDataSet {
+  readonly kind: "setDataSet";
+  readonly at: number;
+  readonly requestId: string;
+  readonly name: string;
+  /** Null removes the data set. */
+  readonly content: (Code & Pick<DataSet, "files" | "fileBytes">) | null;
+  readonly by: string;
+}
+
+/** The variable that tells a job where a data set is. */
+export function dataVariable(name: string): string {
+  return `GPUMESH_DATA_${name.replaceAll(/\W/g, "_")}`;
+}
+
+/** Where a job finds a data set on a node that unpacks all of them in one folder. */
+export function placeOfData(
+  { name, path, content }: JobData,
+  folder: string,
+): { readonly source: string; readonly target: string } {
+  const source = `${folder}/${content?.id ?? name}`;
+  return { source, target: path ?? source };
+}

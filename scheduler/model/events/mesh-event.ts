@@ -1,0 +1,61 @@
+import type { JobId, NodeId, PoolId } from "../ids.ts";
+
+/** Something that has happened to a job, a node, a pool or the lead. */
+export interface MeshEvent {
+  /** `INDEX.PLACE`: the command that caused it, and the event's place among those of that command. Alike on all voters. */
+  readonly id: string;
+  /** Unix ms. */
+  readonly at: number;
+  readonly kind: EventKind;
+  readonly job?: JobId;
+  /** The array of which the job is a member. */
+  readonly array?: JobId;
+  /** The node that it is about, or the nodes of the job; at most `EVENT_NODES_MAX`. */
+  readonly nodes?: readonly NodeId[];
+  readonly pool?: PoolId;
+  /** The workspace of the job or pool; absent for what concerns everybody. */
+  readonly workspace?: string;
+  /** Who submitted the job. */
+  readonly user?: string;
+  /** One line for people. */
+  readonly text: string;
+}
+
+export const EVENT_KINDS = [
+  "job.submitted",
+  "job.starting",
+  "job.running",
+  "job.requeued",
+  "job.succeeded",
+  "job.failed",
+  "job.cancelled",
+  "node.joined",
+  "node.ready",
+  "node.preparing",
+  "node.draining",
+  "node.unhealthy",
+  "node.lost",
+  "node.removed",
+  "pool.machine",
+  "pool.trouble",
+  "mesh.leader",
+] as const;
+export type EventKind = (typeof EVENT_KINDS)[number];
+
+export const EVENT_NODES_MAX = 100;
+
+/** Whether the event with the first id came after the one with the second. */
+export function isLater(id: string, than: string): boolean {
+  const [index = 0, place = 0] = id.split(".").map(Number);
+  const [thanIndex = 0, thanPlace = 0] = than.split(".").map(Number);
+  return index > thanIndex || (index === thanIndex && place > thanPlace);
+}
+
+/** @param version the index of the newest command that the voter knew then */
+export function eventOfLead(leader: NodeId, term: number, version: number, at: number): MeshEvent {
+  // No command causes it, so it comes after all events of the newest one.
+  const id = `${version}.${PLACE_OF_LEAD_MIN + term}`;
+  return { id, at, kind: "mesh.leader", nodes: [leader], text: `${leader} leads the mesh (term ${term})` };
+}
+
+const PLACE_OF_LEAD_MIN = 1_000_000;

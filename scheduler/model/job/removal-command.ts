@@ -1,0 +1,15 @@
+import type { JobId } from "../ids.ts";
+
+/** One command removes at most this many jobs, so that applying it does not take long. */
+export const REMOVED_AT_ONCE_MAX = 1_000;
+
+/**
+ * Removes the details of ended jobs, arrays or sweeps: all of them, or none if one has not ended. Only from format 2 on.
+ */
+export interface RemoveJobs {
+  readonly kind: "removeJobs";
+  readonly at: number;
+  readonly requestId: string;
+  readonly jobs: readonly JobId[];
+  readonly by: string;
+}

@@ -1,0 +1,35 @@
+import type { JobId } from "../ids.ts";
+import type { IndexSet } from "../index-set.ts";
+import type { Submission } from "./job.ts";
+
+/** A trial's value for each parameter, by name. */
+export type TrialParameters = Readonly<Record<string, string | number>>;
+
+/** Which trial of a sweep a job is. */
+export interface Trial {
+  readonly sweep: JobId;
+  readonly index: number;
+  readonly parameters: TrialParameters;
+}
+
+/**
+ * Jobs that are made from one file, each with other parameters. New ones are submitted as earlier ones end, so a
+ * sweep of any size costs only what its current jobs cost.
+ */
+export interface Sweep extends Omit<Submission, "spec"> {
+  readonly name: string;
+  /** The text from which the trials are made, already checked. */
+  readonly file: string;
+  /** How many there are; their indexes are 0, 1, 2, ... */
+  readonly trials: number;
+  /** As in the specs of its trials. */
+  readonly confined?: true;
+  /** At most this many submitted trials have not ended at any time. */
+  readonly atOnce: number;
+  /** The index of the first trial that has not been submitted yet. */
+  readonly next: number;
+  /** Trials to submit again before the new ones. */
+  readonly again: IndexSet;
+  /** Why no more are submitted; null while they are. */
+  readonly stopped: string | null;
+}

@@ -1,0 +1,87 @@
+import type { JobSpec } from "../job/job.ts";
+import type { Volume } from "../job/volume.ts";
+
+/** A variable of commands whose value only the leader can read. The leader sends it to the nodes that run the commands. */
+export type Secret = { readonly name: string } & SecretValue;
+
+export type SecretValue =
+  /** The submitter's own value, encrypted; empty for readers whom it does not concern. */
+  | { readonly sealed: string }
+  /** The value that the mesh's secret of this name has when it is needed. */
+  | { readonly kept: string };
+
+/** What the mesh keeps for jobs and pools to refer to. */
+export interface KeptSecret {
+  readonly name: string;
+  readonly sealed: string;
+  /** People with a role for another workspace cannot use it; absent if everybody can. */
+  readonly workspace?: string;
+  readonly setBy: string;
+  /** Unix ms. */
+  readonly setAt: number;
+}
+
+/** Names as in an Azure key vault; names of variables fit too. */
+export const SECRET_NAME_PATTERN = /^[-\w]{1,127}$/;
+
+/** The name that the password of an image's registry has among a job's secrets. No variable has it. */
+export const REGISTRY_PASSWORD = "containerSettings.imageSourceRegistry.credentials.password";
+
+/** Where the secret stands in the job. */
+export function placeOfSecret(name: string): string {
+  return name === REGISTRY_PASSWORD || isVolumeSecret(name) ? name : `secrets.${name}`;
+}
+
+/** All secrets of the job. */
+export function secretsIn({
+  secrets = [],
+  container,
+  volumes = [],
+}: Pick<JobSpec, "secrets" | "container" | "volumes">): readonly Secret[] {
+  const login = container?.login;
+  const ofVolumes = volumes.flatMap((volume) =>
+    volume.password === undefined ? [] : [{ name: volumeSecretName(volume), ...volume.password }],
+  );
+  const ofImage = login === undefined ? [] : [{ name: REGISTRY_PASSWORD, ...login.password }];
+  return ofVolumes.length + ofImage.length === 0 ? secrets : [...secrets, ...ofImage, ...ofVolumes];
+}
+
+/** The spec with other values for its secrets. */
+export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretValue): JobSpec {
+  const { secrets, container, volumes } = spec;
+  const login = container?.login;
+  if (login === undefined && secrets === undefined && volumes === undefined) return spec;
+  const password = login && valueOf({ name: REGISTRY_PASSWORD, ...login.password });
+  return {
+    ...spec,
+    ...(secrets && { secrets: secrets.map((secret) => ({ name: secret.name, ...valueOf(secret) })) }),
+    ...(login && password && { container: { ...container, login: { ...login, password } } }),
+    ...(volumes && {
+      volumes: volumes.map((volume) => {
+        if (volume.password === undefined) return volume;
+        return { ...volume, password: valueOf({ name: volumeSecretName(volume), ...volume.password }) };
+      }),
+    }),
+  };
+}
+
+/** The spec without encrypted values, for every place except the mesh's own records. */
+export function withoutSealed(spec: JobSpec): JobSpec {
+  return withValues(spec, (secret) => ("kept" in secret ? { kept: secret.kept } : { sealed: "" }));
+}
+
+/** The names of the job's secret variables. */
+export function namesOfSecrets({ secrets = [] }: Pick<JobSpec, "secrets">): string[] {
+  return secrets.map(({ name }) => name);
+}
+
+const SECRET_PREFIX = "volumes.";
+
+/** The name that the password of a volume has among a job's secrets. No variable has such a name. */
+export function volumeSecretName({ path }: Pick<Volume, "path">): string {
+  return `${SECRET_PREFIX}${path}`;
+}
+
+export function isVolumeSecret(secretName: string): boolean {
+  return secretName.startsWith(SECRET_PREFIX);
+}

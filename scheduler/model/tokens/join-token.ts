@@ -1,0 +1,62 @@
+import type { NodeId, PoolId } from "../ids.ts";
+import { formatInstant } from "../text/instant.ts";
+
+/** What a join token says beyond its secret and its end. Tokens with any of this exist from format 2 on. */
+export interface JoinTerms {
+  /** The pool of the machines that join with it, unless they name their own; absent for the default pool. */
+  readonly pool?: PoolId;
+  /** The machines are spot VMs, unless they say otherwise. */
+  readonly spot?: true;
+  /** The only node that may join with it. */
+  readonly node?: NodeId;
+  /** How many machines may join with it; absent for any number. */
+  readonly uses?: number;
+  /** Nodes cannot join with it: this person can log in. */
+  readonly person?: { readonly name: string; readonly number: number };
+  /** The user who made it. */
+  readonly by?: string;
+}
+
+/** A machine may join if it shows the secret behind `secretHash` (SHA-256, base64url) before `expiresAt` (Unix ms). */
+export interface JoinToken extends JoinTerms {
+  readonly id: string;
+  readonly secretHash: string;
+  readonly expiresAt: number;
+  /** How many machines have joined with it since format 2. */
+  readonly used?: number;
+  readonly revoked?: { readonly at: number; readonly by: string };
+}
+
+/** The next step for somebody whose token no longer admits machines. */
+const NEXT = "make a new one on a machine of the mesh: gpumesh join-token";
+
+/** Why the token does not admit this node; null if it does, or if it only has no uses left. */
+export function whyNotValid(token: JoinToken, node: NodeId, at: number): string | null {
+  const { id, expiresAt, revoked } = token;
+  if (revoked !== undefined)
+    return `join token ${id} was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${NEXT}`;
+  if (token.person !== undefined) return `token ${id} is for a person, who types: gpumesh login TOKEN`;
+  if (at >= expiresAt) return `join token ${id} has expired (${formatInstant(expiresAt)}); ${NEXT}`;
+  if (token.node !== undefined && token.node !== node)
+    return `join token ${id} is only for node ${token.node}: join with --name ${token.node}, or ${NEXT}`;
+  return null;
+}
+
+/** Why nobody can log in with the token; null if somebody can, or if it has only been used. */
+export function whyNotForLogin({ id, expiresAt, revoked, person }: JoinToken, at: number): string | null {
+  if (person === undefined)
+    return `token ${id} is for machines: join with it, or ask an owner of the mesh for one of yours`;
+  const more = `ask an owner of the mesh: gpumesh user create ${person.name}`;
+  if (revoked !== undefined)
+    return `this token was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${more}`;
+  return at >= expiresAt ? `this token has expired (${formatInstant(expiresAt)}); ${more}` : null;
+}
+
+/** Why the token admits no further machine; null if it does. */
+export function whyUsedUp({ id, uses, used = 0, person }: JoinToken): string | null {
+  if (uses === undefined || used < uses) return null;
+  if (person !== undefined)
+    return `${person.name} has logged in with this token, which works once; for another machine, ask an owner: gpumesh user create ${person.name}`;
+  const machines = uses === 1 ? "one machine, which has" : `${uses} machines, and all have`;
+  return `join token ${id} was for ${machines} joined; ${NEXT}`;
+}

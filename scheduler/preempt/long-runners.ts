@@ -1,0 +1,86 @@
+import type { Preempt, PlaceGang } from "../model/command.ts";
+import { choiceOf, specBy } from "../model/job/alternatives.ts";
+import type { JobRecord } from "../model/job/job.ts";
+import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
+import { demandOn } from "../state/capacity.ts";
+import { representatives } from "../state/indexes/order-index.ts";
+import { ranUntil } from "../state/preemption.ts";
+import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
+import { overlay, type PlanView } from "../state/planning/what-if.ts";
+
+/** A job gives way once it has had this many times what a waiting one needs, and what it had when it last gave way. */
+const FACTOR = 4;
+/** No attempt gives way sooner. */
+const ATTEMPT_MS_MIN = 3_600_000;
+/** A job that does not save on notice gives way only this shortly after a save. */
+const UNSAVED_MS_MAX = 300_000;
+/** Of each owner and size only the largest job is tried, because each try places the queue once more. */
+const TRIES_MAX = 4;
+
+/**
+ * Ends one job that has long outrun a waiting job of its owner, if the scheduler would then place that one. Without time
+ * limits only a run shows which jobs are long, and they would keep all short ones waiting.
+ *
+ * @param placeQueue what the scheduler would do with the queue of a view
+ */
+export function preemptLongRunner(
+  view: PlanView,
+  now: number,
+  placeQueue: (view: PlanView) => readonly (PlaceGang | Preempt)[],
+): readonly Preempt[] {
+  const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
+  const losesLittle = ({ spec, state }: JobRecord): boolean =>
+    spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= UNSAVED_MS_MAX);
+  const largest = [...yielders(view)]
+    .filter(({ job, from }) => from <= now && losesLittle(job))
+    .map(({ job }) => job)
+    .toSorted((a, b) => workUntilNow(b) - workUntilNow(a) || a.id - b.id);
+  const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${gpusNeeded(job.spec)}`);
+  for (const victim of [...kinds.values()].slice(0, TRIES_MAX).flatMap(([first]) => first ?? [])) {
+    const [first] = placeQueue(overlay(view, { kind: "ended", job: victim, at: now })).filter(
+      (command) => command.kind === "placeGang",
+    );
+    const job = first === undefined ? undefined : view.jobs.get(first.job);
+    if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
+    if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
+    const spec = specBy(job.spec, first.alternative);
+    const room = first.parts
+      .flatMap(({ node }) => view.nodes.get(node) ?? [])
+      .map((node) => ({ node: node.id, ...demandOn(spec.shape, node) }));
+    const victims = [{ job: victim.id, attempt: victim.attempts }];
+    return [{ kind: "makeRoom", at: now, job: job.id, victims, ...choiceOf(spec), room, freeAt: null }];
+  }
+  return [];
+}
+
+/** The running jobs in whose place a waiting job of their owner would fit, and from when on (Unix ms) they have run long enough. */
+export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; readonly from: number }> {
+  let waiting: ReturnType<typeof leastWork> | undefined;
+  for (const job of view.yieldingJobs()) {
+    waiting ??= leastWork(view);
+    if (waiting.size === 0) return;
+    if (job.state.kind !== "running" || !letsSmallerGo(view, job)) continue;
+    const size = gpusNeeded(job.spec);
+    const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
+    if (fitting.length === 0) continue;
+    const work = Math.min(...fitting.map(([, least]) => least));
+    const inAllMs = FACTOR * Math.max(work / size, job.gaveWay?.ranMs ?? 0);
+    const { startedAt } = job.state;
+    yield { job, from: startedAt + Math.max(ATTEMPT_MS_MIN, Math.ceil(inAllMs - ranUntil(job, startedAt))) };
+  }
+}
+
+/** For each owner and size, the least work of a waiting job. Owners are left out while a job is leaving for one of theirs. */
+function leastWork(view: PlanView): ReadonlyMap<string, ReadonlyMap<number, number>> {
+  const owners = new Map<string, Map<number, number>>();
+  const served = new Set<string>();
+  for (const job of representatives(view.indexedQueue())) {
+    if (job.state.kind !== "queued") continue;
+    const [owner, size] = [ownerOf(job), gpusNeeded(job.spec)];
+    if (job.state.room !== undefined && job.state.roomFreeAt === undefined) served.add(owner);
+    const sizes = owners.get(owner) ?? new Map<number, number>();
+    owners.set(owner, sizes.set(size, Math.min(sizes.get(size) ?? Infinity, workOf(guessedNeed(view, job)))));
+  }
+  for (const owner of served) owners.delete(owner);
+  return owners;
+}

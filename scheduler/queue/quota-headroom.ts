@@ -1,0 +1,76 @@
+import type { PlannedPart } from "../model/command.ts";
+import { thousandthsEach } from "../model/job/gpu-part.ts";
+import {
+  gpusRequestedBy,
+  NO_USAGE,
+  permits,
+  quotaKey,
+  quotasOf,
+  type Asker,
+  type Counted,
+  type Quota,
+} from "../model/queueing/quota.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+
+/** What the quotas of workspaces and people still allow while a plan is made. */
+export class QuotaHeadroom {
+  readonly #view: Pick<PlanView, "quotas" | "usageOf">;
+  readonly #usage = new Map<string, Counted>();
+
+  constructor(view: Pick<PlanView, "quotas" | "usageOf">) {
+    this.#view = view;
+  }
+
+  /** @param gpus the number of GPUs that the job takes, or has a part of. Without it, what the job asks for. */
+  permits(job: Asker, gpus = gpusRequestedBy(job.spec)): boolean {
+    const asked = gpus * thousandthsEach(job.spec.shape);
+    return quotasOf(this.#view.quotas, job).every((quota) =>
+      permits(quota, this.#usageOf(quotaKey(quota)), asked),
+    );
+  }
+
+  /** The same for each alternative of the job. */
+  forPlacing({ submittedBy }: Asker): (spec: Asker["spec"], gpus: number) => boolean {
+    return (spec, gpus) => this.permits({ spec, submittedBy }, gpus);
+  }
+
+  /** Whether the quotas would allow this many GPUs if nothing else ran. */
+  couldPermit(job: Asker, gpus: number): boolean {
+    const asked = gpus * thousandthsEach(job.spec.shape);
+    return quotasOf(this.#view.quotas, job).every((quota) => permits(quota, NO_USAGE, asked));
+  }
+
+  isLimited(job: Asker): boolean {
+    return quotasOf(this.#view.quotas, job).length > 0;
+  }
+
+  /** Counts one more job with `more` GPUs. */
+  take(job: Asker, more: number): void {
+    for (const quota of quotasOf(this.#view.quotas, job))
+      this.#add(quota, more * thousandthsEach(job.spec.shape));
+  }
+
+  /**
+   * Keeps the rest of each quota that does not allow the job yet. So a person who is at their own limit holds up nobody
+   * else of the workspace.
+   */
+  keepFor(job: Asker, gpus: number): void {
+    const asked = gpus * thousandthsEach(job.spec.shape);
+    for (const quota of quotasOf(this.#view.quotas, job))
+      if (!permits(quota, this.#usageOf(quotaKey(quota)), asked)) this.#add(quota, asked);
+  }
+
+  #add(quota: Quota, taken: number): void {
+    const key = quotaKey(quota);
+    const { gpuThousandths, jobs } = this.#usageOf(key);
+    this.#usage.set(key, { gpuThousandths: gpuThousandths + taken, jobs: jobs + 1 });
+  }
+
+  #usageOf(key: string): Counted {
+    return this.#usage.get(key) ?? this.#view.usageOf(key);
+  }
+}
+
+export function gpusOf(parts: readonly PlannedPart[]): number {
+  return parts.reduce((sum, part) => sum + part.gpus.length, 0);
+}

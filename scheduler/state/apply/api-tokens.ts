@@ -1,0 +1,53 @@
+import {
+  API_TOKENS_MAX,
+  type CreateApiToken,
+  type OpenLink,
+  type RevokeApiToken,
+} from "../../model/tokens/api-token.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import { once } from "../once.ts";
+import { APPLIED, refused } from "../refusal.ts";
+import type { State } from "../state.ts";
+
+export function createApiToken(state: State, { requestId, token, at }: CreateApiToken): ApplyResult {
+  return once(state, requestId, () => {
+    const { mesh } = state;
+    if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
+    const { name } = token;
+    const valid = (mesh.apiTokens ?? []).filter(({ expiresAt }) => expiresAt > at);
+    if (valid.some((one) => one.name === name))
+      return refused(
+        "already-exists",
+        `there is a token ${name}; choose another name, or end it: gpumesh api-token revoke ${name}`,
+      );
+    if (mesh.people?.some((person) => person.name === name) === true)
+      return refused("already-exists", `${name} is a person of this mesh; choose another name for the token`);
+    if (valid.length >= API_TOKENS_MAX)
+      return refused("impossible", `${API_TOKENS_MAX} tokens are valid, no more can be kept: revoke one`);
+    const apiTokens = [...valid, { ...token, at }].toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    state.setMesh({ ...mesh, apiTokens });
+    return APPLIED;
+  });
+}
+
+export function openLink(state: State, { id, secretHash, at }: OpenLink): ApplyResult {
+  const { mesh } = state;
+  const before = mesh?.apiTokens ?? [];
+  const link = before.find((one) => one.id === id && at < (one.linkUntil ?? 0));
+  if (mesh === null || link === undefined) return refused("not-found", "this link was used, or has expired");
+  const { linkUntil: _, ...token } = { ...link, secretHash };
+  state.setMesh({ ...mesh, apiTokens: before.map((one) => (one === link ? token : one)) });
+  return APPLIED;
+}
+
+export function revokeApiToken(state: State, { requestId, name }: RevokeApiToken): ApplyResult {
+  return once(state, requestId, () => {
+    const { mesh } = state;
+    const before = mesh?.apiTokens ?? [];
+    const apiTokens = before.filter((one) => one.name !== name);
+    if (mesh === null || apiTokens.length === before.length)
+      return refused("not-found", `there is no token ${name}: gpumesh api-token list`);
+    state.setMesh({ ...mesh, apiTokens });
+    return APPLIED;
+  });
+}

@@ -1,0 +1,172 @@
+import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../model/command.ts";
+import type { JobId } from "../../model/ids.ts";
+import { indexesOf } from "../../model/index-set.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { specBy, wayFromSpot } from "../../model/job/alternatives.ts";
+import { memberId, type JobArray } from "../../model/job/job-array.ts";
+import {
+  isTerminal,
+  type JobRecord,
+  type JobSpec,
+  type Outcome,
+  type Submission,
+} from "../../model/job/job.ts";
+import { startsBefore } from "../../model/job/time-limits.ts";
+import { brokenDependency, letFollow, openDependencies } from "../dependencies.ts";
+import { settle, terminating } from "../finish.ts";
+import { formatOf } from "../format.ts";
+import { newJob, submissionOf } from "../new-job.ts";
+import { once } from "../once.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
+import { inheritedCheckpoints, missingSource } from "../source-jobs.ts";
+import type { State } from "../state.ts";
+import { enterJob, moveJob } from "../transition.ts";
+import { nameJob, whyNotNew } from "./resources.ts";
+
+/** The same request id always names the same job or array, even long after that has ended. */
+export function submitJob(state: State, command: SubmitJob): ApplyResult {
+  const known = state.madeByRequest(command.requestId);
+  if (known !== null) return { kind: "job", job: known };
+
+  const { array, spec, resource } = command;
+  const taken = resource === undefined ? null : whyNotNew(state, resource);
+  if (taken !== null) return taken;
+  const broken = brokenDependency(state, spec.after) ?? missingSource(state, spec, command.at);
+  if (broken !== null) return refused("impossible", broken);
+  const submission = submissionOf(state, command);
+  const waitsFor = openDependencies(state, spec.after);
+  const waits = waitsFor === undefined ? {} : { waitsFor };
+  if (array === undefined)
+    enterJob(state, { ...newJob(submission, waits), ...inheritedCheckpoints(state, spec) });
+  else state.putArray({ ...submission, ...array, ...waits, together: array.indexes, cancelled: null });
+  if (resource !== undefined) nameJob(state, resource, submission.id, command.at);
+  return { kind: "job", job: submission.id };
+}
+
+/** A queued job is cancelled at once, and an active job once its attempt is proven gone. */
+export function cancelJob(state: State, command: CancelJob): ApplyResult {
+  return once(state, command.requestId, () => {
+    const array = state.array(command.job);
+    return array === undefined ? cancel(state, command, command.job) : cancelArray(state, command, array);
+  });
+}
+
+/** Ends all members that have not ended yet. */
+function cancelArray(state: State, command: CancelJob, array: JobArray): ApplyResult {
+  const { at, by } = command;
+  const isWaiting = array.together.length > 0 && array.cancelled === null;
+  const apart = [...indexesOf(array.indexes)]
+    .flatMap((index) => state.jobs.get(memberId(array.id, index)) ?? [])
+    .filter((job) => !isTerminal(job.state));
+  if (!isWaiting && apart.length === 0)
+    return refused("impossible", `job ${array.id} cannot be cancelled: all of its members have ended`);
+  if (isWaiting) cancelRest(state, array, at, `cancelled by ${by}`);
+  // A member that is already ending keeps its outcome.
+  for (const job of apart) cancel(state, command, job.id);
+  return APPLIED;
+}
+
+/** Ends the members that have no record of their own. */
+function cancelRest(state: State, array: JobArray, at: number, reason: string): void {
+  const cancelled = { ...array, cancelled: { at, reason } };
+  state.putArray(cancelled);
+  letFollow(state, cancelled, at);
+}
+
+/**
+ * One command ends at most this many jobs and arrays, so that applying it does not take long. Another command ends
+ * the rest.
+ */
+const LATE_AT_ONCE_MAX = 1_000;
+
+/** Ends waiting jobs and arrays that can no longer meet their deadline. */
+export function cancelLate(state: State, { at }: CancelLate): ApplyResult {
+  const late: Submission[] = [];
+  for (const one of state.waitingWithDeadline()) {
+    if ((startsBefore(one) ?? Infinity) > at || late.length === LATE_AT_ONCE_MAX) break;
+    late.push(one);
+  }
+  if (late.length === 0) return stale("nothing that waits is too late for its deadline");
+  for (const { id, spec } of late) {
+    const reason = missedDeadline(spec);
+    const array = state.array(id);
+    const job = state.jobs.get(id);
+    // The end of one job may already have cancelled another that waited for it.
+    if (array?.cancelled === null) cancelRest(state, array, at, reason);
+    if (job?.state.kind === "queued")
+      moveJob(state, { ...job, state: { kind: "cancelled", endedAt: at, reason } });
+  }
+  return APPLIED;
+}
+
+export function leaveSpot(state: State, { at, job: id, reason }: LeaveSpot): ApplyResult {
+  const job = state.job(id);
+  const way = job === undefined ? null : wayFromSpot(job.spec);
+  if (job === undefined || way === null) return stale(`job ${id} does not prefer spot machines now`);
+  if (job.state.kind === "queued") {
+    const { room: _, roomFreeAt: __, ...placeless } = job.state;
+    moveJob(state, { ...job, spec: specBy(job.spec, way), state: { ...placeless, because: reason } });
+  } else if (job.state.kind === "starting" || job.state.kind === "running") {
+    const outcome: Outcome = { kind: "retry", cause: { kind: "move" }, reason };
+    settle(state, job, terminating(job.state, job.state.attempt, outcome), at);
+  } else return stale(`job ${id} is ending`);
+  return APPLIED;
+}
+
+function missedDeadline({ deadline = 0, maxRunSeconds }: JobSpec): string {
+  const takes = maxRunSeconds === undefined ? "" : `: it may run for ${maxRunSeconds} s (maxWallClockTime)`;
+  return `it could not be over by its deadline, ${formatInstant(deadline)}${takes}`;
+}
+
+export function cancel(
+  state: State,
+  { at, by, now }: Pick<CancelJob, "at" | "by" | "now">,
+  id: JobId,
+): ApplyResult {
+  const job = state.job(id);
+  if (job === undefined && state.sweeps.has(id))
+    return refused("not-found", `${id} is a sweep, not a job: gpumesh sweep stop ${id}`);
+  if (job === undefined) return refused("not-found", `there is no job ${id}`);
+
+  const reason = `cancelled by ${by}`;
+  const outcome: Outcome = { kind: "cancel", reason };
+  const grace = now === true ? { graceMs: 0 } : {};
+  switch (job.state.kind) {
+    case "queued":
+      moveJob(state, { ...job, state: { kind: "cancelled", endedAt: at, reason } });
+      return APPLIED;
+    case "starting":
+    case "running":
+      settle(state, job, { ...terminating(job.state, job.state.attempt, outcome), ...grace }, at);
+      return APPLIED;
+    case "terminating": {
+      const { outcome: standing } = job.state;
+      const hasTime = job.state.graceMs !== 0;
+      if (standing.kind !== "retry" && !(hasTime && now === true)) {
+        // The option does nothing before format 2.
+        const canKill = hasTime && formatOf(state) >= 2;
+        const nextStep = canKill ? `; to end it now: gpumesh job cancel ${id} --now` : "";
+        return refused("impossible", alreadyEnding(job, standing) + nextStep);
+      }
+      const next = { ...job.state, outcome: standing.kind === "retry" ? outcome : standing, ...grace };
+      settle(state, job, next, at);
+      return APPLIED;
+    }
+    case "succeeded":
+    case "failed":
+    case "cancelled":
+      return refused(
+        "impossible",
+        `job ${job.id} cannot be cancelled: it has already ${ended(job.state.kind)}`,
+      );
+  }
+}
+
+function ended(kind: "succeeded" | "failed" | "cancelled"): string {
+  return kind === "cancelled" ? "been cancelled" : kind;
+}
+
+function alreadyEnding(job: JobRecord, outcome: Exclude<Outcome, { kind: "retry" }>): string {
+  const what = { succeed: "has succeeded", fail: "has failed", cancel: "is being cancelled" }[outcome.kind];
+  return `job ${job.id} cannot be cancelled: it ${what}, and its processes are being stopped`;
+}

@@ -1,0 +1,134 @@
+import type {
+  AskMachine,
+  ForgetMachine,
+  GiveUpMachine,
+  NoteMachine,
+} from "../../model/pool/cloud-command.ts";
+import { machineName, type Machine } from "../../model/pool/machine.ts";
+import { JOINS_REMEMBERED_MAX } from "../../model/pool/pool-plan.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { shapeSeen } from "../cloud/expected-node.ts";
+import { APPLIED, stale } from "../refusal.ts";
+import type { State } from "../state.ts";
+import { lose } from "./nodes.ts";
+import { endPlan, relieved, troubled } from "./plans.ts";
+import { beginLeaving } from "./node-removal.ts";
+import { expectedGpus, failMachine, failsByVanishing, passProbation } from "../cloud/probation.ts";
+import { formatOf } from "../format.ts";
+
+export function askMachine(state: State, { pool, spot, job, at }: AskMachine): ApplyResult {
+  const { mesh, cloud, nodes } = state;
+  const plan = cloud.plans.get(pool);
+  if (mesh === null || plan === undefined || plan.leaving !== undefined)
+    return stale(`the mesh makes no machines for pool ${pool}`);
+  const { most } = spot ? plan.spot : plan.dedicated;
+  const has = cloud.machines.values().filter((one) => one.pool === pool && one.spot === spot);
+  if (has.toArray().length >= most) return stale(`pool ${pool} has all machines that it may have`);
+  let number = (mesh.newestMachine ?? 0) + 1;
+  // A person may have given a node such a name.
+  while (nodes.has(machineName(mesh.id, pool, number))) number += 1;
+  state.setMesh({ ...mesh, newestMachine: number });
+  const name = machineName(mesh.id, pool, number);
+  cloud.put({
+    kind: "machine",
+    machine: {
+      name,
+      pool,
+      spot,
+      state: { kind: "asked", since: at },
+      askedAt: at,
+      idleSince: null,
+      ...(formatOf(state) >= 3 && { probation: job === undefined ? {} : { job } }),
+    },
+  });
+  return APPLIED;
+}
+
+export function noteMachine(state: State, { machine: name, is, cause = "", at }: NoteMachine): ApplyResult {
+  const machine = state.cloud.machines.get(name);
+  if (machine === undefined || machine.state.kind === "unwanted") return stale(`${name} is not wanted`);
+  const put = (change: Partial<Machine>): ApplyResult => {
+    state.cloud.put({ kind: "machine", machine: { ...machine, ...change } });
+    return APPLIED;
+  };
+  switch (is) {
+    case "idle":
+      return put({ idleSince: machine.idleSince ?? at });
+    case "needed": {
+      const { evacuatingSince: _, ...rest } = machine;
+      state.cloud.put({ kind: "machine", machine: { ...rest, idleSince: null } });
+      return APPLIED;
+    }
+    case "evacuating":
+      return put({ evacuatingSince: machine.evacuatingSince ?? at });
+    case "proven":
+      passProbation(state, name);
+      return APPLIED;
+    case "failed":
+      failMachine(state, machine, cause, at);
+      return APPLIED;
+    case "made":
+      if (machine.state.kind !== "asked") return stale(`${name} is already made`);
+      return put({ state: { kind: "made", since: at } });
+    case "joined": {
+      const facts = state.nodes.get(name)?.facts ?? null;
+      const plan = state.cloud.plans.get(machine.pool);
+      if (machine.state.kind === "joined" || facts === null) return stale(`${name} has not just joined`);
+      if (plan !== undefined) {
+        const { joinedAfterMs = [] } = plan;
+        const took = machine.askedAt === undefined ? [] : [Math.max(0, at - machine.askedAt)];
+        const lacksGpus = formatOf(state) >= 3 && facts.inventory.gpus.length < expectedGpus(plan);
+        const learnt = {
+          ...(!lacksGpus && { seen: shapeSeen(plan, facts) }),
+          joinedAfterMs: [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX),
+        };
+        state.cloud.put({ kind: "plan", plan: { ...relieved(plan, machine.spot), ...learnt } });
+      }
+      return put({ state: { kind: "joined", since: at } });
+    }
+  }
+}
+
+export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult {
+  const { machine: name, reason, at, atOnce, problem } = command;
+  const machine = state.cloud.machines.get(name);
+  if (machine === undefined || machine.state.kind === "unwanted") return stale(`${name} is not wanted`);
+  const node = state.nodes.get(name);
+  if (node !== undefined && node.vote !== "barred") return stale(`node ${name} may vote`);
+  const [held] = state.allocationsOf(name);
+  if (held !== undefined && atOnce !== true) return stale(`job ${held.job} runs on ${name}`);
+  if (command.failed === true) failMachine(state, machine, reason, at);
+  state.cloud.put({
+    kind: "machine",
+    machine: { ...machine, state: { kind: "unwanted", since: at, reason } },
+  });
+  revokeTokens(state, name);
+  if (node !== undefined && node.leaving === undefined) beginLeaving(state, node, { at, by: "gpumesh" });
+  const plan = state.cloud.plans.get(machine.pool);
+  if (problem !== undefined && plan !== undefined)
+    state.cloud.put({ kind: "plan", plan: troubled(plan, problem, at, machine.spot) });
+  return APPLIED;
+}
+
+/** Refused while the node answers: then the provider's list is wrong, and jobs may run there. */
+export function forgetMachine(state: State, { machine: name, at }: ForgetMachine): ApplyResult {
+  const machine = state.cloud.machines.get(name);
+  if (machine === undefined) return stale(`the mesh has no machine ${name}`);
+  const node = state.nodes.get(name);
+  if (node?.state.kind === "ready" && node.state.silence === null) return stale(`node ${name} still answers`);
+  if (failsByVanishing(machine)) failMachine(state, machine, "its provider no longer has it", at);
+  if (node !== undefined && node.state.kind !== "joining")
+    lose(state, node, { at, reason: "its provider no longer has the machine" }, "dead");
+  const left = state.nodes.get(name);
+  if (left !== undefined && left.leaving === undefined) beginLeaving(state, left, { at, by: "gpumesh" });
+  revokeTokens(state, name);
+  state.cloud.removeMachine(name);
+  endPlan(state, machine.pool);
+  return APPLIED;
+}
+
+/** A machine that comes late must not join any more. */
+function revokeTokens(state: State, name: NodeId): void {
+  for (const token of state.tokens.values()) if (token.node === name) state.removeToken(token.id);
+}

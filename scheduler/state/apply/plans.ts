@@ -1,0 +1,123 @@
+import type {
+  ChangePool,
+  CreatePool,
+  DeletePool,
+  NoteTrouble,
+  SetProvider,
+} from "../../model/pool/cloud-command.ts";
+import { troubleAfter, type PoolPlan, type Problem } from "../../model/pool/pool-plan.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import type { PoolId } from "../../model/ids.ts";
+import { once } from "../once.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
+import type { State } from "../state.ts";
+import { forgetFailures } from "../cloud/probation.ts";
+
+/** Machines that have joined the pool by hand, and its set-up task, stay as they are. */
+export function createPool(state: State, { requestId, plan }: CreatePool): ApplyResult {
+  return once(state, requestId, () => {
+    const { pool } = plan;
+    const known = state.cloud.plans.get(pool);
+    if (known !== undefined)
+      return refused(
+        "already-exists",
+        known.leaving === undefined
+          ? `pool ${pool} exists; to change it: gpumesh pool resize ${pool}, or gpumesh pool autoscale ${pool}`
+          : `pool ${pool} is being deleted; try again once its machines are gone: gpumesh pool show ${pool}`,
+      );
+    state.cloud.put({ kind: "plan", plan });
+    return APPLIED;
+  });
+}
+
+export function changePool(state: State, { requestId, pool, change }: ChangePool): ApplyResult {
+  return once(state, requestId, () => {
+    const known = state.cloud.plans.get(pool);
+    if (known === undefined) return noPlan(pool);
+    if (known.leaving !== undefined) return refused("impossible", `pool ${pool} is being deleted`);
+    const { trouble: _, failures: __, seen, ...rest } = known;
+    const isSame = change.machine === undefined && seen !== undefined;
+    state.cloud.put({ kind: "plan", plan: { ...rest, ...(isSame && { seen }), ...change } });
+    return APPLIED;
+  });
+}
+
+export function deletePool(state: State, { requestId, pool, at, atOnce }: DeletePool): ApplyResult {
+  return once(state, requestId, () => {
+    const known = state.cloud.plans.get(pool);
+    if (known === undefined) return noPlan(pool);
+    const { since } = known.leaving ?? { since: at };
+    const leaving = { since, atOnce: atOnce || known.leaving?.atOnce === true };
+    state.cloud.put({ kind: "plan", plan: { ...known, leaving } });
+    endPlan(state, pool);
+    return APPLIED;
+  });
+}
+
+/** Removes a deleted pool whose machines are all gone, and its settings if it has no other node. */
+export function endPlan(state: State, pool: PoolId): void {
+  const { plans, machines } = state.cloud;
+  if (plans.get(pool)?.leaving === undefined) return;
+  if (machines.values().some((machine) => machine.pool === pool)) return;
+  state.cloud.removePlan(pool);
+  const { mesh } = state;
+  if (mesh?.pools?.[pool] === undefined) return;
+  if (state.nodes.values().some(({ facts, leaving }) => facts?.pool === pool && leaving === undefined))
+    return;
+  const { [pool]: _, ...pools } = mesh.pools;
+  const { [pool]: __, ...queueOrders } = mesh.queueOrders ?? {};
+  state.setMesh({ ...mesh, pools, queueOrders });
+}
+
+export function noteTrouble(state: State, { pool, problem, at }: NoteTrouble): ApplyResult {
+  const plan = state.cloud.plans.get(pool);
+  if (plan === undefined) return stale(`pool ${pool} has no plan`);
+  state.cloud.put({
+    kind: "plan",
+    plan: problem === null ? withoutTrouble(plan) : troubled(plan, problem, at),
+  });
+  return APPLIED;
+}
+
+export function troubled(plan: PoolPlan, problem: Problem, at: number, spot?: boolean): PoolPlan {
+  return { ...plan, trouble: troubleAfter(plan.trouble, problem, at, spot) };
+}
+
+/** A machine of this kind has come. That says nothing of a trouble with the other kind. */
+export function relieved(plan: PoolPlan, spot: boolean): PoolPlan {
+  return plan.trouble?.only === (spot ? "dedicated" : "spot") ? plan : withoutTrouble(plan);
+}
+
+export function withoutTrouble(plan: PoolPlan): PoolPlan {
+  const { trouble: _, ...rest } = plan;
+  return rest;
+}
+
+/** A provider on which pools rely can be replaced, but not removed. */
+export function setProvider(state: State, { requestId, name, provider }: SetProvider): ApplyResult {
+  return once(state, requestId, () => {
+    const { plans, providers } = state.cloud;
+    const kept = new Set(state.mesh?.secrets?.map((secret) => secret.name));
+    const missing = provider?.secrets.find((secret) => !kept.has(secret.kept))?.kept;
+    if (missing !== undefined)
+      return refused("not-found", `the mesh has no secret ${missing}: gpumesh secret set ${missing}`);
+    if (provider !== null) {
+      state.cloud.put({ kind: "provider", provider });
+      for (const plan of plans.values()) if (plan.provider === name) forgetFailures(state, plan.pool);
+      return APPLIED;
+    }
+    if (!providers.has(name)) return refused("not-found", `the mesh has no provider ${name}`);
+    const user = plans.values().find((plan) => plan.provider === name)?.pool;
+    if (user !== undefined)
+      return refused(
+        "impossible",
+        `pool ${user} gets its machines from ${name}: gpumesh pool delete ${user}`,
+      );
+    state.cloud.removeProvider(name);
+    return APPLIED;
+  });
+}
+
+function noPlan(pool: PoolId): ApplyResult {
+  return refused("not-found", `the mesh makes no machines for pool ${pool}: gpumesh pool create ${pool}`);
+}

@@ -1,0 +1,248 @@
+import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
+import { hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
+import { cutOffPart } from "../../model/node/network-survey.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { partHasTasks } from "../../model/job/ranks.ts";
+import type { Attempt, ReportedExit, JobRecord, JobState, Outcome, Part } from "../../model/job/job.ts";
+import { isGone, settle, terminating, withAttempt, withProgress, type ActiveState } from "../finish.ts";
+import { formatOf } from "../format.ts";
+import { gpuFailure } from "../nodes/gpu-failure.ts";
+import { afterOutage, interrupted } from "../interruption.ts";
+import { classifyExits, ownFailure, partToBlame, refusedPreparation } from "../outcome.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
+import { isProgress, withChange, withCheckpoint } from "../checkpoints.ts";
+import type { State } from "../state.ts";
+import { moveJob } from "../transition.ts";
+import { startGang } from "./placement.ts";
+
+type Running = Extract<JobState, { readonly kind: "running" }>;
+type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
+
+/** The part that a report is about, with its job and its state. */
+interface Context {
+  readonly state: State;
+  readonly job: JobRecord;
+  readonly current: ActiveState;
+  readonly part: Part;
+  readonly at: number;
+}
+
+/**
+ * Accepts a node's report on its part, if the report carries the attempt's fence. The progress of a part only moves
+ * forward: a report of an earlier or known state is a repeat and changes nothing.
+ */
+export function reportPart(state: State, command: ReportPart): ApplyResult {
+  const job = state.jobs.get(command.job);
+  if (job === undefined) return stale(`there is no job ${command.job}`);
+  if (!("attempt" in job.state)) return stale(`job ${job.id} is ${job.state.kind}, it has no active attempt`);
+  const { attempt } = job.state;
+  const { epoch, index } = attempt.fence;
+  if (command.attempt !== attempt.number || command.fence.epoch !== epoch || command.fence.index !== index) {
+    return stale(`job ${job.id} is at attempt ${attempt.number} with fence (${epoch}, ${index})`);
+  }
+  const part = attempt.parts.find((candidate) => candidate.node === command.node);
+  if (part === undefined) return stale(`node ${command.node} has no part in job ${job.id}`);
+  if (part.progress.kind === "lost") return stale(`the part of job ${job.id} on node ${part.node} was lost`);
+
+  const { at } = command;
+  const result = take({ state, job, current: job.state, part, at }, command.report);
+  if (command.thenStart === true && formatOf(state) >= 3)
+    startGang(state, { kind: "startGang", at, job: job.id, attempt: attempt.number });
+  return result;
+}
+
+function take(context: Context, report: PartReport): ApplyResult {
+  switch (report.kind) {
+    case "prepared":
+      return takePrepared(context, report);
+    case "refused":
+      return takeRefused(context, report);
+    case "saved":
+      return takeSaved(context, report);
+    case "exited":
+      return takeExited(context, report.exits);
+    case "stopped":
+      return takeStopped(context, report);
+  }
+}
+
+function takePrepared(
+  { state, job, current, part, at }: Context,
+  { kind, ...network }: Report<"prepared">,
+): ApplyResult {
+  if (part.progress.kind !== "assigned") return APPLIED;
+  const attempt = { ...withProgress(current.attempt, part, { kind }), ...network };
+  settle(state, job, withAttempt(current, attempt), at);
+  return APPLIED;
+}
+
+/** A person or a program says that the job has saved its work. */
+export function noteCheckpoint(state: State, { job: id, at, step, change }: NoteCheckpoint): ApplyResult {
+  const job = state.job(id);
+  if (job === undefined) return refused("not-found", `there is no job ${id}`);
+  if (change !== undefined) {
+    const changed = withChange(job, change);
+    if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
+    moveJob(state, changed);
+    return APPLIED;
+  }
+  if (step !== undefined && formatOf(state) >= 2) return takeStep(state, job, step, at);
+  if (job.state.kind !== "running")
+    return refused("impossible", `job ${id} is ${job.state.kind}: only one that runs has work to save`);
+  moveJob(state, saved(state, job, job.state, at));
+  return APPLIED;
+}
+
+/** The job may be about to end: then the step was its last act. */
+function takeStep(state: State, job: JobRecord, step: CheckpointRecord, at: number): ApplyResult {
+  const { state: current } = job;
+  if (!("attempt" in current) || current.attempt.number !== step.attempt)
+    return stale(`job ${job.id} is not at attempt ${step.attempt}`);
+  const { checkpointProblem: _, ...next } = { ...job, steps: withCheckpoint(job, step) };
+  const savedAt = Math.min(step.at, at);
+  moveJob(
+    state,
+    current.kind === "running" && isProgress(step) ? saved(state, next, current, savedAt) : next,
+  );
+  return APPLIED;
+}
+
+/** Saves that are closer together count as one, because several ranks or people may report the same save. */
+const SAVE_GAP_MIN_MS = 60_000;
+
+function saved(view: State, job: JobRecord, running: Running, at: number): JobRecord {
+  const gapMs = at - (running.savedAt ?? running.startedAt);
+  const state = { ...running, savedAt: at };
+  const sums = {
+    savedRunMs: (job.savedRunMs ?? 0) + Math.max(0, gapMs),
+    savingAttempts: (job.savingAttempts ?? 0) + (running.savedAt === undefined ? 1 : 0),
+  };
+  return {
+    ...job,
+    state,
+    ...(formatOf(view) >= 2 && sums),
+    ...(gapMs < SAVE_GAP_MIN_MS ? {} : { saveGapMs: gapMs }),
+  };
+}
+
+function takeSaved(
+  { state, job, current, at }: Context,
+  { at: savedAt, tookMs }: Report<"saved">,
+): ApplyResult {
+  if (current.kind !== "running") return APPLIED;
+  const isNewFormat = formatOf(state) >= 2;
+  const timed = isNewFormat && tookMs !== undefined ? { ...job, saveMs: tookMs } : job;
+  // Only what is copied is safe.
+  const isSafe = job.spec.checkpoint === undefined || !isNewFormat;
+  const isNewer = savedAt > (current.savedAt ?? current.startedAt);
+  // The clock of the node may be ahead.
+  const next = isSafe && isNewer ? saved(state, timed, current, Math.min(savedAt, at)) : timed;
+  if (next !== job) moveJob(state, next);
+  return APPLIED;
+}
+
+/** Nothing was started on the node, so its part is gone at once. */
+function takeRefused({ state, job, current, part, at }: Context, report: Report<"refused">): ApplyResult {
+  const { kind: _, reason, outage, ...network } = report;
+  if (part.progress.kind === "exited" || part.progress.kind === "stopped") return APPLIED;
+  const attempt = { ...withProgress(current.attempt, part, { kind: "stopped", exits: [] }), ...network };
+  if (current.kind === "terminating") {
+    settle(state, job, withAttempt(current, attempt), at);
+  } else if (outage !== undefined && formatOf(state) >= 2) {
+    const outcome = afterOutage(job, outage, part.node, reason);
+    settle(state, job, terminating(current, attempt, outcome), at);
+  } else {
+    const blamed = attempt.parts[cutOffPart(network.survey) ?? -1] ?? part;
+    const outcome = refusedPreparation(job, at, blamed.node, reason);
+    settle(state, { ...job, refusals: job.refusals + 1 }, terminating(current, attempt, outcome), at);
+  }
+  return APPLIED;
+}
+
+function takeExited(context: Context, exits: readonly ReportedExit[]): ApplyResult {
+  const { state, job, current, part, at } = context;
+  const { progress } = part;
+  if (progress.kind === "stopped") return APPLIED;
+  if (progress.kind === "exited") {
+    if (!hasFailedSince(progress.exits, exits)) return APPLIED;
+  } else if (progress.kind !== "started" || current.kind === "starting") {
+    return refused(
+      "impossible",
+      `job ${job.id} was not started on node ${part.node}, so nothing can have exited`,
+    );
+  }
+  if (exits.length === 0 && partHasTasks(job.spec, current.attempt.parts.indexOf(part))) {
+    return refused(
+      "impossible",
+      `node ${part.node} reports no exit of the tasks that job ${job.id} has there`,
+    );
+  }
+
+  const attempt = withProgress(current.attempt, part, { kind: "exited", exits });
+  if (current.kind === "terminating") {
+    settle(state, job, endingStill(context, attempt, exits), at);
+    return APPLIED;
+  }
+  const verdict = classifyExits(job, at, part.node, exits);
+  if (verdict.kind === "bad") {
+    settle(state, job, terminating(current, attempt, unlessGpuFailed(context, attempt, verdict.outcome)), at);
+  } else if (allTasksDone(job, attempt))
+    settle(state, job, terminating(current, attempt, { kind: "succeed" }), at);
+  else settle(state, job, withAttempt(current, attempt), at);
+  return APPLIED;
+}
+
+function takeStopped(context: Context, report: Report<"stopped">): ApplyResult {
+  const { exits } = report;
+  const { state, job, current, part, at } = context;
+  if (isGone(part)) return APPLIED;
+  const known = part.progress.kind === "exited" ? part.progress.exits : [];
+  const all = exits.length > 0 ? exits : known;
+  const attempt = withProgress(current.attempt, part, { ...report, exits: all });
+  if (current.kind === "terminating") {
+    settle(state, job, endingStill(context, attempt, exits), at);
+    return APPLIED;
+  }
+
+  const failure = ownFailure(job, part.node, exits);
+  if (failure !== null) {
+    settle(state, job, terminating(current, attempt, unlessGpuFailed(context, attempt, failure)), at);
+  }
+  // Its tasks had already succeeded, so the gang loses nothing.
+  else if (part.progress.kind === "exited") settle(state, job, withAttempt(current, attempt), at);
+  else {
+    const reason = `node ${part.node} stopped its part though nobody had ordered it`;
+    settle(state, job, terminating(current, attempt, interrupted(job, at, reason)), at);
+  }
+  return APPLIED;
+}
+
+/**
+ * A terminating job usually keeps its outcome. But a command that failed by itself turns success into failure, and a
+ * failed GPU, which may be noticed later, excuses such a failure.
+ */
+function endingStill(context: Context, attempt: Attempt, exits: readonly ReportedExit[]): ActiveState {
+  const { job, current, part } = context;
+  const next = withAttempt(current, attempt);
+  if (next.kind !== "terminating") return next;
+  const { outcome } = next;
+  const judged = outcome.kind === "succeed" ? (ownFailure(job, part.node, exits) ?? outcome) : outcome;
+  return { ...next, outcome: unlessGpuFailed(context, attempt, judged) };
+}
+
+/** If one of its GPUs failed, the attempt counts as interrupted, and the job is not charged. */
+function unlessGpuFailed({ state, job, at }: Context, attempt: Attempt, outcome: Outcome): Outcome {
+  const failure = partToBlame(job, attempt, outcome) === undefined ? null : gpuFailure(state, attempt);
+  return failure === null ? outcome : interrupted(job, at, failure);
+}
+
+/**
+ * In a running attempt, a part has exited or stopped only if its tasks succeeded. Any other end would have ended the
+ * attempt.
+ */
+function allTasksDone(job: JobRecord, attempt: Attempt): boolean {
+  return attempt.parts.every(
+    ({ progress }, index) =>
+      !partHasTasks(job.spec, index) || progress.kind === "exited" || progress.kind === "stopped",
+  );
+}

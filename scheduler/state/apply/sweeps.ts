@@ -1,0 +1,92 @@
+import type { ApplyResult } from "../../model/command.ts";
+import { isConfined } from "../../model/users/confinement.ts";
+import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
+import { indexesOf, indexSet, without } from "../../model/index-set.ts";
+import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { cancel } from "./jobs.ts";
+import { newJob, withVersions } from "../new-job.ts";
+import { nextJob } from "../numbering.ts";
+import { once } from "../once.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
+import type { State } from "../state.ts";
+import { enterJob } from "../transition.ts";
+
+/** The same request id always names the same sweep. */
+export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
+  const known = state.madeByRequest(command.requestId);
+  if (known !== null) return { kind: "job", job: known };
+  const { at, requestId, submittedBy, sweep } = command;
+  const id = nextJob(state);
+  const queuedFrom = Math.max(at, state.newestQueuedFrom);
+  const asked = { id, requestId, submittedAt: at, queuedFrom, submittedBy };
+  const confined = isConfined(state.mesh, submittedBy) && ({ confined: true } as const);
+  state.putSweep({ ...asked, ...sweep, ...confined, next: 0, again: [], stopped: null });
+  return { kind: "job", job: id };
+}
+
+/** A trial stands in the queue as if it had been submitted with its sweep. */
+export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResult {
+  const { trial } = spec;
+  const sweep = trial === undefined ? undefined : state.sweeps.get(trial.sweep);
+  if (trial === undefined || sweep === undefined) return stale("there is no such sweep");
+  if (sweep.stopped !== null) return stale(`sweep ${sweep.id} has stopped`);
+  const first = sweep.again[0]?.first ?? sweep.next;
+  if (trial.index !== first || first >= sweep.trials)
+    return stale(`trial ${trial.index} of sweep ${sweep.id} is not the next`);
+  if (state.openTrialsOf(sweep.id) >= sweep.atOnce)
+    return stale(`sweep ${sweep.id} has as many trials as may run`);
+
+  const tries = state.trialsOf(sweep.id).get(trial.index)?.id ?? 0;
+  const requestId = `${sweep.requestId}/${trial.index}/${tries}`;
+  const { submittedBy, queuedFrom } = sweep;
+  const whole = { ...withVersions(state, spec), ...(sweep.confined && { confined: sweep.confined }) };
+  const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
+  const submission = { id: nextJob(state), ...asked, spec: whole };
+  enterJob(state, newJob(submission));
+  const next = sweep.again.length > 0 ? sweep.next : sweep.next + 1;
+  state.putSweep({ ...sweep, next, again: without(sweep.again, first) });
+  return { kind: "job", job: submission.id };
+}
+
+/**
+ * A sweep that stops because of a fault in its file starts no more trials. When people stop a sweep, its running
+ * trials end too.
+ */
+export function stopSweep(state: State, command: StopSweep): ApplyResult {
+  return once(state, command.requestId, () => {
+    const sweep = state.sweeps.get(command.sweep);
+    if (sweep === undefined) return refused("not-found", `there is no sweep ${command.sweep}`);
+    state.putSweep({ ...sweep, stopped: command.reason ?? `stopped by ${command.by}` });
+    if (command.reason !== undefined) return APPLIED;
+    // Sorted, so that all replicas do it in the same order.
+    const open = [...state.trialsOf(sweep.id).values()].filter((job) => !isTerminal(job.state));
+    for (const { id } of open.toSorted((a, b) => a.id - b.id)) cancel(state, command, id);
+    return APPLIED;
+  });
+}
+
+export function resubmitSweep(state: State, command: ResubmitSweep): ApplyResult {
+  return once(state, command.requestId, () => {
+    const sweep = state.sweeps.get(command.sweep);
+    if (sweep === undefined) return refused("not-found", `there is no sweep ${command.sweep}`);
+    if (sweep.removed !== undefined)
+      return refused("impossible", `the file of sweep ${sweep.id} was removed: submit it again`);
+    const newest = [...state.trialsOf(sweep.id)];
+    const ending = newest.filter(([, job]) => willFail(job)).length;
+    if (ending > 0)
+      return refused(
+        "impossible",
+        `${ending} trials of sweep ${sweep.id} are being stopped: try again when they are`,
+      );
+    const failed = newest.filter(([, { state }]) => state.kind === "failed" || state.kind === "cancelled");
+    if (failed.length === 0 && sweep.again.length === 0 && sweep.stopped === null)
+      return refused("impossible", `no trial of sweep ${sweep.id} has failed`);
+    const again = new Set([...indexesOf(sweep.again), ...failed.map(([index]) => index)]);
+    state.putSweep({ ...sweep, again: indexSet([...again].toSorted((a, b) => a - b)), stopped: null });
+    return APPLIED;
+  });
+}
+
+function willFail({ state }: JobRecord): boolean {
+  return state.kind === "terminating" && (state.outcome.kind === "cancel" || state.outcome.kind === "fail");
+}

@@ -1,0 +1,81 @@
+import type { ApplyResult } from "../../model/command.ts";
+import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
+import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
+import { USERS_MAX, type UserRecord } from "../../model/users/user.ts";
+import { once } from "../once.ts";
+import { APPLIED, refused } from "../refusal.ts";
+import type { State } from "../state.ts";
+import { addJoinToken } from "./mesh.ts";
+
+export function setPerson(state: State, command: SetPerson): ApplyResult {
+  return once(state, command.requestId, () => {
+    const { name, role, workspace, at, by, token } = command;
+    if (state.mesh === null) return refused("not-found", "this mesh is not initialised yet");
+    const people = state.mesh.people ?? [];
+    const known = people.find((person) => person.name === name);
+    const isNew = known === undefined || known.removed !== undefined;
+    if (known === undefined && people.length >= USERS_MAX)
+      return refused(
+        "impossible",
+        `the mesh keeps ${USERS_MAX} people at most, those that were removed included`,
+      );
+    if (isNew && state.mesh.apiTokens?.some((one) => one.name === name && one.expiresAt > at) === true)
+      return refused("already-exists", `${name} is the name of a token: gpumesh api-token revoke ${name}`);
+    const number = isNew ? Math.max(0, ...people.map((person) => person.number)) + 1 : known.number;
+    const before: UserRecord = isNew ? { name, number, role: "contributor", at, by } : known;
+    const person = { ...within(before, workspace), role: role ?? before.role };
+    if (token !== undefined) {
+      const terms = { person: { name, number }, uses: 1, by };
+      const added = addJoinToken(state, { kind: "addJoinToken", at, ...token, terms });
+      if (added.kind === "refused") return added;
+    }
+    return put(state, person);
+  });
+}
+
+export function removePerson(state: State, { requestId, name, at, by }: RemovePerson): ApplyResult {
+  return once(state, requestId, () => {
+    const known = state.mesh?.people?.find((person) => person.name === name);
+    if (known === undefined) return refused("not-found", `the mesh has given access to nobody named ${name}`);
+    if (known.removed !== undefined) return APPLIED;
+    endTokensOf(state, name);
+    return put(state, { ...known, removed: { at, by } });
+  });
+}
+
+export function logIn(state: State, { requestId, tokenId, secretHash, at }: LogIn): ApplyResult {
+  return once(state, requestId, () => {
+    const token = state.tokens.get(tokenId);
+    if (token === undefined || token.secretHash !== secretHash)
+      return refused("not-permitted", "the mesh does not know this token");
+    const known = state.mesh?.people?.find((person) => person.number === token.person?.number);
+    const hasAccess = known !== undefined && known.removed === undefined;
+    const ended = hasAccess ? null : `the access of ${token.person?.name} to this mesh has ended`;
+    const fault = whyNotForLogin(token, at) ?? whyUsedUp(token) ?? ended;
+    if (fault !== null) return refused("not-permitted", fault);
+    state.putToken({ ...token, used: (token.used ?? 0) + 1 });
+    return APPLIED;
+  });
+}
+
+function endTokensOf(state: State, name: string): void {
+  const { mesh } = state;
+  const left = mesh?.apiTokens?.filter((token) => token.by !== name);
+  if (mesh !== null && left !== undefined) state.setMesh({ ...mesh, apiTokens: left });
+}
+
+/** The person with a role for this workspace only. Null is for all, undefined for the present one. */
+function within(
+  { workspace: present, ...person }: UserRecord,
+  workspace: SetPerson["workspace"] = present,
+): UserRecord {
+  return workspace ? { ...person, workspace } : person;
+}
+
+function put(state: State, person: UserRecord): ApplyResult {
+  const { mesh } = state;
+  if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
+  const others = (mesh.people ?? []).filter(({ name }) => name !== person.name);
+  state.setMesh({ ...mesh, people: [...others, person].toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
+  return APPLIED;
+}

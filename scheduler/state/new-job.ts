@@ -1,0 +1,48 @@
+import type { SubmitJob } from "../model/command.ts";
+import { isConfined } from "../model/users/confinement.ts";
+import { onFileServers } from "../model/data/file-server.ts";
+import { UNTRIED, type Dependency, type JobRecord, type JobSpec, type Submission } from "../model/job/job.ts";
+import { formatOf } from "./format.ts";
+import { nextJob } from "./numbering.ts";
+import type { StateView } from "./state-view.ts";
+
+type JobRequest = Pick<SubmitJob, "at" | "requestId" | "submittedBy">;
+
+/** The record of a job or an array that is submitted now. */
+export function submissionOf(view: StateView, asked: JobRequest & { readonly spec: JobSpec }): Submission {
+  const { at, requestId, submittedBy, spec } = asked;
+  const queuedFrom = Math.max(at, view.newestQueuedFrom);
+  const confined = isConfined(view.mesh, submittedBy) && ({ confined: true } as const);
+  const whole = { ...withVersions(view, spec), ...confined };
+  return { id: nextJob(view), requestId, submittedAt: at, queuedFrom, submittedBy, spec: whole };
+}
+
+/** The job has the present version of each data set, and the present folder of each file server, whatever comes later. */
+export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): JobSpec {
+  const { volumes } = spec;
+  const placed =
+    volumes === undefined ? spec : { ...spec, volumes: onFileServers(volumes, mesh?.fileServers) };
+  if (spec.data === undefined) return placed;
+  const data = spec.data.map((one) => {
+    const found = mesh?.dataSets?.find(({ name }) => name === one.name);
+    if (found === undefined) return one;
+    // A rerun comes with the version that the earlier job read.
+    if (formatOf({ mesh }) >= 3 && one.content !== undefined && one.content.id !== found.id) return one;
+    const { id, bytes, nodes, tree } = found;
+    return { ...one, content: { id, bytes, nodes, ...(tree && { tree }) } };
+  });
+  return { ...placed, data };
+}
+
+/** The job as it enters the queue. */
+export function newJob(
+  submission: Submission,
+  waits: { readonly waitsFor?: readonly Dependency[] } = {},
+): JobRecord {
+  const { submittedAt: since } = submission;
+  return {
+    ...submission,
+    state: { kind: "queued", since, notBefore: null, because: null, ...waits },
+    ...UNTRIED,
+  };
+}

@@ -1,0 +1,56 @@
+import { commonTo } from "../../model/job/alternatives.ts";
+import type { JobId } from "../../model/ids.ts";
+import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { broken, ensure } from "./invariants.ts";
+import { reservedForOthers } from "../reservation.ts";
+import type { StateView } from "../state-view.ts";
+
+/** Throws unless every job of `before` still exists and has only moved forward. */
+export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView): void {
+  for (const [id, old] of before) {
+    const now = view.jobs.get(id);
+    if (now === undefined) throw broken("J1 no job is forgotten", `job ${id}`);
+    if (isTerminal(old.state))
+      ensure(now === old || isRemoval(now, old), "J7 a terminal job never changes", `job ${id}`);
+    ensure(now.attempts >= old.attempts, "J3 attempt numbers only rise", `job ${id}`);
+    const isSame =
+      now.requestId === old.requestId && (isRemoval(now, old) || isSameRequest(now.spec, old.spec));
+    ensure(isSame, "J2 a job keeps its request", `job ${id}`);
+    checkClosed(view, old, now);
+  }
+}
+
+/** An ended job may lose its details, once, but never its name or outcome. */
+function isRemoval(now: JobRecord, old: JobRecord): boolean {
+  return (
+    now.removed !== undefined &&
+    old.removed === undefined &&
+    now.state === old.state &&
+    now.attempts === old.attempts &&
+    now.spec.name === old.spec.name
+  );
+}
+
+/** A job may change to another of its alternatives. Nothing else in its request may change. */
+function isSameRequest(now: JobSpec, old: JobSpec): boolean {
+  if (now === old || old.alternatives === undefined) return now === old;
+  return JSON.stringify(commonTo(now)) === JSON.stringify(commonTo(old));
+}
+
+/** Checks that this step has placed or started nothing on a node that is drained, or reserved for others. */
+function checkClosed(view: StateView, old: JobRecord, now: JobRecord): void {
+  const isBegun = now.state.kind === "starting" || now.state.kind === "running";
+  if (!isBegun || now.state.kind === old.state.kind) return;
+  const parts = activeAttempt(now)?.parts ?? [];
+  const nodes = parts.flatMap((part) => view.nodes.get(part.node) ?? []);
+  ensure(
+    nodes.every(({ drain }) => drain === null),
+    "J11 a drained node starts nothing new",
+    `job ${now.id}`,
+  );
+  ensure(
+    nodes.every((node) => reservedForOthers(node, now) === null),
+    "J17 a reserved node starts nothing of others",
+    `job ${now.id}`,
+  );
+}

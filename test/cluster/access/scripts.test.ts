@@ -1,0 +1,89 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { makeInstalledLike } from "../../harness/installed-like.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+const run = promisify(execFile);
+const token = { name: "nightly", role: "contributor" };
+let mesh: TestMesh;
+let script: { readonly url: string; readonly token: string; readonly ca: string };
+
+beforeAll(async () => {
+  mesh = await TestMesh.start({
+    daemons: 2,
+    slots: 2,
+    beforeStart: makeInstalledLike,
+  });
+  const made = await mesh.client.createApiToken(token.name, { role: token.role });
+  script = { url: made.url, token: made.token, ca: join(mesh.contextDir, "ca.pem") };
+  await run("curl", [
+    "-fsS",
+    "--cacert",
+    script.ca,
+    `${script.url}/gpumesh.py`,
+    "-o",
+    join(mesh.dir, "gpumesh.py"),
+  ]);
+});
+afterAll(() => mesh?.stop());
+
+/** Runs lines of Python that have `mesh`, on a machine that has only the one file of the client. */
+async function python(...lines: readonly string[]): Promise<string> {
+  const text = ["import gpumesh", "mesh = gpumesh.connect()", ...lines].join("\n");
+  const env = {
+    PATH: process.env["PATH"],
+    PYTHONDONTWRITEBYTECODE: "1",
+    GPUMESH_URL: script.url,
+    GPUMESH_TOKEN: script.token,
+    GPUMESH_CA_FILE: script.ca,
+  };
+  return (await run("python3", ["-c", text], { cwd: mesh.dir, env })).stdout;
+}
+
+it("a Python program submits a job, follows its output and fetches its result", async () => {
+  const said = await python(
+    "line = 'echo begun; sleep 1; printf weights > $AZ_BATCHAI_JOB_TEMP/model; echo é; printf last'",
+    "job = mesh.submit({'name': 'py', 'slotsPerNode': 1, 'customToolkitSettings': {'commandLine': line}})",
+    "print(list(mesh.logs(job)), mesh.wait(job)['state'])",
+    "print([file['path'] for file in mesh.files(job) if file['size'] == 7])",
+    "print(open(mesh.download(job, 'work/model')).read())",
+  );
+  expect(said).toBe("['begun', 'é', 'last'] succeeded\n['work/model']\nweights\n");
+  const { jobs } = await mesh.client.jobs();
+  expect(jobs[0]).toMatchObject({ name: "py", submittedBy: token.name });
+  const { entries } = await mesh.client.audit({ user: token.name });
+  expect(entries).toMatchObject([{ call: "SubmitJob", subject: `job ${jobs[0]?.id}`, refusal: "" }]);
+});
+
+it("the output comes whole although the daemon that is called dies", async () => {
+  const job = await mesh.submit({
+    slotsPerNode: 1,
+    customToolkitSettings: { commandLine: "for i in $(seq 12); do echo $i; sleep 0.5; done" },
+  });
+  const following = python(`print(*mesh.logs(${job}))`);
+  await mesh.inState(job, "running");
+  const called = mesh.daemons.find(({ address }) => script.url.includes(address.split(":", 1)[0] ?? ""));
+  await called?.kill();
+  await called?.start();
+  expect((await following).trim()).toBe(Array.from({ length: 12 }, (_, index) => index + 1).join(" "));
+});
+
+it.each([
+  ["mesh.submit({'nam': 'x'})", /^JobRefused invalid_argument nam: found/],
+  ["mesh.wait(99)", /^GpumeshError not_found there is no job 99/],
+  ["next(mesh.logs(99))", /^GpumeshError not_found there is no job 99/],
+  ["mesh.call('DrainNodes')", /^GpumeshError permission_denied token nightly has the role contributor/],
+  [
+    "mesh.call('CreateApiToken')",
+    /^GpumeshError unimplemented CreateApiToken: a token cannot make this call/,
+  ],
+  ["mesh.call('GetJob', id=1)", /^GpumeshError invalid_argument id: there is no such field; there are jobId/],
+])("%s is refused with the reason", async (call, why) => {
+  const said = await python(
+    `try: ${call}`,
+    "except gpumesh.GpumeshError as error: print(type(error).__name__, error.code, error)",
+  );
+  expect(said).toMatch(why);
+});

@@ -1,0 +1,61 @@
+import { spawnSync } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import { beforeEach, expect, it } from "vitest";
+import { withGrafts } from "../../../daemon/executor/processes/own-mounts.ts";
+import { asUser } from "../../../daemon/executor/run-as.ts";
+import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import { whyNot } from "../../machine.ts";
+
+const obstacle = whyNot("root");
+let dir: string;
+
+beforeEach((context) => {
+  context.skip(obstacle !== undefined, obstacle);
+  dir = mkdtempSync(join(tmpdir(), "gpumesh-grafts-"));
+  for (const [name, mode] of Object.entries({
+    ".": 0o755,
+    source: 0o755,
+    home: 0o777,
+    closed: 0o700,
+    scratch: 0o700,
+  })) {
+    mkdirSync(join(dir, name), { recursive: true });
+    chmodSync(join(dir, name), mode);
+    writeFileSync(join(dir, name, "file"), `${name}\n`);
+  }
+  return () => rmSync(dir, { recursive: true });
+});
+
+function run(targets: readonly string[], line: string): { readonly stdout: string; readonly stderr: string } {
+  const user = { name: "nobody", uid: 65_534, gid: 65_534, home: join(dir, "home") };
+  const mounts = targets.map((target) => ({ source: join(dir, "source"), target: resolve(dir, target) }));
+  const words = withGrafts({ mounts, scratch: join(dir, "scratch") }, dir, user);
+  const command = asUser(user, ["sh", "-c", line]).map(quote);
+  return spawnSync("sh", ["-c", [...words, ...command].join(" ")], { encoding: "utf8" });
+}
+
+it("mounts at the root, inside another graft and over an existing folder, and creates no path on the node", () => {
+  const top = `/${basename(dir)}`;
+  const { stdout } = run([top, `${top}/a/b`, "home"], `cat ${top}/file ${top}/a/b/file home/file; pwd -P`);
+  expect(stdout).toBe(`source\nsource\nsource\n${dir}\n`);
+  expect(existsSync(top)).toBe(false);
+});
+
+it("leads through a folder that is closed to the user, and shows nothing else of it", () => {
+  expect(run(["closed/env"], "cat closed/env/file; ls -A closed").stdout).toBe("source\nenv\n");
+});
+
+it("keeps the home writable, and warns that new entries are temporary", () => {
+  const { stdout, stderr } = run(["home/env"], "mkdir home/.cache && cat home/file");
+  expect(stdout).toBe("home\n");
+  expect(stderr).toContain("are temporary");
+});
+
+it("refuses a system folder, also behind a link", () => {
+  symlinkSync("/usr/share", join(dir, "link"));
+  const { stdout, stderr } = run(["link/env"], "echo ran");
+  expect(stdout).toBe("");
+  expect(stderr).toMatch(/system folder.*--setup/);
+});

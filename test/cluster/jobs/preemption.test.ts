@@ -1,0 +1,68 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+let mesh: TestMesh;
+beforeAll(async () => {
+  // Two nodes run the jobs, and a third one only votes.
+  mesh = await TestMesh.start({
+    daemons: 3,
+    slots: 2,
+    pool: (number) => (number === 3 ? "none" : "default"),
+  });
+});
+afterAll(() => mesh?.stop());
+
+/**
+ * Continues to count where the last attempt stopped. When it is told to stop, saving takes longer than a failed gang
+ * gets.
+ */
+const COUNTER = `
+step=$(cat "$AZ_BATCHAI_PREV_OUTPUT_model/step" 2>/dev/null || echo 0)
+trap 'sleep 6; echo "$step" >"$AZ_BATCHAI_OUTPUT_model/step"; exit 1' TERM
+echo "from $step"
+while [ ! -e "$FINISH" ]; do step=$((step + 1)); sleep 0.05; done
+`;
+
+it("an urgent gang preempts two running jobs, which save their work and continue it later", async () => {
+  const [script, finish] = [join(mesh.dir, "counter.sh"), join(mesh.dir, "finish")];
+  writeFileSync(script, COUNTER);
+  const counter = {
+    schedulingPriority: "low",
+    slotsPerNode: 2,
+    environmentVariables: { FINISH: finish },
+    outputDirectories: [{ id: "model", pathPrefix: join(mesh.dir, "out") }],
+    customToolkitSettings: { commandLine: `exec sh ${script}` },
+  };
+  const counters = [
+    await mesh.submit({ ...counter, name: "one" }),
+    await mesh.submit({ ...counter, name: "two" }),
+  ];
+  for (const id of counters) {
+    await mesh.inState(id, "running");
+    await mesh.until(async () => (await mesh.log(id)) === "from 0\n", "it to count");
+  }
+
+  const urgent = await mesh.submit({
+    name: "urgent",
+    schedulingPriority: "high",
+    nodeCount: 2,
+    slotsPerNode: 2,
+    customToolkitSettings: { commandLine: "true" },
+  });
+  await mesh.until(
+    async () => (await mesh.client.job(urgent)).reason.includes("are being stopped"),
+    "a place",
+  );
+  expect((await mesh.succeeded(urgent)).attempts).toHaveLength(1);
+
+  for (const id of counters) await mesh.inState(id, "running");
+  writeFileSync(finish, "");
+  for (const id of counters) {
+    const { attempts } = await mesh.succeeded(id);
+    expect(attempts.map(({ outcome }) => outcome)).toEqual(["preempted", "succeeded"]);
+    expect(attempts[0]?.reason).toBe(`job ${urgent} (high) takes its place`);
+    expect(await mesh.log(id)).toMatch(/^from [1-9]\d*\n$/);
+  }
+});

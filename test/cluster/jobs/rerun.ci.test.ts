@@ -1,0 +1,37 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+let mesh: TestMesh;
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 3, slots: 1 });
+});
+afterAll(() => mesh?.stop());
+
+/** Each attempt saves one epoch when it is told to stop. The attempt that finds two epochs succeeds. */
+const script = `
+  mkdir -p out; epochs=$(cat out/epochs 2>/dev/null)
+  echo "epochs=\${epochs:=0} args=$*"
+  [ $epochs -lt 2 ] || exit 0
+  trap "echo $((epochs + 1)) > out/epochs; exit 0" TERM
+  sleep 600 & wait`;
+const training = { command: `sh -c '${script}' train`, slotsPerNode: 1, checkpoint: "out", time: "3s" };
+
+it("a job continues over its time limits from the checkpoints of its grace periods", async () => {
+  const id = await mesh.submit({ ...training, onTimeLimit: "requeue" });
+  const { attempts } = await mesh.succeeded(id);
+  expect(attempts.map(({ outcome }) => outcome)).toEqual(["requeued", "requeued", "succeeded"]);
+});
+
+it("a job that fails at its time limit is resumed, and a plain rerun starts from scratch", async () => {
+  let id = await mesh.submit(training);
+  expect((await mesh.client.wait(id)).reason).toContain(`gpumesh job rerun ${id} --resume`);
+  for (const [options, output] of [
+    [{ resumeArgs: "--ckpt last" }, "epochs=1 args=--ckpt last\n"],
+    [{ resume: true }, "epochs=2 args=--ckpt last\n"],
+    [{}, "epochs=0 args=\n"],
+  ] as const) {
+    expect(await mesh.client.rerun(id, options)).toEqual({ kind: "submitted", jobId: id + 1 });
+    await mesh.client.wait(++id);
+    expect(await mesh.log(id)).toBe(output);
+  }
+});

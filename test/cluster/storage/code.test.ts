@@ -1,0 +1,118 @@
+import { execFile, execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { repositoryRoot, SYSTEM_PYTHON } from "../../machine.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+const isRoot = process.getuid?.() === 0;
+
+/** Each daemon has a mount namespace in which the user's home is empty. */
+describe.skipIf(!isRoot)(
+  `a folder that only the submitting machine has${isRoot ? "" : ": skipped without root"}`,
+  () => {
+    let mesh: TestMesh;
+    let home: string;
+    let project: string;
+    const gpumesh = async (
+      ...words: readonly string[]
+    ): Promise<{ readonly stdout: string; readonly stderr: string }> =>
+      promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words], {
+        cwd: project,
+      });
+
+    beforeAll(async () => {
+      home = mkdtempSync(join(tmpdir(), "gpumesh-home-"));
+      project = join(home, "a project");
+      mkdirSync(project);
+      execFileSync("git", ["init", "-q"], { cwd: project });
+      writeFileSync(join(project, ".gitignore"), "data/\n");
+      mkdirSync(join(project, "data"));
+      writeFileSync(join(project, "data/ignored"), "");
+      writeFileSync(
+        join(project, "numbers.txt"),
+        Array.from({ length: 300_000 }, (_, n) => `${n}\n`).join(""),
+      );
+      const train = [
+        "import os",
+        "numbers = [int(line) for line in open('numbers.txt')]",
+        "print(os.environ['GPUMESH_NODE_INDEX'], sum(numbers), sorted(os.listdir('.')))",
+        "open('model.txt', 'w').write('model of ' + os.environ['GPUMESH_NODE_INDEX'])",
+      ];
+      writeFileSync(join(project, "train.py"), train.join("\n"));
+      const hide = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs none "$0" && exec "$@"', home];
+      mesh = await TestMesh.start({ daemons: 3, slots: 2, wrap: () => hide });
+      process.env["GPUMESH_CONTEXT"] = mesh.contextDir;
+    });
+    afterAll(async () => {
+      await mesh?.stop();
+      rmSync(home, { recursive: true, force: true });
+    });
+
+    it("travels with the job to each of its nodes, and what the job writes comes back", async () => {
+      const { stdout, stderr } = await gpumesh(
+        "run",
+        "--nodes",
+        "3",
+        "--every-node",
+        "--",
+        SYSTEM_PYTHON,
+        "train.py",
+      );
+      const seen = "['.gitignore', 'numbers.txt', 'train.py']";
+      const lines = stdout.split("\n").flatMap((line) => line.replace(/^\[.*?\] /, "") || []);
+      expect(lines.toSorted()).toEqual([0, 1, 2].map((node) => `${node} 44999850000 ${seen}`));
+      expect(stderr).toMatch(/^n\d, n\d, n\d do not have .*\/a project$/m);
+
+      await gpumesh("job", "files", "get", "1", "model.txt", "--to", "results");
+      const models = ["n1", "n2", "n3"].map((node) =>
+        readFileSync(join(project, "results", node, "model.txt"), "utf8"),
+      );
+      expect(models.toSorted()).toEqual(["model of 0", "model of 1", "model of 2"]);
+    });
+
+    it("is sent only where it has changed", async () => {
+      rmSync(join(project, "results"), { recursive: true, force: true });
+      const again = await gpumesh("run", "--", SYSTEM_PYTHON, "train.py");
+      expect(again.stderr).toContain("nothing has changed since it was last sent");
+      writeFileSync(join(project, "more.py"), "");
+      const changed = await gpumesh("run", "--", SYSTEM_PYTHON, "train.py");
+      expect(changed.stderr).toMatch(/\(4 files, 2\.0 MB\): sent [\d.]+ [kM]B/);
+      expect(changed.stdout).toContain("'more.py'");
+
+      const file = join(home, "job.yaml");
+      writeFileSync(
+        file,
+        `name: filed\nslotsPerNode: 1\ncustomToolkitSettings: { commandLine: ${SYSTEM_PYTHON} train.py }\n`,
+      );
+      const { stdout } = await gpumesh("job", "submit", file, "--workdir", ".");
+      await mesh.succeeded(Number(stdout));
+    });
+
+    it("is on two nodes, so the job starts after one of them is lost", async () => {
+      const archive = execFileSync("tar", ["-c", "train.py", "numbers.txt"], {
+        cwd: project,
+        maxBuffer: 2 ** 24,
+      });
+      const stored = await mesh.client.putContent(async function* () {
+        yield archive;
+      });
+      expect(stored.nodes).toHaveLength(2);
+      const [lost = "", keeper = ""] = stored.nodes;
+      await mesh.client.drain([keeper]);
+      await mesh.daemon(lost).kill();
+      try {
+        const commandLine = `${SYSTEM_PYTHON} train.py`;
+        const job = { name: "late", slotsPerNode: 1, customToolkitSettings: { commandLine } };
+        const submitted = await mesh.client.submit(JSON.stringify(job), { code: stored });
+        if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
+        const { attempts } = await mesh.succeeded(submitted.jobId);
+        expect(stored.nodes).not.toContain(attempts.at(-1)?.parts[0]?.node);
+      } finally {
+        await mesh.daemon(lost).start();
+      }
+    });
+  },
+);

@@ -1,0 +1,87 @@
+import { execFile } from "node:child_process";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { repositoryRoot } from "../../machine.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+const isRoot = process.getuid?.() === 0;
+const oneSlot = { slotsPerNode: 1, wholeNodes: false } as const;
+
+let mesh: TestMesh;
+let folder: string;
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 3, slots: 2 });
+  folder = join(mesh.dir, "digits");
+  mkdirSync(join(folder, "train"), { recursive: true });
+  writeFileSync(join(folder, "train/one"), "1\n", { mode: 0o600 });
+  process.env["GPUMESH_CONTEXT"] = mesh.contextDir;
+});
+afterAll(() => mesh?.stop());
+
+const gpumesh = (...words: readonly string[]) =>
+  promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words]);
+
+it("a data set that was put once is on every node of each job that names it, and cannot be changed", async () => {
+  const { stderr } = await gpumesh("data", "put", "digits", folder);
+  expect(stderr).toContain("digits has 1 file, 2 bytes: sent");
+  expect(await mesh.client.dataSets()).toMatchObject([{ files: 1, bytes: 2 }]);
+  const commandLine = "cat $GPUMESH_DATA_digits/train/one; touch $GPUMESH_DATA_digits/new || echo read-only";
+  const job = {
+    ...oneSlot,
+    nodeCount: 3,
+    data: [{ name: "digits" }],
+    launch: { everyNode: { commandLine } },
+  };
+  const first = await mesh.submit(job);
+  await mesh.succeeded(first);
+  const lines = (await mesh.log(first)).split("\n").filter(Boolean);
+  expect(lines.toSorted()).toEqual(["1", "1", "1", "read-only", "read-only", "read-only"]);
+  const places = mesh.daemons.map(({ folder: data }) => readdirSync(join(data, "data-sets")));
+  expect(new Set(places.flat()).size).toBe(1);
+});
+
+it.skipIf(!isRoot)(
+  `it can stand at a path that only the job sees${isRoot ? "" : ": skipped without root"}`,
+  async () => {
+    const path = join(mesh.dir, "only/here");
+    const settings = { customToolkitSettings: { commandLine: `cat ${path}/train/one` } };
+    const id = await mesh.submit({ ...oneSlot, ...settings, data: [{ name: "digits", path }] });
+    await mesh.succeeded(id);
+    expect(await mesh.log(id)).toBe("1\n");
+    expect(readdirSync(path)).toEqual([]);
+
+    writeFileSync(join(path, "other"), "");
+    const late = await mesh.submit({ ...oneSlot, ...settings, data: [{ name: "digits", path }] });
+    await mesh.until(
+      async () => (await mesh.client.job(late)).reason.includes(`this node has other files in ${path}`),
+      "the reason",
+    );
+    await mesh.client.cancel(late);
+  },
+);
+
+it("a job reads the version that it got at submit, and keeps the data set from being removed", async () => {
+  const names = mesh.daemons.map(({ name }) => name);
+  await mesh.client.drain(names);
+  const settings = { customToolkitSettings: { commandLine: "cat $GPUMESH_DATA_digits/train/one" } };
+  const id = await mesh.submit({ ...oneSlot, ...settings, data: [{ name: "digits" }] });
+  writeFileSync(join(folder, "train/one"), "2\n");
+  await gpumesh("data", "put", "digits", folder);
+  await expect(gpumesh("data", "remove", "digits")).rejects.toThrow(
+    `job ${id} has not ended and reads the data set digits`,
+  );
+  await mesh.client.resume(names);
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe("1\n");
+
+  const next = await mesh.submit({ ...oneSlot, ...settings, data: [{ name: "digits" }] });
+  await mesh.succeeded(next);
+  expect(await mesh.log(next)).toBe("2\n");
+  await gpumesh("data", "remove", "digits");
+  const refused = await mesh.client.submit(
+    JSON.stringify({ ...oneSlot, ...settings, data: [{ name: "digits" }] }),
+  );
+  expect(refused).toMatchObject({ faults: [{ path: "data[0].name", found: "no data set digits" }] });
+});

@@ -1,0 +1,75 @@
+import { execFile } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { mountsBelow, unmount } from "../../../daemon/storage/volumes/mount-point.ts";
+import { cliProgram } from "../../programs.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+let mesh: TestMesh;
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 2, slots: 1 });
+});
+afterAll(async () => {
+  await Promise.all((mesh?.daemons ?? []).map((daemon) => daemon.killNode()));
+  for (const target of mountsBelow(mesh.dir)) await unmount(target);
+  await mesh?.stop();
+});
+
+it("all nodes of a job write to the folder of one node, and lose no line", async () => {
+  const team = join(mesh.dir, "team");
+  mkdirSync(team);
+  const append = 'for n in $(seq 50); do echo "$GPUMESH_NODE_INDEX $n" >>log; done';
+  const document = {
+    nodeCount: 2,
+    volumes: { team: `node://n1${team}` },
+    launch: { everyNode: { commandLine: `cd "$GPUMESH_JOB_MOUNT_ROOT/team" && ${append}` } },
+  };
+  await mesh.succeeded(await mesh.submit(document));
+  const lines = readFileSync(join(team, "log"), "utf8").trim().split("\n");
+  expect(new Set(lines).size).toBe(100);
+  expect(lines).toHaveLength(100);
+});
+
+it("jobs mount a file server by its name, also as Batch AI's jobs do", async () => {
+  const path = join(mesh.dir, "served folder");
+  const words = ["fileserver", "create", "team", "--node", "n2", "--path", path];
+  await promisify(execFile)(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words]);
+  writeFileSync(join(path, "word"), "served");
+  mkdirSync(join(path, "sub"));
+  const fileServers = [
+    { fileServer: { id: "/workspaces/w/fileservers/team" }, relativeMountPath: "old", mountOptions: "rw" },
+  ];
+  const document = {
+    mountVolumes: { fileServers },
+    volumes: { new: "fileserver://team/sub" },
+    customToolkitSettings: { commandLine: "cd $GPUMESH_JOB_MOUNT_ROOT && cp old/word new/copy" },
+  };
+  await mesh.succeeded(await mesh.submit(document));
+  expect(readFileSync(join(path, "sub/copy"), "utf8")).toBe("served");
+
+  const unknown = { ...document, volumes: { new: "fileserver://tema" } };
+  await expect(mesh.submit(unknown)).rejects.toThrow(/no file server tema/);
+  await mesh.client.setFileServer("team", null);
+  expect(await mesh.client.fileServers()).toEqual([]);
+  await expect(mesh.client.setFileServer("team", { node: "n9", path })).rejects.toThrow(
+    "there is no node n9",
+  );
+});
+
+it("the nodes of a job that names it have AZ_BATCHAI_SHARED_JOB_TEMP in common", async () => {
+  const meet = 'echo here >>met; until [ "$(grep -c here met)" = 2 ]; do sleep 0.1; done';
+  const commandLine = `cd "$AZ_BATCHAI_SHARED_JOB_TEMP" && ${meet}`;
+  const id = await mesh.submit({ nodeCount: 2, launch: { everyNode: { commandLine } } });
+  await mesh.succeeded(id);
+  const [first] = (await mesh.client.job(id)).attempts[0]?.parts ?? [];
+  const { folder } = mesh.daemon(first?.node ?? "");
+  expect(readFileSync(join(folder, `jobs/${id}.1/shared/met`), "utf8")).toBe("here\nhere\n");
+});
+
+it("a node that does not exist is named when the job starts", async () => {
+  const document = { volumes: { team: "node://n7/srv" }, customToolkitSettings: { commandLine: "true" } };
+  const job = await mesh.client.wait(await mesh.submit(document));
+  expect(job.reason).toContain("this mesh has no node n7");
+});

@@ -1,0 +1,126 @@
+import { chmodSync, globSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+let mesh: TestMesh;
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 4, slots: 1, spot: (number) => number === 3 });
+  chmodSync(mesh.dir, 0o755);
+});
+afterAll(() => mesh?.stop());
+
+/** The script has `await NAME`, which waits until the test calls `release` with that name. */
+function submit(script: string, more: object = {}): Promise<number> {
+  const commandLine = `await() { until [ -e ${mesh.dir}/$GPUMESH_JOB_ID.$1 ]; do sleep 0.1; done; }\n${script}`;
+  const user = process.getuid?.() === 0 ? { runAs: "nobody" } : {};
+  return mesh.submit({
+    slotsPerNode: 1,
+    checkpoint: "out",
+    launch: { everyNode: { commandLine } },
+    ...user,
+    ...more,
+  });
+}
+
+const release = (id: number, name: string): void => writeFileSync(join(mesh.dir, `${id}.${name}`), "");
+const checkpoint = async (id: number) => (await mesh.client.job(id)).checkpoint!;
+const untilBytes = (id: number, bytes: number): Promise<void> =>
+  mesh.until(async () => (await checkpoint(id)).bytes === bytes, `a checkpoint of ${bytes} bytes`);
+const gangOf = async (id: number): Promise<string[]> =>
+  (await mesh.client.job(id)).attempts.at(-1)!.parts.map(({ node }) => node);
+
+/** Overwrites the blocks of this size on the nodes that the pattern names. */
+function damage(nodes: string, bytes: number): void {
+  const blocks = globSync(`${mesh.dir}/${nodes}/block-store/blocks/*`).filter(
+    (path) => statSync(path, { throwIfNoEntry: false })?.size === bytes,
+  );
+  expect(blocks).not.toEqual([]);
+  for (const path of blocks) writeFileSync(path, "x".repeat(bytes));
+}
+
+it("gives each node the shards of all, as their user, after a node has died in the middle of a save", async () => {
+  const id = await submit(
+    `if [ -e out/1 ]; then touch out/1/* && cat out/last/* | wc -c; ls out; exit; fi
+     mkdir out/1; head -c 5000000 /dev/urandom >out/1/$GPUMESH_NODE_INDEX; ln -s 1 out/last
+     await next; echo saving; while :; do date +%N >out/half; sleep 0.05; done`,
+    { nodeCount: 2 },
+  );
+  await untilBytes(id, 10_000_000);
+  const gang = await gangOf(id);
+  const outside = (await checkpoint(id)).nodes.filter((node) => !gang.includes(node));
+  expect(outside).toEqual([expect.not.stringMatching("n3")]);
+  release(id, "next");
+  await mesh.until(async () => (await mesh.log(id)).includes("saving"), "the next save");
+  await mesh.daemon(gang[0]!).killNode();
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe("10000000\n1\nlast\n".repeat(2));
+  await mesh.daemon(gang[0]!).start();
+});
+
+it("replaces a lost copy, and goes on after its own daemon's restart", async () => {
+  const id = await submit("echo 1 >out/a; await next; echo 2 >out/b; await end");
+  await untilBytes(id, 2);
+  const [first, second] = (await checkpoint(id)).nodes;
+  await mesh.daemon(second!).killNode();
+  await mesh.until(async () => !(await checkpoint(id)).nodes.includes(second!), "another holder");
+  expect((await checkpoint(id)).nodes).toHaveLength(2);
+  await mesh.daemon(second!).start();
+  await mesh.daemon(first!).stop();
+  await mesh.daemon(first!).start();
+  release(id, "next");
+  await untilBytes(id, 4);
+  release(id, "end");
+  await mesh.succeeded(id);
+});
+
+it("keeps a save on SIGTERM, and deletes the checkpoints that newer ones replace", async () => {
+  const id = await submit(
+    `trap 'printf 4444 >out/model; exit 143' TERM
+     for text in 1 22 333; do printf $text >out/model; await $text; done`,
+  );
+  const trees = (): string[] => globSync(`${mesh.dir}/*/block-store/trees/*`);
+  const before = new Set(trees());
+  for (const text of ["1", "22", "333"]) {
+    await untilBytes(id, text.length);
+    if (text !== "333") release(id, text);
+  }
+  await mesh.client.cancel(id);
+  await mesh.inState(id, "cancelled");
+  expect(await checkpoint(id)).toMatchObject({ bytes: 4 });
+  await expect.poll(() => trees().filter((tree) => !before.has(tree))).toHaveLength(4);
+});
+
+it.each([
+  ["one holder", 300_001, "300001\n"],
+  ["all holders", 300_002, "4\n"],
+])("restores no block that is damaged on %s", async (where, bytes, found) => {
+  const id = await submit(
+    `if [ -e out/model ]; then tr -d x <out/model | wc -c; exit; fi
+     echo old >out/model; await next; head -c ${bytes} /dev/zero >out/model; await end; exit 1`,
+    { maxRetries: 1 },
+  );
+  await untilBytes(id, 4);
+  release(id, "next");
+  await untilBytes(id, bytes);
+  damage(where === "one holder" ? (await checkpoint(id)).nodes[1]! : "*", bytes);
+  release(id, "end");
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe(found);
+  expect((await checkpoint(id)).problem.includes("is damaged")).toBe(where === "all holders");
+});
+
+it("tries the older checkpoint once if the newest holds half a save, and says so", async () => {
+  const id = await submit(
+    `if [ -e out/model ]; then grep whole out/model; exit; fi
+     echo whole >out/model; await next; printf wh >out/model; await end; exit 1`,
+    { maxRetries: 1 },
+  );
+  await untilBytes(id, 6);
+  release(id, "next");
+  await untilBytes(id, 2);
+  release(id, "end");
+  const { attempts } = await mesh.succeeded(id);
+  expect(attempts).toHaveLength(3);
+  expect(JSON.stringify(attempts[1])).toContain("may hold half a save");
+});

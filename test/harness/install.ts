@@ -1,0 +1,19 @@
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { repositoryRoot } from "../machine.ts";
+
+/**
+ * Installs this repository's daemon into the folder, and replaces one that is already there. Returns the daemon's
+ * program.
+ *
+ * @param version the version that the daemon reports
+ */
+export function install(folder: string, version: string): string {
+  for (const name of ["cli", "daemon", "package", "proto", "runtime", "scheduler", "transfer"])
+    cpSync(join(repositoryRoot, name), join(folder, name), { recursive: true });
+  const description = readFileSync(join(repositoryRoot, "package.json"), "utf8");
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ ...JSON.parse(description), version }));
+  const packages = join(folder, "node_modules");
+  if (!existsSync(packages)) symlinkSync(join(repositoryRoot, "node_modules"), packages);
+  return join(folder, "daemon/main.js");
+}

@@ -1,0 +1,251 @@
+/**
+ * Who may import whom. This table is the only place that says it: test/tidy.test.ts checks it on the resolved path of
+ * every import, and oxlint.config.ts derives from it what an editor can show while typing.
+ */
+export type Layer = {
+  /** The folder of the layer, or a file without its extension. The longest name that fits a path is its layer. */
+  readonly name: string;
+  /** The layers it may import besides itself. */
+  readonly mayImport: readonly string[];
+  /** A pure layer computes values from values: no clock, randomness, input, output or waiting. */
+  readonly pure: boolean;
+};
+
+/** The part of `runtime/` that pure layers may import. All other layers may import all of it. */
+export const PURE_RUNTIME: readonly string[] = ["runtime/backoff", "runtime/byte-size", "runtime/errors"];
+
+const schedulerLayers: readonly Layer[] = [
+  pure("scheduler/model", []),
+  pure("scheduler/state", ["scheduler/model"]),
+  pure("scheduler/placement", ["scheduler/model", "scheduler/state"]),
+  pure("scheduler/queue", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+  pure("scheduler/preempt", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+  pure("scheduler/autoscale", [
+    "scheduler/model",
+    "scheduler/state",
+    "scheduler/placement",
+    "scheduler/queue",
+  ]),
+  pure("scheduler/explain", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+  pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
+  pure("scheduler/launch", ["scheduler/model"]),
+];
+const wholeScheduler = [
+  ...schedulerLayers.map((layer) => layer.name),
+  "scheduler/cycle",
+  "scheduler/simulate",
+];
+const VIEW_OF_THE_SCHEDULER = ["scheduler/model", "scheduler/jobfile", "scheduler/explain"];
+
+const daemonLayers: readonly Layer[] = [
+  layer("daemon/files", ["package"]),
+  { name: "daemon/raft/core", mayImport: [], pure: true },
+  pure("daemon/hardware/nvidia-smi-parser", ["scheduler/model"]),
+  layer("daemon/raft", ["daemon/raft/core", "daemon/mesh", "proto"]),
+  layer("daemon/mesh", ["daemon/security", "proto", "transfer", "scheduler/model"]),
+  pure("daemon/voters", ["scheduler/model", "scheduler/state"]),
+  layer("daemon/store", ["daemon/raft", "daemon/voters", "scheduler/model", "scheduler/state"]),
+  layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "scheduler/model"]),
+  layer("daemon/notify", [
+    "daemon/executor",
+    "daemon/security",
+    "daemon/store",
+    "scheduler/model",
+    "scheduler/state",
+  ]),
+  layer("daemon/leader", [
+    "daemon/notify",
+    "daemon/cloud",
+    "daemon/store",
+    "daemon/voters",
+    "daemon/mesh",
+    "daemon/security",
+    "proto",
+    ...wholeScheduler,
+  ]),
+  layer("daemon/executor", ["daemon/files", "scheduler/model"]),
+  layer("daemon/hardware", ["daemon/files", "scheduler/model", "daemon/hardware/nvidia-smi-parser"]),
+  layer("daemon/agent", [
+    "daemon/mesh",
+    "daemon/files",
+    "daemon/executor",
+    "daemon/hardware",
+    "proto",
+    "scheduler/model",
+    "scheduler/launch",
+  ]),
+  layer("daemon/api", [
+    "daemon/http",
+    "daemon/store",
+    "daemon/voters",
+    "daemon/mesh",
+    "daemon/security",
+    "proto",
+    "scheduler/state",
+    ...VIEW_OF_THE_SCHEDULER,
+  ]),
+  layer("daemon/storage", [
+    "daemon/api",
+    "daemon/agent",
+    "daemon/mesh",
+    "daemon/security",
+    "daemon/executor",
+    "daemon/files",
+    "package",
+    "proto",
+    "transfer",
+    "scheduler/launch",
+    "scheduler/model",
+  ]),
+  layer("daemon/security", []),
+  layer("daemon/http", ["daemon/security", "package"]),
+  layer("daemon/http/batch-ai", [
+    "daemon/http",
+    "daemon/api",
+    "daemon/store",
+    "daemon/mesh",
+    "daemon/security",
+    "proto",
+    "scheduler/state",
+    ...VIEW_OF_THE_SCHEDULER,
+  ]),
+  layer("daemon/http/metrics", ["daemon/http", "daemon/api", "scheduler/model", "scheduler/state"]),
+  layer("daemon/http/connect", ["daemon/http", "daemon/api", "proto", "scheduler/model"]),
+  layer("daemon/http/http-service", [
+    "daemon/http",
+    "daemon/http/batch-ai",
+    "daemon/http/connect",
+    "daemon/http/metrics",
+    "daemon/api",
+    "daemon/mesh",
+    "daemon/security",
+    "daemon/setup",
+    "proto",
+    "scheduler/model",
+  ]),
+  layer("daemon/disk", [
+    "daemon/agent",
+    "daemon/executor",
+    "daemon/files",
+    "daemon/hardware",
+    "daemon/mesh",
+    "daemon/setup",
+    "proto",
+    "scheduler/launch",
+    "scheduler/model",
+  ]),
+  layer("daemon/node", [
+    "daemon/agent",
+    "daemon/api",
+    "daemon/cloud",
+    "daemon/executor",
+    "daemon/files",
+    "daemon/hardware",
+    "daemon/hardware/nvidia-smi-parser",
+    "daemon/mesh",
+    "daemon/security",
+    "daemon/setup",
+    "daemon/storage",
+    "daemon/store",
+    "proto",
+    "scheduler/model",
+  ]),
+  layer("daemon/setup", ["daemon/http", "daemon/mesh", "daemon/security", "proto", "scheduler/model"]),
+];
+
+const codeOfTheProject: readonly Layer[] = [
+  ...schedulerLayers,
+  pure("scheduler/cycle", wholeScheduler),
+  pure("scheduler/simulate", wholeScheduler),
+  ...daemonLayers,
+  layer("daemon/main", [
+    "package",
+    ...daemonLayers.map(({ name }) => name),
+    "scheduler/model",
+    "scheduler/simulate",
+    "proto",
+  ]),
+  layer("daemon/commands", [
+    "daemon/main",
+    "package",
+    ...daemonLayers.map(({ name }) => name),
+    "scheduler/model",
+    "scheduler/simulate",
+    "proto",
+  ]),
+  { name: "runtime", mayImport: PURE_RUNTIME, pure: false },
+  ...PURE_RUNTIME.map((name) => ({ name, mayImport: [], pure: true })),
+  layer("proto", []),
+  layer("transfer", ["scheduler/model"]),
+  layer("package", []),
+  // Its code runs in browsers: of the wire it may take only types.
+  { name: "dashboard", mayImport: ["proto"], pure: false },
+  layer("cli", [
+    "package",
+    ...VIEW_OF_THE_SCHEDULER,
+    "scheduler/launch",
+    "scheduler/simulate",
+    "proto",
+    "transfer",
+  ]),
+];
+
+export const layers: readonly Layer[] = [
+  ...codeOfTheProject,
+  layer(
+    "test",
+    codeOfTheProject.map(({ name }) => name),
+  ),
+  layer("oxlint.config", ["test"]),
+  layer("vitest.config", ["test"]),
+];
+
+/** The layer that the file at `path` stands in, if any. */
+export function layerOf(path: string, table: readonly Layer[] = layers): Layer | undefined {
+  return table
+    .filter(({ name }) => path.startsWith(`${name}/`) || path.startsWith(`${name}.`))
+    .reduce<Layer | undefined>(
+      (best, layer) => (best && best.name.length > layer.name.length ? best : layer),
+      undefined,
+    );
+}
+
+/** Packages without a clock, randomness, input or output of their own; a pure layer may import no others. */
+export const PURE_PACKAGES: readonly string[] = ["fast-xml-parser", "sorted-btree", "yaml", "zod"];
+
+/** Globals whose value or effect depends on more than their arguments, or that wait. */
+export const IMPURE_GLOBALS: readonly string[] = [
+  "Date",
+  "Intl",
+  "Promise",
+  "clearImmediate",
+  "clearInterval",
+  "clearTimeout",
+  "console",
+  "crypto",
+  "fetch",
+  "globalThis",
+  "performance",
+  "process",
+  "queueMicrotask",
+  "require",
+  "setImmediate",
+  "setInterval",
+  "setTimeout",
+];
+
+/** Methods whose answer depends on the machine's language settings, so two voters could disagree. */
+export const IMPURE_METHODS: readonly string[] = [
+  "localeCompare",
+  "toLocaleLowerCase",
+  "toLocaleString",
+  "toLocaleUpperCase",
+];
+
+function layer(name: string, mayImport: readonly string[]): Layer {
+  return { name, mayImport: [...mayImport, "runtime", ...PURE_RUNTIME], pure: false };
+}
+
+function pure(name: string, mayImport: readonly string[]): Layer {
+  return { name, mayImport: [...mayImport, ...PURE_RUNTIME], pure: true };
+}
