@@ -11,6 +11,8 @@ import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpume
 import type { AzureAccount as _gpumesh_v1_AzureAccount, AzureAccount__Output as _gpumesh_v1_AzureAccount__Output } from './gpumesh/v1/AzureAccount.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
+import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from './gpumesh/v1/CaptureDirectoryReply.ts';
+import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from './gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from './gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from './gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
@@ -37,6 +39,8 @@ import type { CreateSweepRequest as _gpumesh_v1_CreateSweepRequest, CreateSweepR
 import type { DataSet as _gpumesh_v1_DataSet, DataSet__Output as _gpumesh_v1_DataSet__Output } from './gpumesh/v1/DataSet.ts';
 import type { DeletePoolReply as _gpumesh_v1_DeletePoolReply, DeletePoolReply__Output as _gpumesh_v1_DeletePoolReply__Output } from './gpumesh/v1/DeletePoolReply.ts';
 import type { DeletePoolRequest as _gpumesh_v1_DeletePoolRequest, DeletePoolRequest__Output as _gpumesh_v1_DeletePoolRequest__Output } from './gpumesh/v1/DeletePoolRequest.ts';
+import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from './gpumesh/v1/DirectoryObservation.ts';
+import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
 import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Output } from './gpumesh/v1/Drain.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
@@ -59,9 +63,11 @@ import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__O
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
+import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from './gpumesh/v1/GrantTransferRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
+import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from './gpumesh/v1/HeldLogChunk.ts';
 import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_v1_HeldShare__Output } from './gpumesh/v1/HeldShare.ts';
 import type { IdleJob as _gpumesh_v1_IdleJob, IdleJob__Output as _gpumesh_v1_IdleJob__Output } from './gpumesh/v1/IdleJob.ts';
 import type { Interface as _gpumesh_v1_Interface, Interface__Output as _gpumesh_v1_Interface__Output } from './gpumesh/v1/Interface.ts';
@@ -144,6 +150,7 @@ import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Outp
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from './gpumesh/v1/PythonEnvironment.ts';
 import type { Quota as _gpumesh_v1_Quota, Quota__Output as _gpumesh_v1_Quota__Output } from './gpumesh/v1/Quota.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
+import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
 import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from './gpumesh/v1/ReadLogRequest.ts';
 import type { ReleaseNodesRequest as _gpumesh_v1_ReleaseNodesRequest, ReleaseNodesRequest__Output as _gpumesh_v1_ReleaseNodesRequest__Output } from './gpumesh/v1/ReleaseNodesRequest.ts';
@@ -153,6 +160,8 @@ import type { RemoveNodeReply as _gpumesh_v1_RemoveNodeReply, RemoveNodeReply__O
 import type { RemoveNodeRequest as _gpumesh_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _gpumesh_v1_RemoveNodeRequest__Output } from './gpumesh/v1/RemoveNodeRequest.ts';
 import type { RemovePersonReply as _gpumesh_v1_RemovePersonReply, RemovePersonReply__Output as _gpumesh_v1_RemovePersonReply__Output } from './gpumesh/v1/RemovePersonReply.ts';
 import type { RemovePersonRequest as _gpumesh_v1_RemovePersonRequest, RemovePersonRequest__Output as _gpumesh_v1_RemovePersonRequest__Output } from './gpumesh/v1/RemovePersonRequest.ts';
+import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from './gpumesh/v1/ReportCheckpointReply.ts';
+import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from './gpumesh/v1/ReportCheckpointRequest.ts';
 import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from './gpumesh/v1/Reservation.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from './gpumesh/v1/ResubmitJobRequest.ts';
@@ -188,6 +197,7 @@ import type { Share as _gpumesh_v1_Share, Share__Output as _gpumesh_v1_Share__Ou
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from './gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from './gpumesh/v1/ShareStepRequest.ts';
 import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from './gpumesh/v1/SharedFolder.ts';
+import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from './gpumesh/v1/SnapshotStatus.ts';
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
@@ -200,6 +210,8 @@ import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output 
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from './gpumesh/v1/TransferLeaderReply.ts';
 import type { TransferLeaderRequest as _gpumesh_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _gpumesh_v1_TransferLeaderRequest__Output } from './gpumesh/v1/TransferLeaderRequest.ts';
 import type { TransferProgress as _gpumesh_v1_TransferProgress, TransferProgress__Output as _gpumesh_v1_TransferProgress__Output } from './gpumesh/v1/TransferProgress.ts';
+import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from './gpumesh/v1/TreeReply.ts';
+import type { TreeRequest as _gpumesh_v1_TreeRequest, TreeRequest__Output as _gpumesh_v1_TreeRequest__Output } from './gpumesh/v1/TreeRequest.ts';
 import type { Trial as _gpumesh_v1_Trial, Trial__Output as _gpumesh_v1_Trial__Output } from './gpumesh/v1/Trial.ts';
 import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gpumesh_v1_TunnelInput__Output } from './gpumesh/v1/TunnelInput.ts';
 import type { TunnelOpen as _gpumesh_v1_TunnelOpen, TunnelOpen__Output as _gpumesh_v1_TunnelOpen__Output } from './gpumesh/v1/TunnelOpen.ts';
@@ -232,6 +244,8 @@ export interface ProtoGrpcType {
       AzureAccount: MessageTypeDefinition<_gpumesh_v1_AzureAccount, _gpumesh_v1_AzureAccount__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
+      CaptureDirectoryReply: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryReply__Output>
+      CaptureDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryRequest__Output>
       ChangePoolReply: MessageTypeDefinition<_gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolReply__Output>
       ChangePoolRequest: MessageTypeDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolRequest__Output>
       ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
@@ -258,6 +272,8 @@ export interface ProtoGrpcType {
       DataSet: MessageTypeDefinition<_gpumesh_v1_DataSet, _gpumesh_v1_DataSet__Output>
       DeletePoolReply: MessageTypeDefinition<_gpumesh_v1_DeletePoolReply, _gpumesh_v1_DeletePoolReply__Output>
       DeletePoolRequest: MessageTypeDefinition<_gpumesh_v1_DeletePoolRequest, _gpumesh_v1_DeletePoolRequest__Output>
+      DirectoryObservation: MessageTypeDefinition<_gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryObservation__Output>
+      DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
       Drain: MessageTypeDefinition<_gpumesh_v1_Drain, _gpumesh_v1_Drain__Output>
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
@@ -280,9 +296,11 @@ export interface ProtoGrpcType {
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
       GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
+      GrantTransferRequest: MessageTypeDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferRequest__Output>
       HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
+      HeldLogChunk: MessageTypeDefinition<_gpumesh_v1_HeldLogChunk, _gpumesh_v1_HeldLogChunk__Output>
       HeldShare: MessageTypeDefinition<_gpumesh_v1_HeldShare, _gpumesh_v1_HeldShare__Output>
       IdleJob: MessageTypeDefinition<_gpumesh_v1_IdleJob, _gpumesh_v1_IdleJob__Output>
       Interface: MessageTypeDefinition<_gpumesh_v1_Interface, _gpumesh_v1_Interface__Output>
@@ -366,6 +384,7 @@ export interface ProtoGrpcType {
       PythonEnvironment: MessageTypeDefinition<_gpumesh_v1_PythonEnvironment, _gpumesh_v1_PythonEnvironment__Output>
       Quota: MessageTypeDefinition<_gpumesh_v1_Quota, _gpumesh_v1_Quota__Output>
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
+      ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>
       ReadLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_ReadLogRequest__Output>
       ReleaseNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReleaseNodesRequest, _gpumesh_v1_ReleaseNodesRequest__Output>
@@ -375,6 +394,8 @@ export interface ProtoGrpcType {
       RemoveNodeRequest: MessageTypeDefinition<_gpumesh_v1_RemoveNodeRequest, _gpumesh_v1_RemoveNodeRequest__Output>
       RemovePersonReply: MessageTypeDefinition<_gpumesh_v1_RemovePersonReply, _gpumesh_v1_RemovePersonReply__Output>
       RemovePersonRequest: MessageTypeDefinition<_gpumesh_v1_RemovePersonRequest, _gpumesh_v1_RemovePersonRequest__Output>
+      ReportCheckpointReply: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointReply__Output>
+      ReportCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointRequest__Output>
       Reservation: MessageTypeDefinition<_gpumesh_v1_Reservation, _gpumesh_v1_Reservation__Output>
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
       ResubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_ResubmitJobRequest__Output>
@@ -410,6 +431,7 @@ export interface ProtoGrpcType {
       ShareStepReply: MessageTypeDefinition<_gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepReply__Output>
       ShareStepRequest: MessageTypeDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepRequest__Output>
       SharedFolder: MessageTypeDefinition<_gpumesh_v1_SharedFolder, _gpumesh_v1_SharedFolder__Output>
+      SnapshotStatus: MessageTypeDefinition<_gpumesh_v1_SnapshotStatus, _gpumesh_v1_SnapshotStatus__Output>
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
@@ -422,6 +444,8 @@ export interface ProtoGrpcType {
       TransferLeaderReply: MessageTypeDefinition<_gpumesh_v1_TransferLeaderReply, _gpumesh_v1_TransferLeaderReply__Output>
       TransferLeaderRequest: MessageTypeDefinition<_gpumesh_v1_TransferLeaderRequest, _gpumesh_v1_TransferLeaderRequest__Output>
       TransferProgress: MessageTypeDefinition<_gpumesh_v1_TransferProgress, _gpumesh_v1_TransferProgress__Output>
+      TreeReply: MessageTypeDefinition<_gpumesh_v1_TreeReply, _gpumesh_v1_TreeReply__Output>
+      TreeRequest: MessageTypeDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeRequest__Output>
       Trial: MessageTypeDefinition<_gpumesh_v1_Trial, _gpumesh_v1_Trial__Output>
       TunnelInput: MessageTypeDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelInput__Output>
       TunnelOpen: MessageTypeDefinition<_gpumesh_v1_TunnelOpen, _gpumesh_v1_TunnelOpen__Output>

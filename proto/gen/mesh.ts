@@ -1,5 +1,5 @@
 import type * as grpc from '@grpc/grpc-js';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
+import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AcquaintanceClient as _gpumesh_v1_AcquaintanceClient, AcquaintanceDefinition as _gpumesh_v1_AcquaintanceDefinition } from './gpumesh/v1/Acquaintance.ts';
 import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpumesh_v1_AuditEntry__Output } from './gpumesh/v1/AuditEntry.ts';
@@ -65,12 +65,15 @@ import type { ListSecretsReply as _gpumesh_v1_ListSecretsReply, ListSecretsReply
 import type { ListSecretsRequest as _gpumesh_v1_ListSecretsRequest, ListSecretsRequest__Output as _gpumesh_v1_ListSecretsRequest__Output } from './gpumesh/v1/ListSecretsRequest.ts';
 import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from './gpumesh/v1/LocateFilesReply.ts';
 import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from './gpumesh/v1/LocateFilesRequest.ts';
+import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from './gpumesh/v1/LogChunk.ts';
 import type { LogInReply as _gpumesh_v1_LogInReply, LogInReply__Output as _gpumesh_v1_LogInReply__Output } from './gpumesh/v1/LogInReply.ts';
 import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as _gpumesh_v1_LogInRequest__Output } from './gpumesh/v1/LogInRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
+import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
+import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
 import type { PartActivity as _gpumesh_v1_PartActivity, PartActivity__Output as _gpumesh_v1_PartActivity__Output } from './gpumesh/v1/PartActivity.ts';
 import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpumesh_v1_PartStatus__Output } from './gpumesh/v1/PartStatus.ts';
 import type { PeerClient as _gpumesh_v1_PeerClient, PeerDefinition as _gpumesh_v1_PeerDefinition } from './gpumesh/v1/Peer.ts';
@@ -98,6 +101,7 @@ import type { RdmaLink as _gpumesh_v1_RdmaLink, RdmaLink__Output as _gpumesh_v1_
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
+import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from './gpumesh/v1/ReadLogRequest.ts';
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from './gpumesh/v1/RelayBytes.ts';
 import type { RemoveJobsReply as _gpumesh_v1_RemoveJobsReply, RemoveJobsReply__Output as _gpumesh_v1_RemoveJobsReply__Output } from './gpumesh/v1/RemoveJobsReply.ts';
 import type { RemoveJobsRequest as _gpumesh_v1_RemoveJobsRequest, RemoveJobsRequest__Output as _gpumesh_v1_RemoveJobsRequest__Output } from './gpumesh/v1/RemoveJobsRequest.ts';
@@ -223,12 +227,16 @@ export interface ProtoGrpcType {
       ListSecretsRequest: MessageTypeDefinition<_gpumesh_v1_ListSecretsRequest, _gpumesh_v1_ListSecretsRequest__Output>
       LocateFilesReply: MessageTypeDefinition<_gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesReply__Output>
       LocateFilesRequest: MessageTypeDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesRequest__Output>
+      LogChunk: MessageTypeDefinition<_gpumesh_v1_LogChunk, _gpumesh_v1_LogChunk__Output>
       LogInReply: MessageTypeDefinition<_gpumesh_v1_LogInReply, _gpumesh_v1_LogInReply__Output>
       LogInRequest: MessageTypeDefinition<_gpumesh_v1_LogInRequest, _gpumesh_v1_LogInRequest__Output>
+      LogStream: EnumTypeDefinition
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
+      NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
+      NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
       PartActivity: MessageTypeDefinition<_gpumesh_v1_PartActivity, _gpumesh_v1_PartActivity__Output>
       PartStatus: MessageTypeDefinition<_gpumesh_v1_PartStatus, _gpumesh_v1_PartStatus__Output>
       Peer: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_PeerClient> & { service: _gpumesh_v1_PeerDefinition }
@@ -263,6 +271,7 @@ export interface ProtoGrpcType {
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>
+      ReadLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_ReadLogRequest__Output>
       RelayBytes: MessageTypeDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output>
       RemoveJobsReply: MessageTypeDefinition<_gpumesh_v1_RemoveJobsReply, _gpumesh_v1_RemoveJobsReply__Output>
       RemoveJobsRequest: MessageTypeDefinition<_gpumesh_v1_RemoveJobsRequest, _gpumesh_v1_RemoveJobsRequest__Output>

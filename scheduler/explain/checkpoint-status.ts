@@ -6,7 +6,7 @@ import { formatInstant } from "../model/text/instant.ts";
 import { formatOf } from "../state/format.ts";
 import type { StateView } from "../state/state-view.ts";
 
-/** As `job-details.proto` describes it. Either `whyNone` is set, or `savedAtMs` and the fields after it. */
+/** As `jobs.proto` describes it. Either `whyNone` is set, or `savedAtMs` and the fields after it. */
 export interface CheckpointStatus {
   readonly directory: string;
   readonly shared: boolean;

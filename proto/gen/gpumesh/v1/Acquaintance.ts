@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/acquaintance.proto
+// Original file: proto/gpumesh/v1/peer-discovery.proto
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/api.proto
+// Original file: proto/gpumesh/v1/jobs.proto
 
 
 export interface AttemptPart {

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/api.proto
+// Original file: proto/gpumesh/v1/jobs.proto
 
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from '../../gpumesh/v1/Fault.ts';
 import type { Wait as _gpumesh_v1_Wait, Wait__Output as _gpumesh_v1_Wait__Output } from '../../gpumesh/v1/Wait.ts';

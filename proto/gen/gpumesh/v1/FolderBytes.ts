@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/content.proto
+// Original file: proto/gpumesh/v1/folders.proto
 
 import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from '../../gpumesh/v1/SharedFolder.ts';
 

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/sessions.proto
 
 import type { Hello as _gpumesh_v1_Hello, Hello__Output as _gpumesh_v1_Hello__Output } from '../../gpumesh/v1/Hello.ts';
 import type { Renewal as _gpumesh_v1_Renewal, Renewal__Output as _gpumesh_v1_Renewal__Output } from '../../gpumesh/v1/Renewal.ts';

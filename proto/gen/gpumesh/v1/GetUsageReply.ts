@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/quotas.proto
+// Original file: proto/gpumesh/v1/usage.proto
 
 import type { UsageLine as _gpumesh_v1_UsageLine, UsageLine__Output as _gpumesh_v1_UsageLine__Output } from '../../gpumesh/v1/UsageLine.ts';
 

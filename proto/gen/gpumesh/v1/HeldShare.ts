@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/drain.proto
+// Original file: proto/gpumesh/v1/nodes.proto
 
 import type { Long } from '@grpc/proto-loader';
 

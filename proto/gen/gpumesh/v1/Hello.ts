@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/sessions.proto
 
 import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpumesh_v1_PartStatus__Output } from '../../gpumesh/v1/PartStatus.ts';
 import type { KnownMembers as _gpumesh_v1_KnownMembers, KnownMembers__Output as _gpumesh_v1_KnownMembers__Output } from '../../gpumesh/v1/KnownMembers.ts';

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/voters.proto
+// Original file: proto/gpumesh/v1/overview.proto
 
 import type { Long } from '@grpc/proto-loader';
 

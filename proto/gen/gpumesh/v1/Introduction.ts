@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/acquaintance.proto
+// Original file: proto/gpumesh/v1/peer-discovery.proto
 
 
 export interface Introduction {

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/job-details.proto
+// Original file: proto/gpumesh/v1/jobs.proto
 
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from '../../gpumesh/v1/GitCommit.ts';

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/api.proto
+// Original file: proto/gpumesh/v1/jobs.proto
 
 import type { Wait as _gpumesh_v1_Wait, Wait__Output as _gpumesh_v1_Wait__Output } from '../../gpumesh/v1/Wait.ts';
 import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Attempt__Output } from '../../gpumesh/v1/Attempt.ts';

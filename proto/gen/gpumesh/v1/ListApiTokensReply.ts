@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/people.proto
+// Original file: proto/gpumesh/v1/api-tokens.proto
 
 import type { ApiToken as _gpumesh_v1_ApiToken, ApiToken__Output as _gpumesh_v1_ApiToken__Output } from '../../gpumesh/v1/ApiToken.ts';
 

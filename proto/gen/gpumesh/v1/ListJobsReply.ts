@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/api.proto
+// Original file: proto/gpumesh/v1/jobs.proto
 
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from '../../gpumesh/v1/Job.ts';
 import type { Long } from '@grpc/proto-loader';

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/quotas.proto
+// Original file: proto/gpumesh/v1/usage.proto
 
 import type { Share as _gpumesh_v1_Share, Share__Output as _gpumesh_v1_Share__Output } from '../../gpumesh/v1/Share.ts';
 

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/voters.proto
+// Original file: proto/gpumesh/v1/overview.proto
 
 import type { IdleJob as _gpumesh_v1_IdleJob, IdleJob__Output as _gpumesh_v1_IdleJob__Output } from '../../gpumesh/v1/IdleJob.ts';
 import type { Long } from '@grpc/proto-loader';

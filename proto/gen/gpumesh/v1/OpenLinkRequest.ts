@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/people.proto
+// Original file: proto/gpumesh/v1/api-tokens.proto
 
 
 export interface OpenLinkRequest {

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/outlook.proto
+// Original file: proto/gpumesh/v1/scaling-plans.proto
 
 import type { PlannedMachine as _gpumesh_v1_PlannedMachine, PlannedMachine__Output as _gpumesh_v1_PlannedMachine__Output } from '../../gpumesh/v1/PlannedMachine.ts';
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from '../../gpumesh/v1/Fault.ts';

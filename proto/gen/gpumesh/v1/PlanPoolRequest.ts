@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/outlook.proto
+// Original file: proto/gpumesh/v1/scaling-plans.proto
 
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from '../../gpumesh/v1/SubmitJobRequest.ts';
 

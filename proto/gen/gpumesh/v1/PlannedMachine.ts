@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/outlook.proto
+// Original file: proto/gpumesh/v1/scaling-plans.proto
 
 import type { Long } from '@grpc/proto-loader';
 

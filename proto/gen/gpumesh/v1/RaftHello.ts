@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/raft.proto
 
 import type { RaftOpening as _gpumesh_v1_RaftOpening, RaftOpening__Output as _gpumesh_v1_RaftOpening__Output } from '../../gpumesh/v1/RaftOpening.ts';
 import type { Long } from '@grpc/proto-loader';

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/people.proto
+// Original file: proto/gpumesh/v1/users.proto
 
 
 export interface RemovePersonReply {

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/sessions.proto
 
 import type { PartActivity as _gpumesh_v1_PartActivity, PartActivity__Output as _gpumesh_v1_PartActivity__Output } from '../../gpumesh/v1/PartActivity.ts';
 import type { Long } from '@grpc/proto-loader';

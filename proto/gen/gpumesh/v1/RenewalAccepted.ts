@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/sessions.proto
 
 import type { Long } from '@grpc/proto-loader';
 

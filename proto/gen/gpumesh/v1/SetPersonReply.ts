@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/people.proto
+// Original file: proto/gpumesh/v1/users.proto
 
 import type { Person as _gpumesh_v1_Person, Person__Output as _gpumesh_v1_Person__Output } from '../../gpumesh/v1/Person.ts';
 import type { Long } from '@grpc/proto-loader';

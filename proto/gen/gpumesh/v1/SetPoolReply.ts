@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/api.proto
+// Original file: proto/gpumesh/v1/pools.proto
 
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from '../../gpumesh/v1/Fault.ts';
 

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/content.proto
+// Original file: proto/gpumesh/v1/checkpoints.proto
 
 
 export interface ShareStepReply {

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/content.proto
+// Original file: proto/gpumesh/v1/checkpoints.proto
 
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
 import type { Long } from '@grpc/proto-loader';

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/content.proto
+// Original file: proto/gpumesh/v1/folders.proto
 
 
 export interface SharedFolder {

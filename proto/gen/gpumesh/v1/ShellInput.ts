@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/remote-shell.proto
 
 import type { ShellOpen as _gpumesh_v1_ShellOpen, ShellOpen__Output as _gpumesh_v1_ShellOpen__Output } from '../../gpumesh/v1/ShellOpen.ts';
 import type { ShellStop as _gpumesh_v1_ShellStop, ShellStop__Output as _gpumesh_v1_ShellStop__Output } from '../../gpumesh/v1/ShellStop.ts';

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/mesh.proto
+// Original file: proto/gpumesh/v1/remote-shell.proto
 
 import type { ShellExit as _gpumesh_v1_ShellExit, ShellExit__Output as _gpumesh_v1_ShellExit__Output } from '../../gpumesh/v1/ShellExit.ts';
 

@@ -1,4 +1,4 @@
-// Original file: proto/gpumesh/v1/quotas.proto
+// Original file: proto/gpumesh/v1/usage.proto
 
 
 /**
