@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { errorMessage } from "../runtime/errors.ts";
 import { NeedsOwnProcess, note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
@@ -29,7 +30,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
   } catch (error) {
     if (error instanceof NeedsOwnProcess) throw error;
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";
     note(cli, `gpumesh: ${isRefusal ? refusalAsTyped(message, typed) : message}`);
     return exitCodeOfError(error);

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { errorMessage } from "../runtime/errors.ts";
 import { packFolder } from "./archive.ts";
 import { writeArchiveFolder } from "./archive-folder.ts";
 import { writeBundle } from "./bundle.ts";
@@ -60,6 +61,6 @@ async function packAll(work: string, dist: string): Promise<void> {
 try {
   await main();
 } catch (error) {
-  process.stderr.write(`package: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`package: ${errorMessage(error)}\n`);
   process.exitCode = 1;
 }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
+import { hasErrorCode } from "./errors.ts";
 
 export interface CommandOptions {
   readonly timeoutMs: number;
@@ -102,7 +103,7 @@ export function killGroup(group: number): void {
     process.kill(-group, "SIGKILL");
   } catch (error) {
     // The group ended between the decision and the signal.
-    if (!(error instanceof Error && "code" in error && error.code === "ESRCH")) throw error;
+    if (!hasErrorCode(error, "ESRCH")) throw error;
   }
 }
 

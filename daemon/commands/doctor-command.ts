@@ -2,6 +2,7 @@ import { release } from "node:os";
 import { Command } from "commander";
 import { clockAdvice, clockOf } from "../../proto/daemon-clock.ts";
 import { lifeOf } from "../../proto/renewal-due.ts";
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Finding } from "../../scheduler/model/node/finding.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
@@ -75,7 +76,7 @@ async function nodeFindings(folder: DataFolder, isService: boolean): Promise<rea
       ? await portFindings()
       : nodeProblemsOf(await standingOf(folder, isService), Date.now());
   } catch (error) {
-    const what = error instanceof Error ? error.message : String(error);
+    const what = errorMessage(error);
     const cure = process.getuid?.() === 0 ? "see the message" : "sudo gpumesh doctor --machine";
     return [{ grade: "error", what, why: "the node cannot be checked", cure }];
   }
@@ -87,7 +88,7 @@ async function portFindings(): Promise<readonly Finding[]> {
   return checkAddress(`0.0.0.0:${DEFAULT_PORT}`, next).then(
     () => [],
     (error: unknown) => {
-      const [what = "", cure = next] = (error instanceof Error ? error.message : String(error)).split("; ");
+      const [what = "", cure = next] = errorMessage(error).split("; ");
       return [{ grade: "warning", what, why: "a node could not listen there", cure }];
     },
   );

@@ -2,6 +2,7 @@ import { isIPv6 } from "node:net";
 import { homedir, hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { errorMessage } from "../../runtime/errors.ts";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 import {
@@ -167,7 +168,7 @@ async function checkCertificate({ httpCert: cert, httpKey: key, httpPort }: Node
   if (httpPort === undefined) throw new SetupError("--http-cert needs --http-port");
   const { readOperatorCertificate } = await import("../http/operator-certificate.ts");
   await readOperatorCertificate({ cert, key: key ?? cert }).catch((error: unknown) => {
-    throw new SetupError(error instanceof Error ? error.message : String(error));
+    throw new SetupError(errorMessage(error));
   });
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Answers } from "../hardware/gpu-model.ts";
 import type { CommandEnd } from "../../runtime/run-command.ts";
 
@@ -56,9 +57,7 @@ function textOf(path: string): string {
   try {
     return decoded(readFileSync(path));
   } catch (error) {
-    throw new InvalidArgumentError(
-      `It cannot be read: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    throw new InvalidArgumentError(`It cannot be read: ${errorMessage(error)}`);
   }
 }
 

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { Stats } from "node:fs";
 import { mkdir, open, stat, type FileHandle } from "node:fs/promises";
 import { promisify } from "node:util";
+import { hasErrorCode } from "../../runtime/errors.ts";
 
 export interface FileFacts {
   readonly isFile: boolean;
@@ -98,5 +99,5 @@ function factsOf(stats: Stats): FileFacts {
 }
 
 function isAbsent(error: unknown): boolean {
-  return error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");
+  return hasErrorCode(error, "ENOENT", "ENOTDIR");
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../runtime/errors.ts";
 import { LocalFiles } from "./local-files.ts";
 import { findMountLocation, readMounts } from "./mount-location.ts";
 import { perform, type Answer, type Request } from "./protocol.ts";
@@ -25,6 +26,6 @@ async function answer({ id, method, words }: Request): Promise<Answer> {
     return { id, value: await perform(files, { method, words: [place.path, ...rest] }) };
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : undefined;
-    return { id, error: { message: error instanceof Error ? error.message : String(error), code } };
+    return { id, error: { message: errorMessage(error), code } };
   }
 }

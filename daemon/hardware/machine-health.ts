@@ -1,5 +1,6 @@
 import { access, constants, readdir, readFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import type { NodeFault } from "../../scheduler/model/node/node.ts";
 
 /** The readings that show whether a machine as a whole can run jobs. */
@@ -115,7 +116,7 @@ async function isReadOnly(path: string): Promise<boolean> {
     () => null,
     (reason: unknown) => reason,
   );
-  return error instanceof Error && "code" in error && error.code === "EROFS";
+  return hasErrorCode(error, "EROFS");
 }
 
 const NVIDIA = "0x10de";

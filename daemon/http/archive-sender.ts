@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import type { ServerResponse } from "node:http";
 import { basename, dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { errorMessage } from "../../runtime/errors.ts";
 
 /** Packing keeps a processor busy for some seconds. Further requests wait for their turn. */
 const ARCHIVES_AT_ONCE = 8;
@@ -39,7 +40,7 @@ export class ArchiveSender {
     void this.#pack(response)
       .catch((error: unknown) => {
         response.destroy();
-        this.#log(`an archive was not sent whole: ${error instanceof Error ? error.message : String(error)}`);
+        this.#log(`an archive was not sent whole: ${errorMessage(error)}`);
       })
       .finally(() => {
         this.#running -= 1;

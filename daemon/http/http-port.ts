@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:https";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { pageFile, PAGE_HEADERS } from "../../package/page-files.ts";
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { RequestLimiter, type AskLeader } from "./request-limiter.ts";
@@ -174,7 +175,7 @@ export class HttpPort {
     try {
       this.#operators = await readOperatorCertificate(operatorFiles);
     } catch (error) {
-      log(textOf(error));
+      log(errorMessage(error));
     }
   }
 
@@ -184,7 +185,7 @@ export class HttpPort {
     try {
       await this.#sign();
     } catch (error) {
-      log(`the certificate of ${this.#place.url} was not renewed: ${textOf(error)}`);
+      log(`the certificate of ${this.#place.url} was not renewed: ${errorMessage(error)}`);
     }
   }
 
@@ -201,7 +202,7 @@ export class HttpPort {
     try {
       await answer(response, url.searchParams);
     } catch (error) {
-      this.#options.log(`${url.pathname} could not be served: ${textOf(error)}`);
+      this.#options.log(`${url.pathname} could not be served: ${errorMessage(error)}`);
       sendLine(response, 500, `this daemon cannot serve ${url.pathname} now; its log says why`);
     }
   }
@@ -239,8 +240,4 @@ function refuse(error: Error & { readonly code?: string }, socket: Duplex): void
         ? ["408 Request Timeout", `the request took longer than ${REQUEST_TIMEOUT_MS / 1_000} s`]
         : ["400 Bad Request", "this is not a valid HTTP request"];
   socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-type: text/plain\r\n\r\n${line}\n`);
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -4,6 +4,7 @@ import type { CertifyPortReply__Output } from "../../proto/gen/gpumesh/v1/Certif
 import type { HttpPiece__Output } from "../../proto/gen/gpumesh/v1/HttpPiece.ts";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
+import { errorMessage } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import type { ApiContext } from "../api/api-context.ts";
@@ -196,7 +197,7 @@ export async function openHttp(
       log,
     });
   } catch (error) {
-    log(`the HTTPS port does not open: ${error instanceof Error ? error.message : String(error)}`);
+    log(`the HTTPS port does not open: ${errorMessage(error)}`);
     return null;
   }
 }

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type SecureContext } from "node:tls";
+import { errorMessage } from "../../runtime/errors.ts";
 
 /** The files of a certificate with its chain, and of its key, in PEM. They may be one file. */
 export interface CertificateFiles {
@@ -22,7 +23,7 @@ export async function readOperatorCertificate(files: CertificateFiles): Promise<
     const certificate = new X509Certificate(cert);
     return { context, isFor: (serverName) => certificate.checkHost(serverName) !== undefined };
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new Error(`${files.cert} and ${files.key} are not a certificate and its key in PEM: ${why}`, {
       cause: error,
     });

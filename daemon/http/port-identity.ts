@@ -9,6 +9,7 @@ import type { KeyObject } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import { finishReplacement, replaceFiles } from "../security/atomic-files.ts";
 
 /** The key and certificate with which the HTTPS port answers. */
@@ -107,7 +108,7 @@ async function readIfThere(path: string): Promise<string | null> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
+    if (hasErrorCode(error, "ENOENT")) return null;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { errorMessage } from "../../runtime/errors.ts";
 import { HEADERS_PASSED, textResponse, type PortResponse, type PortRequest } from "./port-request.ts";
 import { RequestRate } from "./request-rate.ts";
 
@@ -34,7 +35,7 @@ export class RequestLimiter {
       await hand(answer, response);
     } catch (error) {
       if (gone.signal.aborted) return;
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       this.#log(`${request.method} ${(request.url ?? "").split("?")[0]?.slice(0, 200)} failed: ${why}`);
       if (response.headersSent) response.destroy();
       else await hand(textResponse(500, "this daemon cannot answer; its log says why"), response);

@@ -1,4 +1,5 @@
 import type { ServerDuplexStream } from "@grpc/grpc-js";
+import { errorMessage } from "../../runtime/errors.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
@@ -303,9 +304,7 @@ export class Sessions {
   }
 
   #refuse(stream: SessionStream, name: string, error: unknown): void {
-    this.#options.log(
-      `node ${name} was not registered: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    this.#options.log(`node ${name} was not registered: ${errorMessage(error)}`);
     sayIfLeftBehind(stream, error);
     stream.end();
   }

@@ -1,6 +1,7 @@
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
+import { errorMessage } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { Agent } from "../agent/agent.ts";
 import { readGpuUsers } from "../agent/gpus/gpu-users.ts";
@@ -286,7 +287,7 @@ export class Daemon {
     });
     await this.#listener.start().catch((error: unknown) => {
       this.#listener = null;
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       throw new SetupError(`cannot listen on ${this.#config.advertise}: ${why}`);
     });
     this.#certificate.start();

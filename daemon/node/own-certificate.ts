@@ -1,5 +1,6 @@
 import type { Channel } from "@grpc/grpc-js";
 import { lifeOf } from "../../proto/renewal-due.ts";
+import { errorMessage } from "../../runtime/errors.ts";
 import { renewFrom } from "../api/nodes/renew-service.ts";
 import { askForRenewal, type RenewalAnswer } from "../mesh/tls/ask-renewal.ts";
 import { openChannel } from "../mesh/tls/channels.ts";
@@ -106,7 +107,7 @@ export class OwnCertificate {
     const { renew, onRenewed, now } = this.#options;
     const answer = await renew(this.#credentials.certificatePem).catch((error: unknown) => ({
       kind: "failed" as const,
-      reasons: [error instanceof Error ? error.message : String(error)],
+      reasons: [errorMessage(error)],
     }));
     if (answer.kind === "failed") {
       this.#failed(answer.reasons);

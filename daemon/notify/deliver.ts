@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { errorMessage } from "../../runtime/errors.ts";
 import { formatInstant } from "../../scheduler/model/text/instant.ts";
 import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { adminPath, findProgram } from "../executor/processes/system-programs.ts";
@@ -30,7 +31,7 @@ async function post(url: string, message: Told): Promise<void> {
     signal: AbortSignal.timeout(TIMEOUT_MS),
   }).catch((error: unknown) => {
     const { cause = error } = error as { readonly cause?: unknown };
-    throw new Error(`no answer: ${cause instanceof Error ? cause.message : String(cause)}`);
+    throw new Error(`no answer: ${errorMessage(cause)}`);
   });
   await answer.body?.cancel();
   if (!answer.ok) throw new Error(`the answer was ${answer.status} ${answer.statusText}`.trim());

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Subscription } from "../../scheduler/model/events/subscription.ts";
 import { SUBSCRIPTION_OWNER, unseal } from "../security/sealing.ts";
 import type { EventTrail } from "../store/event-trail.ts";
@@ -40,7 +41,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
         : deliver(way, place, { ...message, mesh: id })
     ).then(
       () => null,
-      (error: unknown) => (error instanceof Error ? error.message : String(error)),
+      (error: unknown) => errorMessage(error),
     );
     const told = message.events.at(-1)?.id ?? "";
     if (failure === null) sentAt.set(name, now());

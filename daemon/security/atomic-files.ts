@@ -1,5 +1,6 @@
 import { chmod, mkdir, open, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
 
 /**
  * Holds a complete replacement that is not yet moved into place. Once this folder exists, the replacement is committed.
@@ -65,7 +66,7 @@ async function listIfThere(path: string): Promise<readonly string[] | null> {
   try {
     return await readdir(path);
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
+    if (hasErrorCode(error, "ENOENT")) return null;
     throw error;
   }
 }

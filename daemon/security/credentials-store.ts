@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import { finishReplacement, replaceFiles } from "./atomic-files.ts";
 import { identityOf, type Identity, type Role } from "./identity.ts";
 import { meshIdSchema } from "./names.ts";
@@ -161,7 +162,7 @@ async function readIfThere(path: string): Promise<string | null> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
+    if (hasErrorCode(error, "ENOENT")) return null;
     throw error;
   }
 }

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { lstat, mkdtemp, readFile, rmdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { getSystemErrorMessage } from "node:util";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { spkiDigestOf } from "../security/ca.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -62,7 +63,7 @@ async function authorityIn(folder: string): Promise<X509Certificate | null> {
   try {
     pem = await readFile(join(folder, "ca.pem"), "utf8");
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
+    if (hasErrorCode(error, "ENOENT")) return null;
     throw error;
   }
   try {

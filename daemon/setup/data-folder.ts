@@ -12,6 +12,7 @@ import {
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";
 import { USER_ROLES } from "../../scheduler/model/users/user.ts";
@@ -361,7 +362,7 @@ export class DataFolder {
     try {
       text = readFileSync(path, "utf8");
     } catch (error) {
-      if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
+      if (hasErrorCode(error, "ENOENT")) return null;
       throw new SetupError(`${path} cannot be read: ${String(error)}`);
     }
     try {

@@ -1,4 +1,5 @@
 import { createServer } from "node:net";
+import { errorMessage } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { SetupError } from "./data-folder.ts";
 
@@ -25,7 +26,7 @@ export async function checkAddress(advertise: string, next: string): Promise<voi
     });
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "";
-    const why = WHY[code] ?? (error instanceof Error ? error.message : String(error));
+    const why = WHY[code] ?? errorMessage(error);
     const program = code === "EADDRINUSE" ? ` (which one: ss -ltnp 'sport = :${address.port}')` : "";
     throw new SetupError(`cannot listen on ${advertise}: ${why}${program}; ${next}`);
   } finally {

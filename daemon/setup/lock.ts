@@ -1,5 +1,6 @@
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import type { DataFolder } from "./data-folder.ts";
 import { SetupError } from "./data-folder.ts";
 
@@ -48,7 +49,7 @@ function linked(own: string, lockFile: string): boolean {
     linkSync(own, lockFile);
     return true;
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "EEXIST") return false;
+    if (hasErrorCode(error, "EEXIST")) return false;
     throw error;
   }
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../runtime/errors.ts";
 import type { WantedCode } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
 import type { BlobStore } from "./blob-store.ts";
@@ -13,16 +14,16 @@ export async function bringCode(
   try {
     chunks = await contents.bring(code.id, { holders: code.nodes, gang }, signal, onBytes);
   } catch (error) {
-    return { kind: "refused", reason: `the job's code cannot be had: ${messageOf(error)}`, outage: "code" };
+    return {
+      kind: "refused",
+      reason: `the job's code cannot be had: ${errorMessage(error)}`,
+      outage: "code",
+    };
   }
   try {
     await unpackCode(chunks, folder, user, signal);
     return READY;
   } catch (error) {
-    return { kind: "refused", reason: `the job's code cannot be unpacked: ${messageOf(error)}` };
+    return { kind: "refused", reason: `the job's code cannot be unpacked: ${errorMessage(error)}` };
   }
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { LookForFolderRequest } from "../../proto/gen/gpumesh/v1/LookForFolderRequest.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import { Interrupted } from "../../transfer/faults.ts";
 import { CallError, callErrorOf } from "../api/call-error.ts";
 import { abortedBy, waitForDrain } from "../api/jobs/read-log.ts";
@@ -144,7 +145,7 @@ function answer(call: { emit(event: "error", error: CallError): boolean }, work:
 function faultOf(error: unknown): CallError {
   if (error instanceof WrongContent) return new CallError(status.FAILED_PRECONDITION, error.message);
   if (error instanceof Interrupted) return new CallError(status.UNAVAILABLE, error.message);
-  const isFull = error instanceof Error && "code" in error && error.code === "ENOSPC";
+  const isFull = hasErrorCode(error, "ENOSPC");
   return isFull || isDiskFull(error)
     ? new CallError(status.RESOURCE_EXHAUSTED, "the disk of this node is full")
     : callErrorOf(error);

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
 
 export const DIGEST_BYTES = 32;
 const FLUSHED_AT_ONCE = 8;
@@ -230,6 +231,6 @@ async function readOr(path: string): Promise<Buffer | null> {
 }
 
 function nullIfAbsent(error: unknown): null {
-  if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
+  if (hasErrorCode(error, "ENOENT")) return null;
   throw error;
 }

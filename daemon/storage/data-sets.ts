@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { errorMessage } from "../../runtime/errors.ts";
 import { PRIVATE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import type { WantedData } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
 import { runAs } from "../executor/run-as.ts";
-import { messageOf } from "./bring-code.ts";
 import type { BlobStore } from "./blob-store.ts";
 import { removeFolder } from "./remove-folder.ts";
 import { fetchAndUse, isDiskFull, type Transfers } from "./transfer/transfers.ts";
@@ -117,14 +117,14 @@ export class DataSets {
         () => this.#transfers.unpack({ id, owner, folder }, { signal }),
       );
       if (fault !== null) {
-        const reason = `${subject} cannot be had: ${messageOf(fault)}`;
+        const reason = `${subject} cannot be had: ${errorMessage(fault)}`;
         return { kind: "refused", reason, ...(!isDiskFull(fault) && { outage: "code" }) };
       }
       if (owner !== undefined) this.#owners.set(id, owner);
       return READY;
     } catch (error) {
       if (!signal.aborted) await removeFolder(`${folder}.new`).catch(() => undefined);
-      return { kind: "refused", reason: `${subject} cannot be unpacked: ${messageOf(error)}` };
+      return { kind: "refused", reason: `${subject} cannot be unpacked: ${errorMessage(error)}` };
     }
   }
 
@@ -138,7 +138,7 @@ export class DataSets {
     try {
       chunks = await this.#contents.bring(content.id, { holders: content.nodes, gang }, signal, onBytes);
     } catch (error) {
-      const reason = `the data set ${name} cannot be had: ${messageOf(error)}`;
+      const reason = `the data set ${name} cannot be had: ${errorMessage(error)}`;
       return { kind: "refused", reason, outage: "code" };
     }
     // An interrupted call leaves nothing under the final name.
@@ -152,7 +152,7 @@ export class DataSets {
       return READY;
     } catch (error) {
       await removeFolder(draft).catch(() => undefined);
-      return { kind: "refused", reason: `the data set ${name} cannot be unpacked: ${messageOf(error)}` };
+      return { kind: "refused", reason: `the data set ${name} cannot be unpacked: ${errorMessage(error)}` };
     }
   }
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../runtime/errors.ts";
 import { STALL_MS_MAX } from "../../transfer/stream.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { contentId, DIGEST_BYTES, digestsIn, nameOf, type ContentStore } from "./content-store.ts";
@@ -141,7 +142,7 @@ async function firstOf(
       return;
     } catch (error) {
       signal.throwIfAborted();
-      faults.push(`${name}: ${error instanceof Error ? error.message : String(error)}`);
+      faults.push(`${name}: ${errorMessage(error)}`);
     } finally {
       clearTimeout(stalled);
       signal.removeEventListener("abort", hangUp);

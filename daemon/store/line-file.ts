@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { appendFile, rename, stat } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hasErrorCode } from "../../runtime/errors.ts";
 
 const WRITE_DELAY_MS = 100;
 
@@ -65,7 +66,7 @@ async function* linesOf(path: string): AsyncGenerator<string> {
   try {
     yield* createInterface({ input: createReadStream(path, "utf8"), crlfDelay: Infinity });
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "ENOENT")) throw error;
+    if (!hasErrorCode(error, "ENOENT")) throw error;
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Argument } from "./datadriven.ts";
 
 /**
@@ -13,7 +14,7 @@ export function refusing<Result>(read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    throw new Refusal(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new Refusal(errorMessage(error), { cause: error });
   }
 }
 

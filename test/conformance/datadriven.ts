@@ -1,3 +1,5 @@
+import { errorMessage } from "../../runtime/errors.ts";
+
 /** One argument of a directive: `key`, `key=value` or `key=(value,value)`. */
 export interface Argument {
   readonly key: string;
@@ -155,7 +157,7 @@ function atLine<Result>(number: number, read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    throw new Error(`line ${number}: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new Error(`line ${number}: ${errorMessage(error)}`, {
       cause: error,
     });
   }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../runtime/errors.ts";
 import { runScripts } from "./run-scripts.ts";
 import type { ScriptResult } from "./run-scripts.ts";
 
@@ -21,7 +22,7 @@ function read(from: string): readonly ScriptResult[] {
   try {
     return runScripts(from);
   } catch (error) {
-    console.error(`cannot read ${from}: ${error instanceof Error ? error.message : String(error)}`);
+    console.error(`cannot read ${from}: ${errorMessage(error)}`);
     return [];
   }
 }

@@ -1,5 +1,6 @@
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
+import { errorMessage } from "../../runtime/errors.ts";
 import { runInteractionStanza } from "./commands.ts";
 import { ConfChangeScript } from "./conf-change-script.ts";
 import { parseScript } from "./datadriven.ts";
@@ -39,7 +40,7 @@ export function runScript(text: string): Omit<ScriptResult, "path"> {
       if (difference !== null) return { stanzas: ran, difference };
     }
   } catch (error) {
-    return { stanzas: ran, difference: textOf(error) };
+    return { stanzas: ran, difference: errorMessage(error) };
   }
   return { stanzas: ran, difference: null };
 }
@@ -49,7 +50,7 @@ function runFile(path: string): Omit<ScriptResult, "path"> {
   try {
     text = readFileSync(path, "utf8");
   } catch (error) {
-    return { stanzas: 0, difference: `cannot be read: ${textOf(error)}` };
+    return { stanzas: 0, difference: `cannot be read: ${errorMessage(error)}` };
   }
   return runScript(text);
 }
@@ -80,7 +81,7 @@ function differenceOf(run: (stanza: Stanza) => string, stanza: Stanza): string |
   try {
     printed = run(stanza);
   } catch (error) {
-    return `line ${stanza.line}: ${stanza.text}\npanic: ${textOf(error)}`;
+    return `line ${stanza.line}: ${stanza.text}\npanic: ${errorMessage(error)}`;
   }
   const actual = printed === "" || printed.endsWith("\n") ? printed : `${printed}\n`;
   return actual === stanza.expected ? null : describeDifference(stanza, actual);
@@ -98,8 +99,4 @@ function describeDifference(stanza: Stanza, actual: string): string {
     "whole output:",
     actual,
   ].join("\n");
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { hasErrorCode } from "../../runtime/errors.ts";
 
 /** A process that still ran after the suite that started it had ended. */
 export type LeftBehind = { readonly pid: number; readonly command: string };
@@ -46,5 +47,5 @@ function readProc(pid: string, file: string): string {
 }
 
 function isGone(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "ESRCH";
+  return hasErrorCode(error, "ESRCH");
 }

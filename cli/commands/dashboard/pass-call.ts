@@ -2,6 +2,7 @@ import type { CallOptions, ClientReadableStream, ClientUnaryCall, requestCallbac
 import { messageOfStream, endOfStream } from "../../../proto/envelope.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import { fromJson, toJson } from "../../../proto/json.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { Connection } from "../../client/connection.ts";
 
@@ -86,7 +87,7 @@ async function* streamed(messages: AsyncIterable<object>, type: string): AsyncGe
 }
 
 function errorOf(error: unknown): { readonly code: string; readonly message: string } {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   return { code: error instanceof ApiError ? error.code.toLowerCase() : "unknown", message };
 }
 

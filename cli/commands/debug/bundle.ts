@@ -1,5 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
@@ -49,7 +50,7 @@ async function pagesOfMesh(cli: Cli, options: GlobalOptions): Promise<readonly P
   try {
     return await withMesh(cli, options, askMesh, PATIENCE);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     note(cli, `The mesh is missing in the file: ${why}`);
     return [{ name: "mesh-error.txt", about: "why the mesh could not be asked", text: `${why}\n` }];
   }

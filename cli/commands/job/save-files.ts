@@ -4,6 +4,7 @@ import { mkdir, rm, statfs, symlink } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { stampFile } from "../../../transfer/download-files.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
@@ -226,7 +227,7 @@ async function checkRoom(to: string, needed: number): Promise<void> {
 }
 
 function isFull(error: unknown): boolean {
-  return error instanceof Error && "code" in error && (error.code === "ENOSPC" || error.code === "EDQUOT");
+  return hasErrorCode(error, "ENOSPC", "EDQUOT");
 }
 
 function full(to: string): CliError {

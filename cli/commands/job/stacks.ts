@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
@@ -77,7 +78,7 @@ async function stacksAt(
   const script = readFileSync(new URL("./stacks.sh", import.meta.url));
   const written = command.write(script).then(() => command.end());
   const end = await command.exit.catch((error: unknown) => ({
-    reason: error instanceof Error ? error.message : String(error),
+    reason: errorMessage(error),
   }));
   await written;
   return { node, stacks: Buffer.concat(output).toString(), problem: end.reason };

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Mesh, Node } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 
@@ -16,7 +17,7 @@ export async function keepAddresses(
     // After all addresses have changed, the mesh may still know only the old ones.
     await updateAddresses(folder, [address, ...addressesOf(nodes)]);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     note(cli, `cannot write the mesh's new addresses into ${folder}: ${why}`);
   }
 }

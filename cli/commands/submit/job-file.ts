@@ -2,6 +2,7 @@ import { createReadStream, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import type { Command } from "commander";
+import { errorMessage } from "../../../runtime/errors.ts";
 import {
   callerPath,
   note,
@@ -212,7 +213,7 @@ export async function readJobFile(cli: Cli, path: string): Promise<string> {
     if (code === "ENOENT") throw new CliError(`there is no file ${path} here`, EXIT.usage);
     if (code === "EISDIR") throw new CliError(`${path} is a folder: give a file in it`, EXIT.usage);
     if (error instanceof CliError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new CliError(`${path} cannot be read: ${why}`, EXIT.usage);
   }
 }

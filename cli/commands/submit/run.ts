@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { errorMessage } from "../../../runtime/errors.ts";
 import {
   everyNode as onEveryNode,
   launchOf,
@@ -190,7 +191,7 @@ async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Prom
     );
     note(cli, `To end it at once: gpumesh job cancel ${jobId} --now`);
     mesh.cancel(jobId).catch((error: unknown) => {
-      if (!left.signal.aborted) note(cli, error instanceof Error ? error.message : String(error));
+      if (!left.signal.aborted) note(cli, errorMessage(error));
     });
   });
   const { signal } = left;

@@ -1,4 +1,5 @@
 import { runInNewContext } from "node:vm";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { describeLoss } from "../job/copy-logs.ts";
@@ -17,7 +18,7 @@ export function metricOf(pattern: string, pick: MetricPick): Metric {
   try {
     return { pattern: new RegExp(pattern, "g"), pick };
   } catch (error) {
-    throw new CliError(`--metric: ${error instanceof Error ? error.message : String(error)}`, EXIT.usage);
+    throw new CliError(`--metric: ${errorMessage(error)}`, EXIT.usage);
   }
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import type { Mesh } from "../../client/client.ts";
 
@@ -35,7 +36,7 @@ export async function lookAt(mesh: Mesh, node: string): Promise<Look> {
     if (code !== 0) return { kind: "unknown", why: stderr.trim() };
     return { kind: "installed", installed: installed.parse(JSON.parse(stdout)) };
   } catch (error) {
-    return { kind: "unknown", why: error instanceof Error ? error.message : String(error) };
+    return { kind: "unknown", why: errorMessage(error) };
   }
 }
 

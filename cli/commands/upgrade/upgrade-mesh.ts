@@ -1,6 +1,7 @@
 import { createReadStream, existsSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { note, present, print, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -137,7 +138,7 @@ class Upgrade {
       if (look.kind === "installed") await this.#untilBack(name, versionOf(look.installed.build));
       return name;
     } catch (error) {
-      throw new CliError(`${name}: ${textOf(error)}\nNo other machine was changed.`, EXIT.failed);
+      throw new CliError(`${name}: ${errorMessage(error)}\nNo other machine was changed.`, EXIT.failed);
     }
   }
 
@@ -175,7 +176,7 @@ class Upgrade {
         const took = span(performance.now() - begun);
         await this.#tell({ node: name, result: "upgraded", reason: "" }, `${version}  upgraded in ${took}`);
       } catch (error) {
-        const reason = textOf(error);
+        const reason = errorMessage(error);
         await this.#tell({ node: name, result: "failed", reason }, `failed: ${reason}`);
         note(
           this.#cli,
@@ -213,8 +214,4 @@ class Upgrade {
 
 function isLeft(step: UpgradeAction): step is Extract<UpgradeAction, { readonly kind: "left" }> {
   return step.kind === "left";
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -4,6 +4,7 @@ import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { Agent } from "../agent.ts";
 import type { AssignedEntry } from "../ledger.ts";
@@ -61,7 +62,7 @@ function answer<Request, Reply>(
     call.end();
   };
   send().catch((error: unknown) => {
-    const details = error instanceof Error ? error.message : String(error);
+    const details = errorMessage(error);
     if (!gone.signal.aborted) call.emit("error", { code: status.FAILED_PRECONDITION, details });
   });
 }

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
 import type { Session } from "../../../scheduler/model/ids.ts";
@@ -308,7 +309,7 @@ export class PartRunner implements GpuHolder {
       await this.#commands.run(name, argv, environment, launch);
       return true;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       const late = error instanceof ExecutorError && error.code === "no-deadline-ahead";
       const endedBy = late ? "deadline" : "itself";
       this.#exited({ command: name, code: EXIT_NOT_STARTED, endedBy, reason });

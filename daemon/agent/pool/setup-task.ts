@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdir, open, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { SetupTask } from "../../../scheduler/model/pool/pool.ts";
 import { needProgram } from "../../executor/processes/system-programs.ts";
 import { lastLineOf } from "./last-line.ts";
@@ -61,7 +62,7 @@ export async function setUp(
     await rename(`${done}.tmp`, done);
     return null;
   } catch (error) {
-    return `could not be run: ${error instanceof Error ? error.message : String(error)}`;
+    return `could not be run: ${errorMessage(error)}`;
   }
 }
 

@@ -1,6 +1,7 @@
 import { chmod, copyFile, mkdir, readdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { untilFolderShows } from "../../executor/folder-watch.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { Agent } from "../agent.ts";
@@ -98,7 +99,7 @@ export class ShellRequests {
       if (exit !== null) await caller.exit(exit);
     } catch (error) {
       // A caller that gets no exit would wait forever.
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       if (!this.#stopped.signal.aborted) await caller.exit({ code: EXIT_NOT_PERMITTED, reason });
     } finally {
       over.abort();

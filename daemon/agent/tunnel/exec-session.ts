@@ -4,6 +4,7 @@ import * as grpc from "@grpc/grpc-js";
 import type { CommandInput__Output } from "../../../proto/gen/gpumesh/v1/CommandInput.ts";
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { userCommandName } from "../part/part-plan.ts";
 import { runShell, stopShell, writeAtPace, type CommandSite } from "../remote-shell/run-shell.ts";
 import { PipeWriter } from "./pipe-writer.ts";
@@ -121,7 +122,7 @@ export class ExecSession {
     };
     call.on("data", (message: TunnelInput__Output) => {
       take(message).catch((error: unknown) => {
-        const details = error instanceof Error ? error.message : String(error);
+        const details = errorMessage(error);
         if (!this.hasEnded) call.emit("error", { code: grpc.status.FAILED_PRECONDITION, details });
       });
     });

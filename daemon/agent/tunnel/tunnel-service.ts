@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { parseAddress } from "../../../scheduler/model/text/address.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
@@ -52,7 +53,7 @@ export function serveTunnel(
   call.once("data", (first: TunnelInput__Output) => {
     call.pause();
     enter(first).catch((error: unknown) => {
-      refuse(grpc.status.FAILED_PRECONDITION, error instanceof Error ? error.message : String(error));
+      refuse(grpc.status.FAILED_PRECONDITION, errorMessage(error));
     });
   });
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { DataFolder } from "../../setup/data-folder.ts";
 import { freeAddress } from "../../setup/free-address.ts";
 import { joinMesh } from "../../setup/join.ts";
@@ -54,7 +55,7 @@ export class LocalProvider implements Provider {
       return { kind: "done" };
     } catch (error) {
       signal.throwIfAborted();
-      return failed("passing", error instanceof Error ? error.message : String(error));
+      return failed("passing", errorMessage(error));
     } finally {
       this.#starting.delete(name);
     }

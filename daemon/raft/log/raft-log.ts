@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { ConfState, Entry, EntryId, HardState } from "../core/core.ts";
 import type { LogIdentity } from "./log-identity.ts";
 import type { RecordChange } from "../state-machine.ts";
@@ -163,10 +164,10 @@ export function openingError(folder: string, error: unknown): LogError {
       error,
     );
   }
-  if (code === "LEVEL_CORRUPTION") return damage(folder, describe(cause));
+  if (code === "LEVEL_CORRUPTION") return damage(folder, errorMessage(cause));
   return new LogError(
     "storage",
-    `the raft log in ${folder} could not be opened: ${describe(cause)}. Check that the folder can be written and that ` +
+    `the raft log in ${folder} could not be opened: ${errorMessage(cause)}. Check that the folder can be written and that ` +
       "the disk has space, then start the daemon again",
     error,
   );
@@ -175,12 +176,8 @@ export function openingError(folder: string, error: unknown): LogError {
 export function writingError(place: string, error: unknown): LogError {
   return new LogError(
     "storage",
-    `the raft log in ${place} could not be written, so this daemon must end: ${describe(error)}. ` +
+    `the raft log in ${place} could not be written, so this daemon must end: ${errorMessage(error)}. ` +
       "Free or repair the disk, then start the daemon again",
     error,
   );
-}
-
-function describe(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../runtime/errors.ts";
 import { EMPTY_BYTES } from "../core/core.ts";
 import type { Message } from "../core/core.ts";
 import type { LogLine } from "../driver-options.ts";
@@ -87,7 +88,7 @@ export class SnapshotSender {
     const { to } = message;
     const sent = this.#send(message).then(
       () => this.#settle(to, null),
-      (error: unknown) => this.#settle(to, error instanceof Error ? error.message : String(error)),
+      (error: unknown) => this.#settle(to, errorMessage(error)),
     );
     this.#sending.set(to, sent);
   }

@@ -3,6 +3,7 @@ import type { RaftBatch__Output } from "../../../proto/gen/gpumesh/v1/RaftBatch.
 import type { RaftHandlers } from "../../../proto/gen/gpumesh/v1/Raft.ts";
 import type { RaftReceipt } from "../../../proto/gen/gpumesh/v1/RaftReceipt.ts";
 import { loadMesh } from "../../../proto/load.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Message } from "../core/core.ts";
 import { helloToWire } from "./hello-wire.ts";
 import { IncomingStream } from "./incoming-stream.ts";
@@ -96,7 +97,7 @@ function refuse(
   options: RaftServiceOptions,
 ): void {
   if (!(error instanceof RefusedStream)) {
-    const details = error instanceof Error ? error.message : String(error);
+    const details = errorMessage(error);
     call.emit("error", { code: grpc.status.ABORTED, details });
     return;
   }

@@ -1,5 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { DataFolder } from "../data-folder.ts";
 import { SetupError } from "../data-folder.ts";
 import { daemonOf } from "../lock.ts";
@@ -45,7 +46,7 @@ export async function bringUp(options: BringUpOptions): Promise<BroughtUp> {
       throw error;
     }
     await switchTo(before, options);
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new SetupError(`${version} did not come up, so ${before} runs again: ${why}`);
   }
   installation.removeOtherVersions();

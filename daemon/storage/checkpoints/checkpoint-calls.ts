@@ -1,10 +1,10 @@
 import { status, type handleUnaryCall, type ServerUnaryCall } from "@grpc/grpc-js";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { CallError } from "../../api/call-error.ts";
 import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
-import { messageOf } from "../bring-code.ts";
 import { isDiskFull, type Transfers } from "../transfer/transfers.ts";
 import type { CaptureRequest } from "./checkpoint-directory.ts";
 import type { Checkpoints } from "./checkpoints.ts";
@@ -43,7 +43,7 @@ export function checkpointPeerCalls({
       checkpoints
         .directory(request.attempt)
         .observe()
-        .catch((error: unknown) => ({ fault: messageOf(error) })),
+        .catch((error: unknown) => ({ fault: errorMessage(error) })),
     ),
     CaptureDirectory: forDaemons(async ({ request: { attempt, generation, at, version } }, signal) => {
       const request = { generation, version, at: at as CaptureRequest["at"] };
@@ -71,7 +71,7 @@ function forDaemons<Request, Reply>(
       (reply) => callback(null, reply),
       (error: unknown) =>
         callback(
-          error instanceof CallError ? error : new CallError(status.FAILED_PRECONDITION, messageOf(error)),
+          error instanceof CallError ? error : new CallError(status.FAILED_PRECONDITION, errorMessage(error)),
         ),
     );
   };

@@ -2,12 +2,12 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
 import type { UsedContentsReply__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
-import { messageOf } from "../bring-code.ts";
 import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
 import type { LegacyCheckpoints } from "../legacy-checkpoints/legacy-checkpoints.ts";
 import { fetchAndUse, isDamage, isDiskFull, type Transfers } from "../transfer/transfers.ts";
@@ -55,7 +55,7 @@ export class Checkpoints implements JobCheckpoints {
     this.#options = options;
     const collect = (): void =>
       void this.collectGarbage().catch((error: unknown) =>
-        options.log(`old checkpoints were not deleted: ${messageOf(error)}`),
+        options.log(`old checkpoints were not deleted: ${errorMessage(error)}`),
       );
     const timer = setInterval(collect, COLLECT_EVERY_MS).unref();
     options.ending.addEventListener("abort", () => {
@@ -80,7 +80,10 @@ export class Checkpoints implements JobCheckpoints {
       return brought;
     } catch (error) {
       signal.throwIfAborted();
-      return { kind: "refused", reason: `the checkpoint directory cannot be prepared: ${messageOf(error)}` };
+      return {
+        kind: "refused",
+        reason: `the checkpoint directory cannot be prepared: ${errorMessage(error)}`,
+      };
     }
   }
 
@@ -101,7 +104,7 @@ export class Checkpoints implements JobCheckpoints {
 
   /** The job waits for holders that are away. After damage it goes back to an older checkpoint, if it has one. */
   async #refuseRestore(entry: AssignedEntry, error: unknown): Promise<Readiness> {
-    const reason = `the checkpoint cannot be restored: ${messageOf(error)}`;
+    const reason = `the checkpoint cannot be restored: ${errorMessage(error)}`;
     if (isDiskFull(error)) return { kind: "refused", reason };
     if (!isDamage(error)) return { kind: "refused", reason, outage: "code" };
     const { steps } = await reportCheckpoint(this.#options, entry, { problem: reason, isDamaged: true });
@@ -138,7 +141,7 @@ export class Checkpoints implements JobCheckpoints {
       await transfers.remove(trees.filter((name) => name.startsWith(`${attempt}.`)));
     } catch (error) {
       this.#close(attempt);
-      log(`the checkpoint directory of attempt ${attempt}: ${messageOf(error)}`);
+      log(`the checkpoint directory of attempt ${attempt}: ${errorMessage(error)}`);
     }
     // The next daemon takes the last snapshot.
     this.#options.ending.throwIfAborted();

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "../bring-code.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { CaptureRequest } from "./checkpoint-directory.ts";
 import { decideSnapshot, type NodeObservation } from "./snapshot-policy.ts";
 
@@ -59,7 +59,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       failures += 1;
       retryAt = performance.now() + Math.min(RETRY_MS_MAX, options.everyMs * 2 ** (failures - 1));
       if (failures > FAILURES_UNREPORTED && !signal.aborted) {
-        if (!(error instanceof NodeSilent)) await report(messageOf(error));
+        if (!(error instanceof NodeSilent)) await report(errorMessage(error));
         if (options.endsAt() !== null && (endsAt !== null || error instanceof NodeSilent)) return;
       }
     }

@@ -1,9 +1,9 @@
 import type { CaptureDirectoryReply__Output } from "../../../proto/gen/gpumesh/v1/CaptureDirectoryReply.ts";
 import type { DirectoryObservation__Output } from "../../../proto/gen/gpumesh/v1/DirectoryObservation.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
-import { messageOf } from "../bring-code.ts";
 import type { Transfers } from "../transfer/transfers.ts";
 import type { Capture, CaptureRequest } from "./checkpoint-directory.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
@@ -141,7 +141,7 @@ export class GangSnapshots {
       await transfers.fetch({ id: tree.id, from: this.#nodes, nameThere }, context);
       return tree;
     } catch (error) {
-      throw new Error(`node ${self} cannot collect the checkpoint: ${messageOf(error)}`, { cause: error });
+      throw new Error(`node ${self} cannot collect the checkpoint: ${errorMessage(error)}`, { cause: error });
     } finally {
       await transfers.remove([name]);
     }
@@ -159,7 +159,7 @@ export class GangSnapshots {
         );
         return [node];
       } catch (error) {
-        faults.push(messageOf(error));
+        faults.push(errorMessage(error));
       }
     }
     if (faults.length > 0) throw new Error(`no other node takes a copy: ${faults.join("; ")}`);
@@ -182,7 +182,7 @@ export class GangSnapshots {
       node,
       this.#signal,
       ({ peer }, done) => peer.observeDirectory(request, done),
-    ).catch((error: unknown) => Promise.reject(new NodeSilent(messageOf(error))));
+    ).catch((error: unknown) => Promise.reject(new NodeSilent(errorMessage(error))));
     if (seen.fault !== "") throw new Error(`node ${node}: ${seen.fault}`);
     return seen as NodeObservation;
   }
@@ -191,7 +191,7 @@ export class GangSnapshots {
     if (node === this.#mesh.self)
       return this.#own
         .capture(request, { signal: this.#signal })
-        .catch((error: unknown) => Promise.reject(new Error(`node ${node}: ${messageOf(error)}`)));
+        .catch((error: unknown) => Promise.reject(new Error(`node ${node}: ${errorMessage(error)}`)));
     const attempt = entryKey(this.#own.entry);
     const reply = await callPeer<CaptureDirectoryReply__Output>(
       this.#mesh.peers,

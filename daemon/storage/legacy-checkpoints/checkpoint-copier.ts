@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { files } from "../../files/files.ts";
 import type { FinishedCheckpoint } from "./finished-checkpoints.ts";
@@ -204,7 +205,7 @@ export class CheckpointCopier {
     const { signal } = this.#ending;
     while (!signal.aborted) {
       await work().catch((error: unknown) => {
-        const why = error instanceof Error ? error.message : String(error);
+        const why = errorMessage(error);
         if (!signal.aborted && why !== this.#said) this.#options.log(why);
         this.#said = why;
       });

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
@@ -9,7 +10,6 @@ import { READY, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { messageOf } from "../bring-code.ts";
 import type { BlobStore } from "../blob-store.ts";
 import {
   NO_CHOICE,
@@ -61,7 +61,7 @@ export class LegacyCheckpoints {
       signal.throwIfAborted();
       return {
         kind: "refused",
-        reason: `step ${step.name} cannot be had: ${messageOf(error)}`,
+        reason: `step ${step.name} cannot be had: ${errorMessage(error)}`,
         outage: "code",
       };
     }

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { chown, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { ResultPart } from "../../../scheduler/model/job/results.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import type { WantedInput } from "../../agent/part/job-storage.ts";
@@ -11,7 +12,6 @@ import { CallError, callErrorOf } from "../../api/call-error.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
-import { messageOf } from "../bring-code.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { Transfers } from "../transfer/transfers.ts";
 
@@ -69,7 +69,7 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
     return READY;
   } catch (error) {
     return readyUnless(
-      `the inputs from job ${job} cannot be laid over the working directory: ${messageOf(error)}`,
+      `the inputs from job ${job} cannot be laid over the working directory: ${errorMessage(error)}`,
     );
   } finally {
     await runScript(`rm -rf "$1"`, [staging], user);

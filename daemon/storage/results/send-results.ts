@@ -3,13 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
 import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/TransferProgress.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { findFiles } from "../../agent/output/find-files.ts";
 import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers, PeerConnection } from "../../mesh/peers.ts";
 import { preferred, resultsKey } from "../../mesh/members/preferred.ts";
-import { messageOf } from "../bring-code.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
 
 const IDLE_MS_MAX = 60_000;
@@ -61,7 +61,7 @@ export async function sendResults(
         if (error instanceof UnreadableResults)
           return `its results cannot be read (outputs.keep): ${error.message}`;
         if (error instanceof CallError && error.code === status.INVALID_ARGUMENT) refusing.add(name);
-        faults.set(name, `${name}: ${messageOf(error)}`);
+        faults.set(name, `${name}: ${errorMessage(error)}`);
       }
     }
     const why = [...faults.values()].slice(0, FAULTS_NAMED_MAX).join("; ") || "the mesh has no other node";

@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFilesRequest.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";
 import type { Grant } from "../../../transfer/stream.ts";
 import type { FoundFile } from "../../agent/output/find-files.ts";
@@ -13,7 +14,6 @@ import type { Directory } from "../../mesh/members/directory.ts";
 import { secureContextOptions } from "../../mesh/tls/listener.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
-import { messageOf } from "../bring-code.ts";
 import type { Unpack } from "../trees/unpack-tree.ts";
 import type { CallContext } from "../worker-calls.ts";
 import { WorkerProcess } from "../worker-process.ts";
@@ -126,7 +126,7 @@ export class Transfers {
       const faults: string[] = [];
       const asked = others.map((node) =>
         this.#askForBlocks(node, nameThere).catch((error: unknown) => {
-          if (node !== upstream) faults.push(messageOf(error));
+          if (node !== upstream) faults.push(errorMessage(error));
           return [];
         }),
       );
@@ -282,8 +282,8 @@ export async function fetchAndUse(
       if (fault === null) await use();
       return fault;
     } catch (error) {
-      if (!isDamage(error) || messageOf(error) === damage) throw error;
-      damage = messageOf(error);
+      if (!isDamage(error) || errorMessage(error) === damage) throw error;
+      damage = errorMessage(error);
     }
   }
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../runtime/errors.ts";
 import { cycle } from "../../cycle.ts";
 import type { Command } from "../../model/command.ts";
 import { apply } from "../../state/apply.ts";
@@ -77,7 +78,7 @@ export function replayRun(run: readonly RecordedCommand[]): ReplayedRun {
     try {
       apply(state, command, index);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       throw new TraceFault(at + 1, 1, `${command.kind} cannot be carried out: ${reason}`);
     }
   }

@@ -15,6 +15,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LevelLog } from "../../../daemon/raft/log/level-log.ts";
 import type { RecoveredLog } from "../../../daemon/raft/log/raft-log.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { untilOrThrow, type TestDaemon } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
@@ -152,7 +153,7 @@ function fill(path: string): void {
   try {
     for (;;) writeSync(file, block);
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "ENOSPC")) throw error;
+    if (!hasErrorCode(error, "ENOSPC")) throw error;
   } finally {
     closeSync(file);
   }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import { inShort } from "../../../scheduler/model/job/removal.ts";
@@ -76,10 +77,7 @@ export class StateMachines {
     try {
       checkInvariants(view);
     } catch (error) {
-      this.#verdict.fail(
-        "the state keeps its invariants",
-        `replica ${replica}: ${error instanceof Error ? error.message : String(error)}`,
-      );
+      this.#verdict.fail("the state keeps its invariants", `replica ${replica}: ${errorMessage(error)}`);
     }
   }
 

@@ -3,6 +3,7 @@ import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { pack, type Pack } from "tar-stream";
+import { errorMessage } from "../../../../runtime/errors.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import type { FolderFile } from "./files-of-folder.ts";
 
@@ -82,7 +83,7 @@ async function* readContent(
 }
 
 function unreadable(path: string, error: unknown): CliError {
-  const why = error instanceof Error ? error.message : String(error);
+  const why = errorMessage(error);
   return new CliError(
     `${path} cannot be read: ${why}; try again, or put its name into .gpumeshignore`,
     EXIT.failed,

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { errorMessage } from "../../../../runtime/errors.ts";
 import type { JobData } from "../../../../scheduler/model/job/job.ts";
 import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
@@ -60,7 +61,7 @@ async function obstacleAt({ name, path }: JobData): Promise<string | null> {
       ? null
       : `this node has other files in ${path}: for the data set ${name}, ${instead}`;
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     return `the data set ${name} cannot be at ${path}: ${why}; ${instead}`;
   }
 }

@@ -3,6 +3,7 @@ import { constants } from "node:fs";
 import { lchown, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { errorMessage } from "../../../../runtime/errors.ts";
 import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
 import { OutageError } from "../../../executor/containers/outage.ts";
@@ -43,7 +44,7 @@ export function filesOf(
         if (setup.container !== undefined) await executor.openContainer(handle, signal, login());
         return READY;
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorMessage(error);
         return { kind: "refused", reason, ...(error instanceof OutageError && { outage: error.outage }) };
       }
     },
@@ -76,7 +77,7 @@ async function makeFor(user: User, { directories, files: own }: PartLaunch): Pro
   await Promise.all(made).catch(async (error: unknown) => {
     if (error instanceof FileSystemHangs) throw error;
     const closed = await closedFolder(user, directories);
-    const said = error instanceof Error ? error.message : String(error);
+    const said = errorMessage(error);
     const why = closed === "" ? said : `it may not enter ${closed}. Run: chmod o+x ${closed}`;
     throw new Error(`user ${user.name} cannot make the job's folders: ${why}`);
   });

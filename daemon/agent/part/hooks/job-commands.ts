@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../../runtime/errors.ts";
 import type { Session } from "../../../../scheduler/model/ids.ts";
 import type { ReportedExit } from "../../../../scheduler/model/job/job.ts";
 import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
@@ -72,7 +73,7 @@ export class JobCommands implements PreparationHook {
       );
     } catch (error) {
       if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
-      return readyUnless(error instanceof Error ? error.message : String(error));
+      return readyUnless(errorMessage(error));
     } finally {
       this.#isRunning = false;
     }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../../runtime/errors.ts";
 import type { ApplyResult, Command } from "../../../../scheduler/model/command.ts";
 import { activeAttempt } from "../../../../scheduler/model/job/job.ts";
 import type { Attempt, JobRecord } from "../../../../scheduler/model/job/job.ts";
@@ -26,7 +27,7 @@ export class Committed {
       checkInvariants(view);
       checkStep(before, view);
     } catch (error) {
-      this.#verdict.fail(error instanceof Error ? error.message : String(error), JSON.stringify(command));
+      this.#verdict.fail(errorMessage(error), JSON.stringify(command));
     }
     for (const [id, old] of before) {
       const now = view.jobs.get(id);
