@@ -2,6 +2,7 @@ import { flushCompileCache } from "node:module";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
+import { createLogger } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError } from "../mesh/tls/channels.ts";
@@ -37,10 +38,6 @@ const PROGRAM = fileURLToPath(new URL("../main.js", import.meta.url));
 const EXIT_FATAL = 70;
 /** A daemon is killed this long after it began to stop. Its data survives that like any crash. */
 const EXIT_SECONDS_MAX = 10;
-
-function log(line: string): void {
-  process.stdout.write(`${new Date().toISOString()} ${line}\n`);
-}
 
 interface Started extends NodeOptions {
   readonly start: boolean;
@@ -93,8 +90,9 @@ async function joinExisting(token: string, options: Started, command: Command): 
 }
 
 async function run(options: { readonly data: string }): Promise<void> {
+  const log = createLogger((line) => process.stdout.write(line), process.env);
   const onFatal = (error: Error): never => {
-    log(`fatal: ${error.message}`);
+    log(`fatal: ${error.message}`, "error");
     process.exit(isRefusal(error) ? EXIT_REFUSED : EXIT_FATAL);
   };
   process.once("exit", () => setExitDeadline(EXIT_SECONDS_MAX));

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
+import type { Logger } from "../../runtime/logger.ts";
 import { runCommand } from "../../runtime/run-command.ts";
 
 const RESERVE_BYTES_MAX = 32 * 2 ** 20;
@@ -32,12 +33,12 @@ while [ "$3" -gt 0 ]; do : >"$1/$3" || exit; set -- "$1" "$2" $(($3 - 1)); done`
 export class DiskReserve {
   readonly #disk: string;
   readonly #folder: string;
-  readonly #log: (line: string) => void;
+  readonly #log: Logger;
   #making: Promise<void> | null = null;
   #cannotBeMade = false;
 
   /** @param dataDir the daemon's data folder */
-  constructor(dataDir: string, log: (line: string) => void) {
+  constructor(dataDir: string, log: Logger) {
     this.#disk = dataDir;
     this.#folder = join(dataDir, "reserve");
     this.#log = log;

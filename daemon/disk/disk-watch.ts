@@ -1,4 +1,5 @@
 import { statSync } from "node:fs";
+import type { Logger } from "../../runtime/logger.ts";
 import { bootClockMs } from "../executor/boot-clock.ts";
 import { missingOn, readDisk, type Disk } from "../hardware/machine-health.ts";
 import { DiskReserve } from "./disk-reserve.ts";
@@ -17,7 +18,7 @@ export interface DiskWatchOptions {
    * filled the disk, if any.
    */
   readonly onChange: (filledBy: string | null) => void;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,10 +1,11 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { Agent } from "../agent/agent.ts";
 import { fetchSettledJobs } from "./settled-jobs.ts";
 import { Retention } from "./retention.ts";
 import { retentionPolicyOf } from "./retention-policy.ts";
 import type { DaemonConfig } from "../setup/data-folder.ts";
 
-type Asking = Parameters<typeof fetchSettledJobs>[0] & { readonly log: (line: string) => void };
+type Asking = Parameters<typeof fetchSettledJobs>[0] & { readonly log: Logger };
 
 /** Keeps the disk free of what ended jobs have left, until the signal aborts. */
 export function openRetention(

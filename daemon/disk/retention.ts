@@ -6,6 +6,7 @@ import type { HeldJobsReply } from "../../proto/gen/gpumesh/v1/HeldJobsReply.ts"
 import type { HeldJobsRequest__Output } from "../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
 import type { Leftovers } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { SettledJobsReply__Output } from "../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import { jobId, type JobId } from "../../scheduler/model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
@@ -37,7 +38,7 @@ export interface RetentionOptions {
   readonly rules: RetentionPolicy;
   /** Rejects while no leader answers. */
   readonly askLeader: (jobs: readonly number[]) => Promise<Settled>;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** What ended jobs take of this node's disk, and how it becomes free. */

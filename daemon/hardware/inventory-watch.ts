@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { type GpuInventory, readGpuInventory, withMissing } from "./gpu-inventory.ts";
 import type { Xid } from "./nvidia-smi-parser/xid.ts";
@@ -8,7 +9,7 @@ export interface InventoryWatchOptions {
   readonly first: GpuInventory;
   /** Called when the driver or the GPUs have changed. */
   readonly onChange: (gpus: GpuInventory) => void;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
   /** The GPU errors in the kernel log; by default none. */
   readonly xids?: (() => readonly Xid[]) | undefined;
   /** The environment of nvidia-smi, including its PATH; by default that of this process. */

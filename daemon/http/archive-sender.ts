@@ -3,6 +3,7 @@ import type { ServerResponse } from "node:http";
 import { basename, dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 
 /** Packing keeps a processor busy for some seconds. Further requests wait for their turn. */
 const ARCHIVES_AT_ONCE = 8;
@@ -15,11 +16,11 @@ const ERROR_LENGTH_MAX = 500;
 /** Sends a folder as tar.gz. It packs the folder for each request, so that no disk holds it twice. */
 export class ArchiveSender {
   readonly #folder: string;
-  readonly #log: (line: string) => void;
+  readonly #log: Logger;
   readonly #waiting = new Set<ServerResponse>();
   #running = 0;
 
-  constructor(folder: string, log: (line: string) => void) {
+  constructor(folder: string, log: Logger) {
     this.#folder = folder;
     this.#log = log;
   }

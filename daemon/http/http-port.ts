@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { pageFile, PAGE_HEADERS } from "../../package/page-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { RequestLimiter, type AskLeader } from "./request-limiter.ts";
@@ -33,7 +34,7 @@ export type HttpPortOptions = {
   /** Answers all requests but those for the installer. */
   readonly ask: AskLeader;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 };
 
 const CONNECTIONS_MAX = 512;

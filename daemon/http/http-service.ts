@@ -5,6 +5,7 @@ import type { HttpPiece__Output } from "../../proto/gen/gpumesh/v1/HttpPiece.ts"
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import type { ApiContext } from "../api/api-context.ts";
@@ -178,7 +179,7 @@ export async function openHttp(
   config: Pick<DaemonConfig, "advertise" | "httpPort" | "httpCert" | "httpKey">,
   folder: DataFolder,
   service: HttpService,
-  { authorityPem, log }: { readonly authorityPem: string; readonly log: (line: string) => void },
+  { authorityPem, log }: { readonly authorityPem: string; readonly log: Logger },
 ): Promise<HttpPort | null> {
   const { httpPort: port, advertise, httpCert: cert, httpKey: key } = config;
   if (port === undefined) return null;

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { basename, join } from "node:path";
+import type { Logger } from "../../runtime/logger.ts";
 import { ArchiveSender } from "./archive-sender.ts";
 import type { InstallerEndpoint } from "./join-line.ts";
 
@@ -14,7 +15,7 @@ export type Answer = (response: ServerResponse, query: URLSearchParams) => Promi
 export function installerRoutes(
   folder: string | null,
   place: InstallerEndpoint,
-  log: (line: string) => void,
+  log: Logger,
 ): ReadonlyMap<string, Answer> {
   if (folder === null) {
     const answer: Answer = (response) =>

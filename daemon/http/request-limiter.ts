@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { HEADERS_PASSED, textResponse, type PortResponse, type PortRequest } from "./port-request.ts";
 import { RequestRate } from "./request-rate.ts";
 
@@ -17,11 +18,11 @@ const ANSWER_MS_MAX = 60_000;
 /** Takes people's requests, each within its limits, and hands the answers out at the pace of their readers. */
 export class RequestLimiter {
   readonly #ask: AskLeader;
-  readonly #log: (line: string) => void;
+  readonly #log: Logger;
   readonly #rate = new RequestRate(() => performance.now());
   #bytes = 0;
 
-  constructor(ask: AskLeader, log: (line: string) => void) {
+  constructor(ask: AskLeader, log: Logger) {
     this.#ask = ask;
     this.#log = log;
   }

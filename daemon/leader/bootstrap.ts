@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../store/store.ts";
@@ -8,7 +9,7 @@ export interface BootstrapOptions {
   readonly store: Store;
   /** The first commands of a mesh, in order; empty on every daemon except its founder. */
   readonly commands: readonly (InitialiseMesh | AddJoinToken)[];
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import { replicaCandidates, underReplicated } from "../../scheduler/explain/checkpoint-replicas.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
 import type { Code, JobRecord } from "../../scheduler/model/job/job.ts";
@@ -13,7 +14,7 @@ interface RepairOptions {
   readonly store: Store;
   readonly peers: Pick<Peers, "connection">;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** Replaces lost copies of the checkpoints of jobs that have not ended, while this daemon leads. Returns the stop function. */

@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { DrainNodes } from "../../scheduler/model/node/drain-command.ts";
 import { evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
@@ -11,7 +12,7 @@ const DRAINER = "gpumesh";
 export interface EvictionsOptions {
   readonly store: Store;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -37,7 +38,7 @@ export interface LeaderOptions {
   readonly now: () => number;
   /** The first commands of a new mesh; null on every daemon except its founder. */
   readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { NodeId, Session } from "../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import { standing } from "../../scheduler/model/node/witnesses.ts";
@@ -25,7 +26,7 @@ export interface LeasesOptions {
   /** Asks all these witnesses at the same time about all these nodes. */
   readonly inquire: (witnesses: readonly NodeId[], nodes: readonly NodeId[]) => Promise<Answers>;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** What the leader knows about a session that it does not hear. */

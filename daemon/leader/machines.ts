@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { Machine } from "../../scheduler/model/pool/machine.ts";
 import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
@@ -30,7 +31,7 @@ export interface MachinesOptions {
   readonly store: Store;
   readonly maker: MachineMaker;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** At most this many machines of a provider are created or deleted at the same time. */

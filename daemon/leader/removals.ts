@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { Store } from "../store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 
@@ -6,7 +7,7 @@ const CHECK_INTERVAL_MS = 500;
 export interface RemovalsOptions {
   readonly store: Store;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** Forgets the nodes that have left the mesh, while this daemon leads. Returns the stop function. */

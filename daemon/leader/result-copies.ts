@@ -1,4 +1,5 @@
 import { status, type ServiceError } from "@grpc/grpc-js";
+import type { Logger } from "../../runtime/logger.ts";
 import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
 import { EVACUATED_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
 import { dueCopies, type DueCopy } from "../../scheduler/state/files/copies.ts";
@@ -22,7 +23,7 @@ interface ResultCopiesOptions {
   readonly directory: Directory;
   readonly peers: Peers;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** Has nodes make the copies that `dueCopies` names, and commits each one. Returns the stop function. */

@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import { scalingPlanOf } from "../../scheduler/autoscale/scaling-plan.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
@@ -15,7 +16,7 @@ export interface SchedulingOptions {
   readonly now: () => number;
   /** Returns a new secret for an attempt. */
   readonly token: () => string;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** After this many plans in a row without any effect, the next one waits, so that the loop neither spins nor stops. */

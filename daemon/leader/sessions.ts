@@ -1,5 +1,6 @@
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
@@ -28,7 +29,7 @@ export interface SessionsOptions {
   readonly leases: Leases;
   readonly term: number;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 interface NodeConnection {

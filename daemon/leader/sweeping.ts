@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { Logger } from "../../runtime/logger.ts";
 import { missingDataSets } from "../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
 import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
@@ -10,7 +11,7 @@ import { hasTrialsLeft, SweepFiles } from "./sweep-files.ts";
 export interface SweepingOptions {
   readonly store: Store;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** How many trials of one sweep are submitted before the next sweep has its turn. */

@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import { nextStep } from "../voters/next-step.ts";
 import type { VoterStep } from "../voters/next-step.ts";
 import { wantedVoters } from "../voters/wanted-voters.ts";
@@ -8,7 +9,7 @@ const CHECK_INTERVAL_MS = 500;
 export interface VotersOptions {
   readonly store: Store;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

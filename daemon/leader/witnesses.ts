@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { reliesOnWitnesses } from "../../scheduler/state/apply/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -11,7 +12,7 @@ export interface WitnessesOptions {
   readonly store: Store;
   readonly leases: Leases;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -2,6 +2,7 @@ import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { Agent } from "../agent/agent.ts";
 import { readGpuUsers } from "../agent/gpus/gpu-users.ts";
@@ -58,7 +59,7 @@ export interface RunOptions {
   readonly folder: DataFolder;
   /** The lease of this node. `holdOn` may extend it until the daemon takes over. */
   readonly lease: Lease;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
   /** Called when the process must end, because it can no longer keep its promises. */
   readonly onFatal: (error: Error) => void;
 }

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import { nodeId } from "../../scheduler/model/ids.ts";
 import { eventOfLead } from "../../scheduler/model/events/mesh-event.ts";
@@ -31,7 +32,7 @@ export interface ReplicaOptions {
   readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
   readonly maker: MachineMaker;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
   readonly onFatal: (error: Error) => void;
 }
 

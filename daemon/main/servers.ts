@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import type { Logger } from "../../runtime/logger.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
 import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
@@ -65,7 +66,7 @@ export interface ServersOptions {
   readonly witness: Witness;
   readonly peerDiscovery: PeerDiscovery;
   readonly leaderName: () => string | null;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Channel } from "@grpc/grpc-js";
 import { lifeOf } from "../../proto/renewal-due.ts";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { renewFrom } from "../api/nodes/renew-service.ts";
 import { askForRenewal, type RenewalAnswer } from "../mesh/tls/ask-renewal.ts";
 import { openChannel } from "../mesh/tls/channels.ts";
@@ -44,7 +45,7 @@ export interface OwnCertificateOptions {
   readonly onRenewed: (credentials: Credentials) => void;
   /** The wall clock (Unix ms). */
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import type { Logger } from "../../runtime/logger.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { FORMAT } from "../../scheduler/model/format.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
@@ -32,7 +33,7 @@ export interface OwnFactsOptions {
   readonly dataDir: string;
   /** See `MachineReadings`. */
   readonly folderProblem: () => string | null;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** The facts about this machine that the daemon reports to the leader. They are kept current while it runs. */

@@ -1,4 +1,5 @@
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import type { Subscription } from "../../scheduler/model/events/subscription.ts";
 import { SUBSCRIPTION_OWNER, unseal } from "../security/sealing.ts";
 import type { EventTrail } from "../store/event-trail.ts";
@@ -17,7 +18,7 @@ export interface NotifierOptions {
   readonly events: Pick<EventTrail, "all">;
   readonly deliver: Deliver;
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 const CHECK_EVERY_MS = 1_000;

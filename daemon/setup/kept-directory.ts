@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { DataFolder } from "./data-folder.ts";
 
@@ -10,15 +11,11 @@ export class KeptDirectory {
   witnessGeneration: number;
   readonly #directory: Directory;
   readonly #folder: Pick<DataFolder, "writeDirectoryNow">;
-  readonly #log: (line: string) => void;
+  readonly #log: Logger;
   #essenceOnDisk: string | null = null;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(
-    directory: Directory,
-    folder: Pick<DataFolder, "writeDirectoryNow">,
-    log: (line: string) => void,
-  ) {
+  constructor(directory: Directory, folder: Pick<DataFolder, "writeDirectoryNow">, log: Logger) {
     this.witnessGeneration = directory.witnesses().generation;
     this.#directory = directory;
     this.#folder = folder;

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { CallError } from "../api/call-error.ts";
 import type { Code } from "../../scheduler/model/job/job.ts";
 import type { Content } from "../../proto/gen/gpumesh/v1/Content.ts";
@@ -30,7 +31,7 @@ export interface BlobStoreOptions {
   readonly peers: Peers;
   /** The name of the leader; null while this daemon knows none. */
   readonly leaderName: () => string | null;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 type StoredContent = Code & { readonly nodes: string[] } & Content;

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
+import type { Logger } from "../../runtime/logger.ts";
 import { PRIVATE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import type { WantedData } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
@@ -71,7 +72,7 @@ export class DataSets {
   }
 
   /** Removes from time to time what no job has used for a week, until the signal aborts. */
-  cleanUntil(signal: AbortSignal, log: (line: string) => void): void {
+  cleanUntil(signal: AbortSignal, log: Logger): void {
     const clean = (): void =>
       void this.clean((ids) => this.#contents.usedByJobs(ids)).catch((error: unknown) =>
         log(`old data sets were not removed: ${String(error)}`),

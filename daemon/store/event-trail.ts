@@ -1,3 +1,4 @@
+import type { Logger } from "../../runtime/logger.ts";
 import { isLater, type MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { LineFile } from "./line-file.ts";
 
@@ -15,7 +16,7 @@ export class EventTrail {
     this.#events = events;
   }
 
-  static async open(path: string, log: (line: string) => void): Promise<EventTrail> {
+  static async open(path: string, log: Logger): Promise<EventTrail> {
     const lost = (error: unknown): void => log(`later, events of now will be missing: ${String(error)}`);
     const file = new LineFile<MeshEvent>(path, FILE_BYTES_MAX, lost);
     let events: MeshEvent[] = [];

@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import type { Logger } from "../../../runtime/logger.ts";
 import { session } from "../../../scheduler/model/ids.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import type { FromAgent } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
@@ -52,7 +53,7 @@ export interface LinkOptions {
   readonly onLeaderClock?: ((nowMs: number) => void) | undefined;
   /** Called with the settings of the node's pool as JSON: its set-up task and health checks. Each session repeats them. */
   readonly onPoolSettings?: ((settingsJson: string) => void) | undefined;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** The leader that this daemon knows, and its term. */

@@ -1,3 +1,4 @@
+import type { Logger } from "../../../runtime/logger.ts";
 import { surveyWithoutAnswer, whyNoNetwork } from "../../../scheduler/launch/choose-network.ts";
 import { mustTalk, needsNetwork } from "../../../scheduler/launch/needs-network.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
@@ -21,7 +22,7 @@ const SEARCH_MS_MAX = 15_000;
 
 export interface FindNetworkOptions {
   readonly peers: Peers;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { constants } from "node:fs";
+import type { Logger } from "../../../runtime/logger.ts";
 import { FileSystemHangs } from "../../files/file-child.ts";
 import type { OpenFile } from "../../files/files.ts";
 import { nextLine } from "./next-line.ts";
@@ -15,7 +16,7 @@ const NOTICE_BYTES_MAX = 512;
 export interface LogLimitOptions {
   /** The logs of all tasks that may still write. */
   readonly logs: () => readonly CommandLog[];
-  readonly log: (line: string) => void;
+  readonly log: Logger;
   readonly bytesMax?: number;
   /** Learns how long the logs are; absent if nobody asks when they were written. */
   readonly times?: OutputTimes;

@@ -1,3 +1,4 @@
+import type { Logger } from "../../../runtime/logger.ts";
 import type { Executor, FoundPart } from "../../executor/executor.ts";
 
 const ORPHAN_GRACE_MS = 1_000;
@@ -5,7 +6,7 @@ const ORPHAN_GRACE_MS = 1_000;
 /** Ends a part that the ledger does not hold as running: its last report was final, or it never had one. */
 export async function clearOrphan(
   { part, ended }: FoundPart,
-  { executor, log }: { readonly executor: Executor; readonly log: (line: string) => void },
+  { executor, log }: { readonly executor: Executor; readonly log: Logger },
 ): Promise<void> {
   const forget = (): Promise<boolean> =>
     executor.forgetPart(part).then(

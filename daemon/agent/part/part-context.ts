@@ -1,3 +1,4 @@
+import type { Logger } from "../../../runtime/logger.ts";
 import type { NodePaths } from "../../../scheduler/launch/launch.ts";
 import type { Session } from "../../../scheduler/model/ids.ts";
 import type { Executor } from "../../executor/executor.ts";
@@ -35,5 +36,5 @@ export interface PartContext {
   readonly storage: JobStorage;
   /** Called when the part has something new to report. */
   readonly onReport: () => void;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }

@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
+import type { Logger } from "../../../runtime/logger.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
 import type { HealthCheck, PoolSettings, SetupTask } from "../../../scheduler/model/pool/pool.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
@@ -15,7 +16,7 @@ export interface PoolTasksOptions {
   readonly onChange: () => void;
   /** Unix ms. */
   readonly now: () => number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** A failed set-up task is tried again after the shorter time, then after twice as long each time up to the longer one. */

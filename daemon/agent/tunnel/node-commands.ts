@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import type { Logger } from "../../../runtime/logger.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
@@ -26,7 +27,7 @@ export class NodeCommands {
    * @param executor only for these commands, which belong to no job
    * @param folder for their output
    */
-  constructor(executor: Executor, folder: string, log: (line: string) => void) {
+  constructor(executor: Executor, folder: string, log: Logger) {
     this.#executor = executor;
     this.#folder = folder;
     const logs = () => [...this.#places].map(([id, place]) => place.log(userCommandName(id)));

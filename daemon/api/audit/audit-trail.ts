@@ -1,3 +1,4 @@
+import type { Logger } from "../../../runtime/logger.ts";
 import { LineFile } from "../../store/line-file.ts";
 
 /** What somebody did, or was refused, through this daemon. */
@@ -27,10 +28,10 @@ const STRANGERS_MAX = 1_000;
 /** The notes on this machine's disk, one line each. The newest 64 to 128 MB stay. */
 export class AuditTrail {
   readonly #file: LineFile<AuditNote>;
-  readonly #log: (line: string) => void;
+  readonly #log: Logger;
   readonly #strangers = new Map<string, number>();
 
-  constructor(path: string, log: (line: string) => void, bytesMax = FILE_BYTES_MAX) {
+  constructor(path: string, log: Logger, bytesMax = FILE_BYTES_MAX) {
     const lost = (error: unknown): void => log(`the audit lacks what happens now: ${String(error)}`);
     this.#file = new LineFile(path, bytesMax, lost);
     this.#log = log;

@@ -1,3 +1,4 @@
+import type { Logger } from "../../../runtime/logger.ts";
 import { NOTICE_FAULTS, type NoticeKind } from "../../../scheduler/model/node/notice.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
@@ -25,7 +26,7 @@ export interface NoticeWatchOptions {
   readonly url?: string | undefined;
   readonly hasGpus: boolean;
   readonly onChange: () => void;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** Asks the metadata service of the machine's cloud what will happen to the machine. */

@@ -2,6 +2,7 @@ import type * as grpc from "@grpc/grpc-js";
 import { loadMesh } from "../../../proto/load.ts";
 import type { AcquaintanceHandlers } from "../../../proto/gen/gpumesh/v1/Acquaintance.ts";
 import type { Introduction__Output } from "../../../proto/gen/gpumesh/v1/Introduction.ts";
+import type { Logger } from "../../../runtime/logger.ts";
 import { hostAndPort, peerIdentity, unusedCredentials } from "../tls/channels.ts";
 import type { Directory } from "./directory.ts";
 
@@ -23,7 +24,7 @@ export interface PeerDiscoveryOptions {
   /** Opens a channel to whichever daemon of the mesh is at this address. */
   readonly openChannel: (address: string) => grpc.Channel;
   readonly hasLeader: () => boolean;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Logger } from "../../../runtime/logger.ts";
 import type { Environment } from "../environment.ts";
 import { REFUSAL_REASONS } from "./peer-identity.ts";
 import type { PeerRefusal, RefusalReason } from "./peer-identity.ts";
@@ -20,11 +21,11 @@ interface Quiet {
  */
 export class PeerRefusals {
   readonly #environment: Pick<Environment, "after">;
-  readonly #log: (line: string) => void;
+  readonly #log: Logger;
   readonly #counts = new Map<RefusalReason, number>();
   readonly #quiet = new Map<string, Quiet>();
 
-  constructor(environment: Pick<Environment, "after">, log: (line: string) => void) {
+  constructor(environment: Pick<Environment, "after">, log: Logger) {
     this.#environment = environment;
     this.#log = log;
   }

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
 import type { UsedContentsReply__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
+import type { Logger } from "../../../runtime/logger.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
@@ -32,7 +33,7 @@ interface CheckpointsOptions extends MeshAccess {
   /** The blocks of such a tree stay, so that its next version needs only those that have changed. */
   readonly isUnpacked: (tree: string) => boolean;
   readonly ending: AbortSignal;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 interface Watch {

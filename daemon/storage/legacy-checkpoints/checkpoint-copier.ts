@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
+import type { Logger } from "../../../runtime/logger.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { files } from "../../files/files.ts";
 import type { FinishedCheckpoint } from "./finished-checkpoints.ts";
@@ -25,7 +26,7 @@ export interface CheckpointCopierOptions {
   /** Tells the first node of the gang what this node has, and learns what to copy next. */
   readonly exchange: (offer: HeldCheckpoints) => Promise<CheckpointChoice>;
   readonly everyMs: number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 interface HeldStep {

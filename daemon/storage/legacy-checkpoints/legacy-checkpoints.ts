@@ -1,4 +1,5 @@
 import { errorMessage } from "../../../runtime/errors.ts";
+import type { Logger } from "../../../runtime/logger.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
@@ -30,7 +31,7 @@ interface StepsOptions {
   readonly peers: Peers;
   /** The name of the leader; null while this daemon knows none. */
   readonly leaderName: () => string | null;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** The steps that the jobs of this node save: copies them to other nodes, and brings them back. */

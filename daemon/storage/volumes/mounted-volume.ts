@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Logger } from "../../../runtime/logger.ts";
 import { GANG_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
@@ -47,7 +48,7 @@ export interface VolumeOptions {
   readonly begun: number;
   /** A save without progress fails after this time. */
   readonly stallMsMax: number;
-  readonly log: (line: string) => void;
+  readonly log: Logger;
 }
 
 /** One volume of a part on this node. Its helper may have been started by an earlier daemon. */

@@ -1,6 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Logger } from "../../../runtime/logger.ts";
 import { ProcessExecutor } from "../../executor/process-executor.ts";
 import { findTmpfs } from "../../executor/shim/deadline-file.ts";
 import { Volumes } from "./volumes.ts";
@@ -8,11 +9,7 @@ import { Volumes } from "./volumes.ts";
 const program = fileURLToPath(new URL("../../main.js", import.meta.url));
 
 /** What mounts the volumes of this node's jobs. Its programs are apart from those of the jobs, and end after them. */
-export function openVolumes(
-  dataFolder: string,
-  cgroupBaseName: string,
-  log: (line: string) => void,
-): Volumes {
+export function openVolumes(dataFolder: string, cgroupBaseName: string, log: Logger): Volumes {
   const own = join(dataFolder, "volume-files");
   mkdirSync(own, { recursive: true, mode: 0o700 });
   const name = `${cgroupBaseName}/volumes`;

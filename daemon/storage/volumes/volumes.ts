@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Logger } from "../../../runtime/logger.ts";
 import type { PartVolumes, VolumeMounts } from "../../agent/part/hooks/volumes.ts";
 import { readyUnless, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { isOfPool } from "../../../scheduler/model/job/volume.ts";
@@ -27,7 +28,7 @@ export interface VolumesOptions {
   readonly privateFolder: string;
   /** The command that mounts folders of other nodes. */
   readonly otherNodes: readonly string[];
-  readonly log: (line: string) => void;
+  readonly log: Logger;
   /** A save without progress fails after this time; 10 minutes by default. */
   readonly stallMsMax?: number;
 }

@@ -3,6 +3,7 @@ import { lstatSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import type { Logger } from "../../../../runtime/logger.ts";
 import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
@@ -31,7 +32,7 @@ done
 :`;
 
 /** Removes old results from time to time, until the signal aborts. */
-export function cleanSetupsUntil(signal: AbortSignal, dataDir: string, log: (line: string) => void): void {
+export function cleanSetupsUntil(signal: AbortSignal, dataDir: string, log: Logger): void {
   const clean = (): void =>
     void cleanSetups(dataDir).catch((error: unknown) =>
       log(`old set-ups of jobs were not removed: ${String(error)}`),

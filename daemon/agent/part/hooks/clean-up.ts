@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import type { Logger } from "../../../../runtime/logger.ts";
 import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { unpackedMark } from "../../output/job-files.ts";
 import { runScript } from "./run-script.ts";
@@ -13,11 +14,7 @@ const SCRIPT = `rm -rf "$1"
  * Removes what nobody needs of an attempt that has ended: its temporary files, and the files that came with the job. What
  * the job has written elsewhere may be the only copy, and stays. Works as the job's user, like the job itself.
  */
-export async function cleanUp(
-  attemptDir: string,
-  user: string | undefined,
-  log: (line: string) => void,
-): Promise<void> {
+export async function cleanUp(attemptDir: string, user: string | undefined, log: Logger): Promise<void> {
   const code = join(attemptDir, CODE_FOLDER_NAME);
   const tmp = join(attemptDir, TMP_FOLDER_NAME);
   if (!existsSync(code) && namesIn(tmp).length === 0) return;
