@@ -16,6 +16,7 @@ import {
   type SourceFile,
 } from "./tidy/source-file.ts";
 import { suiteComplaints } from "./tidy/suite-coverage.ts";
+import { publicNames, wordComplaints } from "./tidy/words.ts";
 
 const root = join(import.meta.dirname, "..");
 const files = readProject(root);
@@ -32,6 +33,11 @@ describe("the project", () => {
 
   it("names files and folders after their subject, in kebab-case", () => {
     expectNone(files.flatMap(nameComplaints));
+  });
+
+  it("uses no retired word", () => {
+    const allowed = publicNames(files);
+    expectNone(files.flatMap((file) => wordComplaints(file, allowed)));
   });
 
   it("exports by name", () => {
