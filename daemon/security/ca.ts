@@ -13,7 +13,7 @@ import {
   daemonServerName,
   identityUri,
   memberName,
-  personName,
+  userDnsName,
   type Identity,
 } from "./identity.ts";
 import { meshIdSchema, nodeNameSchema } from "./names.ts";
@@ -131,7 +131,7 @@ export async function certifyKey(
   const hosts = [
     ...(role === "daemon" ? [daemonServerName(name), ANY_DAEMON_SERVER_NAME] : []),
     ...(member === undefined ? [] : [memberName(member)]),
-    ...(person === undefined ? [] : [personName(person)]),
+    ...(person === undefined ? [] : [userDnsName(person)]),
   ];
   const names: X509.JsonGeneralNames = hosts.map((value) => ({ type: "dns", value }));
   names.push({ type: "url", value: uri });

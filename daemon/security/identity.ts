@@ -28,7 +28,7 @@ export function memberName(member: number): string {
 }
 
 /** The DNS name that carries the number of a person. */
-export function personName(person: number): string {
+export function userDnsName(person: number): string {
   return `${person}.person.gpumesh`;
 }
 

@@ -1,6 +1,6 @@
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { lendsUntil, letsSmallerGo, needIn, patientUntil } from "../state/queue-order.ts";
+import { lendsUntil, letsSmallerGo, needIn, ageingDeadline } from "../state/queue-order.ts";
 import type { StateView } from "../state/state-view.ts";
 
 const SOURCES = {
@@ -31,7 +31,7 @@ export function describeTurn(
   }
   const gpus = `${Number(need.gpus.toFixed(1))} GPU${need.gpus === 1 ? "" : "s"}`;
   const size = `${gpus} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
-  const latest = patientUntil(job, need);
+  const latest = ageingDeadline(job, need);
   if (latest <= now && lent > now) return `${lending} (it needs ${size})`;
   return latest <= now
     ? `no job of ${job.submittedBy} that is submitted from now on goes first (it needs ${size})`

@@ -72,12 +72,16 @@ export function needLags(view: QueueView, ageingFactor?: number): (job: JobRecor
     const untried =
       job.gaveWay === undefined ? 0 : Math.max(unknown.get(owner) ?? 0, index?.newestUnknown(owner) ?? 0);
     const behind = standing.behind(workOf(need), untried);
-    return Math.max(0, Math.min(patientUntil(job, need, ageingFactor), behind) - job.queuedFrom);
+    return Math.max(0, Math.min(ageingDeadline(job, need, ageingFactor), behind) - job.queuedFrom);
   };
 }
 
 /** Until when (Unix ms) smaller jobs of its owner that come go before the job. */
-export function patientUntil({ queuedFrom, gaveWay }: JobRecord, need: Need, ageingFactor?: number): number {
+export function ageingDeadline(
+  { queuedFrom, gaveWay }: JobRecord,
+  need: Need,
+  ageingFactor?: number,
+): number {
   return (gaveWay?.at ?? queuedFrom) + ageingLimitMs(need, ageingFactor);
 }
 
@@ -87,7 +91,7 @@ export function patientUntil({ queuedFrom, gaveWay }: JobRecord, need: Need, age
  */
 export function lendsUntil(view: Pick<StateView, "mesh" | "durations">, job: JobRecord): number | null {
   if (!letsSmallerGo(view, job) || job.spec.maxRunSeconds !== undefined) return null;
-  return patientUntil(job, guessedNeed(view, job), LENDING_FACTOR);
+  return ageingDeadline(job, guessedNeed(view, job), LENDING_FACTOR);
 }
 
 /** Jobs that stand behind the same newer one go by their need: each step stands this much (ms) behind the one before. */

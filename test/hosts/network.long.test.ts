@@ -5,7 +5,7 @@ import type { Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 const PORT = 7480;
-const allreduce = `exec ${SYSTEM_PYTHON} ${repositoryRoot}/test/cluster/jobs/allreduce.py /dev/null`;
+const allreduce = `exec ${SYSTEM_PYTHON} ${repositoryRoot}/test/harness/jobs/allreduce.py /dev/null`;
 
 describe("a gang whose nodes all have the same bridge, and a firewall between their mesh addresses", () => {
   let on: MeshOnHosts;

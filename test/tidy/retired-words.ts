@@ -52,11 +52,11 @@ export const FROZEN: readonly RegExp[] = [
   // Fields of records, commands and messages, where they are read, set, declared or quoted.
   /(?<=[\w)\]?!]\.)(room|person|people|founder)\b/,
   /(?<=(^ *|[{,] |readonly ))(room|person|people|founder)(?=\??:|\()/,
-  /["`](room|person|people|founder|Person|Acquaintance)["`]/,
+  /["`](room|person|people|founder|barred|Person|Acquaintance)["`]/,
   /\b(person|people) = \d+;/,
 
   // Raft commands and records.
-  /\b(makeRoom|roomFreeAt)\b/,
+  /\b(makeRoom|roomFreeAt|gaveWay)\b/,
 
   // Files of the data folder.
   /founding\.json/,

@@ -63,7 +63,7 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
     return {
       gpus: gpusOf(one),
       work: need === null ? 0 : workOf(need),
-      patientUntil: isPatient
+      ageingDeadline: isPatient
         ? one.queuedFrom + ageingLimitMs(need) - now
         : one === job
           ? LONG_AGO / 2

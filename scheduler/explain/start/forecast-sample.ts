@@ -7,7 +7,7 @@ export interface Load {
   /** Of the jobs that wait, the one with the least goes first. */
   readonly work: number;
   /** Once a job has come after this time, this one goes before all that are still patient. */
-  readonly patientUntil: number;
+  readonly ageingDeadline: number;
 }
 
 /** One way in which things may go. */
@@ -41,7 +41,11 @@ export function startIn(course: ForecastSample, own: Load): number {
     const now = end.key;
     ends.removeFirst();
     freeGpus += end.value;
-    for (; next.done !== true && next.value.at <= now && newestAt < own.patientUntil; next = coming.next()) {
+    for (
+      ;
+      next.done !== true && next.value.at <= now && newestAt < own.ageingDeadline;
+      next = coming.next()
+    ) {
       newestAt = next.value.at;
       queue.add(next.value.load);
     }
@@ -67,7 +71,7 @@ class Waiting {
     const size = this.#sizes.get(load.gpus) ?? { byWork: new Heap(), byStarvation: new Heap() };
     this.#sizes.set(load.gpus, size);
     size.byWork.add(load.work, load);
-    size.byStarvation.add(load.patientUntil, load);
+    size.byStarvation.add(load.ageingDeadline, load);
   }
 
   remove(load: Load): void {
@@ -80,7 +84,7 @@ class Waiting {
     for (const [gpus, { byWork, byStarvation }] of this.#sizes) {
       const [small, old] = gpus > gpusMax ? [] : [this.#firstOf(byWork), this.#firstOf(byStarvation)];
       if (small !== undefined && small.work < (smallest?.work ?? Infinity)) smallest = small;
-      if (old !== undefined && old.patientUntil <= (impatient?.patientUntil ?? newestAt)) impatient = old;
+      if (old !== undefined && old.ageingDeadline <= (impatient?.ageingDeadline ?? newestAt)) impatient = old;
     }
     return impatient ?? smallest;
   }

@@ -64,8 +64,8 @@ function startOfCourse(
   const usedOfLimits =
     forecastInput.usedOfLimits.length > 0 ? forecastInput.usedOfLimits : [0.3 + 0.7 * random()];
   const load = (job: Expected): Load => {
-    const { gpus, work, patientUntil } = job;
-    return { gpus, work, patientUntil, runMs: restOf(job, usedOfLimits, random) };
+    const { gpus, work, ageingDeadline } = job;
+    return { gpus, work, ageingDeadline, runMs: restOf(job, usedOfLimits, random) };
   };
   const backfilling = random();
   const course = {
@@ -96,7 +96,7 @@ function* again(came: readonly Came[], backMs: number, phase: number): Generator
     const laterMs = (nth + 1 - phase) * roundMs + SAME_BURST_MS;
     for (const job of round)
       if (job.at + laterMs > 0)
-        yield { ...job, at: job.at + laterMs, patientUntil: job.patientUntil + laterMs };
+        yield { ...job, at: job.at + laterMs, ageingDeadline: job.ageingDeadline + laterMs };
   }
 }
 

@@ -2,7 +2,7 @@ import type { ApiToken } from "../tokens/api-token.ts";
 import type { JobSpec } from "../job/job.ts";
 import { mayDo, type UserRecord } from "./user.ts";
 
-interface KnownPeople {
+interface KnownUsers {
   readonly people?: readonly UserRecord[];
   readonly apiTokens?: readonly ApiToken[];
 }
@@ -11,7 +11,7 @@ interface KnownPeople {
  * Whether the jobs of this person or token run only as users without special rights. Names that never got a role belong
  * to people who have set up machines of the mesh, and may do everything.
  */
-export function isConfined(mesh: KnownPeople | null, name: string): boolean {
+export function isConfined(mesh: KnownUsers | null, name: string): boolean {
   const person = mesh?.people?.find((one) => one.name === name);
   if (person !== undefined) return person.removed !== undefined || !isOperator(person);
   const token = mesh?.apiTokens?.find((one) => one.name === name);
@@ -25,7 +25,7 @@ function isOperator({ role, workspace }: Pick<UserRecord, "role" | "workspace">)
 }
 
 /** The only workspace that this person or token may use; null for all. */
-export function workspaceOf(mesh: KnownPeople | null, name: string): string | null {
+export function workspaceOf(mesh: KnownUsers | null, name: string): string | null {
   const person = mesh?.people?.find((one) => one.name === name);
   if (person !== undefined) return person.workspace ?? null;
   const token = mesh?.apiTokens?.find((one) => one.name === name);
@@ -35,7 +35,7 @@ export function workspaceOf(mesh: KnownPeople | null, name: string): string | nu
 
 /** Why this person or token may not run the job as the user that it names; null if that is allowed. */
 export function whyNotAs(
-  mesh: KnownPeople | null,
+  mesh: KnownUsers | null,
   name: string,
   { runAs }: Pick<JobSpec, "runAs">,
 ): string | null {
