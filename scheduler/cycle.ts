@@ -21,7 +21,7 @@ import { requestOf, type JobClass } from "./state/indexes/job-index.ts";
 import { allBranches, representatives } from "./state/indexes/order-index.ts";
 import { costOfLeaving, type PreemptionCost } from "./state/planning/preemption-cost.ts";
 import { nextAttempt } from "./state/numbering.ts";
-import { accessIn, turnsAt, turnsDue } from "./state/reservation.ts";
+import { accessIn, turnsAt, nodeReservationsDue } from "./state/reservation.ts";
 import type { StateView } from "./state/state-view.ts";
 import { overlay, type PlanView } from "./state/planning/what-if.ts";
 import { refusingNodes } from "./state/nodes/suspicion.ts";
@@ -30,29 +30,44 @@ import { refusingNodes } from "./state/nodes/suspicion.ts";
 export interface CycleOptions {
   /** A new secret for one attempt. */
   readonly token: () => string;
-  /** What it costs to end a job at `now` (Unix ms). The cheapest jobs are preempted first. Default: `costOfLeaving`. */
-  readonly price?: (stake: PreemptionCost, now: number) => number;
-  /** For how long a job lets smaller ones go first, as a multiple of its need. Default: `PATIENCE_DEFAULT`. */
+  /** The cost of ending a job at `now` (Unix ms). The cheapest jobs are preempted first. Default: `costOfLeaving`. */
+  readonly price?: (cost: PreemptionCost, now: number) => number;
+  /** For how long a job lets smaller ones go first, as a multiple of its need. Default: `DEFAULT_AGEING_FACTOR`. */
   readonly ageingFactor?: number;
 }
 
+type Phase = (view: PlanView, now: number, options: CycleOptions) => readonly Command[];
+
+/** By urgency. Each phase may assume that those before it have nothing to do. */
+const PHASES: readonly Phase[] = [
+  nodeReservationsDue,
+  spotFallbackAfterLosses,
+  scheduleGangs,
+  moveUp,
+  preemptForSmallerJob,
+  spotFallbackAfterWait,
+  (view, now) => autoscale(view, now),
+];
+
 /**
- * The commands that are due now. Applied in the order given, with nothing between them, every command is accepted.
- *
- * The cycle ends gangs that have run for too long, or that have to leave a drained or reserved node. It starts all
- * other gangs that are prepared, and places the queue in its order on a draft.
- *
- * Some things come first and leave the rest to the next cycle: reservations that begin or end, jobs that have to leave
- * spot machines, and queued jobs that can no longer meet their deadline. If there is nothing else to do, one job may move up to an earlier one of its
- * alternatives or give way to a much smaller one, or else pools get the machines that waiting jobs need and give back idle ones.
+ * The commands that are due now: those of the first phase that has any. Later phases wait for a later cycle.
+ * Applied in the order given, with nothing between them, every command is accepted.
  *
  * @param now Unix ms; goes into the commands
  */
 export function cycle(view: PlanView, now: number, options: CycleOptions): readonly Command[] {
-  const turns = turnsDue(view, now);
-  if (turns.length > 0) return turns;
-  const secured = spotFallbackAfterLosses(view, now);
-  if (secured.length > 0) return secured;
+  for (const phase of PHASES) {
+    const commands = phase(view, now, options);
+    if (commands.length > 0) return commands;
+  }
+  return [];
+}
+
+/**
+ * Ends gangs that have run for too long, or that have to leave a drained or reserved node, and starts all other
+ * prepared gangs. Then cancels queued jobs that can no longer meet their deadline, or else places the queue.
+ */
+function scheduleGangs(view: PlanView, now: number, options: CycleOptions): readonly Command[] {
   const overdue = new Set(overdueJobs(view, now));
   const moving = jobsToMove(view, now).difference(overdue);
   const leaving = overdue.union(moving);
@@ -71,32 +86,30 @@ export function cycle(view: PlanView, now: number, options: CycleOptions): reado
   // Other jobs may start once these have ended, so the next cycle places the queue.
   const mustBegin = firstToBegin(view);
   if (mustBegin !== null && mustBegin <= now) return [...gangs, { kind: "cancelLate", at: now }];
-  const commands = [...gangs, ...placeQueue(view, now, { ...options, leaving })];
-  if (commands.length > 0) return commands;
-  const rising = moveUp(view, now, { ...options, leaving });
-  if (rising.length > 0) return rising;
-  const room = preemptLongRunner(view, now, (supposed) => placeQueue(supposed, now, { ...options, leaving }));
-  if (room.length > 0) return room;
-  const tired = spotFallbackAfterWait(view, now);
-  return tired.length > 0 ? tired : autoscale(view, now);
+  return [...gangs, ...placeQueue(view, now, { ...options, leaving })];
+}
+
+/** Preempts one long-running job if the scheduler would then place a much smaller one of the same owner. */
+function preemptForSmallerJob(view: PlanView, now: number, options: CycleOptions): readonly Command[] {
+  return preemptLongRunner(view, now, (whatIf) => placeQueue(whatIf, now, options));
 }
 
 /**
  * Ends the first job that the scheduler would then place at once by an earlier alternative, after all jobs that are
  * served before it. Nodes that could not prepare the job do not count. Only one job moves up at a time, so that no
- * two count on the same room.
+ * two count on the same capacity.
  */
-function moveUp(view: PlanView, now: number, options: QueueOptions): readonly MoveGang[] {
+function moveUp(view: PlanView, now: number, options: CycleOptions): readonly MoveGang[] {
   const rising = [...view.risingJobs()].filter((job) => (movesUpFrom(job) ?? Infinity) <= now);
   if (rising.length === 0) return [];
   const draft = new Draft(view);
   for (const job of movingJobs(view)) keepForMoving(draft, job);
-  // Most jobs have no room, which is quick to see. Of the others that ask for the same, only the first one has to be
+  // Most jobs do not fit, which is quick to see. Of the others that ask for the same, only the first one has to be
   // tried.
-  const lines = rising
+  const classes = rising
     .filter((job) => ascentOf(draft, job) !== null)
-    .map((job) => lineOfOne(job, `${job.spec.workspace} ${requestOf(job.spec)}`));
-  const queue = new Queue(lines, lagsAt(view, now), accessIn(view));
+    .map((job) => classOfOne(job, `${job.spec.workspace} ${requestOf(job.spec)}`));
+  const queue = new Queue(classes, lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
     const state = { kind: "queued", since: now, notBefore: null, because: null } as const;
     const queued = { ...job, spec: specBy(job.spec), state };
@@ -131,7 +144,7 @@ export function nextDue(view: StateView, now: number): number | null {
     if ((runsUntil(job) ?? Infinity) - STOP_LEAD_MS_MAX > next) break;
     consider(endsAt(view, job));
   }
-  // A job for which a place is kept has a branch of its own.
+  // A job with a reservation has a branch of its own.
   for (const { state } of representatives(view.indexedQueue()))
     if (state.kind === "queued") consider(state.roomFreeAt ?? null);
   consider(firstToBegin(view));
@@ -184,27 +197,27 @@ function firstPlaced(...ways: readonly (() => Placement)[]): Placement {
   return last;
 }
 
-function lineOfOne(job: JobRecord, request: string): JobClass {
+function classOfOne(job: JobRecord, request: string): JobClass {
   return { priority: job.spec.priority, request, jobs: () => [job] };
 }
 
 /** A job that cannot be placed yet by one of its alternatives. */
 interface Refusal {
   readonly by: JobRecord;
-  /** How many GPUs its quotas do not allow yet; null where there is no room for the job. */
+  /** How many GPUs its quotas do not allow yet; null where the job does not fit. */
   readonly denied: number | null;
 }
 
 interface QueueOptions extends CycleOptions {
-  /** Jobs that this cycle ends. */
-  readonly leaving: ReadonlySet<JobRecord>;
+  /** Jobs that this cycle ends. Default: none. */
+  readonly leaving?: ReadonlySet<JobRecord>;
 }
 
 /**
- * Places the queue in its order, each job by the first of its alternatives that has room.
+ * Places the queue in its order, each job by the first of its alternatives that fits.
  *
- * A job that does not fit may preempt others. After a while it may also wait for the jobs that end first. What
- * becomes free there is kept for it.
+ * A job that does not fit may preempt others. After a while it may also wait for the jobs that end first. The
+ * capacity that they free is reserved for it.
  *
  * Within one cycle the draft only gives resources away. So a job that does not fit now does not fit later in the
  * cycle either.
@@ -212,12 +225,12 @@ interface QueueOptions extends CycleOptions {
 function placeQueue(
   view: PlanView,
   now: number,
-  { token, price = costOfLeaving, ageingFactor, leaving }: QueueOptions,
+  { token, price = costOfLeaving, ageingFactor, leaving = new Set() }: QueueOptions,
 ): (PlaceGang | Preempt)[] {
   const draft = new Draft(view);
   const quotaHeadroom = new QuotaHeadroom(view);
-  const places = new JobReservations({ view, draft, now, price, quotaHeadroom }, leaving);
-  const moving = [...movingJobs(view)].map((job) => lineOfOne(job, `moving job ${job.id}`));
+  const reservations = new JobReservations({ view, draft, now, price, quotaHeadroom }, leaving);
+  const moving = [...movingJobs(view)].map((job) => classOfOne(job, `moving job ${job.id}`));
   const branches = [...allBranches(view.indexedQueue()), ...moving];
   const queue = new Queue(branches, lagsAt(view, now, ageingFactor), accessIn(view));
   const commands: (PlaceGang | Preempt)[] = [];
@@ -230,7 +243,7 @@ function placeQueue(
     const placement = firstPlaced(
       () => placeInReservation(draft, by, attempt),
       () => findPlacement(draft, by, attempt, quotaHeadroom.forPlacing(by)),
-      () => places.backfill(by, attempt),
+      () => reservations.backfill(by, attempt),
     );
     if (placement.kind === "waits") return { by, denied: null };
     const { parts, rendezvousPort } = placement;
@@ -274,10 +287,10 @@ function placeQueue(
       queue.pass();
       return true;
     }
-    const room = places.of(by);
-    if (room === null || room === "kept") return room !== null;
-    const { parts, freeAt } = room;
-    const victims = room.victims.map(attemptOf);
+    const reservation = reservations.of(by);
+    if (reservation === null || reservation === "kept") return reservation !== null;
+    const { parts, freeAt } = reservation;
+    const victims = reservation.victims.map(attemptOf);
     const choice = choiceOf(by.spec);
     commands.push({ kind: "makeRoom", at: now, job: by.id, victims, ...choice, room: parts, freeAt });
     return true;
@@ -294,7 +307,7 @@ function placeQueue(
     if (mayAvoid && refusalsOf(job, refusingNodes(job)) === null) continue;
     const refusals = refusalsOf(job);
     if (refusals === null || refusals.some(keep)) continue;
-    // Another workspace or person may have a quota that allows what this one does not.
+    // Another workspace or user may have a quota that allows what this one does not.
     if (refusals.some(({ by }) => quotaHeadroom.isLimited(by))) queue.pass();
     else queue.refuse();
   }

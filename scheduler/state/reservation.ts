@@ -24,7 +24,10 @@ export function turnsAt({ reservation }: NodeRecord): number {
 }
 
 /** The reservations that have to begin or end at `now` (Unix ms). */
-export function turnsDue(view: Pick<PlanView, "reservedNodes">, now: number): readonly TurnReservation[] {
+export function nodeReservationsDue(
+  view: Pick<PlanView, "reservedNodes">,
+  now: number,
+): readonly TurnReservation[] {
   return [...view.reservedNodes()]
     .filter((node) => turnsAt(node) <= now)
     .map(({ id }) => ({ kind: "turnReservation", at: now, node: id }));
