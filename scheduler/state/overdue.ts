@@ -3,6 +3,7 @@ import type { JobSpec, Outcome } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { OVERDUE_EXIT_CODE, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
 import { settle, terminating } from "./finish.ts";
+import { formatOf } from "./format.ts";
 import { APPLIED, stale } from "./refusal.ts";
 import type { State } from "./state.ts";
 
@@ -20,7 +21,7 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   const until = withNotice === true ? stopsAt(job) : limit;
   if (limit === null || until === null || until > at)
     return stale(`no limit ends attempt ${attempt} of job ${id} now`);
-  const outcome = overdueOutcome(job.spec, limit, at);
+  const outcome = overdueOutcome(job.spec, limit, at, formatOf(state));
   const grace = withNotice === true ? { graceMs: stopGraceMs(job.spec) } : {};
   settle(state, job, { ...terminating(job.state, job.state.attempt, outcome), ...grace }, at);
   return APPLIED;
@@ -31,11 +32,15 @@ function overdueOutcome(
   { deadline, maxRunSeconds, onTimeLimit }: JobSpec,
   limit: number,
   at: number,
+  format: number,
 ): Outcome {
   const fail = (reason: string): Outcome => ({ kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason });
   if (deadline !== undefined && (limit === deadline || limit > at))
     return fail(`it was not over by its deadline, ${formatInstant(deadline)}`);
-  return onTimeLimit === "requeue"
-    ? { kind: "retry", cause: { kind: "timeLimit" }, reason: `time limit (${maxRunSeconds} s) reached` }
+  if (onTimeLimit === "requeue")
+    return { kind: "retry", cause: { kind: "timeLimit" }, reason: `time limit (${maxRunSeconds} s) reached` };
+  // The reason is stored, so voters of all versions must word it alike.
+  return format >= 3
+    ? fail(`time limit (${maxRunSeconds} s) exceeded (maxWallClockTime)`)
     : fail(`it ran for longer than the ${maxRunSeconds} s that it may (maxWallClockTime)`);
 }
