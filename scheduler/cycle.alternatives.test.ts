@@ -34,7 +34,7 @@ function nodesOf(cluster: TestCluster, job: number): readonly string[] {
 }
 
 describe("a job with alternatives", () => {
-  it("runs by the first one that has room, and by no other until it is queued again", () => {
+  it("runs by the first one that fits, and by no other until it is queued again", () => {
     const cluster = mixed();
     const holder = runFor(cluster, 1_000, four, "a1");
     const job = cluster.submit(either);
@@ -71,7 +71,7 @@ describe("a job with alternatives", () => {
     expect(nodesOf(cluster, job)).toEqual(["a", "b", "c"]);
   });
 
-  it("preempts nobody while one of them has room", () => {
+  it("preempts nobody while one of them fits", () => {
     const cluster = mixed();
     const low = runFor(cluster, 1_000, { ...four, priority: "low" }, "a1");
     const urgent = { ...either, priority: "high" } as const;
@@ -132,7 +132,7 @@ describe("a job with alternatives", () => {
     expect(step(cluster)).toEqual([`placeGang ${small}`]);
   });
 
-  it("holds back no smaller job, and each member of an array chooses for itself", () => {
+  it("holds back no smaller job, and each task of an array chooses for itself", () => {
     const cluster = mixed();
     const array = cluster.submitArray(3, null, either);
     const small = cluster.submit(on("V100", gpus(1)));

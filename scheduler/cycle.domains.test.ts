@@ -41,7 +41,7 @@ function step(cluster: TestCluster): readonly string[] {
 }
 
 describe("a gang", () => {
-  it("goes into the smallest rack that has room for it, whatever the nodes are called", () => {
+  it("goes into the smallest rack in which it fits, whatever the nodes are called", () => {
     const cluster = labelled(...["a", "b", "a", "b", "a", "b", "a", "b", "a"].map((rack) => `rack=${rack}`));
     cluster.submit(gang(4));
     cluster.submit(gang(4));
@@ -69,7 +69,7 @@ describe("a gang", () => {
     expect(step(cluster)).toEqual(["n1 n2"]);
   });
 
-  it("stays within the nearest level that has room, and takes any nodes rather than wait", () => {
+  it("stays within the nearest level that has capacity, and takes any nodes rather than wait", () => {
     const cluster = labelled(
       "rack=r1 zone=a",
       "rack=r1 zone=b",
@@ -92,7 +92,7 @@ describe("a gang", () => {
     expect(step(cluster)).toEqual(["n1 n3"]);
   });
 
-  it("waits for room in one rack if it asks for that, and says what would help", () => {
+  it("waits for capacity in one rack if it asks for that, and says what would help", () => {
     const cluster = labelled("rack=a", "rack=b", "rack=a", "rack=b", "rack=b", "disk=ssd");
     cluster.run(cluster.submit({ shape: whole }), "n2");
     const job = cluster.submit(gang(3, { sameLabel: "rack" }));
@@ -153,7 +153,7 @@ describe("a gang", () => {
     cluster.submit(gang(2, { sameLabel: "rack" }));
     cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["n2 n4 after "]);
-    // The nodes of its kept place are no longer in one rack.
+    // The nodes of its reservation are no longer in one rack.
     cluster.register("n4", { labels: ["rack=a"] });
     expect(step(cluster)).toEqual(["n1 n4 after "]);
   });

@@ -59,7 +59,7 @@ describe("users who ask for more than there is", () => {
     expect(runAll(on)).toBe("abbabbabbabb");
   });
 
-  it("take turns with the members of an array too", () => {
+  it("take turns with the tasks of an array too", () => {
     const on = cluster();
     on.submitArray(6, null, whole);
     submit(on, "bob", 3);

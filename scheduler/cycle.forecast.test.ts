@@ -157,8 +157,8 @@ function smaller(
     }
     case "end": {
       const { state, now } = cluster;
-      const stake = found?.kind === "end" ? state.preemptionCosts.get(found.job) : undefined;
-      const price = stake === undefined ? Infinity : lostWork(stake, now);
+      const cost = found?.kind === "end" ? state.preemptionCosts.get(found.job) : undefined;
+      const price = cost === undefined ? Infinity : lostWork(cost, now);
       return [...state.preemptionCosts.values()]
         .filter((other) => lostWork(other, now) < price)
         .map((other) => ({ kind, job: other.job.id }));

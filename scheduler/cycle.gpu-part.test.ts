@@ -41,7 +41,7 @@ function whyWaits(on: TestCluster, job: number): string | undefined {
 }
 
 describe("parts of a GPU", () => {
-  it("are given to as many jobs as the GPU has room for, and the next job waits", () => {
+  it("are given to as many jobs as fit on the GPU, and the next job waits", () => {
     const cluster = nodeWith({ gpus: 1 });
     const first = cluster.submit(part(500));
     for (const size of [400, 500]) cluster.submit(part(size));

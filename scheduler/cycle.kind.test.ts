@@ -32,8 +32,8 @@ function step(cluster: TestCluster): readonly string[] {
     if (command.kind === "placeGang")
       return `${command.job} on ${command.parts.map(({ node }) => node).join(" ")}`;
     if (command.kind !== "makeRoom") return [];
-    const [rooms, victims] = [command.room.map(({ node }) => node), command.victims.map(({ job }) => job)];
-    return `${command.job} on ${rooms.join(" ")} for ${victims.join(" ")}`;
+    const [reserved, victims] = [command.room.map(({ node }) => node), command.victims.map(({ job }) => job)];
+    return `${command.job} on ${reserved.join(" ")} for ${victims.join(" ")}`;
   });
 }
 

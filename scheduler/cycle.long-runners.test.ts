@@ -40,7 +40,7 @@ function filledBy(spec: Partial<JobSpec>): { readonly on: TestCluster; readonly 
 const short = { name: "short", ...sized(4), maxRunSeconds: 3_600 };
 
 describe("a job without a time limit", () => {
-  it("gives way once it has had four times what a job of its owner needs, and then goes on", () => {
+  it("is preempted once it has had four times what a job of its owner needs, and then goes on", () => {
     const { on, long } = filledBy({ savesOnNotice: true });
     const startedAt = on.now;
     const small = on.submit({ ...short, maxRunSeconds: 1_800 }, undefined, "alice");
@@ -58,7 +58,7 @@ describe("a job without a time limit", () => {
     expect(settle(on)).toEqual([long]);
   });
 
-  it("gives way to a job of which nothing is known, as if that ran for an hour", () => {
+  it("is preempted by a job of which nothing is known, as if that ran for an hour", () => {
     const { on, long } = filledBy({ savesOnNotice: true });
     const fresh = on.submit({ name: "fresh", ...sized(4) }, undefined, "alice");
     on.skip(3.9 * HOUR_MS);
@@ -77,7 +77,7 @@ describe("a job without a time limit", () => {
     expect(settle(on)).toEqual([small]);
   });
 
-  it("gives way only so often", () => {
+  it("is preempted only so often", () => {
     const { on, long } = filledBy({ savesOnNotice: true });
     for (let round = 0; round <= PREEMPTIONS_MAX; round++) {
       on.skip(4 ** round * 5 * HOUR_MS);

@@ -69,7 +69,7 @@ class Cloud extends TestCluster {
 }
 
 describe("a pool", () => {
-  it("gets a machine for a job whose room was on a machine that is lost", () => {
+  it("gets a machine for a job whose reservation was on a machine that is lost", () => {
     const cloud = new Cloud();
     const shape = { kind: "share", gpus: 8, slots: 0 } as const;
     const low = cloud.submit({ pool: gpus, shape, priority: "low" });
@@ -226,7 +226,7 @@ describe("a pool", () => {
     expect(cloud.state.cloud.plans.get(gpus)?.trouble).toMatchObject({ kind: "passing", times: 1 });
   });
 
-  it("goes with its machines, and its jobs are queued again only if people say so", () => {
+  it("goes with its machines, and its jobs are queued again only if users say so", () => {
     const cloud = new Cloud();
     const job = cloud.gang(2);
     cloud.settle();
@@ -245,7 +245,7 @@ describe("a pool", () => {
     expect(cloud.job(job).state.kind).toBe("queued");
   });
 
-  it("keeps what people have promoted", () => {
+  it("keeps what users have promoted", () => {
     const cloud = new Cloud();
     const job = cloud.gang(1);
     cloud.settle();

@@ -40,7 +40,7 @@ function begin(cluster: TestCluster, spec: JobSpec): JobId {
 }
 
 describe("a job that moves up", () => {
-  it("ends once an earlier alternative has room, and goes on by that one", () => {
+  it("ends once an earlier alternative fits, and goes on by that one", () => {
     const { cluster, job } = onTwoOfThree(elastic());
     expect(step(cluster)).toEqual([]);
     const { state } = cluster.job(job);
@@ -113,7 +113,7 @@ describe("a job that moves up", () => {
     expect(step(cluster)).toEqual([]);
   });
 
-  it("moves up alone if there is room for only one of two", () => {
+  it("moves up alone if only one of two fits", () => {
     const cluster = clusterOf("a", "b", "c", "d", "e");
     const holders = [["c", "d"], ["e"]].map((nodes) => {
       const holder = cluster.submit({ ...gpus(8), nodeCount: nodes.length });

@@ -19,7 +19,7 @@ function cluster(order?: QueueOrder): TestCluster {
 }
 
 /** A job for the whole node that may run for this long. */
-function lasting(name: string, hours: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {
+function limited(name: string, hours: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {
   return { name, shape: { kind: "share", gpus: 4, slots: 1 }, maxRunSeconds: hours * 3_600, ...more };
 }
 
@@ -45,59 +45,59 @@ function runAll(on: TestCluster): string {
 }
 
 describe("a pool that serves its queue by need", () => {
-  it("starts a person's smaller jobs first: those with less time limit x GPUs", () => {
+  it("starts a user's smaller jobs first: those with less time limit x GPUs", () => {
     const on = cluster();
     const narrow = { shape: { kind: "share", gpus: 3, slots: 1 } } as const;
     submit(
       on,
       "alice",
-      lasting("day", 24),
-      lasting("ten", 10),
-      lasting("narrow", 12, narrow),
-      lasting("two", 2),
+      limited("day", 24),
+      limited("ten", 10),
+      limited("narrow", 12, narrow),
+      limited("two", 2),
     );
     expect(runAll(on)).toBe("two narrow ten day");
   });
 
   it("keeps the order of arrival where the pool says so", () => {
     const on = cluster("arrival");
-    submit(on, "alice", lasting("day", 24), lasting("ten", 10), lasting("two", 2));
+    submit(on, "alice", limited("day", 24), limited("ten", 10), limited("two", 2));
     expect(runAll(on)).toBe("day ten two");
     expect(describeTurn(on.state, on.job(1), on.now)).toBeNull();
   });
 
-  it("does not let one person's small jobs go before the large ones of others", () => {
+  it("does not let one user's small jobs go before the large ones of others", () => {
     const on = cluster();
-    submit(on, "alice", lasting("alice-day", 24));
-    submit(on, "bob", lasting("bob-two", 2), lasting("bob-one", 1));
-    submit(on, "alice", lasting("alice-two", 2));
+    submit(on, "alice", limited("alice-day", 24));
+    submit(on, "bob", limited("bob-two", 2), limited("bob-one", 1));
+    submit(on, "alice", limited("alice-two", 2));
     // Fair share lets them take turns.
     expect(runAll(on)).toBe("bob-one alice-two bob-two alice-day");
   });
 
   it("serves higher priorities first, however much they need", () => {
     const on = cluster();
-    submit(on, "alice", lasting("two", 2), lasting("urgent", 48, { priority: "high" }));
+    submit(on, "alice", limited("two", 2), limited("urgent", 48, { priority: "high" }));
     expect(runAll(on)).toBe("urgent two");
   });
 
   it("lets smaller jobs go first for a limited time", () => {
     const on = cluster();
-    submit(on, "alice", lasting("ten", 10));
+    submit(on, "alice", limited("ten", 10));
     // 4 times 10 h x 4 GPUs.
     on.skip(4 * 40 * HOUR_MS);
     expect(describeTurn(on.state, on.job(1), on.now)).toContain("submitted from now on goes first");
-    submit(on, "alice", lasting("two", 2));
+    submit(on, "alice", limited("two", 2));
     expect(runAll(on)).toBe("ten two");
   });
 
-  it("expects a job without a time limit to run for as long as jobs of its name, person and size did", () => {
+  it("expects a job without a time limit to run for as long as jobs of its name, user and size did", () => {
     const on = cluster();
     const free = (name: string): Partial<JobSpec> => ({ name, shape: { kind: "share", gpus: 4, slots: 1 } });
     submit(on, "alice", free("train-1"), free("train-2"));
     expect(describeTurn(on.state, on.job(2), on.now)).toContain("no job like it has succeeded yet");
     expect(runAll(on)).toBe("train-1 train-2");
-    submit(on, "alice", lasting("two", 2), free("new"), free("train-3"));
+    submit(on, "alice", limited("two", 2), free("new"), free("train-3"));
     expect(describeTurn(on.state, on.job(5), on.now)).toContain(
       "4 GPUs for 60 min, as jobs like it took before",
     );
@@ -107,7 +107,7 @@ describe("a pool that serves its queue by need", () => {
   it("lets nobody go before a job with a deadline", () => {
     const on = cluster();
     const deadline = on.now + 11 * HOUR_MS;
-    submit(on, "alice", lasting("ten", 10, { deadline }), lasting("two", 2), lasting("one", 1));
+    submit(on, "alice", limited("ten", 10, { deadline }), limited("two", 2), limited("one", 1));
     expect(runAll(on)).toBe("ten one two");
   });
 
@@ -116,7 +116,7 @@ describe("a pool that serves its queue by need", () => {
     const quota = { workspace: "vision", pool: DEFAULT_POOL, gpus: 4, jobs: 0 };
     on.must({ kind: "setQuota", at: on.now, requestId: "none", quota });
     const vision = { workspace: "vision" };
-    submit(on, "alice", lasting("ten", 10, vision), lasting("two", 2, vision), lasting("speech", 20));
+    submit(on, "alice", limited("ten", 10, vision), limited("two", 2, vision), limited("speech", 20));
     expect(runAll(on)).toBe("speech");
     on.must({ kind: "setQuota", at: on.now, requestId: "one", quota: { ...quota, jobs: 1 } });
     expect(runAll(on)).toBe("two ten");
@@ -125,8 +125,8 @@ describe("a pool that serves its queue by need", () => {
   it("keeps reserved nodes for the large jobs of those they are for", () => {
     const on = cluster();
     on.reserve(["dev1"], ["bob"], { forMs: 25 * HOUR_MS });
-    submit(on, "alice", lasting("one", 1), lasting("two", 2));
-    submit(on, "bob", lasting("bob-day", 24));
+    submit(on, "alice", limited("one", 1), limited("two", 2));
+    submit(on, "bob", limited("bob-day", 24));
     expect(runAll(on)).toBe("bob-day");
     on.skip(25 * HOUR_MS);
     expect(runAll(on)).toBe("one two");
@@ -136,14 +136,14 @@ describe("a pool that serves its queue by need", () => {
 it("pools of an earlier version keep the order of arrival, and new ones go by need", () => {
   const on = new TestCluster();
   on.register("dev1", { gpus: 4, format: 1 });
-  on.submit(lasting("day", 24));
+  on.submit(limited("day", 24));
   on.register("dev1", { gpus: 4, format: 2 });
   on.register("dev2", { gpus: 4, format: 2, pool: "later" });
   expect(on.state.mesh?.queueOrders).toEqual({ [DEFAULT_POOL]: "arrival" });
   const pool = poolId("later");
   for (const [id, turn] of [
-    [on.submit(lasting("old", 2)), "null"],
-    [on.submit(lasting("new", 2, { pool })), "its time limit"],
+    [on.submit(limited("old", 2)), "null"],
+    [on.submit(limited("new", 2, { pool })), "its time limit"],
   ] as const)
     expect(`${describeTurn(on.state, on.job(id), on.now)}`).toContain(turn);
 });

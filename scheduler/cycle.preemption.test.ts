@@ -127,7 +127,7 @@ describe("a job that does not fit", () => {
     cluster.skip(STARVATION_LIMIT_MS);
     expect(step(cluster)).toEqual(["job 3 takes the place of nobody on dev2"]);
 
-    // Only jobs that end before the kept place is needed may run there.
+    // Only jobs that end before the reservation is needed may run there.
     cluster.submit(gpus(2));
     cluster.submit(gpus(2, { maxRunSeconds: 3_600 }));
     cluster.submit(gpus(2, { maxRunSeconds: 7_200 }));
@@ -183,7 +183,7 @@ describe("a job that does not fit", () => {
     expect(step(cluster)).toEqual(["job 3 takes the place of 1 on dev1"]);
   });
 
-  it("goes to its own kept place, and leaves another job's place to that job", () => {
+  it("goes to its own reservation, and leaves another job's reservation to that job", () => {
     const cluster = clusterOf("dev1", "dev2");
     const low = [1, 2].map((i) => runFor(cluster, 0, gpus(8, { priority: "low" }), `dev${i}`));
     cluster.submit(gpus(8, { priority: "high" }));

@@ -86,7 +86,7 @@ describe("a quota", () => {
   });
 });
 
-describe("the quota of a person", () => {
+describe("the quota of a user", () => {
   const one = { kind: "share", gpus: 1, slots: 1 } as const;
   const limited = (): TestCluster => {
     const cluster = clusterWith({ gpus: 4 });

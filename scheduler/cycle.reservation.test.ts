@@ -37,7 +37,7 @@ function submitBy(cluster: TestCluster, user: string, spec: Partial<JobSpec> = w
 }
 
 describe("a reserved node", () => {
-  it("takes jobs of its people at once, even if earlier jobs of others ask for the same", () => {
+  it("takes jobs of its users at once, even if earlier jobs of others ask for the same", () => {
     const cluster = clusterOf("dev1", "dev2");
     cluster.reserve(["dev2"], ["alice", "workspace:vision"], { forMs: HOUR });
     const bobs = [submitBy(cluster, "bob"), submitBy(cluster, "bob")];
@@ -55,7 +55,7 @@ describe("a reserved node", () => {
     });
   });
 
-  it("is the first choice for its people, so that others have the rest", () => {
+  it("is the first choice for its users, so that others have the rest", () => {
     const cluster = clusterOf("dev1", "dev2");
     cluster.reserve(["dev2"], ["workspace:vision"], { forMs: HOUR });
     const job = submitBy(cluster, "bob", { workspace: "vision" });

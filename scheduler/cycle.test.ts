@@ -164,7 +164,7 @@ describe("cycle", () => {
   it("keeps all its promises after any history", () => {
     let waits = 0;
     let places = 0;
-    let rooms = 0;
+    let reservations = 0;
     let quotas = 0;
     let strict = 0;
     fc.assert(
@@ -199,7 +199,7 @@ describe("cycle", () => {
           const own = placements.find((command) => command.job === job.id);
           const ways = alternativesOf(job);
           const within = ways.filter((one) => isWithinQuota(left, one, own));
-          const first = within.find((one) => hasRoom(left, one));
+          const first = within.find((one) => hasCapacity(left, one));
           if (own !== undefined || !isKept) expect(own !== undefined).toBe(first !== undefined);
           if (!isKept) expect(own?.alternative).toBe(first?.spec.alternative);
           if (own !== undefined) apply(left, own, left.version + 1);
@@ -213,7 +213,7 @@ describe("cycle", () => {
         // Every command is accepted when applied in order; `must` throws on a refusal.
         for (const command of commands) cluster.must(command);
 
-        // A job that was just placed may be preempted, and a waiting job may exchange its kept place for another.
+        // A job that was just placed may be preempted, and a waiting job may exchange its reservation for another.
         let rounds = 0;
         for (let more = atOnce(); more.length > 0; more = atOnce()) {
           expect(++rounds).toBeLessThan(6);
@@ -223,7 +223,7 @@ describe("cycle", () => {
         // Each job that still waits gives a true reason.
         for (const job of view.queuedJobs()) {
           const reason = explainWait(view, job.id, cluster.now);
-          if (reason?.kind === "room") rooms++;
+          if (reason?.kind === "room") reservations++;
           else if (reason?.kind === "quota") quotas++;
           else expect(available(cluster, job.id)).toBeLessThan(job.spec.nodeCount);
           waits++;
@@ -240,7 +240,7 @@ describe("cycle", () => {
       { numRuns: 150 },
     );
     expect(Math.min(waits, places, strict)).toBeGreaterThan(30);
-    expect(rooms).toBeGreaterThan(10);
+    expect(reservations).toBeGreaterThan(10);
     expect(quotas).toBeGreaterThan(0);
   });
 });
@@ -281,8 +281,8 @@ function isWithin(view: StateView, quota: Quota, { spec }: JobRecord, own: Place
   return held + asked <= (quota.gpus ?? Infinity) && others.length < (quota.jobs ?? Infinity);
 }
 
-/** Whether enough nodes have room, and are as near to each other as the job wants. */
-function hasRoom(view: StateView, job: JobRecord): boolean {
+/** Whether enough nodes have capacity, and are as near to each other as the job wants. */
+function hasCapacity(view: StateView, job: JobRecord): boolean {
   const { nodeCount, sameLabel } = job.spec;
   const fitting = [...view.nodes.values()].filter((node) => couldTake(view, node, job));
   const together = Map.groupBy(fitting, ({ facts }) =>
@@ -291,7 +291,7 @@ function hasRoom(view: StateView, job: JobRecord): boolean {
   return together.values().some(({ length }) => length >= nodeCount);
 }
 
-/** Whether the node has room for one part of the job, computed from the records alone. */
+/** Whether the node has capacity for one part of the job, computed from the records alone. */
 function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: JobRecord): boolean {
   const { pool, shape, gpu, nodeLabels = [], workspace } = spec;
   const { reservation, awaitsSetup, suspicions = [] } = node;

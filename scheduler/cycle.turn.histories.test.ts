@@ -11,7 +11,7 @@ import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const dayMs = 24 * HOUR_MS;
-const people = ["alice", "bob"];
+const users = ["alice", "bob"];
 const nodes = ["dev1", "dev2", "dev3"];
 
 /** Checks no invariants: other histories do, and these are long. */
@@ -24,7 +24,7 @@ class QuickCluster extends TestCluster {
 
 const jobs = fc.array(
   fc.record({
-    by: fc.constantFrom(...people),
+    by: fc.constantFrom(...users),
     priority: fc.constantFrom(...PRIORITIES),
     nodeCount: fc.integer({ min: 1, max: 3 }),
     gpus: fc.integer({ min: 1, max: 2 }),
@@ -65,7 +65,7 @@ function crowd(on: TestCluster): void {
     on.state.queuedJobs(),
     ({ spec, submittedBy }) => `${submittedBy} ${spec.name}`,
   );
-  for (const by of people)
+  for (const by of users)
     for (const priority of PRIORITIES)
       for (let count = waiting.get(`${by} small-${priority}`)?.length ?? 0; count < 3; count++)
         on.submit({ name: `small-${priority}`, priority, maxRunSeconds: 60 }, undefined, by);

@@ -46,7 +46,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
       const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot).length;
       commands.push(
         ...fewest(view, plan, spot, kind.length + coming, now),
-        ...judged(view, plan, kind, { ...demand, holders }, now),
+        ...commandsForKind(view, plan, kind, { ...demand, holders }, now),
       );
     }
   }
@@ -86,8 +86,8 @@ function fewest(
   return Array.from({ length: count }, () => ({ kind: "askMachine", at: now, pool: plan.pool, spot }));
 }
 
-/** What is to be said of these machines, which are all of one pool and kind. The one that is idle for longest goes first. */
-function judged(
+/** The commands for these machines, which are all of one pool and kind. The one that is idle for longest goes first. */
+function commandsForKind(
   view: PlanView,
   plan: PoolPlan,
   machines: readonly Machine[],

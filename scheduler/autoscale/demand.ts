@@ -61,10 +61,10 @@ export function demandOf(view: PlanView, now: number): Demand {
   const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
     if (backoffUntil(job, now) !== null) continue;
-    const room = roomBeingLeft(view, draft, job);
-    if (room !== null) {
-      keepFree(draft, job, room);
-      for (const { node } of room) needed.set(node, job.id);
+    const reserved = reservationBeingFreed(view, draft, job);
+    if (reserved !== null) {
+      keepFree(draft, job, reserved);
+      for (const { node } of reserved) needed.set(node, job.id);
     } else if (!alternativesOf(job).some(place)) queue.refuse();
   }
   const missing = growth.asked.flatMap(({ name, pool, spot }) => {
@@ -75,7 +75,7 @@ export function demandOf(view: PlanView, now: number): Demand {
 }
 
 /** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */
-function roomBeingLeft(view: PlanView, draft: Draft, job: JobRecord): readonly ReservedPart[] | null {
+function reservationBeingFreed(view: PlanView, draft: Draft, job: JobRecord): readonly ReservedPart[] | null {
   const { state } = job;
   if (state.kind !== "queued" || state.room === undefined || state.roomFreeAt !== undefined) return null;
   const isThere = ({ node }: ReservedPart): boolean => {
@@ -101,7 +101,7 @@ class Growth {
   readonly #view: PlanView;
   readonly #draft: Draft;
   readonly #now: number;
-  readonly #rooms = new Map<PoolId, { dedicated: number; spot: number }>();
+  readonly #headroom = new Map<PoolId, { dedicated: number; spot: number }>();
   #isGrowing = false;
 
   constructor(view: PlanView, draft: Draft, now: number) {
@@ -114,9 +114,9 @@ class Growth {
   by(count: number, { pool, spot }: JobSpec, helps: () => boolean): boolean {
     const plan = this.#view.cloud.plans.get(pool);
     if (this.#isGrowing || plan === undefined || count < 1) return false;
-    const room = this.#rooms.get(pool) ?? machineHeadroom(plan, this.#view);
-    const spots = spot === "never" || !isOpen(plan, true, this.#now) ? 0 : Math.min(count, room.spot);
-    const dedicated = spot === "only" || !isOpen(plan, false, this.#now) ? 0 : room.dedicated;
+    const headroom = this.#headroom.get(pool) ?? machineHeadroom(plan, this.#view);
+    const spots = spot === "never" || !isOpen(plan, true, this.#now) ? 0 : Math.min(count, headroom.spot);
+    const dedicated = spot === "only" || !isOpen(plan, false, this.#now) ? 0 : headroom.dedicated;
     if (count - spots > dedicated) return false;
     const before = this.asked.length;
     for (let nth = 0; nth < count; nth += 1) this.#add(plan, nth < spots);
@@ -124,7 +124,10 @@ class Growth {
     const isEnough = helps();
     this.#isGrowing = false;
     if (isEnough)
-      this.#rooms.set(pool, { dedicated: room.dedicated - (count - spots), spot: room.spot - spots });
+      this.#headroom.set(pool, {
+        dedicated: headroom.dedicated - (count - spots),
+        spot: headroom.spot - spots,
+      });
     else for (const { name } of this.asked.splice(before)) this.#draft.remove(name);
     return isEnough;
   }

@@ -13,7 +13,7 @@ import { demandOf, type Demand } from "./demand.ts";
  * machines for the pool.
  *
  * @param now Unix ms
- * @param supposed jobs that are queued too. Nobody has submitted them, so people do not know their numbers.
+ * @param supposed jobs that are queued too. Nobody has submitted them, so users do not know their numbers.
  */
 export function scalingPlanOf(
   present: PlanView,

@@ -24,7 +24,7 @@ export type Change =
   /** The job no longer asks for this at all. */
   | { readonly kind: "gpu" | "nodeLabels" | "sameLabel" }
   /**
-   * The lowest priority that is enough. The jobs in `preempts` make room for it and are queued again. There are none
+   * The lowest priority that is enough. The jobs in `preempts` are preempted for it and requeued. There are none
    * where the job only has to go before others in the queue, or where enough jobs are leaving anyway.
    */
   | { readonly kind: "priority"; readonly to: number; readonly preempts: readonly JobId[] }
@@ -144,7 +144,7 @@ function higherPriority(forecast: Forecast, job: JobRecord): readonly Change[] {
   const now = priorityPoints(job.spec.priority);
   // Only these priorities can change the result: at each of them the job passes a running job or a waiting one.
   const steps = new Set<number>();
-  for (const stake of view.preemptionCosts.values()) steps.add(pointsToReplace(job, stake));
+  for (const cost of view.preemptionCosts.values()) steps.add(pointsToReplace(job, cost));
   for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     if (first === undefined) continue;
@@ -207,9 +207,9 @@ function pointsToClearNodes(
   if (fits()) return -Infinity;
   const victims: { readonly holder: Allocation; readonly points: number }[] = [];
   for (const holder of holders) {
-    const stake = view.preemptionCosts.get(holder.job);
-    if (stake?.isPreemptible === true)
-      victims.push({ holder, points: pointsToReplace(job, stake, holder.points) });
+    const cost = view.preemptionCosts.get(holder.job);
+    if (cost?.isPreemptible === true)
+      victims.push({ holder, points: pointsToReplace(job, cost, holder.points) });
   }
   victims.sort((a, b) => a.points - b.points);
   for (const { holder, points } of victims) {
@@ -231,13 +231,13 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
   const candidates =
     view.preemptionCosts.size <= TRIES_MAX ? view.preemptionCosts.keys() : thoseInTheWay(view, job);
   for (const id of candidates) {
-    const stake = view.preemptionCosts.get(id);
-    if (stake === undefined) continue;
-    const price = lostWork(stake, now);
+    const cost = view.preemptionCosts.get(id);
+    if (cost === undefined) continue;
+    const price = lostWork(cost, now);
     const at =
       others.findLastIndex((one) => one.price < price || (one.price === price && one.job.id >= id)) + 1;
-    if (at === TRIES_MAX || others[at - 1]?.job === stake.job) continue;
-    others.splice(at, 0, { job: stake.job, price });
+    if (at === TRIES_MAX || others[at - 1]?.job === cost.job) continue;
+    others.splice(at, 0, { job: cost.job, price });
     if (others.length > TRIES_MAX) others.pop();
   }
   const found = others.find(({ job: other }) => {
@@ -252,7 +252,7 @@ function* thoseInTheWay(view: PlanView, job: JobRecord): Generator<JobId> {
   const groups = [...view.freeCapacities().groups()].filter(({ traits }) => isOpenTo(traits, job));
   const fitting = groups.filter(({ traits }) => shapeFilter.check(traits, job));
   const missing = spec.nodeCount - fitting.reduce((sum, { size }) => sum + size, 0);
-  /** For each job, how many more nodes would have room without it. */
+  /** For each job, how many more nodes would have capacity without it. */
   const gains = new Map<JobId, number>();
   for (const group of groups) {
     if (fitting.includes(group)) continue;
@@ -267,7 +267,7 @@ function* thoseInTheWay(view: PlanView, job: JobRecord): Generator<JobId> {
   }
 }
 
-/** Whether the node would have room for one part of the job without what `gone` holds there. */
+/** Whether the node would have capacity for one part of the job without what `gone` holds there. */
 function wouldFit({ record, holders, traits }: FreeCapacity, gone: Allocation, { shape }: JobSpec): boolean {
   if (shape.kind === "wholeNode") return holders.length === 1 && isLargeEnough(record, shape);
   const [gpus, slots] = [traits.freeGpus + gone.gpus.length, traits.freeSlots + gone.slots];

@@ -1,14 +1,14 @@
 import type { NodeId } from "../model/ids.ts";
 
-/** Why a job does not run. `summary` is one line for people; the other fields hold the same facts as data. */
+/** Why a job does not run. `summary` is one line for users; the other fields hold the same facts as data. */
 export type WaitReason =
   /** Queued, but not placed before `until` (Unix ms): attempts in a row were interrupted or not prepared. */
   | { readonly kind: "rest"; readonly summary: string; readonly until: number }
-  /** Queued, because its workspace or its person has used up a quota of the pool. */
+  /** Queued, because its workspace or its user has used up a quota of the pool. */
   | { readonly kind: "quota"; readonly summary: string }
   /** Queued until other jobs have ended. */
   | { readonly kind: "dependency"; readonly summary: string }
-  /** Queued, because as many members of its array are running as may run at one time. */
+  /** Queued, because as many tasks of its array are running as may run at one time. */
   | { readonly kind: "array"; readonly summary: string }
   /** Queued. The job is placed once `available` is at least `needed.nodes`. */
   | {

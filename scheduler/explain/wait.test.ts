@@ -211,7 +211,7 @@ describe("a job in another state", () => {
     expect(explainWait(c.state, jobId(99), c.now)).toBeNull();
   });
 
-  it("says which node is out of touch, and what people can do, when the job is never fenced", () => {
+  it("says which node is out of touch, and what users can do, when the job is never fenced", () => {
     const c = cluster("dev1", "dev2");
     const job = c.submit({ nodeCount: 2, onNodeLost: "wait" });
     c.run(job, "dev1", "dev2");

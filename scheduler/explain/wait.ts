@@ -115,7 +115,8 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   if (quota !== null) return quota;
   if (isHeldBack(view, job)) return waitsForSiblings(view, job);
   const until = backoffUntil(job, now);
-  if (until === null && state.room !== undefined) return waitsForRoom(view, state.room, state.roomFreeAt);
+  if (until === null && state.room !== undefined)
+    return waitsForReservation(view, state.room, state.roomFreeAt);
   if (until === null) return waitsForPlace(view, job, state.because);
   const next = `next attempt at ${formatInstant(until)}`;
   const outage = outageOf(job.history.at(-1));
@@ -130,7 +131,7 @@ function isLost(view: StateView, node: NodeId): boolean {
   return view.nodes.get(node)?.state.kind === "lost";
 }
 
-/** A job with `onNodeLost: wait` is never fenced, so only people can say that a node will not come back. */
+/** A job with `onNodeLost: wait` is never fenced, so only users can say that a node will not come back. */
 function outOfTouch(nodes: readonly NodeId[]): string {
   const [first] = nodes;
   return (
@@ -179,7 +180,7 @@ function quotaKept(view: StateView, job: JobRecord): WaitReason | null {
       .filter((other) => other.id !== job.id)
       .flatMap(alternativesOf)
       .filter((other) => quotasOf(view.quotas, other).includes(quota))
-      .filter((other) => hasRoom(other) || lackOf(view, other, quota) !== null)
+      .filter((other) => hasReservation(other) || lackOf(view, other, quota) !== null)
       .toSorted((a, b) => standsSince(a) - standsSince(b));
     const rest = `what is left of the quota of ${describeHolder(quota)} in pool ${quota.pool}`;
     if (first !== undefined) return { kind: "quota", summary: `${rest} is kept for job ${first.id}` };
@@ -187,7 +188,7 @@ function quotaKept(view: StateView, job: JobRecord): WaitReason | null {
   return null;
 }
 
-function hasRoom({ state }: JobRecord): boolean {
+function hasReservation({ state }: JobRecord): boolean {
   return state.kind === "queued" && state.room !== undefined;
 }
 
@@ -198,8 +199,12 @@ function waitsForSiblings(view: StateView, { spec: { member } }: JobRecord): Wai
 }
 
 /** Names the jobs that still hold a part of the place. */
-function waitsForRoom(view: StateView, room: readonly ReservedPart[], freeAt?: number): WaitReason {
-  const nodes = room.map(({ node }) => node);
+function waitsForReservation(
+  view: StateView,
+  reserved: readonly ReservedPart[],
+  freeAt?: number,
+): WaitReason {
+  const nodes = reserved.map(({ node }) => node);
   const leaving = new Set(
     nodes.flatMap((node) => view.allocationsOf(node)).filter(({ job }) => isEnding(view.jobs.get(job))),
   );
@@ -238,7 +243,7 @@ function waitsForResources(
   because: string | null,
 ): Extract<WaitReason, { kind: "resources" }> {
   const { spec } = job;
-  const all = [...draftBeside(view).groups()].map((group) => judge(group, job)).toSorted(byUse);
+  const all = [...draftBeside(view).groups()].map((group) => filterGroup(group, job)).toSorted(byUse);
   const inPool = nearestToFit(
     all.filter((group) => group.isInPool),
     spec,
@@ -273,7 +278,7 @@ interface FilteredGroup {
   readonly isOpen: boolean;
 }
 
-function judge(group: NodeGroup, job: JobRecord): FilteredGroup {
+function filterGroup(group: NodeGroup, job: JobRecord): FilteredGroup {
   const { traits } = group;
   const objection = firstObjection(traits, job);
   return { group, traits, objection, isInPool: pool.check(traits, job), isOpen: isOpenTo(traits, job) };

@@ -6,7 +6,7 @@ import { fileToKeep } from "./sweep/sweep-file.ts";
 
 const toolkit = "customToolkitSettings: {commandLine: x}\n";
 
-/** What people save and type instead of YAML or JSON, and the first fault that they are told. */
+/** Texts that users save or type instead of YAML or JSON, each with its first fault. */
 it.each([
   [`name:\u00A0a\nnodeCount: 2\n${toolkit}`, "line 1, column 6: found a non-breaking space (U+00A0)"],
   [`name: a\n\u00A0\u00A0nodeCount: 2\n${toolkit}`, "an unknown property with a non-breaking space"],

@@ -29,13 +29,13 @@ export function chooseNetwork(
   tried: readonly TriedNetwork[],
 ): NetworkSurvey {
   const best = tried.find(({ cut }) => cut.length === 0)?.network;
-  const judged = usable.map((network): SurveyedNetwork => {
+  const assessed = usable.map((network): SurveyedNetwork => {
     const { name, speedMbps } = network;
     const cut = tried.find((one) => one.network === network)?.cut ?? [];
     if (cut.length > 0) return { name, speedMbps, ...objection(nodes, cut) };
     return { name, speedMbps, reason: network === best ? null : `${best?.name ?? ""} is preferred` };
   });
-  return [...judged, ...others];
+  return [...assessed, ...others];
 }
 
 /** The survey if some nodes cannot even be asked for their networks. */

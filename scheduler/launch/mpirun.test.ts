@@ -13,7 +13,7 @@ import { hostNames } from "./mpi.ts";
 import { quoteWord } from "./shell.ts";
 
 /**
- * Runs a real mpirun with what this room produces: three nodes on this machine, of which only the head's name
+ * Runs a real mpirun with what this layer produces: three nodes on this machine, of which only the head's name
  * resolves. The remote shell is a script that gives each node its own environment, as a daemon does.
  */
 const openMpi = spawnSync("mpirun", ["--version"], { encoding: "utf8" }).stdout ?? "";

@@ -23,7 +23,7 @@ function nodes(...machines: readonly (readonly string[])[]): readonly NodeInterf
 describe("the networks of a gang", () => {
   it.each([
     [
-      "the fastest comes first, judged by its slowest interface",
+      "the fastest comes first, ranked by its slowest interface",
       nodes(["a 10.0.0.1 10000", "b 10.1.0.1 100000"], ["a 10.0.0.2 10000", "x 10.1.0.2 25000"]),
       ["10.1.0.0/24", "10.0.0.0/24"],
     ],

@@ -142,7 +142,7 @@ export interface RecoverMesh {
   readonly leftBehind: readonly number[];
 }
 
-/** Says whether people want the node as a voter. */
+/** Says whether users want the node as a voter. */
 export interface SetVote {
   readonly kind: "setVote";
   readonly at: number;
@@ -260,7 +260,7 @@ export interface SetSecret {
   readonly by: string;
 }
 
-/** Ends a job, or all members of an array. */
+/** Ends a job, or all tasks of an array. */
 export interface CancelJob {
   readonly kind: "cancelJob";
   readonly at: number;
@@ -268,7 +268,7 @@ export interface CancelJob {
   readonly job: JobId;
   readonly by: string;
   /**
-   * The job gets no time to save its work, and loses what is left of time that it already had. Only from format 2 on.
+   * The job gets no grace period, and loses the rest of one that has begun. Only from format 2 on.
    */
   readonly now?: true;
 }
@@ -313,20 +313,20 @@ export interface PlaceGang {
 }
 
 /**
- * Preempts other jobs for a queued job that does not fit. They end, are queued again, and the room that they leave is
- * kept for this job. The command is refused if one of them need not give way.
+ * Preempts other jobs for a queued job that does not fit. They end, are queued again, and the capacity that they leave is
+ * kept for this job. The command is refused if one of them may not be preempted.
  */
 export interface Preempt {
   readonly kind: "makeRoom";
   readonly at: number;
   readonly job: JobId;
-  /** Empty if jobs that are already ending leave enough room. */
+  /** Empty if jobs that are already ending leave enough capacity. */
   readonly victims: readonly { readonly job: JobId; readonly attempt: number }[];
   /** As in `PlaceGang`. */
   readonly alternative?: number;
   /** One for each node of the gang. */
   readonly room: readonly ReservedPart[];
-  /** When the room is expected to be free (Unix ms), if the job waits until others end by themselves; else null. */
+  /** When the reservation is expected to be free (Unix ms), if the job waits until others end by themselves; else null. */
   readonly freeAt: number | null;
 }
 
@@ -341,7 +341,7 @@ export interface StartGang {
 /** Ends the whole gang and queues the job again: the gang must leave a drained or reserved node, or it moves up. */
 export interface MoveGang extends Omit<StartGang, "kind"> {
   readonly kind: "moveGang";
-  /** An earlier alternative of the job has room; absent if the gang must leave a node. */
+  /** An earlier alternative of the job fits; absent if the gang must leave a node. */
   readonly up?: true;
 }
 
@@ -351,7 +351,7 @@ export interface EndOverdue {
   readonly at: number;
   readonly job: JobId;
   readonly attempt: number;
-  /** The gang gets time to save its work; before a deadline, not after it. Always set from format 2 on, and never before. */
+  /** The gang gets a grace period; before a deadline, not after it. Always set from format 2 on, and never before. */
   readonly withNotice?: true;
 }
 

@@ -28,7 +28,7 @@ describe("IndexSet", () => {
     );
   });
 
-  it("is formatted as people write it", () => {
+  it("is formatted as users write it", () => {
     expect(formatIndexes(indexSet(Array.from({ length: 1000 }, (_, index) => index)))).toBe("0-999");
     expect(formatIndexes(indexSet([3]))).toBe("3");
     expect(formatIndexes(indexSet([3, 5]))).toBe("3,5");

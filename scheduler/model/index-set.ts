@@ -50,7 +50,7 @@ export function without(set: IndexSet, index: number): IndexSet {
   });
 }
 
-/** As people write it, e.g. `0-9,20,30-90:10`. */
+/** As users write it, e.g. `0-9,20,30-90:10`. */
 export function formatIndexes(set: IndexSet): string {
   return set
     .map((run) => {

@@ -44,7 +44,7 @@ export class Draft {
     return this.#nodes.groups();
   }
 
-  /** What others lose if this job goes to a node that has room for it: see `Losses`. */
+  /** The loss to others if this job goes to a node where it fits: see `Losses`. */
   lossBy(spec: JobSpec): (node: Traits) => number {
     return this.#losses.by(spec, () => this.groups());
   }

@@ -3,7 +3,7 @@ import type { StateView } from "../state/state-view.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
 
 /**
- * One reason why a node may not take a part of a gang. A filter judges each node alone, without the rest of the mesh.
+ * One reason why a node may not take a part of a gang. A filter checks each node alone, without the rest of the mesh.
  */
 export interface Filter {
   readonly name: string;

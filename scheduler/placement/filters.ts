@@ -10,7 +10,7 @@ import { reserved } from "./filters/reserved.ts";
 import { shape } from "./filters/shape.ts";
 import { volumes } from "./filters/volumes.ts";
 
-/** In the order in which they judge a node. The first filter that refuses gives the reason. */
+/** In the order in which they check a node. The first filter that refuses gives the reason. */
 export const FILTERS: readonly Filter[] = [pool, kind, volumes, ready, drained, reserved, shape, ports];
 
 /** Whether such a node takes jobs like this one, even if it is full now. */
@@ -18,7 +18,7 @@ export function isOpenTo(node: Traits, job: Applicant): boolean {
   return FILTERS.every((filter) => filter === shape || filter.check(node, job));
 }
 
-/** The first filter that refuses such a node for the job; null where the node has room for one part of the job. */
+/** The first filter that refuses such a node for the job; null where the node has capacity for one part of the job. */
 export function firstObjection(node: Traits, job: Applicant): Filter | null {
   return FILTERS.find((filter) => !filter.check(node, job)) ?? null;
 }

@@ -22,11 +22,11 @@ export type Placement =
  * Places attempt number `attempt` of the job on the draft: the whole gang or nothing. Each of `nodeCount` nodes gets
  * one part.
  *
- * The nodes are as near to each other as there is room, unless the job is spread. Among equally near nodes the scores
+ * The nodes are as near to each other as capacity allows, unless the job is spread. Among equally near nodes the scores
  * decide, then the names. A node where the job has failed before is used only if there are not enough others. The
  * parts are sorted by node name, and the first node is the head.
  *
- * Nodes are judged by groups, so the cost grows with the differences between nodes and not with their number.
+ * Nodes are evaluated by groups, so the cost grows with the differences between nodes and not with their number.
  *
  * @param mayTake whether the job may have this many GPUs. It matters for whole nodes, which may differ in their GPUs.
  */
@@ -103,7 +103,7 @@ function best(groups: readonly NodeGroup[], order: GroupOrder): NodeGroup {
   return groups.reduce((one, other) => (order(other, one) < 0 ? other : one));
 }
 
-/** Places the gang on these nodes, which are sorted by name and all have room for one part. */
+/** Places the gang on these nodes, which are sorted by name and all have capacity for one part. */
 function placeOn(draft: Draft, job: JobRecord, attempt: number, chosen: readonly FreeCapacity[]): Placement {
   const { id, spec } = job;
   const [head] = chosen;
@@ -117,8 +117,8 @@ function placeOn(draft: Draft, job: JobRecord, attempt: number, chosen: readonly
 /** Places the job in the place that is kept for it, or not at all. */
 export function placeInReservation(draft: Draft, job: JobRecord, attempt: number): Placement {
   const { state, spec } = job;
-  const room = state.kind === "queued" ? (state.room ?? []) : [];
-  const nodes = room.flatMap(({ node }) => draft.node(node) ?? []);
+  const reserved = state.kind === "queued" ? (state.room ?? []) : [];
+  const nodes = reserved.flatMap(({ node }) => draft.node(node) ?? []);
   const free = nodes.filter(({ traits }) => firstObjection(traits, job) === null);
   return free.length < spec.nodeCount || !areTogether(free, spec.sameLabel)
     ? { kind: "waits", fits: free.length }

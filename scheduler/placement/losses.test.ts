@@ -12,7 +12,7 @@ function nodeFor(cluster: TestCluster, spec: Partial<JobSpec>): string | undefin
   return placement.kind === "placed" ? placement.parts[0]?.node : undefined;
 }
 
-/** Lets jobs be asked for without taking room. */
+/** Lets jobs be asked for without taking capacity. */
 function ask(cluster: TestCluster, times: number, spec: Partial<JobSpec>): void {
   for (let time = 0; time < times; time++) cluster.cancel(cluster.submit(spec));
 }

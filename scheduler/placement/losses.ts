@@ -13,7 +13,7 @@ import { freeFor, type Traits } from "../state/planning/free-capacity.ts";
  * those so far could use before and not afterwards, and free GPUs for which too few CPU slots remain.
  *
  * A shape counts as often as jobs have asked for it, and more if little of the pool can serve it. Both are taken when
- * a plan first asks, so one plan judges all its jobs alike.
+ * a plan first asks, so one plan scores all its jobs alike.
  */
 export class Losses {
   readonly #view: LossView;
@@ -23,7 +23,7 @@ export class Losses {
     this.#view = view;
   }
 
-  /** The loss for each node that has room for this job. */
+  /** The loss for each node that has capacity for this job. */
   by(spec: JobSpec, groups: () => Iterable<NodeGroup>): (node: Traits) => number {
     const pool = this.#pools.get(spec.pool) ?? new PoolLosses(this.#view, spec.pool, groups());
     this.#pools.set(spec.pool, pool);
@@ -64,7 +64,7 @@ class PoolLosses {
     const known = this.#known.get(request) ?? new WeakMap<Traits, number>();
     this.#known.set(request, known);
     return (node) => {
-      const loss = known.get(node) ?? this.#between(node, roomAfter(node, spec.shape));
+      const loss = known.get(node) ?? this.#between(node, capacityAfter(node, spec.shape));
       known.set(node, loss);
       return loss;
     };
@@ -82,9 +82,9 @@ class PoolLosses {
   }
 
   /** Free GPUs without CPU slots, if all jobs take as many slots for a GPU as jobs did so far. */
-  #stranded(room: LossInputs): number {
+  #stranded(capacity: LossInputs): number {
     if (this.#slotsPerThousandth === 0) return 0;
-    return Math.max(0, freeIn(room, 0) - room.freeSlots / this.#slotsPerThousandth);
+    return Math.max(0, freeIn(capacity, 0) - capacity.freeSlots / this.#slotsPerThousandth);
   }
 }
 
@@ -107,10 +107,10 @@ function usableOn(node: Traits, shapes: readonly RequestedShape[]): readonly num
 }
 
 /** The free thousandths of all GPUs that could serve a job of this shape; 0 where it does not fit. */
-function usableIn(room: LossInputs, shape: NodeShape): number {
-  if (shape.kind === "wholeNode" && room.use !== "idle") return 0;
-  const gpus = freeFor(room, gpuPartOf(shape));
-  return isEnoughFor(shape, gpus, room.freeSlots, 0) ? freeIn(room, thousandthsEach(shape)) : 0;
+function usableIn(capacity: LossInputs, shape: NodeShape): number {
+  if (shape.kind === "wholeNode" && capacity.use !== "idle") return 0;
+  const gpus = freeFor(capacity, gpuPartOf(shape));
+  return isEnoughFor(shape, gpus, capacity.freeSlots, 0) ? freeIn(capacity, thousandthsEach(shape)) : 0;
 }
 
 /** The free thousandths of all GPUs of which at least this much is free. */
@@ -122,18 +122,18 @@ function freeIn({ freeGpus, parts }: LossInputs, least: number): number {
 }
 
 /** What is left once a job of this shape has its share: see `gpusFor`, which takes the smallest part that is enough. */
-function roomAfter({ freeGpus, parts, freeSlots }: Traits, shape: NodeShape): LossInputs {
+function capacityAfter({ freeGpus, parts, freeSlots }: Traits, shape: NodeShape): LossInputs {
   if (shape.kind === "wholeNode") return { use: "whole", freeGpus: 0, parts: [], freeSlots: 0 };
   const part = gpuPartOf(shape);
-  const room = { use: "shared", freeGpus, parts, freeSlots: freeSlots - shape.slots } as const;
-  if (part === null) return { ...room, freeGpus: freeGpus - shape.gpus };
-  if (part.kind === "mig") return room;
+  const capacity = { use: "shared", freeGpus, parts, freeSlots: freeSlots - shape.slots } as const;
+  if (part === null) return { ...capacity, freeGpus: freeGpus - shape.gpus };
+  if (part.kind === "mig") return capacity;
   const at = parts.findLastIndex((free) => covers(free, part));
   const begun = parts[at];
   const left = (begun?.kind === "fraction" ? begun.thousandths : WHOLE_GPU) - part.thousandths;
   const others = begun === undefined ? parts : parts.toSpliced(at, 1);
   return {
-    ...room,
+    ...capacity,
     freeGpus: begun === undefined ? freeGpus - 1 : freeGpus,
     parts: [...others, { kind: "fraction", thousandths: left }],
   };

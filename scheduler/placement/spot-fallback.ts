@@ -14,7 +14,7 @@ import { Draft } from "./draft.ts";
  * A job that prefers spot machines waits for them for this long, and may lose them this often. If it has a deadline, and
  * says how long it runs, only these count.
  */
-const PATIENCE_MS = 30 * 60_000;
+const SPOT_WAIT_MS = 30 * 60_000;
 const EVICTIONS_MAX = 3;
 
 /** How long a dedicated machine takes to join, as long as its pool has made none. */
@@ -50,21 +50,21 @@ export function spotFallbackAfterWait(view: PlanView, now: number): readonly Lea
     const [first] = line;
     // The jobs of a line ask for the same machines.
     const areThere = first !== undefined && hasSuch(view, first.spec);
-    const tired = areThere ? line.filter((job) => tiresAt(view, job) <= now) : line;
-    if (tired[0] === undefined || !canLeave(view, tired[0])) return [];
-    return tired.map((job) => leave(job, now, "because no spot machines were free"));
+    const due = areThere ? line.filter((job) => fallsBackAt(view, job) <= now) : line;
+    if (due[0] === undefined || !canLeave(view, due[0])) return [];
+    return due.map((job) => leave(job, now, "because no spot machines were free"));
   });
 }
 
 /** When (Unix ms) the job goes to dedicated machines if it finds no spot machines; null for never. */
 export function waitsForSpotUntil(view: PlanView, job: JobRecord): number | null {
   if (wayFromSpot(job.spec) === null || !canLeave(view, job)) return null;
-  return tiresAt(view, job);
+  return fallsBackAt(view, job);
 }
 
 /** The times (Unix ms) at which these functions may have something to say even if nothing changes. */
 export function* leavingSpotDue(view: PlanView): Generator<number> {
-  for (const job of [...waiting(view)].flat()) yield tiresAt(view, job);
+  for (const job of [...waiting(view)].flat()) yield fallsBackAt(view, job);
   for (const job of running(view)) yield latestOnSpot(view, job) ?? Infinity;
 }
 
@@ -87,9 +87,9 @@ function running(view: PlanView): IteratorObject<JobRecord> {
 }
 
 /** Until when (Unix ms) the queued job waits for spot machines. */
-function tiresAt(view: PlanView, job: JobRecord): number {
+function fallsBackAt(view: PlanView, job: JobRecord): number {
   const { state } = job;
-  return latestOnSpot(view, job) ?? (state.kind === "queued" ? state.since + PATIENCE_MS : Infinity);
+  return latestOnSpot(view, job) ?? (state.kind === "queued" ? state.since + SPOT_WAIT_MS : Infinity);
 }
 
 /** How often the job lost its nodes for another reason than a job of higher priority. */

@@ -35,7 +35,7 @@ export interface Planning {
     take(job: JobRecord, gpus: number): void;
   };
   /** What it costs to end a job at `now` (Unix ms). */
-  readonly price: (stake: PreemptionCost, now: number) => number;
+  readonly price: (cost: PreemptionCost, now: number) => number;
 }
 
 /** What each node offers to jobs of one priority that ask for the same. Stays up to date while a plan is made. */
@@ -48,7 +48,7 @@ export class PreemptionCandidates {
   readonly #byNode = new Map<NodeId, PreemptionCandidate>();
   readonly #byPrice = new BTree<PreemptionCandidate, PreemptionCandidate>([], compareOffers);
   #seenOfDraft: number;
-  #seenOfDepartures: number;
+  #seenOfReleases: number;
 
   constructor(job: JobRecord, plan: Planning, pendingReleases: PendingReleases) {
     this.#plan = plan;
@@ -56,7 +56,7 @@ export class PreemptionCandidates {
     this.#pendingReleases = pendingReleases;
     this.#job = job;
     this.#seenOfDraft = this.#draft.changed.length;
-    this.#seenOfDepartures = this.#pendingReleases.changed.length;
+    this.#seenOfReleases = this.#pendingReleases.changed.length;
     for (const group of this.#draft.groups()) {
       if (isOpenTo(group.traits, job)) for (const node of group.nodes()) this.#put(node);
     }
@@ -97,7 +97,7 @@ export class PreemptionCandidates {
     return node !== undefined;
   }
 
-  /** Where the same victims make room on several nodes, each of these nodes costs only its share. */
+  /** Where the same victims free capacity on several nodes, each of these nodes costs only its share. */
   #cheapestTogether(offers: readonly PreemptionCandidate[], count: number): readonly PreemptionCandidate[] {
     const nodesFor = new Map<string, number>();
     const key = ({ victims }: PreemptionCandidate): string => victims.map(idOf).join(" ");
@@ -115,10 +115,10 @@ export class PreemptionCandidates {
     const { changed } = this.#draft;
     const changes = [
       ...changed.slice(this.#seenOfDraft),
-      ...this.#pendingReleases.changed.slice(this.#seenOfDepartures),
+      ...this.#pendingReleases.changed.slice(this.#seenOfReleases),
     ];
     this.#seenOfDraft = changed.length;
-    this.#seenOfDepartures = this.#pendingReleases.changed.length;
+    this.#seenOfReleases = this.#pendingReleases.changed.length;
     for (const name of new Set(changes)) {
       const node = this.#draft.node(name);
       if (node !== undefined && isOpenTo(node.traits, this.#job)) this.#put(node);
@@ -139,7 +139,7 @@ export class PreemptionCandidates {
   }
 
   /**
-   * The offer of one node, with the cheapest victims that make enough room. Null where even all possible victims do
+   * The candidate of one node, with the cheapest victims that free enough capacity. Null where even all possible victims do
    * not.
    */
   #offerOf(node: FreeCapacity): PreemptionCandidate | null {
@@ -150,9 +150,9 @@ export class PreemptionCandidates {
     const candidates: Victim[] = [];
     for (const holder of node.holders) {
       if (holder.points >= points || this.#pendingReleases.isLeaving(holder.job)) continue;
-      const stake = view.preemptionCosts.get(holder.job);
-      if (stake?.isPreemptible === true && stake.standsSince > since)
-        candidates.push({ job: stake.job, price: priceOf(stake, now) });
+      const cost = view.preemptionCosts.get(holder.job);
+      if (cost?.isPreemptible === true && cost.standsSince > since)
+        candidates.push({ job: cost.job, price: priceOf(cost, now) });
     }
     if (!this.#pendingReleases.makePlace(node, shape, candidates.map(idOf))) return null;
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);

@@ -13,7 +13,7 @@ const GRACE_MAX_MS = 3_600_000;
 const COST_OF_WAITING = 0.03;
 
 /**
- * When (Unix ms) the jobs that make room should have saved their work, where waiting costs less than the work that it
+ * When (Unix ms) the victims should have saved their work, where waiting costs less than the work that it
  * saves. Null where they have to leave now.
  */
 export function savedBy(
@@ -25,11 +25,11 @@ export function savedBy(
   const latest = now + Math.min(GRACE_MAX_MS, longestMs * GRACE_SHARE);
   const costAt = (at: number): number =>
     leaving.reduce(
-      (sum, stake) => sum + price(savesWithin(stake, now, at) ? afterSaving(stake) : stake, at),
+      (sum, cost) => sum + price(savesWithin(cost, now, at) ? afterSaving(cost) : cost, at),
       ((at - now) / 1_000) * Math.max(1, gpusRequestedBy(spec)) * COST_OF_WAITING,
     );
   const [best = now] = leaving
-    .filter((stake) => savesWithin(stake, now, latest))
+    .filter((cost) => savesWithin(cost, now, latest))
     .map(({ savesNext }) => savesNext ?? now)
     .toSorted((a, b) => costAt(a) - costAt(b) || a - b);
   return costAt(best) < costAt(now) ? best : null;
@@ -39,6 +39,6 @@ function savesWithin({ savesNext }: PreemptionCost, now: number, until: number):
   return savesNext !== null && savesNext > now && savesNext <= until;
 }
 
-function afterSaving(stake: PreemptionCost): PreemptionCost {
-  return { ...stake, since: stake.savesNext };
+function afterSaving(cost: PreemptionCost): PreemptionCost {
+  return { ...cost, since: cost.savesNext };
 }

@@ -68,30 +68,30 @@ export class JobReservations {
    */
   of(job: JobRecord): JobReservation | "kept" | null {
     if (job.state.kind !== "queued") return null;
-    const { room = [], roomFreeAt = null } = job.state;
-    const ends = this.#endsOf(job, room);
+    const { room: reserved = [], roomFreeAt = null } = job.state;
+    const ends = this.#endsOf(job, reserved);
     const [end = Infinity] = ends;
     // All jobs that still hold a part of the place are already leaving.
     if (end <= this.#now) {
-      this.#take(job, room, null);
+      this.#take(job, reserved, null);
       return "kept";
     }
     const made = this.#make(job);
-    if (made !== null) return isSame(made, room, roomFreeAt) ? "kept" : made;
+    if (made !== null) return isSame(made, reserved, roomFreeAt) ? "kept" : made;
     if (roomFreeAt === null) return this.#mayWait(job) ? this.#wait(job) : null;
     // A new estimate alone is no reason to write a new entry to the log.
     const isGood = end < Infinity && roomFreeAt > this.#now;
     const muchEarlier = isGood ? roomFreeAt - STARVATION_LIMIT_MS : Infinity;
-    const hopedFor = ends[this.#freeBeside(job, room)] ?? this.#now;
+    const hopedFor = ends[this.#freeBeside(job, reserved)] ?? this.#now;
     const other = hopedFor <= muchEarlier ? this.#wait(job, muchEarlier) : null;
     if (other !== null || !isGood) return other;
-    this.#take(job, room, roomFreeAt);
+    this.#take(job, reserved, roomFreeAt);
     return "kept";
   }
 
   /**
    * The place that costs the least lost work, without victims that could as well stay. Takes it on the draft at once.
-   * Returns null where jobs of lower priority do not make enough room.
+   * Returns null where jobs of lower priority do not free enough capacity.
    */
   #make(job: JobRecord): JobReservation | null {
     const { pool, priority, shape } = job.spec;
@@ -155,17 +155,17 @@ export class JobReservations {
    */
   backfill(job: JobRecord, attempt: number): Placement {
     const endsAt = this.#now + (job.spec.maxRunSeconds ?? Infinity) * 1_000;
-    const rooms = this.#waiting.filter(
+    const reservations = this.#waiting.filter(
       ({ job: waiting, freeAt }) => endsAt <= freeAt || this.#lends(waiting, job),
     );
-    if (rooms.length === 0) return { kind: "waits", fits: 0 };
+    if (reservations.length === 0) return { kind: "waits", fits: 0 };
     const checkpoint = this.#draft.checkpoint();
-    for (const { job: waiting, parts } of rooms) {
+    for (const { job: waiting, parts } of reservations) {
       for (const { node } of parts) this.#draft.release(node, waiting.id);
     }
     const placement = findPlacement(this.#draft, job, attempt, this.#plan.quotaHeadroom.forPlacing(job));
     if (placement.kind === "waits") this.#draft.rollback(checkpoint);
-    else for (const { job: waiting, parts } of rooms) keepFree(this.#draft, waiting, parts);
+    else for (const { job: waiting, parts } of reservations) keepFree(this.#draft, waiting, parts);
     return placement;
   }
 
@@ -184,30 +184,30 @@ export class JobReservations {
    * When (Unix ms) each part of the place should be free, the latest first. Empty where the job cannot have this
    * place.
    */
-  #endsOf(job: JobRecord, room: readonly ReservedPart[]): readonly number[] {
-    const ends = room.flatMap(({ node: name }) => {
+  #endsOf(job: JobRecord, reserved: readonly ReservedPart[]): readonly number[] {
+    const ends = reserved.flatMap(({ node: name }) => {
       const node = this.#draft.node(name);
       const isOpen = node !== undefined && isOpenTo(node.traits, job);
       return isOpen ? (this.#freeAt(node, job.spec.shape) ?? []) : [];
     });
-    const nodes = room.flatMap(({ node }) => this.#draft.node(node) ?? []);
+    const nodes = reserved.flatMap(({ node }) => this.#draft.node(node) ?? []);
     const isWhole =
       ends.length === job.spec.nodeCount &&
       areTogether(nodes, job.spec.sameLabel) &&
-      this.#mayTake(job, room);
+      this.#mayTake(job, reserved);
     return isWhole ? ends.toSorted((a, b) => b - a) : [];
   }
 
   /** How many other nodes, outside the place, would take a part of the job now. */
-  #freeBeside(job: JobRecord, room: readonly ReservedPart[]): number {
+  #freeBeside(job: JobRecord, reserved: readonly ReservedPart[]): number {
     const fits = ({ traits }: Pick<FreeCapacity, "traits">): boolean => firstObjection(traits, job) === null;
-    const own = room.flatMap(({ node }) => this.#draft.node(node) ?? []).filter(fits);
+    const own = reserved.flatMap(({ node }) => this.#draft.node(node) ?? []).filter(fits);
     const groups = [...this.#draft.groups()].filter(fits);
     return groups.reduce((sum, { size }) => sum + size, 0) - own.length;
   }
 
   /**
-   * When (Unix ms) the node should have room for this shape. Null where the node is too small, or what becomes free
+   * When (Unix ms) the node should have capacity for this shape. Null where the node is too small, or what becomes free
    * is promised to others.
    */
   #freeAt(node: FreeCapacity, shape: NodeShape): number | null {
@@ -252,13 +252,13 @@ export class JobReservations {
 
 function isSame(
   { parts, freeAt }: JobReservation,
-  room: readonly ReservedPart[],
+  reserved: readonly ReservedPart[],
   roomFreeAt: number | null,
 ): boolean {
-  return freeAt !== null && freeAt === roomFreeAt && JSON.stringify(parts) === JSON.stringify(room);
+  return freeAt !== null && freeAt === roomFreeAt && JSON.stringify(parts) === JSON.stringify(reserved);
 }
 
-/** False for an allocation that only keeps room for a queued job. */
+/** False for an allocation that only reserves capacity for a queued job. */
 function isPlaced({ attempt }: Allocation): boolean {
   return attempt > 0;
 }

@@ -8,11 +8,11 @@ import { ranUntil } from "../state/preemption.ts";
 import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
-/** A job gives way once it has had this many times what a waiting one needs, and what it had when it last gave way. */
+/** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
 const FACTOR = 4;
-/** No attempt gives way sooner. */
+/** No attempt is preempted sooner. */
 const ATTEMPT_MS_MIN = 3_600_000;
-/** A job that does not save on notice gives way only this shortly after a save. */
+/** A job that does not save on notice is preempted only this shortly after a save. */
 const UNSAVED_MS_MAX = 300_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */
 const TRIES_MAX = 4;
@@ -44,11 +44,13 @@ export function preemptLongRunner(
     if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
     if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);
-    const room = first.parts
+    const reserved = first.parts
       .flatMap(({ node }) => view.nodes.get(node) ?? [])
       .map((node) => ({ node: node.id, ...demandOn(spec.shape, node) }));
     const victims = [{ job: victim.id, attempt: victim.attempts }];
-    return [{ kind: "makeRoom", at: now, job: job.id, victims, ...choiceOf(spec), room, freeAt: null }];
+    return [
+      { kind: "makeRoom", at: now, job: job.id, victims, ...choiceOf(spec), room: reserved, freeAt: null },
+    ];
   }
   return [];
 }

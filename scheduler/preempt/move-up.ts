@@ -13,7 +13,7 @@ interface Ascent {
   readonly nodes: readonly FreeCapacity[];
 }
 
-/** The first earlier alternative that would have room on the draft if the job left its nodes. Null where none has. */
+/** The first earlier alternative that would fit on the draft if the job left its nodes. Null where none would. */
 export function ascentOf(draft: Draft, job: JobRecord): Ascent | null {
   const checkpoint = draft.checkpoint();
   for (const { node } of activeAttempt(job)?.parts ?? []) draft.release(node, job.id);

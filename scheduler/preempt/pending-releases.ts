@@ -57,7 +57,7 @@ export class PendingReleases {
     return node.holders.filter(({ job }) => !this.isLeaving(job));
   }
 
-  /** Whether the node has room for this shape once all leaving jobs have left, and the jobs `besides` too. */
+  /** Whether the node has capacity for this shape once all leaving jobs have left, and the jobs `besides` too. */
   makePlace(node: FreeCapacity, shape: NodeShape, besides: readonly JobId[] = []): boolean {
     const owed = this.#owed.get(node.record.id) ?? NOTHING;
     const isGone = ({ job }: Allocation): boolean => this.#leaving.has(job) || besides.includes(job);
@@ -86,7 +86,7 @@ export class PendingReleases {
   }
 
   /**
-   * Of victims that make room on all of the nodes, those that are needed for it. Spares the most expensive victims
+   * Of victims that free capacity on all of the nodes, those that are needed for it. Spares the most expensive victims
    * first.
    */
   needed(nodes: readonly FreeCapacity[], shape: NodeShape, victims: readonly Victim[]): readonly Victim[] {

@@ -94,11 +94,11 @@ describe("Queue", () => {
   });
 
   it("still hands out a job that asks for the same as a refused one, but for a shorter time", () => {
-    const lasting = (id: number, maxRunSeconds: number): JobRecord => {
+    const limited = (id: number, maxRunSeconds: number): JobRecord => {
       const job = queued(id, "normal");
       return { ...job, spec: { ...job.spec, maxRunSeconds } };
     };
-    const jobs = [lasting(1, 60), lasting(2, 90), lasting(3, 30), lasting(4, 60)];
+    const jobs = [limited(1, 60), limited(2, 90), limited(3, 30), limited(4, 60)];
     expect(orderOf(jobs, () => true).map((job) => job.id)).toEqual([1, 3]);
   });
 

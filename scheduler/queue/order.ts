@@ -68,7 +68,7 @@ export class Queue {
   }
 
   /**
-   * Says that there is no room for the last job. The queue then skips jobs that ask for the same and could not take
+   * Says that the last job does not fit. The queue then skips jobs that ask for the same and could not take
    * more from others than this one.
    */
   refuse(): void {

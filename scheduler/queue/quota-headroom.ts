@@ -12,7 +12,7 @@ import {
 } from "../model/queueing/quota.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 
-/** What the quotas of workspaces and people still allow while a plan is made. */
+/** The unused quota of workspaces and users while a plan is made. */
 export class QuotaHeadroom {
   readonly #view: Pick<PlanView, "quotas" | "usageOf">;
   readonly #usage = new Map<string, Counted>();
@@ -51,7 +51,7 @@ export class QuotaHeadroom {
   }
 
   /**
-   * Keeps the rest of each quota that does not allow the job yet. So a person who is at their own limit holds up nobody
+   * Keeps the rest of each quota that does not allow the job yet. So a user who is at their own limit holds up nobody
    * else of the workspace.
    */
   keepFor(job: Asker, gpus: number): void {

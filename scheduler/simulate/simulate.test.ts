@@ -17,7 +17,7 @@ function job(submitAt: number, runMinutes: number, spec: Partial<SimulatedJob["s
 }
 
 describe("simulate", () => {
-  it("runs one job after the other when there is room for only one", () => {
+  it("runs one job after the other when only one fits", () => {
     const ends = simulate([testFacts("dev1")], [job(0, 30), job(0, 20)], { token });
     expect(ends.map(({ waitMs, endedAt }) => [waitMs / MINUTE, endedAt / MINUTE])).toEqual([
       [0, 30],

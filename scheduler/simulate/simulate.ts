@@ -118,8 +118,8 @@ class Simulation {
     const [first] = nodes;
     const at = this.#now;
     const authority = { certificatePem: "", privateKeyPem: "" };
-    const founder = first?.id ?? nodeId("none");
-    this.#apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder });
+    const firstNode = first?.id ?? nodeId("none");
+    this.#apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder: firstNode });
     this.#apply({ kind: "addJoinToken", at, id: "t", secretHash: "", expiresAt: Number.MAX_SAFE_INTEGER });
     for (const facts of nodes) {
       const asked = { requestId: `admit-${facts.id}`, node: facts.id, tokenId: "t", secretHash: "" };

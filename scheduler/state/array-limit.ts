@@ -1,7 +1,7 @@
 import type { JobRecord } from "../model/job/job.ts";
 import type { PlanView } from "./planning/what-if.ts";
 
-/** True while a member of an array has to wait for other members to end before it may start. */
+/** True while an array task has to wait for other members to end before it may start. */
 export function isHeldBack(
   view: Pick<PlanView, "jobs" | "array" | "placesLeft">,
   { id, spec }: JobRecord,

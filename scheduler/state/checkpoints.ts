@@ -19,7 +19,7 @@ export function withCheckpoint(
 ): readonly CheckpointRecord[] {
   const from = "attempt" in job.state && isProgress(step) ? job.state.attempt.from : undefined;
   const others = (job.steps ?? []).filter(({ name }) => name !== step.name);
-  const all = [...(from?.snapshot === undefined ? others : judged(others, from, "resumed")), step];
+  const all = [...(from?.snapshot === undefined ? others : withVerdict(others, from, "resumed")), step];
   const kept = [
     step,
     ...all.filter((one) => isProgress(one) && one.verdict !== "skipped").slice(-NEWEST_KEPT),
@@ -68,7 +68,7 @@ export function afterFailedResume(
   if (parts.some(({ progress }) => progress.kind === "lost")) return null;
   const saves = (job.steps ?? []).filter(isProgress);
   const [older, newest] = [saves.at(-2), saves.at(-1)];
-  if (newest?.verdict === "skipped") return { steps: judged(saves, newest, "cleared"), outcome };
+  if (newest?.verdict === "skipped") return { steps: withVerdict(saves, newest, "cleared"), outcome };
   const isSuspect =
     newest?.snapshot?.kind === "quiet" && newest.verdict === undefined && from.at >= newest.at;
   if (!isSuspect || older === undefined || older.verdict === "skipped" || ranMs > LOAD_MS_MAX) return null;
@@ -76,7 +76,7 @@ export function afterFailedResume(
     `${outcome.reason}; the checkpoint of ${formatInstant(newest.at)} may hold half a save, so the job is tried ` +
     `once from that of ${formatInstant(older.at)}; the newer one is kept`;
   return {
-    steps: judged(saves, newest, "skipped"),
+    steps: withVerdict(saves, newest, "skipped"),
     outcome: { kind: "retry", cause: { kind: "move" }, reason },
   };
 }
@@ -99,7 +99,7 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   return { ...job, checkpointProblem: change.problem, ...(isDropped && { steps: intact }) };
 }
 
-function judged(
+function withVerdict(
   steps: readonly CheckpointRecord[],
   { name }: CheckpointRecord,
   verdict: NonNullable<CheckpointRecord["verdict"]>,

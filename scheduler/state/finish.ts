@@ -12,7 +12,7 @@ import type {
 } from "../model/job/job.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { formatOf } from "./format.ts";
-import { endOfRest, outageOf } from "./interruption.ts";
+import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
 import { afterFailedResume } from "./checkpoints.ts";
 import type { State } from "./state.ts";
@@ -178,7 +178,7 @@ function afterwards(outcome: Outcome, at: number): JobState {
       return {
         kind: "queued",
         since: at,
-        notBefore: endOfRest(outcome.cause, at),
+        notBefore: endOfBackoff(outcome.cause, at),
         because: outcome.reason,
       };
   }

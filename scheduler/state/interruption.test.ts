@@ -53,7 +53,7 @@ describe("a job that is interrupted several times in a row", () => {
     interrupt(cluster, job);
     expect(cluster.apply({ ...cluster.plan(job, "dev1"), at: cluster.now - 1_000 })).toMatchObject({
       code: "stale",
-      reason: expect.stringMatching(/^job 1 rests until 2023-/),
+      reason: expect.stringMatching(/^job 1 is in back-off until 2023-/),
     });
   });
 

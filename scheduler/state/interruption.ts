@@ -1,3 +1,4 @@
+import { backoffMs, type Backoff } from "../../runtime/backoff.ts";
 import type { NodeId } from "../model/ids.ts";
 import { hasAdvanced } from "./checkpoints.ts";
 import type { JobRecord, Outage, Outcome, PastAttempt, RetryCause } from "../model/job/job.ts";
@@ -14,8 +15,7 @@ export const INTERRUPTIONS_MAX = 20;
 /** An attempt that ran for this long, or saved a step, shows that the job can run. If it is interrupted, the count starts again at 1. */
 export const STEADY_RUN_MS = 10 * 60_000;
 
-const BACKOFF_FIRST_MS = 1_000;
-const BACKOFF_MAX_MS = 5 * 60_000;
+const BACKOFF: Backoff = { firstMs: 1_000, maxMs: 5 * 60_000 };
 
 /**
  * What follows an attempt that the nodes ended, not the job. The job is tried again and not charged, until too many
@@ -55,14 +55,14 @@ export function outageOf(past: PastAttempt | undefined): Extract<RetryCause, { k
  */
 export function backoffUntil({ state }: JobRecord, now: number): number | null {
   const notBefore = state.kind === "queued" ? state.notBefore : null;
-  return notBefore !== null && notBefore > now && notBefore <= now + BACKOFF_MAX_MS ? notBefore : null;
+  return notBefore !== null && notBefore > now && notBefore <= now + BACKOFF.maxMs ? notBefore : null;
 }
 
 /**
  * When the job may be placed again after an attempt that ended at `at`. After a first interruption or outage that is
  * at once (null), then after 1 s, 2 s, 4 s and so on, up to 5 minutes.
  */
-export function endOfRest(cause: RetryCause, at: number): number | null {
+export function endOfBackoff(cause: RetryCause, at: number): number | null {
   if (!("inARow" in cause) || cause.inARow === 1) return null;
-  return at + Math.min(BACKOFF_FIRST_MS * 2 ** (cause.inARow - 2), BACKOFF_MAX_MS);
+  return at + backoffMs(BACKOFF, cause.inARow - 1);
 }

@@ -17,7 +17,7 @@ export function submissionOf(view: StateView, asked: JobRequest & { readonly spe
   return { id: nextJob(view), requestId, submittedAt: at, queuedFrom, submittedBy, spec: whole };
 }
 
-/** The job has the present version of each data set, and the present folder of each file server, whatever comes later. */
+/** The job has the current version of each data set, and the current folder of each file server, whatever comes later. */
 export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): JobSpec {
   const { volumes } = spec;
   const placed =

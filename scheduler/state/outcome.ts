@@ -22,7 +22,7 @@ export const LAUNCHES_MAX = 3;
 export type Verdict = { readonly kind: "good" } | { readonly kind: "bad"; readonly outcome: Outcome };
 
 /**
- * Judges commands that ended without an order of the leader. The job's own failure comes first, because a rank that
+ * Classifies commands that ended without an order of the leader. The job's own failure comes first, because a rank that
  * fails often ends other ranks too. The job is never charged for an end from outside.
  */
 export function classifyExits(

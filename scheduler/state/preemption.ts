@@ -18,7 +18,7 @@ export function isPreemptibleBy(job: JobRecord, to: JobRecord): boolean {
 }
 
 /**
- * Whether the job may give way to much smaller ones of its owner: it has not said how long it runs, and it saves its
+ * Whether the job may be preempted by much smaller ones of its owner: it has not said how long it runs, and it saves its
  * work.
  */
 export function mayYield(job: JobRecord): boolean {

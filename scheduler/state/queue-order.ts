@@ -34,18 +34,18 @@ export function guessedNeed(view: Pick<StateView, "mesh" | "durations">, job: Jo
 type QueueView = Pick<StateView, "mesh" | "indexedQueue" | "durations">;
 
 /**
- * How much later (ms) a job stands in the queue because smaller jobs of the same person, workspace and priority go
- * first: it stands just behind the newest of them, but never later than its patience allows. So no job of anybody else
+ * How much later (ms) a job stands in the queue because smaller jobs of the same user, workspace and priority go
+ * first: it stands just behind the newest of them, but never later than its ageing limit allows. So no job of anybody else
  * waits longer for it.
  *
- * @param ageingFactor see `PATIENCE_DEFAULT`
+ * @param ageingFactor see `DEFAULT_AGEING_FACTOR`
  * @returns a function that is valid until the state changes
  */
 export function needLags(view: QueueView, ageingFactor?: number): (job: JobRecord) => number {
   const { index, unindexed } = view.indexedQueue();
   /** For each owner and amount of work, since when the newest job is queued. */
   const owners = new Map<string, Map<number, number>>();
-  /** Since when each owner's newest job is queued of which nothing is known. Only jobs that gave way stand behind those. */
+  /** Since when each owner's newest job is queued of which nothing is known. Only jobs that were preempted stand behind those. */
   const unknown = new Map<string, number>();
   for (const { jobs, newestFrom } of unindexed) {
     const [first] = jobs();

@@ -64,7 +64,7 @@ export interface Mesh {
   readonly removed?: RemovedNodes;
   /** The number of the newest machine that the mesh asked a provider for; absent before the first one. */
   readonly newestMachine?: number;
-  /** Sorted by name; absent before the first one. Certificates of people who are not here may do everything. */
+  /** Sorted by name; absent before the first one. Certificates of users who are not here may do everything. */
   readonly people?: readonly UserRecord[];
   /** Sorted by name; absent before the first one. */
   readonly apiTokens?: readonly ApiToken[];
@@ -106,7 +106,7 @@ export interface StateView {
   readonly version: number;
   readonly mesh: Mesh | null;
   readonly tokens: ReadonlyMap<string, JoinToken>;
-  /** The request that admitted each node; null for the founder. */
+  /** The request that admitted each node; null for the bootstrap node. */
   readonly admissions: ReadonlyMap<NodeId, string | null>;
   readonly nodes: ReadonlyMap<NodeId, NodeRecord>;
   /** All jobs except members of arrays that have no record of their own. */
@@ -117,7 +117,7 @@ export interface StateView {
   arrays(): Iterable<JobArray>;
   array(id: JobId): JobArray | undefined;
   memberCounts(array: JobArray): MemberCounts;
-  /** How many more members of the array may start before others have ended. */
+  /** How many more tasks of the array may start before others have ended. */
   placesLeft(array: JobArray): number;
   /** By `quotaKey`. */
   readonly quotas: ReadonlyMap<string, Quota>;
@@ -165,7 +165,7 @@ export interface StateView {
   /** Jobs in state `terminating`. */
   endingJobs(): Iterable<JobRecord>;
   /**
-   * Jobs that may go to another alternative while they run: up to an earlier one that has room (see `movesUpFrom`), or
+   * Jobs that may go to another alternative while they run: up to an earlier one that fits (see `movesUpFrom`), or
    * from spot machines to dedicated ones (see `mayLeaveSpot`). For some of them it is too early.
    */
   risingJobs(): Iterable<JobRecord>;
@@ -173,7 +173,7 @@ export interface StateView {
   yieldingJobs(): Iterable<JobRecord>;
   /** The priorities, in points, of the starting and running jobs in the pool, each once. */
   pointsIn(pool: PoolId): Iterable<number>;
-  /** The stakes of all starting and running jobs. */
+  /** The preemption costs of all starting and running jobs. */
   readonly preemptionCosts: ReadonlyMap<JobId, PreemptionCost>;
   /** Starting and running jobs with a time limit or a deadline, sorted by it, the earliest first. */
   limitedJobs(): Iterable<JobRecord>;

@@ -338,7 +338,7 @@ export class State implements StateView {
     this.#onChange(`array/${array.id}`);
   }
 
-  /** Gives a member of an array a record of its own. */
+  /** Gives an array task a record of its own. */
   #setApart({ array: id, index }: ArrayMember): void {
     const array = this.#arrayIndex.get(id);
     // While records are restored, a member may come before its array. The stored array already leaves it out.

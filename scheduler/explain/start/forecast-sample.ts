@@ -26,7 +26,7 @@ export interface ForecastSample {
 
 /**
  * When (ms from now) one more waiting job starts; Infinity if the pool is too small for it. This is a sketch of the
- * scheduler that is quick enough to run many times, in which all GPUs are alike. The scheduler has just found no room, so
+ * scheduler that is quick enough to run many times, in which all GPUs are alike. The scheduler has just found no free capacity, so
  * nothing starts before a job has ended.
  */
 export function startIn(course: ForecastSample, own: Load): number {

@@ -28,7 +28,7 @@ const COMING_MAX = 3_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * When a job that waits for room will start. The queue is run forward many times, each time with other run times and other
+ * When a job that waits for capacity will start. The queue is run forward many times, each time with other run times and other
  * jobs to come, both drawn from the past of the pool. The same state always gives the same answer.
  *
  * @param now Unix ms

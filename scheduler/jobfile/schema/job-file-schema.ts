@@ -60,12 +60,12 @@ const stdOutErrPathPrefix = absolutePath("where the folder of the job's output f
 const exitCodes = list(wholeNumber(1, EXIT_CODE_MAX));
 const MEMORY = "a size with its unit, such as 512 MiB or 64 GiB";
 const SLOT_AMOUNT = `a number from 0 to ${SLOTS_PER_NODE_MAX} in steps of ${SLOT_STEP}, such as 4 or 0.5`;
-const PROCESSOR_TIME = `a number of CPUs above 0, such as 0.5 or 8, at most ${SLOTS_PER_NODE_MAX}`;
+const CPU_COUNT = `a number of CPUs above 0, such as 0.5 or 8, at most ${SLOTS_PER_NODE_MAX}`;
 const resources = record({
   memory: readable(memoryMiB, () => MEMORY)
     .describe("Memory kept for the job. The job ends if it uses more.")
     .optional(),
-  cpus: z.number(PROCESSOR_TIME).positive(PROCESSOR_TIME).max(SLOTS_PER_NODE_MAX, PROCESSOR_TIME).optional(),
+  cpus: z.number(CPU_COUNT).positive(CPU_COUNT).max(SLOTS_PER_NODE_MAX, CPU_COUNT).optional(),
   processes: wholeNumber(1, PROCESSES_MAX).describe("Processes and threads at one time.").optional(),
 });
 
@@ -181,19 +181,17 @@ const nativeOnlyShape = {
     .array(alternative, ALTERNATIVES)
     .max(ALTERNATIVES_MAX, ALTERNATIVES)
     .describe(
-      "Changes to this file, by preference. If the file itself finds no room, the first alternative that does is used.",
+      "Changes to this file, by preference. If the file itself does not fit, the first alternative that does is used.",
     )
     .optional(),
   minNodeCount: wholeNumber(1, NODE_COUNT_MAX)
     .describe("If nodeCount nodes are not free, the job may run on fewer, but at least on this many.")
     .optional(),
   moveUpAfter: duration
-    .describe(
-      "After this time, an attempt by a later alternative starts again by an earlier one that has room.",
-    )
+    .describe("After this time, an attempt by a later alternative starts again by an earlier one that fits.")
     .optional(),
   totalGpus: wholeNumber(1, NODE_COUNT_MAX)
-    .describe("GPUs of all nodes together, on as few equal nodes as have room.")
+    .describe("GPUs of all nodes together, on as few equal nodes as possible.")
     .optional(),
   resources: resources.describe("Limits on what the job uses of each node.").optional(),
   runAs: userName

@@ -26,7 +26,7 @@ export const ODD_KINDS = [
     pattern: /[\uFF01-\uFF5E]/g,
     name: "a full-width character",
     instead: "a plain one",
-    // A full-width character is as wide as a plain one followed by a space, so many people leave that space out.
+    // A full-width character is as wide as a plain one followed by a space, so many users leave that space out.
     plain: (found: string) => `${String.fromCharCode(found.charCodeAt(0) - 0xfee0)} `,
   },
 ] as const;

@@ -1,6 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
 
-/** Texts that people give in place of a job file, recognised by how they begin. */
+/** Texts that users give in place of a job file, recognised by how they begin. */
 const KINDS: readonly (readonly [begin: RegExp, found: string, allowed: string])[] = [
   [
     /^#!/,

@@ -4,7 +4,7 @@ import type { Attempt, JobSpec, Part } from "../../model/job/job.ts";
 import type { Toolkit } from "../../model/job/toolkit.ts";
 import type { LaunchInput } from "../launch-input.ts";
 
-/** Builds the inputs of this room's tests: job 7, third attempt, on nodes `n1`, `n2`, ... of `10.0.0.0/24`. */
+/** Builds the inputs of this layer's tests: job 7, third attempt, on nodes `n1`, `n2`, ... of `10.0.0.0/24`. */
 export interface Scenario {
   readonly toolkit: Toolkit;
   readonly nodes?: number;

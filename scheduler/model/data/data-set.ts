@@ -1,6 +1,6 @@
 import type { Code, JobData } from "../job/job.ts";
 
-/** A folder that people have put into the mesh, for jobs to read. A job gets the version that is there when it is submitted. */
+/** A folder that users have put into the mesh, for jobs to read. A job gets the version that is there when it is submitted. */
 export interface DataSet extends Code {
   readonly name: string;
   readonly files: number;

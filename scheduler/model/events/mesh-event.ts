@@ -17,7 +17,7 @@ export interface MeshEvent {
   readonly workspace?: string;
   /** Who submitted the job. */
   readonly user?: string;
-  /** One line for people. */
+  /** One line for users. */
   readonly text: string;
 }
 

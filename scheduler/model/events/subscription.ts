@@ -10,7 +10,7 @@ export interface Subscription {
   readonly way: SubscriptionWay;
   /** The URL, address or command line, encrypted, because it may hold a password. */
   readonly sealed: string;
-  /** What people may see of it. */
+  /** The part that users may see. */
   readonly shown: string;
   readonly setBy: string;
   /** Unix ms. */

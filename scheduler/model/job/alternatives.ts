@@ -63,7 +63,7 @@ export function commonTo(spec: JobSpec): Omit<JobSpec, keyof Alternative | "alte
 
 /**
  * The queued job as each of its alternatives makes it, in the order in which they are tried. First comes the one for
- * which room is kept, and only this one has that room. The others follow by preference.
+ * which capacity is reserved, and only this one has the reservation. The others follow by preference.
  */
 export function alternativesOf(job: JobRecord): readonly JobRecord[] {
   const { spec, state } = job;

@@ -203,7 +203,7 @@ export const alternative = z.object({
   sameLabel: name.exactOptional(),
   /** Only machines that their cloud may take away, or only others; absent for any. */
   spot: z.enum(["only", "never"]).exactOptional(),
-  /** The job goes to the emptiest nodes; absent if it goes to the fullest that have room. */
+  /** The job goes to the emptiest nodes; absent if it goes to the fullest that have capacity. */
   spread: z.literal(true).exactOptional(),
   limits: nodeLimits.exactOptional(),
   toolkit,
@@ -259,9 +259,9 @@ export const jobSpec = z.object({
   maxRunSeconds: z.int().min(1).exactOptional(),
   /** By when the job must have ended (Unix ms); absent for no limit. */
   deadline: time.exactOptional(),
-  /** An attempt by a later alternative ends after this time, once an earlier alternative has room. Absent for never. */
+  /** An attempt by a later alternative ends after this time, once an earlier alternative fits. Absent for never. */
   moveUpAfterSeconds: count.exactOptional(),
-  /** The time to save its work, as the text of a duration; absent for 30 s. */
+  /** The grace period, as the text of a duration; absent for 30 s. */
   stopGrace: name.exactOptional(),
   /** The job saves its work in time after SIGTERM, so preempting it loses little. */
   savesOnNotice: z.literal(true).exactOptional(),
@@ -289,7 +289,7 @@ export const jobSpec = z.object({
   /** After this time, `job show` reports a command that does nothing; null for never, absent for 10 minutes. */
   hangAfterSeconds: count.nullable().exactOptional(),
   after: listOf(dependency).exactOptional(),
-  /** Which member of an array the job is; absent for a single job. */
+  /** Which task of an array the job is; absent for a single job. */
   member: arrayMember.exactOptional(),
   /** Which trial of a sweep the job is; absent for all other jobs. */
   trial: trial.exactOptional(),

@@ -83,7 +83,7 @@ export const DEPENDENCY_RULES = ["after", "afterok", "afternotok"] as const;
 export interface Dependency {
   readonly rule: (typeof DEPENDENCY_RULES)[number];
   readonly job: JobId;
-  /** Set if the job file names the job as a member of an array; it must then be that member. */
+  /** Set if the job file names the job as an array task; it must then be that task. */
   readonly member?: ArrayMember;
 }
 
@@ -95,13 +95,13 @@ export interface ArrayMember {
   readonly index: number;
 }
 
-/** The members of an array, and how many of them may run at the same time; null for any number. */
+/** The tasks of an array, and how many of them may run at the same time; null for any number. */
 export interface ArrayShape {
   readonly indexes: IndexSet;
   readonly atOnce: number | null;
 }
 
-/** The time from SIGTERM to SIGKILL for ranks that must stop although nothing has failed: time to save a checkpoint. */
+/** The grace period, from SIGTERM to SIGKILL, for ranks that must stop although nothing has failed. */
 export const NOTICE_MS = 30_000;
 
 /** Identifies one attempt for ever: (recovery epoch, raft index). An order or report with another fence is stale. */
@@ -177,7 +177,7 @@ export interface Attempt {
   readonly volumes?: readonly Volume[];
   /** The newest earlier attempt whose ranks had started: this one can continue from its output. Null for none. */
   readonly previous: number | null;
-  /** The saved step with which it begins; absent for none. */
+  /** The checkpoint with which it begins; absent for none. */
   readonly from?: CheckpointRecord;
   /** The results of the jobs in `inputsFrom`; absent for none. */
   readonly inputs?: readonly JobResults[];
@@ -267,9 +267,9 @@ export type JobState =
       readonly since: number;
       readonly notBefore: number | null;
       readonly because: string | null;
-      /** The room that is kept for it on each of its nodes, and that other jobs still have to leave. */
+      /** The capacity that is reserved for it on each of its nodes, and that other jobs still have to leave. */
       readonly room?: readonly ReservedPart[];
-      /** When that room is expected to be free (Unix ms), if no job was told to leave. */
+      /** When the reservation is expected to be free (Unix ms), if no job was told to leave. */
       readonly roomFreeAt?: number;
       /** Those of its dependencies that have not ended; absent once the job may begin. */
       readonly waitsFor?: readonly Dependency[];
@@ -345,9 +345,9 @@ export interface JobRecord extends Submission {
   readonly refusals: number;
   /** Interrupted attempts in a row; a job whose nodes always fail is not tried for ever. */
   readonly interruptions: number;
-  /** How often it has given way to another job. */
+  /** How often it has been preempted by another job. */
   readonly preemptions: number;
-  /** When (Unix ms) it last gave way to a smaller job of its owner, and how long it had run by then; absent for never. */
+  /** When (Unix ms) it was last preempted by a smaller job of its owner, and how long it had run by then; absent for never. */
   readonly gaveWay?: { readonly at: number; readonly ranMs: number };
   /**
    * How long its ranks ran up to their newest save, from the save before it or from their start; absent if it has

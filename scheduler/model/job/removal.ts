@@ -51,7 +51,7 @@ export function inShort(job: JobRecord): JobRecord {
     const { survey: _, ...rest } = past;
     return rest;
   });
-  // The scheduler learns from it which GPUs people ask for.
+  // The scheduler learns from it which GPUs users ask for.
   const gpu = job.spec.gpu === undefined ? {} : { gpu: job.spec.gpu };
   // And how much of their time limits jobs use.
   const { maxRunSeconds } = job.spec;

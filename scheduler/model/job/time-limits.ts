@@ -18,7 +18,7 @@ export const OVERDUE_EXIT_CODE = 124;
 /** Time for SIGKILL, and for the nodes to report that nothing of the job is left. */
 export const LAST_WORD_MS = 1_000;
 
-/** The time from SIGTERM to SIGKILL for a job's processes, if nothing has failed: time to save their work. */
+/** The grace period, from SIGTERM to SIGKILL, of a job's processes, if nothing has failed. */
 export function stopGraceMs({ stopGrace }: Pick<JobSpec, "stopGrace">): number {
   return stopGrace === undefined ? NOTICE_MS : (durationSeconds(stopGrace) ?? 0) * 1_000;
 }
@@ -42,7 +42,7 @@ export function stopsAt(job: JobRecord): number | null {
 }
 
 /**
- * From when on the job's attempt may end for one by an earlier alternative that has room (Unix ms). Null if the job
+ * From when on the job's attempt may end for one by an earlier alternative that fits (Unix ms). Null if the job
  * stays. A job with a deadline stays, because it could be late if it began again.
  */
 export function movesUpFrom({ state, spec }: JobRecord): number | null {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** Something that a check of a machine or of the mesh has found, for people. */
+/** Something that a check of a machine or of the mesh has found, for users. */
 export const findingSchema = z.object({
   /** An error stops work, a warning may soon, and a note tells what else the machine could do. */
   grade: z.enum(["error", "warning", "note"]),

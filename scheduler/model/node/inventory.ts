@@ -64,7 +64,7 @@ export interface MigDevice {
  */
 export interface Withheld {
   readonly kind: "foreign" | "quarantined";
-  /** Who uses the GPU, or why nobody can tell: one line for people. */
+  /** The processes on the GPU, or why they are unknown: one line for users. */
   readonly reason: string;
 }
 

@@ -134,7 +134,7 @@ export interface Silence {
 }
 
 /**
- * Whether people want the node as a voter. `automatic`: the mesh decides. `preferred`: it is chosen before other
+ * Whether users want the node as a voter. `automatic`: the mesh decides. `preferred`: it is chosen before other
  * nodes that could vote. `barred`: it does not vote, unless no other node can take its place.
  */
 export type VoteWish = "automatic" | "preferred" | "barred";
@@ -149,7 +149,7 @@ export interface Drain {
   readonly deadline: number | null;
 }
 
-/** People remove the node from the mesh. */
+/** An operator removes the node from the mesh. */
 export interface Leaving {
   readonly since: number;
   readonly by: string;

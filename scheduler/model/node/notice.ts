@@ -37,14 +37,14 @@ export function evictionDeadlineOf(
   now: number,
 ): EvictionDeadline | null {
   const saveMs = Math.max(0, ...jobs.map(stopGraceMs)) + LAST_WORD_MS + ORDER_MS_MAX;
-  const departures = (facts?.faults ?? []).flatMap(
+  const deadlines = (facts?.faults ?? []).flatMap(
     ({ kind, reason, stopsJobs, notice }): EvictionDeadline[] => {
       if (!stopsJobs) return [];
       if (kind === NOTICE_FAULTS.evict) return [{ reason, at: now }];
       return kind === NOTICE_FAULTS.reboot ? [{ reason, at: (notice?.endsAt ?? now) - saveMs }] : [];
     },
   );
-  return departures.toSorted((a, b) => a.at - b.at)[0] ?? null;
+  return deadlines.toSorted((a, b) => a.at - b.at)[0] ?? null;
 }
 
 /** When the machine's cloud ends everything there (Unix ms); Infinity if nobody knows of that. */

@@ -1,8 +1,8 @@
 import type { NodeId } from "../ids.ts";
 
 /**
- * Daemons whose answers let a node's ranks continue without a leader, and whose reports let a leader judge a node
- * lost. A node continues while more than half of them answer it. A leader judges a node lost only if at least half of
+ * Daemons whose answers let a node's ranks continue without a leader, and whose reports let a leader declare a node
+ * lost. A node continues while more than half of them answer it. A leader declares a node lost only if at least half of
  * them have stopped answering it. So no node is ever in both states.
  */
 export interface Witnesses {

@@ -57,7 +57,7 @@ export function machineNumber(meshId: string, name: string): number | null {
 /** Names of nodes have at most 63 characters. */
 const POOL_IN_NAME_MAX = 40;
 
-/** Tells machines of several meshes in one account apart, for people. The provider's tags have the whole id. */
+/** Tells machines of several meshes in one account apart, for users. The provider's tags have the whole id. */
 function markOf(meshId: string): string {
   return meshId.replaceAll("-", "").slice(-4);
 }

@@ -1,3 +1,4 @@
+import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
 import type { PoolId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
 
@@ -7,7 +8,7 @@ export interface PoolPlan {
   /** Who makes the machines: the name of a `Provider`, or `local`. */
   readonly provider: string;
   readonly machine: MachineShape;
-  /** People with a role for another workspace cannot use the pool; absent if everybody can. */
+  /** Users with a role for another workspace cannot use the pool; absent if everybody can. */
   readonly workspace?: string;
   /** How many machines there are that the provider does not take away. */
   readonly dedicated: Range;
@@ -18,13 +19,13 @@ export interface PoolPlan {
   readonly seen?: MachineShape;
   /** How long the newest machines took from the order until they joined (ms), the newest last; absent before the first. */
   readonly joinedAfterMs?: readonly number[];
-  /** People have drained the pool: the mesh makes nothing for it, and takes away what no job uses. */
+  /** An operator has drained the pool: the mesh makes nothing for it, and takes away what no job uses. */
   readonly drained?: { readonly since: number; readonly by: string; readonly reason: string };
   /** Why the pool gets no machines at present; absent if there is no trouble. */
   readonly trouble?: Trouble;
   /** Machines were made, and were of no use; absent once one has passed its probation. From format 3 on. */
   readonly failures?: Failures;
-  /** People have deleted the pool. It goes with its last machine. */
+  /** An operator has deleted the pool. It goes with its last machine. */
   readonly leaving?: { readonly since: number; readonly atOnce: boolean };
 }
 
@@ -53,7 +54,7 @@ export function describeFailures(plan: PoolPlan, now: number): string {
     : `pool ${pool} orders no machines until ${formatInstant(until)} (${failures.cause})`;
 }
 
-/** What people may change of a plan. */
+/** The fields of a plan that users may change. */
 export type PlanChange = Partial<
   Pick<PoolPlan, "provider" | "machine" | "dedicated" | "spot" | "idleSeconds">
 >;
@@ -108,11 +109,11 @@ export interface Trouble extends Problem {
 }
 
 /** The pause after the first failure, and the longest one. Each is twice as long as the one before. */
-const PAUSES: Readonly<Record<Problem["kind"], { readonly firstMs: number; readonly mostMs: number }>> = {
-  quota: { firstMs: 300_000, mostMs: 3_600_000 },
-  capacity: { firstMs: 60_000, mostMs: 900_000 },
-  invalid: { firstMs: 600_000, mostMs: 3_600_000 },
-  passing: { firstMs: 10_000, mostMs: 300_000 },
+const BACKOFFS: Readonly<Record<Problem["kind"], Backoff>> = {
+  quota: { firstMs: 300_000, maxMs: 3_600_000 },
+  capacity: { firstMs: 60_000, maxMs: 900_000 },
+  invalid: { firstMs: 600_000, maxMs: 3_600_000 },
+  passing: { firstMs: 10_000, maxMs: 300_000 },
 };
 
 /**
@@ -128,12 +129,11 @@ export function troubleAfter(
   at: number,
   spot?: boolean,
 ): Trouble {
-  const isResting = before !== undefined && before.until > at;
-  const times = before?.kind === kind ? before.times + (isResting ? 0 : 1) : 1;
-  const { firstMs, mostMs } = PAUSES[kind];
-  const until = at + Math.min(mostMs, firstMs * 2 ** Math.min(times - 1, 20));
+  const isInBackoff = before !== undefined && before.until > at;
+  const times = before?.kind === kind ? before.times + (isInBackoff ? 0 : 1) : 1;
+  const until = at + backoffMs(BACKOFFS[kind], times);
   const ordered = spot === undefined ? undefined : spot ? "spot" : "dedicated";
   const isOfKind = kind === "quota" || kind === "capacity";
-  const only = isOfKind && (!isResting || before.only === ordered) ? ordered : undefined;
+  const only = isOfKind && (!isInBackoff || before.only === ordered) ? ordered : undefined;
   return { kind, message, since: before?.since ?? at, times, until, ...(only && { only }) };
 }

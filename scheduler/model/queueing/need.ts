@@ -1,14 +1,14 @@
 import type { PoolId } from "../ids.ts";
 import { priorityPoints, type JobRecord, type JobSpec } from "../job/job.ts";
 
-/** In which order a pool serves the jobs of one person, workspace and priority. */
+/** In which order a pool serves the jobs of one user, workspace and priority. */
 export const QUEUE_ORDERS = ["need", "arrival"] as const;
 export type QueueOrder = (typeof QUEUE_ORDERS)[number];
 
 /** Pools that are not named here go by need. */
 export type QueueOrders = Readonly<Partial<Record<PoolId, QueueOrder>>>;
 
-/** The order in force. Pools from before format 2 keep the order of arrival, until people change it. */
+/** The order in force. Pools from before format 2 keep the order of arrival, until users change it. */
 export function orderOf(
   mesh: { readonly format?: number; readonly queueOrders?: QueueOrders } | null,
   pool: PoolId,
@@ -21,7 +21,7 @@ export interface Need {
   readonly runMs: number;
   /** GPUs; 8 CPU slots count as one, where that is more. */
   readonly gpus: number;
-  /** The time limit, what jobs of the same name, person and size typically took, or what it had run when it gave way. */
+  /** The time limit, what jobs of the same name, user and size typically took, or what it had run when it was preempted. */
   readonly from: "limit" | "history" | "run";
 }
 
@@ -61,7 +61,7 @@ export function ageingLimitMs(need: Need, factor = DEFAULT_AGEING_FACTOR): numbe
 }
 
 /**
- * Equal for jobs that should run for about as long: those of one person with one name and size. Numbers in a name do
+ * Equal for jobs that should run for about as long: those of one user with one name and size. Numbers in a name do
  * not count, so that `train-1` and `train-2` are alike.
  */
 export function kindOf({ spec, submittedBy }: Pick<JobRecord, "spec" | "submittedBy">): string {

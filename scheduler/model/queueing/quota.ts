@@ -2,9 +2,9 @@ import { WHOLE_GPU } from "../job/gpu-part.ts";
 import type { PoolId } from "../ids.ts";
 import type { JobRecord, JobSpec } from "../job/job.ts";
 
-/** What the jobs of a workspace, or of a person, may hold of a pool at the same time. Null means no limit. */
+/** The resources of a pool that the jobs of a workspace, or of a user, may hold at the same time. Null means no limit. */
 export interface Quota {
-  /** Empty in the quota of a person, which is for all workspaces together. */
+  /** Empty in the quota of a user, which is for all workspaces together. */
   readonly workspace: string;
   /** From format 2 on. */
   readonly user?: string;
@@ -34,7 +34,7 @@ export type Counted = Pick<Usage, "jobs" | "gpuThousandths">;
 /** Whose quota it is. */
 type QuotaHolder = Pick<Quota, "workspace" | "user" | "pool">;
 
-/** Identifies the workspace or the person in the pool; no name contains a space. */
+/** Identifies the workspace or the user in the pool; no name contains a space. */
 export function quotaKey({ workspace, user, pool }: QuotaHolder): string {
   return user === undefined ? `${workspace} ${pool}` : `user ${user} ${pool}`;
 }
@@ -46,7 +46,7 @@ export function describeHolder({ workspace, user }: QuotaHolder): string {
 /** A job, as far as quotas go. */
 export type Asker = Pick<JobRecord, "spec" | "submittedBy">;
 
-/** The keys under which a job counts: that of its workspace, and that of its person. */
+/** The keys under which a job counts: that of its workspace, and that of its user. */
 export function quotaKeysOf({ spec: { workspace, pool }, submittedBy: user }: Asker): readonly string[] {
   return [quotaKey({ workspace, pool }), quotaKey({ workspace, user, pool })];
 }

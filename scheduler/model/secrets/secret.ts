@@ -14,7 +14,7 @@ export type SecretValue =
 export interface KeptSecret {
   readonly name: string;
   readonly sealed: string;
-  /** People with a role for another workspace cannot use it; absent if everybody can. */
+  /** Users with a role for another workspace cannot use it; absent if everybody can. */
   readonly workspace?: string;
   readonly setBy: string;
   /** Unix ms. */

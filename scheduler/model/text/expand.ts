@@ -63,7 +63,7 @@ export function expander(
   return { value, path: (template, what) => expand({ template, as: "path" }, what, value) };
 }
 
-/** Each link takes room on the stack. */
+/** Each link takes space on the stack. */
 const CHAIN_LENGTH_MAX = 1_000;
 /** In UTF-16 units of at most three bytes each: below Linux's limit of 131,072 bytes for one argument or variable. */
 const EXPANDED_LENGTH_MAX = 40_000;

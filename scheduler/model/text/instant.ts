@@ -1,7 +1,7 @@
 const MS_PER_DAY = 86_400_000;
 
 /**
- * Formats Unix milliseconds as `2026-05-01T12:00:00Z`, cut to the second, for texts that pure code writes for people.
+ * Formats Unix milliseconds as `2026-05-01T12:00:00Z`, cut to the second, for texts that pure code writes for users.
  * The calendar arithmetic is Howard Hinnant's `civil_from_days` (chrono-compatible low-level date algorithms).
  */
 export function formatInstant(unixMs: number): string {

@@ -3,7 +3,7 @@ export function quote(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The same for people to copy: without quotes if it needs none. */
+/** The same for users to copy: without quotes if it needs none. */
 export function shellWord(text: string): string {
   return /^[\w./:@%+=,-]+$/.test(text) ? text : quote(text);
 }

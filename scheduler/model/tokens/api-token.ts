@@ -8,18 +8,18 @@ export interface ApiToken {
   /** SHA-256, base64url. */
   readonly secretHash: string;
   readonly role: UserRole;
-  /** As of a person. */
+  /** The same as for a user. */
   readonly workspace?: string;
   /** Unix ms, as `expiresAt`. */
   readonly at: number;
   readonly expiresAt: number;
-  /** Who made it. It ends with that person's access. */
+  /** The user who made it. It ends with that user's access. */
   readonly by: string;
   /** The secret is that of a link, which gives the token to the first who opens it before this time (Unix ms). */
   readonly linkUntil?: number;
 }
 
-/** The mesh keeps at most so many; expired ones make room. */
+/** The mesh keeps at most so many; expired ones are dropped first. */
 export const API_TOKENS_MAX = 1_000;
 
 /* The commands about tokens; see Command. Only from format 2 on. */

@@ -11,7 +11,7 @@ export interface JoinTerms {
   readonly node?: NodeId;
   /** How many machines may join with it; absent for any number. */
   readonly uses?: number;
-  /** Nodes cannot join with it: this person can log in. */
+  /** Nodes cannot join with it: this user can log in. */
   readonly person?: { readonly name: string; readonly number: number };
   /** The user who made it. */
   readonly by?: string;
@@ -35,7 +35,7 @@ export function whyNotValid(token: JoinToken, node: NodeId, at: number): string 
   const { id, expiresAt, revoked } = token;
   if (revoked !== undefined)
     return `join token ${id} was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${NEXT}`;
-  if (token.person !== undefined) return `token ${id} is for a person, who types: gpumesh login TOKEN`;
+  if (token.person !== undefined) return `token ${id} is for a user, who types: gpumesh login TOKEN`;
   if (at >= expiresAt) return `join token ${id} has expired (${formatInstant(expiresAt)}); ${NEXT}`;
   if (token.node !== undefined && token.node !== node)
     return `join token ${id} is only for node ${token.node}: join with --name ${token.node}, or ${NEXT}`;
@@ -43,20 +43,23 @@ export function whyNotValid(token: JoinToken, node: NodeId, at: number): string 
 }
 
 /** Why nobody can log in with the token; null if somebody can, or if it has only been used. */
-export function whyNotForLogin({ id, expiresAt, revoked, person }: JoinToken, at: number): string | null {
-  if (person === undefined)
+export function whyNotForLogin(
+  { id, expiresAt, revoked, person: user }: JoinToken,
+  at: number,
+): string | null {
+  if (user === undefined)
     return `token ${id} is for machines: join with it, or ask an owner of the mesh for one of yours`;
-  const more = `ask an owner of the mesh: gpumesh user create ${person.name}`;
+  const more = `ask an owner of the mesh: gpumesh user create ${user.name}`;
   if (revoked !== undefined)
     return `this token was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${more}`;
   return at >= expiresAt ? `this token has expired (${formatInstant(expiresAt)}); ${more}` : null;
 }
 
 /** Why the token admits no further machine; null if it does. */
-export function whyUsedUp({ id, uses, used = 0, person }: JoinToken): string | null {
+export function whyUsedUp({ id, uses, used = 0, person: user }: JoinToken): string | null {
   if (uses === undefined || used < uses) return null;
-  if (person !== undefined)
-    return `${person.name} has logged in with this token, which works once; for another machine, ask an owner: gpumesh user create ${person.name}`;
+  if (user !== undefined)
+    return `${user.name} has logged in with this token, which works once; for another machine, ask an owner: gpumesh user create ${user.name}`;
   const machines = uses === 1 ? "one machine, which has" : `${uses} machines, and all have`;
   return `join token ${id} was for ${machines} joined; ${NEXT}`;
 }

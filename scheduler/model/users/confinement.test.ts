@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { isConfined, whyNotAs, workspaceOf } from "./confinement.ts";
 import type { UserRole } from "./user.ts";
 
-const person = (name: string, role: UserRole) => ({ name, role, number: 1, at: 0, by: "root" });
+const user = (name: string, role: UserRole) => ({ name, role, number: 1, at: 0, by: "root" });
 const token = (name: string, role: UserRole, by: string) => ({
   id: name,
   name,
@@ -14,10 +14,10 @@ const token = (name: string, role: UserRole, by: string) => ({
 });
 const mesh = {
   people: [
-    person("ada", "contributor"),
-    person("olga", "operator"),
-    { ...person("vera", "owner"), workspace: "vision" },
-    { ...person("rex", "owner"), removed: { at: 1, by: "root" } },
+    user("ada", "contributor"),
+    user("olga", "operator"),
+    { ...user("vera", "owner"), workspace: "vision" },
+    { ...user("rex", "owner"), removed: { at: 1, by: "root" } },
   ],
   apiTokens: [
     token("nightly", "contributor", "root"),
@@ -42,12 +42,12 @@ it.each([
   expect(isConfined(mesh, name)).toBe(expected);
 });
 
-it("knows the one workspace of people, and of tokens that they made", () => {
+it("knows the one workspace of users, and of tokens that they made", () => {
   const names = ["olga", "vera", "vision-jobs", "others", "root"];
   expect(names.map((name) => workspaceOf(mesh, name))).toEqual([null, "vision", "vision", "vision", null]);
 });
 
-it("lets people below operator name only their own user", () => {
+it("lets users below operator name only their own account", () => {
   expect(whyNotAs(mesh, "ada", { runAs: "ada" })).toBeNull();
   expect(whyNotAs(mesh, "ada", {})).toBeNull();
   expect(whyNotAs(mesh, "olga", { runAs: "root" })).toBeNull();

@@ -8,12 +8,12 @@ interface KnownUsers {
 }
 
 /**
- * Whether the jobs of this person or token run only as users without special rights. Names that never got a role belong
- * to people who have set up machines of the mesh, and may do everything.
+ * Whether the jobs of this user or token run only under accounts without special rights. Names that never got a role belong
+ * to users who have set up machines of the mesh, and may do everything.
  */
 export function isConfined(mesh: KnownUsers | null, name: string): boolean {
-  const person = mesh?.people?.find((one) => one.name === name);
-  if (person !== undefined) return person.removed !== undefined || !isOperator(person);
+  const user = mesh?.people?.find((one) => one.name === name);
+  if (user !== undefined) return user.removed !== undefined || !isOperator(user);
   const token = mesh?.apiTokens?.find((one) => one.name === name);
   if (token === undefined) return false;
   return !isOperator(token) || isConfined(mesh, token.by);
@@ -24,16 +24,16 @@ function isOperator({ role, workspace }: Pick<UserRecord, "role" | "workspace">)
   return workspace === undefined && mayDo(role, "operator");
 }
 
-/** The only workspace that this person or token may use; null for all. */
+/** The only workspace that this user or token may use; null for all. */
 export function workspaceOf(mesh: KnownUsers | null, name: string): string | null {
-  const person = mesh?.people?.find((one) => one.name === name);
-  if (person !== undefined) return person.workspace ?? null;
+  const user = mesh?.people?.find((one) => one.name === name);
+  if (user !== undefined) return user.workspace ?? null;
   const token = mesh?.apiTokens?.find((one) => one.name === name);
   if (token === undefined) return null;
   return workspaceOf(mesh, token.by) ?? token.workspace ?? null;
 }
 
-/** Why this person or token may not run the job as the user that it names; null if that is allowed. */
+/** Why this user or token may not run the job under the account that it names; null if that is allowed. */
 export function whyNotAs(
   mesh: KnownUsers | null,
   name: string,

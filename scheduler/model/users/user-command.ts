@@ -1,21 +1,21 @@
 import type { UserRole } from "./user.ts";
 
-/* The commands about people; see Command. All only from format 2 on. */
+/* The commands about users; see Command. All only from format 2 on. */
 
 export type UserAccessCommand = SetPerson | RemovePerson | LogIn;
 
-/** Gives somebody access, or changes what that person may do. */
+/** Gives somebody access, or changes what that user may do. */
 export interface SetPerson {
   readonly kind: "setPerson";
   readonly at: number;
   readonly requestId: string;
   readonly name: string;
-  /** Absent to keep the present one, or for a new person to be a contributor. */
+  /** Absent to keep the present one, or for a new user to be a contributor. */
   readonly role?: UserRole;
-  /** The only workspace that the role is for. Null for all; absent to keep what is, and for a new person all. */
+  /** The only workspace that the role is for. Null for all; absent to keep what is, and for a new user all. */
   readonly workspace?: string | null;
   readonly by: string;
-  /** With this the person can log in on one more machine. */
+  /** With this the user can log in on one more machine. */
   readonly token?: { readonly id: string; readonly secretHash: string; readonly expiresAt: number };
 }
 
@@ -27,7 +27,7 @@ export interface RemovePerson {
   readonly by: string;
 }
 
-/** Somebody has shown a token for a person, and gets that person's credentials. */
+/** Somebody has shown a token for a user, and gets that user's credentials. */
 export interface LogIn {
   readonly kind: "logIn";
   readonly at: number;

@@ -1,4 +1,4 @@
-/** What people may do in a mesh. Each role may do all that those before it may. */
+/** The roles of users. Each role may do all that those before it may. */
 export const USER_ROLES = ["reader", "contributor", "operator", "owner"] as const;
 export type UserRole = (typeof USER_ROLES)[number];
 
@@ -8,7 +8,7 @@ export const USERS_MAX = 1_000;
 /** Somebody who was given access by name. */
 export interface UserRecord {
   readonly name: string;
-  /** Never used again: the credentials of an earlier person of this name have another one. */
+  /** Never used again: the credentials of an earlier user of this name have another one. */
   readonly number: number;
   readonly role: UserRole;
   /** The only workspace that the role is for; absent for all. */

@@ -2,7 +2,7 @@ import { describeReservation } from "../../model/node/reservation.ts";
 import { isFor } from "../../state/reservation.ts";
 import type { Filter } from "../filter.ts";
 
-/** A reserved node takes only jobs of the people for whom it is reserved. */
+/** A reserved node takes only jobs of the users for whom it is reserved. */
 export const reserved: Filter = {
   name: "reserved",
   check: ({ reservedFor }, job) => reservedFor === null || isFor(reservedFor, job),

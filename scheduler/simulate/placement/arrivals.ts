@@ -20,7 +20,7 @@ export function drawsOf(seed: number): Draw {
  *
  * This is the method of github.com/hkust-adsl/kubernetes-scheduler-simulator: pods are sorted by name and shuffled
  * (`SortClusterPods` in pkg/simulator/simulator.go), then random ones are removed, or drawn from the list once more
- * (`TunePodsByNodeTotalResource`). As there, the last draw is judged by one of its GPUs alone.
+ * (`TunePodsByNodeTotalResource`). As there, the last draw is decided by one of its GPUs alone.
  */
 export function arrivalsOf(
   listed: readonly ListedPod[],

@@ -14,7 +14,7 @@ const AT = 0;
 
 /**
  * Places pods as a mesh with these nodes places jobs: each pod is submitted, and one cycle of the scheduler decides. A
- * pod without room is cancelled, because each has one try. CPU slots stand for thousandths of a CPU.
+ * pod that does not fit is cancelled, because each has one try. CPU slots stand for thousandths of a CPU.
  */
 export class SimulatedMesh {
   readonly #state = createState();
@@ -23,8 +23,8 @@ export class SimulatedMesh {
   constructor(nodes: readonly ListedNode[]) {
     const [first] = nodes;
     const authority = { certificatePem: "", privateKeyPem: "" };
-    const founder = nodeId(first?.name ?? "none");
-    this.#apply({ kind: "initialiseMesh", at: AT, meshId: "simulated", authority, founder });
+    const firstNode = nodeId(first?.name ?? "none");
+    this.#apply({ kind: "initialiseMesh", at: AT, meshId: "simulated", authority, founder: firstNode });
     this.#apply({
       kind: "addJoinToken",
       at: AT,
@@ -40,7 +40,7 @@ export class SimulatedMesh {
     }
   }
 
-  /** False where no node has room. */
+  /** False where no node has capacity. */
   place(pod: ListedPod): boolean {
     const requestId = `pod-${this.#submitted++}`;
     const asked = { requestId, spec: specOf(pod), submittedBy: "simulation" };

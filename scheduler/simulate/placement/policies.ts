@@ -26,9 +26,9 @@ interface Typical {
 export function fgd(listed: readonly ListedPod[]): Scorer {
   const typical = typicalOf(listed);
   const known = new Map<FreeResources, number>();
-  const fragments = (room: FreeResources): number => {
-    const sum = known.get(room) ?? fragmentsOf(room, typical);
-    known.set(room, sum);
+  const fragments = (resources: FreeResources): number => {
+    const sum = known.get(resources) ?? fragmentsOf(resources, typical);
+    known.set(resources, sum);
     return sum;
   };
   return (before, pod) => {
@@ -58,10 +58,10 @@ function typicalOf(listed: readonly ListedPod[]): readonly Typical[] {
 }
 
 /** `NodeGpuShareFragAmountScore`: the free thousandths of GPUs that a typical pod cannot use. */
-function fragmentsOf(room: FreeResources, typical: readonly Typical[]): number {
-  const free = freeGpuMilli(room);
+function fragmentsOf(resources: FreeResources, typical: readonly Typical[]): number {
+  const free = freeGpuMilli(resources);
   if (free === 0) return 0;
-  return typical.reduce((sum, { pod, share }) => sum + share * (free - usableBy(room, pod)), 0);
+  return typical.reduce((sum, { pod, share }) => sum + share * (free - usableBy(resources, pod)), 0);
 }
 
 function usableBy({ model, cpuMilli, gpus }: FreeResources, pod: ListedPod): number {
@@ -86,9 +86,9 @@ function restOf(before: FreeResources, after: FreeResources): number {
   return after.gpus[at] ?? 0;
 }
 
-/** Places each pod on any node that has room for it, and on any of its GPUs. */
+/** Places each pod on any node that has capacity for it, and on any of its GPUs. */
 export function placeAnywhere(nodes: readonly ListedNode[], draw: Draw): (pod: ListedPod) => boolean {
-  const all = nodes.map((node) => ({ room: emptyNode(node), memoryMiB: node.memoryMiB }));
+  const all = nodes.map((node) => ({ resources: emptyNode(node), memoryMiB: node.memoryMiB }));
   return (pod) => {
     for (let left = all.length; left > 0; left--) {
       const at = draw(left);
@@ -96,10 +96,10 @@ export function placeAnywhere(nodes: readonly ListedNode[], draw: Draw): (pod: L
       if (node === undefined || last === undefined) throw new Error("a draw is outside of the nodes");
       all[at] = last;
       all[left - 1] = node;
-      const rooms = node.memoryMiB < pod.memoryMiB ? [] : freeAfter(node.room, pod);
-      const room = rooms[draw(Math.max(1, rooms.length))];
-      if (room === undefined) continue;
-      node.room = room;
+      const choices = node.memoryMiB < pod.memoryMiB ? [] : freeAfter(node.resources, pod);
+      const resources = choices[draw(Math.max(1, choices.length))];
+      if (resources === undefined) continue;
+      node.resources = resources;
       node.memoryMiB -= pod.memoryMiB;
       return true;
     }

@@ -14,7 +14,7 @@ export interface Active {
 export interface Rule {
   /** The task with the lowest rank goes first; the number of its submission decides among equals. */
   readonly rank: (active: Active, now: number) => number;
-  /** Whether running tasks give way to those that rank before them. */
+  /** Whether running tasks are preempted by those that rank before them. */
   readonly preempts: boolean;
   /**
    * What happens behind a task that does not fit: nothing goes ahead of it, all others may, or those may that do not

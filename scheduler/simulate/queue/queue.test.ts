@@ -16,9 +16,9 @@ describe("simulateQueue", () => {
   it("runs every job under every policy", () => {
     const jobs = [job(0, 8, 3), job(0, 4, 5), job(1, 8, 1), job(1, 2, 1), job(2, 1, 10)];
     for (const policy of QUEUE_POLICIES) {
-      const figures = simulateQueue(jobs, cluster, policy, "known");
-      expect([policy, figures.finished, figures.jobs]).toEqual([policy, 5, 5]);
-      expect(figures.makespanS).toBeGreaterThanOrEqual(10 * 3_600);
+      const metrics = simulateQueue(jobs, cluster, policy, "known");
+      expect([policy, metrics.finished, metrics.jobs]).toEqual([policy, 5, 5]);
+      expect(metrics.makespanS).toBeGreaterThanOrEqual(10 * 3_600);
     }
   });
 
@@ -38,7 +38,7 @@ describe("simulateQueue", () => {
     expect(meanOf("fifo")).toBe((10 + 13 + 13 + 20) / 4);
     // Ends after 10, 15, 11 and 22 hours.
     expect(meanOf("sjf")).toBe((10 + 14 + 9 + 20) / 4);
-    // The first job gives way after an hour, and the second one after another: ends after 22, 6, 3 and 13 hours.
+    // The first job is preempted after an hour, and the second one after another: ends after 22, 6, 3 and 13 hours.
     expect(meanOf("srsf")).toBe((22 + 5 + 1 + 11) / 4);
   });
 

@@ -96,7 +96,7 @@ function nextEvent(entry: Entry, { steps = [] }: Rule, now: number): number {
 
 /** Gives all places out again. A task stays where it is if nobody who goes before it needs that place. */
 function placeAnew(entries: readonly Entry[], cluster: Cluster, now: number): void {
-  const room = new FreeGpus(cluster);
+  const capacity = new FreeGpus(cluster);
   // What nobody holds, or has got in this pass. Below 0 where somebody who stands further behind has to leave.
   const unused = [...cluster];
   for (const { place, task } of entries)
@@ -106,14 +106,14 @@ function placeAnew(entries: readonly Entry[], cluster: Cluster, now: number): vo
   for (const entry of entries) {
     const { task, place } = entry;
     const { gpusPerNode, nodeCount } = task;
-    if (place !== null && room.take(place.machines, gpusPerNode)) {
+    if (place !== null && capacity.take(place.machines, gpusPerNode)) {
       left -= gpusPerNode * nodeCount;
       continue;
     }
     const costOf = (machine: number): number => Math.max(0, gpusPerNode - (unused[machine] ?? 0));
-    const machines = left < gpusPerNode * nodeCount ? null : room.find(task, costOf);
+    const machines = left < gpusPerNode * nodeCount ? null : capacity.find(task, costOf);
     if (machines !== null) {
-      room.take(machines, gpusPerNode);
+      capacity.take(machines, gpusPerNode);
       left -= gpusPerNode * nodeCount;
       for (const machine of machines) unused[machine] = (unused[machine] ?? 0) - gpusPerNode;
     }
@@ -126,22 +126,22 @@ function placeAnew(entries: readonly Entry[], cluster: Cluster, now: number): vo
 }
 
 function placeWaiting(entries: readonly Entry[], cluster: Cluster, now: number, rule: Rule): void {
-  const room = new FreeGpus(cluster);
-  for (const { place, task } of entries) if (place !== null) room.take(place.machines, task.gpusPerNode);
+  const capacity = new FreeGpus(cluster);
+  for (const { place, task } of entries) if (place !== null) capacity.take(place.machines, task.gpusPerNode);
   /** From when on the first task that waits has a place, and what is left beside it then. */
   let kept: { readonly from: number; readonly beside: FreeGpus } | null = null;
   for (const entry of entries) {
     if (entry.place !== null) continue;
     const { task, expectedMs } = entry;
-    const machines = room.find(task);
+    const machines = capacity.find(task);
     if (machines === null) {
       if (rule.behind === "blocked") return;
-      if (rule.behind === "backfilled") kept ??= keptFor(entry, entries, room, now);
+      if (rule.behind === "backfilled") kept ??= keptFor(entry, entries, capacity, now);
       continue;
     }
     if (kept !== null && now + expectedMs > kept.from && !kept.beside.take(machines, task.gpusPerNode))
       continue;
-    room.take(machines, task.gpusPerNode);
+    capacity.take(machines, task.gpusPerNode);
     entry.start(machines, now);
   }
 }
@@ -150,10 +150,10 @@ function placeWaiting(entries: readonly Entry[], cluster: Cluster, now: number, 
 function keptFor(
   { task }: Entry,
   entries: readonly Entry[],
-  room: FreeGpus,
+  capacity: FreeGpus,
   now: number,
 ): { readonly from: number; readonly beside: FreeGpus } {
-  const beside = new FreeGpus(room.free);
+  const beside = new FreeGpus(capacity.free);
   const running = entries
     .flatMap((entry) => (entry.place === null ? [] : [{ entry, place: entry.place }]))
     .map(({ entry, place }) => ({ entry, place, at: Math.max(now, place.since + entry.expectedMs) }))

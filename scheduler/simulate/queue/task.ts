@@ -46,7 +46,7 @@ export function tasksOf(
   });
 }
 
-/** Whether the empty cluster has room for it. */
+/** Whether the empty cluster has capacity for it. */
 export function couldRun({ nodeCount, gpusPerNode }: Task, cluster: Cluster): boolean {
   return cluster.filter((gpus) => gpus >= gpusPerNode).length >= nodeCount;
 }

@@ -8,7 +8,7 @@ import type { StateView } from "../../state/state-view.ts";
 import { TraceFault } from "../traces/trace-fault.ts";
 import type { RecordedCommand } from "./recorded-run.ts";
 
-/** The commands that only the scheduler's cycle gives. All others come from people, nodes and clouds. */
+/** The commands that only the scheduler's cycle gives. All others come from users, nodes and clouds. */
 const DECISION_KINDS: ReadonlySet<Command["kind"]> = new Set([
   "turnReservation",
   "leaveSpot",

@@ -6,7 +6,7 @@ import { nodeId } from "../../model/ids.ts";
 
 const authority = { certificatePem: "", privateKeyPem: "" };
 
-it("a token ends when it is revoked, or with the access of the person who made it", () => {
+it("a token ends when it is revoked, or with the access of the user who made it", () => {
   const state = createState();
   let index = 0;
   const run = (command: Command) => apply(state, command, (index += 1));
@@ -16,17 +16,17 @@ it("a token ends when it is revoked, or with the access of the person who made i
     const token = { id: name, name, secretHash: name, role: "owner", expiresAt: 100, by } as const;
     return run({ kind: "createApiToken", at, requestId: `create-${name}-${at}`, token });
   };
-  run({ kind: "setPerson", at: 1, requestId: "person-ada", name: "ada", role: "owner", by: "admin" });
-  expect(create("judge", "admin").kind).toBe("applied");
+  run({ kind: "setPerson", at: 1, requestId: "user-ada", name: "ada", role: "owner", by: "admin" });
+  expect(create("grader", "admin").kind).toBe("applied");
   expect(create("nightly", "ada").kind).toBe("applied");
-  expect(create("judge", "admin", 2)).toMatchObject({ kind: "refused", code: "already-exists" });
+  expect(create("grader", "admin", 2)).toMatchObject({ kind: "refused", code: "already-exists" });
   expect(create("ada", "admin")).toMatchObject({ kind: "refused", code: "already-exists" });
-  const person = { at: 2, requestId: "person-judge", name: "judge", by: "admin" } as const;
-  expect(run({ kind: "setPerson", ...person })).toMatchObject({ kind: "refused" });
+  const user = { at: 2, requestId: "user-grader", name: "grader", by: "admin" } as const;
+  expect(run({ kind: "setPerson", ...user })).toMatchObject({ kind: "refused" });
 
   run({ kind: "removePerson", at: 3, requestId: "remove-ada", name: "ada", by: "admin" });
-  expect(names()).toEqual(["judge"]);
-  expect(create("judge", "admin", 100).kind).toBe("applied");
-  run({ kind: "revokeApiToken", at: 101, requestId: "revoke-judge", name: "judge" });
+  expect(names()).toEqual(["grader"]);
+  expect(create("grader", "admin", 100).kind).toBe("applied");
+  run({ kind: "revokeApiToken", at: 101, requestId: "revoke-grader", name: "grader" });
   expect(names()).toEqual([]);
 });

@@ -20,8 +20,8 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
         "already-exists",
         `there is a token ${name}; choose another name, or end it: gpumesh api-token revoke ${name}`,
       );
-    if (mesh.people?.some((person) => person.name === name) === true)
-      return refused("already-exists", `${name} is a person of this mesh; choose another name for the token`);
+    if (mesh.people?.some((user) => user.name === name) === true)
+      return refused("already-exists", `${name} is a user of this mesh; choose another name for the token`);
     if (valid.length >= API_TOKENS_MAX)
       return refused("impossible", `${API_TOKENS_MAX} tokens are valid, no more can be kept: revoke one`);
     const apiTokens = [...valid, { ...token, at }].toSorted((a, b) => (a.name < b.name ? -1 : 1));

@@ -13,7 +13,7 @@ import type { State } from "../state.ts";
 
 /**
  * Removes what only the files and the details of ended jobs needed. Their numbers, names and outcomes stay, and what
- * they have used goes into the sums of the day on which they ended. Members of an array, and trials of a sweep, are
+ * they have used goes into the sums of the day on which they ended. Tasks of an array, and trials of a sweep, are
  * named one by one.
  */
 export function removeJobs(state: State, { requestId, jobs, at, by }: RemoveJobs): ApplyResult {

@@ -71,7 +71,7 @@ describe("cancelJob", () => {
   });
 });
 
-it("a job is killed on request, even while it has time to save its work, but only once", () => {
+it("a job is killed on request, even in its grace period, but only once", () => {
   const cluster = new TestCluster();
   cluster.register("dev1", { format: 2 });
   const [running, ending, failed] = [

@@ -26,7 +26,7 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
   const has = cloud.machines.values().filter((one) => one.pool === pool && one.spot === spot);
   if (has.toArray().length >= most) return stale(`pool ${pool} has all machines that it may have`);
   let number = (mesh.newestMachine ?? 0) + 1;
-  // A person may have given a node such a name.
+  // A user may have given a node such a name.
   while (nodes.has(machineName(mesh.id, pool, number))) number += 1;
   state.setMesh({ ...mesh, newestMachine: number });
   const name = machineName(mesh.id, pool, number);

@@ -29,7 +29,7 @@ function meshWithToken(): TestCluster {
 }
 
 describe("initialiseMesh", () => {
-  it("makes the founder node number 1, in state joining", () => {
+  it("makes the bootstrap node number 1, in state joining", () => {
     const cluster = new TestCluster();
     expect(cluster.apply(initialise)).toEqual({ kind: "node", number: 1, session: 0 });
     expect(cluster.state.mesh).toMatchObject({ id: "mesh-a", founder: "dev1" });
@@ -98,7 +98,7 @@ describe("addJoinToken", () => {
     expect(cluster.apply({ ...again, secretHash: "other" })).toMatchObject({ code: "already-exists" });
   });
 
-  it("keeps a limited number of tokens, and drops expired ones to make room", () => {
+  it("keeps a limited number of tokens, and drops expired ones first", () => {
     const cluster = meshWithToken();
     const token = (id: string, at: number) =>
       ({ kind: "addJoinToken", at, id, secretHash: "hash", expiresAt: 1000 }) as const;

@@ -10,18 +10,18 @@ import { formatOf } from "../format.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
-/** At most this many join tokens are kept; expired ones make room. */
+/** At most this many join tokens are kept; expired ones are dropped first. */
 export const JOIN_TOKENS_MAX = 1000;
 
-/** Happens only once in the life of a mesh. The founder becomes node number 1. */
+/** Happens only once in the life of a mesh. The bootstrap node becomes node number 1. */
 export function initialiseMesh(state: State, command: InitialiseMesh): ApplyResult {
   if (state.mesh !== null)
     return refused("already-exists", `this mesh is already initialised as ${state.mesh.id}`);
-  const { meshId: id, authority, founder } = command;
+  const { meshId: id, authority } = command;
   state.setMesh({
     id,
     authority,
-    founder,
+    founder: command.founder,
     recoveryEpoch: 0,
     recoveredAt: null,
     jobFloor: 0,
@@ -105,7 +105,7 @@ function admit(
     number: nextNumber(state),
     session: session(0),
     placeable: 0,
-    // A machine that the mesh makes may be taken away, so it votes only where people promote it.
+    // A machine that the mesh makes may be taken away, so it votes only where users promote it.
     vote: state.cloud.machines.has(id) ? "barred" : "automatic",
     drain: null,
     leftBehindAt: null,

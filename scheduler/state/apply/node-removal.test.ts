@@ -93,7 +93,7 @@ describe("removing a node", () => {
     expect(forget(cluster, "n2")).toMatchObject({ code: "stale" });
   });
 
-  it("cannot be undone by people who resume or promote the node", () => {
+  it("cannot be undone by users who resume or promote the node", () => {
     const cluster = clusterOf("n1", "n2");
     remove(cluster, "n2");
     expect(() => cluster.resume("n2")).toThrow("is leaving the mesh for good");

@@ -83,7 +83,7 @@ export function expireNode(state: State, command: ExpireNode): ApplyResult {
 }
 
 /**
- * Accepts a person's word that the machine is off. Refuses it for a node that is in touch, because its ranks may
+ * Accepts a user's word that the machine is off. Refuses it for a node that is in touch, because its ranks may
  * still run.
  */
 export function confirmDead(state: State, command: ConfirmDead): ApplyResult {

@@ -33,8 +33,8 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
-  const restEnds = backoffUntil(job, command.at);
-  if (restEnds !== null) return stale(`job ${job.id} rests until ${formatInstant(restEnds)}`);
+  const backoffEnds = backoffUntil(job, command.at);
+  if (backoffEnds !== null) return stale(`job ${job.id} is in back-off until ${formatInstant(backoffEnds)}`);
   const next = nextAttempt(state, job);
   if (command.attempt !== next) {
     return stale(`the next attempt of job ${job.id} is ${next}, not ${command.attempt}`);

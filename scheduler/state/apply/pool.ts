@@ -43,9 +43,9 @@ export function secretsOfPool({ setupTask, volumes = [] }: Pick<SetPool, "setupT
 export function putPools(state: State, mesh: Mesh): void {
   state.setMesh(mesh);
   for (const node of state.nodes.values()) {
-    const judged = withPoolReadiness(mesh.pools, node);
-    if (judged.awaitsSetup !== node.awaitsSetup || judged.lacksVolumes !== node.lacksVolumes)
-      state.putNode({ ...judged, placeable: node.placeable + 1 });
+    const updated = withPoolReadiness(mesh.pools, node);
+    if (updated.awaitsSetup !== node.awaitsSetup || updated.lacksVolumes !== node.lacksVolumes)
+      state.putNode({ ...updated, placeable: node.placeable + 1 });
   }
 }
 

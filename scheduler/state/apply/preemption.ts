@@ -26,7 +26,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
       return stale(`attempt ${attempt} of job ${id} is over`);
     }
     if (!isPreemptibleBy(victim, job) && !yields(victim))
-      return stale(`job ${id} need not give way to job ${job.id}`);
+      return stale(`job ${id} may not be preempted by job ${job.id}`);
     victims.push({ job: victim, current: victim.state });
   }
   const { at } = command;
@@ -38,8 +38,15 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     settle(state, leaving, terminating(current, current.attempt, outcome), at);
   }
   const { kind, since, notBefore, because } = job.state;
-  const { room, freeAt } = command;
-  const next = { kind, since, notBefore, because, room, ...(freeAt === null ? {} : { roomFreeAt: freeAt }) };
+  const { room: reserved, freeAt } = command;
+  const next = {
+    kind,
+    since,
+    notBefore,
+    because,
+    room: reserved,
+    ...(freeAt === null ? {} : { roomFreeAt: freeAt }),
+  };
   moveJob(state, { ...job, spec: specBy(job.spec, command.alternative), state: next });
   return APPLIED;
 }

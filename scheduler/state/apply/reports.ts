@@ -76,7 +76,7 @@ function takePrepared(
   return APPLIED;
 }
 
-/** A person or a program says that the job has saved its work. */
+/** A user or a program says that the job has saved its work. */
 export function noteCheckpoint(state: State, { job: id, at, step, change }: NoteCheckpoint): ApplyResult {
   const job = state.job(id);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
@@ -107,7 +107,7 @@ function takeStep(state: State, job: JobRecord, step: CheckpointRecord, at: numb
   return APPLIED;
 }
 
-/** Saves that are closer together count as one, because several ranks or people may report the same save. */
+/** Saves that are closer together count as one, because several ranks or users may report the same save. */
 const SAVE_GAP_MIN_MS = 60_000;
 
 function saved(view: State, job: JobRecord, running: Running, at: number): JobRecord {
@@ -226,8 +226,8 @@ function endingStill(context: Context, attempt: Attempt, exits: readonly Reporte
   const next = withAttempt(current, attempt);
   if (next.kind !== "terminating") return next;
   const { outcome } = next;
-  const judged = outcome.kind === "succeed" ? (ownFailure(job, part.node, exits) ?? outcome) : outcome;
-  return { ...next, outcome: unlessGpuFailed(context, attempt, judged) };
+  const classified = outcome.kind === "succeed" ? (ownFailure(job, part.node, exits) ?? outcome) : outcome;
+  return { ...next, outcome: unlessGpuFailed(context, attempt, classified) };
 }
 
 /** If one of its GPUs failed, the attempt counts as interrupted, and the job is not charged. */

@@ -17,7 +17,7 @@ function clusterOf(...names: string[]): TestCluster {
 }
 
 describe("a reservation", () => {
-  it("is refused while others have reserved one of the nodes; the same people can change theirs", () => {
+  it("is refused while others have reserved one of the nodes; the same users can change theirs", () => {
     const cluster = clusterOf("dev1", "dev2");
     cluster.must(reserve("first"));
     const other = { nodes: [nodeId("dev2"), nodeId("dev1")], forWhom: ["bob"] };
@@ -32,7 +32,7 @@ describe("a reservation", () => {
     expect(cluster.node("dev1").reservation?.forWhom).toEqual(["bob"]);
   });
 
-  it("refuses plans for other people's jobs when it begins, and none of their jobs starts there", () => {
+  it("refuses plans for other users' jobs when it begins, and none of their jobs starts there", () => {
     const cluster = clusterOf("dev1");
     const [planned, placed] = [1, 2].map(() => cluster.submit({}, undefined, "bob"));
     const before = cluster.plan(planned!, "dev1");

@@ -8,7 +8,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import { turnsAt } from "../reservation.ts";
 import type { State } from "../state.ts";
 
-/** A node has one reservation at a time. Only a reservation for the same people can replace it. */
+/** A node has one reservation at a time. Only a reservation for the same users can replace it. */
 export function reserveNodes(state: State, command: ReserveNodes): ApplyResult {
   const { at, requestId, nodes, forWhom, from, until, by, reason } = command;
   return once(state, requestId, () => {

@@ -49,7 +49,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
 }
 
 /**
- * A sweep that stops because of a fault in its file starts no more trials. When people stop a sweep, its running
+ * A sweep that stops because of a fault in its file starts no more trials. When users stop a sweep, its running
  * trials end too.
  */
 export function stopSweep(state: State, command: StopSweep): ApplyResult {

@@ -26,7 +26,7 @@ const logIn = (tokenId: string, requestId: string): ApplyResult =>
   cluster.apply({ kind: "logIn", at: cluster.now, requestId, tokenId, secretHash: `hash of ${tokenId}` });
 const token = (id: string) => ({ id, secretHash: `hash of ${id}`, expiresAt: cluster.now + 60_000 });
 
-it("people keep their number and role until they are removed, and never get an earlier one", () => {
+it("users keep their number and role until they are removed, and never get an earlier one", () => {
   set("bob");
   set("ada", { role: "reader" });
   set("ada", { role: "owner" });
@@ -53,7 +53,7 @@ it("people keep their number and role until they are removed, and never get an e
   });
 });
 
-it("a person's token works once, for that person alone, and no longer than the access", () => {
+it("a user's token works once, for that user alone, and no longer than the access", () => {
   set("cleo", { token: token("t1") });
   expect(logIn("t1", "first").kind).toBe("applied");
   expect(logIn("t1", "first").kind).toBe("applied");

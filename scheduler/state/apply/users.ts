@@ -11,31 +11,31 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
   return once(state, command.requestId, () => {
     const { name, role, workspace, at, by, token } = command;
     if (state.mesh === null) return refused("not-found", "this mesh is not initialised yet");
-    const people = state.mesh.people ?? [];
-    const known = people.find((person) => person.name === name);
+    const users = state.mesh.people ?? [];
+    const known = users.find((user) => user.name === name);
     const isNew = known === undefined || known.removed !== undefined;
-    if (known === undefined && people.length >= USERS_MAX)
+    if (known === undefined && users.length >= USERS_MAX)
       return refused(
         "impossible",
-        `the mesh keeps ${USERS_MAX} people at most, those that were removed included`,
+        `the mesh keeps ${USERS_MAX} users at most, those that were removed included`,
       );
     if (isNew && state.mesh.apiTokens?.some((one) => one.name === name && one.expiresAt > at) === true)
       return refused("already-exists", `${name} is the name of a token: gpumesh api-token revoke ${name}`);
-    const number = isNew ? Math.max(0, ...people.map((person) => person.number)) + 1 : known.number;
+    const number = isNew ? Math.max(0, ...users.map((user) => user.number)) + 1 : known.number;
     const before: UserRecord = isNew ? { name, number, role: "contributor", at, by } : known;
-    const person = { ...within(before, workspace), role: role ?? before.role };
+    const user = { ...within(before, workspace), role: role ?? before.role };
     if (token !== undefined) {
       const terms = { person: { name, number }, uses: 1, by };
       const added = addJoinToken(state, { kind: "addJoinToken", at, ...token, terms });
       if (added.kind === "refused") return added;
     }
-    return put(state, person);
+    return put(state, user);
   });
 }
 
 export function removePerson(state: State, { requestId, name, at, by }: RemovePerson): ApplyResult {
   return once(state, requestId, () => {
-    const known = state.mesh?.people?.find((person) => person.name === name);
+    const known = state.mesh?.people?.find((user) => user.name === name);
     if (known === undefined) return refused("not-found", `the mesh has given access to nobody named ${name}`);
     if (known.removed !== undefined) return APPLIED;
     endTokensOf(state, name);
@@ -48,7 +48,7 @@ export function logIn(state: State, { requestId, tokenId, secretHash, at }: LogI
     const token = state.tokens.get(tokenId);
     if (token === undefined || token.secretHash !== secretHash)
       return refused("not-permitted", "the mesh does not know this token");
-    const known = state.mesh?.people?.find((person) => person.number === token.person?.number);
+    const known = state.mesh?.people?.find((user) => user.number === token.person?.number);
     const hasAccess = known !== undefined && known.removed === undefined;
     const ended = hasAccess ? null : `the access of ${token.person?.name} to this mesh has ended`;
     const fault = whyNotForLogin(token, at) ?? whyUsedUp(token) ?? ended;
@@ -64,18 +64,18 @@ function endTokensOf(state: State, name: string): void {
   if (mesh !== null && left !== undefined) state.setMesh({ ...mesh, apiTokens: left });
 }
 
-/** The person with a role for this workspace only. Null is for all, undefined for the present one. */
+/** The user with a role for this workspace only. Null is for all, undefined for the present one. */
 function within(
-  { workspace: present, ...person }: UserRecord,
+  { workspace: present, ...user }: UserRecord,
   workspace: SetPerson["workspace"] = present,
 ): UserRecord {
-  return workspace ? { ...person, workspace } : person;
+  return workspace ? { ...user, workspace } : user;
 }
 
-function put(state: State, person: UserRecord): ApplyResult {
+function put(state: State, user: UserRecord): ApplyResult {
   const { mesh } = state;
   if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
-  const others = (mesh.people ?? []).filter(({ name }) => name !== person.name);
-  state.setMesh({ ...mesh, people: [...others, person].toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
+  const others = (mesh.people ?? []).filter(({ name }) => name !== user.name);
+  state.setMesh({ ...mesh, people: [...others, user].toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
   return APPLIED;
 }

@@ -8,7 +8,7 @@ export type Happening = Omit<MeshEvent, "id" | "at">;
 
 const NODES_NAMED_MAX = 3;
 
-/** What the change of a job's record means for people; null for nothing. `before` is undefined for a new job. */
+/** The event for a change of a job's record; null for none. `before` is undefined for a new job. */
 export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happening | null {
   const { state } = job;
   if (before?.state.kind === state.kind) return null;
@@ -28,7 +28,7 @@ export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happe
   };
 }
 
-/** As people type it: `12`, or `12_7` for member 7 of array 12. */
+/** As users type it: `12`, or `12_7` for task 7 of array 12. */
 function numberOf({ id, spec: { member } }: JobRecord): string {
   return member === undefined ? String(id) : `${member.array}_${member.index}`;
 }

@@ -7,7 +7,7 @@ import { requestOf, type JobClass } from "./job-index.ts";
 
 const { default: BTree } = sortedBTree;
 
-/** How many members of an array are in each state. */
+/** How many tasks of an array are in each state. */
 export type MemberCounts = ReadonlyMap<JobState["kind"], number>;
 
 /** All arrays, with the states of their members. */

@@ -17,7 +17,7 @@ export class DeadlineIndex {
     return this.#waiting.values();
   }
 
-  /** @param isWaiting whether the job may still start, or a member of the array that has no record of its own */
+  /** @param isWaiting whether the job may still start, or a task of the array that has no record of its own */
   put(one: Submission & Pick<JobRecord, "savedRunMs">, isWaiting: boolean): void {
     const latest = startsBefore(one);
     if (latest === null) return;

@@ -199,7 +199,7 @@ function keyOf(job: JobRecord): string {
 
 /** The request of the job's line. */
 export function lineOf({ id, spec, state }: JobRecord): string {
-  return state.kind === "queued" && state.room !== undefined ? `room of job ${id}` : requestOf(spec);
+  return state.kind === "queued" && state.room !== undefined ? `reservation of job ${id}` : requestOf(spec);
 }
 
 /** See `JobClass`. */

@@ -32,7 +32,7 @@ export interface Traits {
   /** Its daemon is in touch, the machine is healthy, and its set-up task has run. */
   readonly isReady: boolean;
   readonly isDrained: boolean;
-  /** The people whose jobs alone it takes now, as in `Reservation`; null if it takes everybody's. */
+  /** The users whose jobs alone it takes now, as in `Reservation`; null if it takes everybody's. */
   readonly reservedFor: readonly string[] | null;
   readonly freeGpus: number;
   /** All fractions in `freeParts`, the largest first, and each MIG profile once. */
@@ -68,7 +68,7 @@ export function afterGiving(node: FreeCapacity, allocation: Allocation): FreeCap
   return describe({ record, holders, freeGpus: left, freeParts, isIntact }, freeSlots, freeMemoryMiB);
 }
 
-/** How many GPUs a job may use on a node with these traits. For a part of a GPU, 1 if there is room for it. */
+/** How many GPUs a job may use on a node with these traits. For a part of a GPU, 1 if it fits. */
 export function freeFor(
   { freeGpus, parts }: Pick<Traits, "freeGpus" | "parts">,
   part: GpuPart | null,

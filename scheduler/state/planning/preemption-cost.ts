@@ -57,8 +57,8 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
 const NEW_BEGINNING = 300;
 
 /** The cost by which the scheduler chooses the jobs to preempt, in GPU-seconds. */
-export function costOfLeaving(stake: PreemptionCost, now: number): number {
-  return lostWork(stake, now) + NEW_BEGINNING;
+export function costOfLeaving(cost: PreemptionCost, now: number): number {
+  return lostWork(cost, now) + NEW_BEGINNING;
 }
 
 /**

@@ -54,7 +54,7 @@ export type WhatIf =
 
 /**
  * The state with the supposed change. Valid until the state itself changes. The cost depends only on what the
- * supposition touches.
+ * what-if touches.
  */
 export function overlay(view: PlanView, whatIf: WhatIf): PlanView {
   switch (whatIf.kind) {

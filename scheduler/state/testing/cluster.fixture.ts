@@ -340,7 +340,7 @@ export function testExit(code: number, endedBy: ReportedExit["endedBy"] = "itsel
   return { command: "task-0", code, endedBy, reason: null };
 }
 
-function initialise(founder: NodeId, at: number): Command {
+function initialise(firstNode: NodeId, at: number): Command {
   const authority = { certificatePem: "certificate", privateKeyPem: "key" };
-  return { kind: "initialiseMesh", at, meshId: "mesh", authority, founder };
+  return { kind: "initialiseMesh", at, meshId: "mesh", authority, founder: firstNode };
 }

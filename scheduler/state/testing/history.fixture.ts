@@ -194,7 +194,7 @@ export function commandOf(cluster: TestCluster, { verb, a, b, c, d }: HistoryAct
     case "place":
       return placeCommand(cluster, a, b, c);
     case "makeRoom":
-      return roomCommand(cluster, a, b);
+      return preemptCommand(cluster, a, b);
     case "start": {
       const job = prepared(cluster, a);
       const attempt = cluster.state.jobs.get(job)?.attempts ?? 0;
@@ -317,17 +317,17 @@ function placeCommand(cluster: TestCluster, a: number, b: number, c: number): Co
   }
 }
 
-/** Any job takes the place of any other one, even if that need not give way. */
-function roomCommand(cluster: TestCluster, a: number, b: number): Command {
+/** Any job preempts any other one, even where the rules forbid it. */
+function preemptCommand(cluster: TestCluster, a: number, b: number): Command {
   const [queued, active] = [[...cluster.state.queuedJobs()], [...cluster.state.activeJobs()]];
   const job = queued.length > 0 ? pickFrom(queued, a).id : someJob(cluster, a);
   const victims =
     active.length > 0
       ? [pickFrom(active, b)].map(({ id, attempts }) => ({ job: id, attempt: attempts }))
       : [];
-  const room = [{ node: nodeId(pickFrom(NODES, a + b)), gpus: b % 3, slots: a % 3, memoryMiB: 1_024 }];
+  const reserved = [{ node: nodeId(pickFrom(NODES, a + b)), gpus: b % 3, slots: a % 3, memoryMiB: 1_024 }];
   const choice = b % 3 === 0 ? {} : { alternative: b % 3 };
-  return { kind: "makeRoom", at: cluster.now, job, victims, ...choice, room, freeAt: null };
+  return { kind: "makeRoom", at: cluster.now, job, victims, ...choice, room: reserved, freeAt: null };
 }
 
 function reportCommand(cluster: TestCluster, a: number, b: number, c: number, d: number): Command {

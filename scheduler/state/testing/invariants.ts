@@ -61,7 +61,7 @@ function checkRequests(view: StateView): void {
   }
 }
 
-/** Every member of the array exists exactly once, and the stored counts are correct. */
+/** Every task of the array exists exactly once, and the stored counts are correct. */
 function checkArray(view: StateView, array: JobArray): void {
   const where = `array ${array.id}`;
   const counts = new Map<JobState["kind"], number>();
@@ -70,7 +70,7 @@ function checkArray(view: StateView, array: JobArray): void {
     const id = memberId(array.id, index);
     const member = view.job(id);
     const isMember = member?.spec.member?.array === array.id && member.spec.member.index === index;
-    if (!isMember) throw broken("J15 every member of an array is there", `${where}, index ${index}`);
+    if (!isMember) throw broken("J15 every array task is there", `${where}, index ${index}`);
     ensure(view.jobs.has(id) !== contains(array.together, index), "J15 a member is there once", where);
     counts.set(member.state.kind, (counts.get(member.state.kind) ?? 0) + 1);
     if (view.jobs.has(id) && !isTerminal(member.state)) begun++;
@@ -226,7 +226,7 @@ function checkIndexes(view: StateView): void {
   const jobs = [...view.jobs.values()];
   const active = jobs.filter((job) => activeAttempt(job) !== null);
   const indexes: readonly (readonly [string, Iterable<JobRecord>, (job: JobRecord) => boolean])[] = [
-    ["resting", view.jobsInBackoff(), ({ state }) => state.kind === "queued" && state.notBefore !== null],
+    ["in back-off", view.jobsInBackoff(), ({ state }) => state.kind === "queued" && state.notBefore !== null],
     ["active", view.activeJobs(), (job) => activeAttempt(job) !== null],
     ["prepared", view.preparedJobs(), isPrepared],
     ["ending", view.endingJobs(), ({ state }) => state.kind === "terminating"],
@@ -284,7 +284,7 @@ function checkIndexes(view: StateView): void {
     const isSame = JSON.stringify(view.allocationsOf(id)) === JSON.stringify(expected.get(id) ?? []);
     ensure(isSame, "the index of allocations equals the attempts", `node ${id}`);
   }
-  checkVacancies(view);
+  checkFreeCapacities(view);
   checkQuotas(view, active);
 }
 
@@ -313,7 +313,7 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
     ensure(isSame, "J14 usage equals the sum of the jobs", key);
     const within =
       sum.gpuThousandths <= (quota?.gpus ?? Infinity) * WHOLE_GPU && sum.jobs <= (quota?.jobs ?? Infinity);
-    ensure(within, "J14 a workspace or person stays within its quota", key);
+    ensure(within, "J14 a workspace or user stays within its quota", key);
   }
 }
 
@@ -363,12 +363,12 @@ function checkLine(line: JobClass): void {
   ensure(new Set(requests).size === 1, "the jobs of a line ask for the same", line.request);
 }
 
-function checkVacancies(view: StateView): void {
+function checkFreeCapacities(view: StateView): void {
   const nodes = [...view.freeCapacities().nodes()];
   const records = nodes.map(({ record }) => record);
   ensure(
     same(records, [...view.nodes.values()]),
-    "the index of vacancies has every node",
+    "the index of free capacity has every node",
     `${nodes.length} nodes`,
   );
   for (const { record, holders, group } of nodes) {

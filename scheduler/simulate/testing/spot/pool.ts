@@ -48,13 +48,13 @@ export class SimulatedPool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
-    const [founder] = machinesOf([0]);
-    if (founder === undefined) throw new Error("no founder");
+    const [firstNode] = machinesOf([0]);
+    if (firstNode === undefined) throw new Error("no first node");
     const authority = { certificatePem: "", privateKeyPem: "" };
     const at = this.now;
-    this.apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder: founder.id });
+    this.apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder: firstNode.id });
     this.apply({ kind: "addJoinToken", at, id: "t", secretHash: "", expiresAt: Number.MAX_SAFE_INTEGER });
-    this.apply({ kind: "registerNode", at, facts: founder });
+    this.apply({ kind: "registerNode", at, facts: firstNode });
     const range = { least: 0, most: options.most };
     const machine = { size: "", gpus: 1, gpuName: "", cpus: 1, memoryMiB: 1_024, pricePerHour: null };
     const plan = { pool, provider: "trace", machine, dedicated: range, spot: range, idleSeconds: 300 };
