@@ -14,3 +14,14 @@ it("each command says the same when it is the only one that is loaded", async ()
   expect(own).toContain("cancel");
   for (const verb of own) expect(await bench.run([verb, "--help"])).toEqual(await bench.run(["help", verb]));
 });
+
+it("the help begins with the basic commands, and each has an example with its own options", async () => {
+  const [, basic = ""] = (await bench.run(["--help"])).stdout.split(/^\w+ commands:$/m);
+  const verbs = basic.match(/(?<=^ {2})[a-z]+/gm) ?? [];
+  expect(verbs.slice(0, 3)).toEqual(["run", "ps", "logs"]);
+  for (const verb of verbs) {
+    const [help, examples = ""] = (await bench.run([verb, "--help"])).stdout.split("Examples:");
+    expect(examples).toContain(`$ gpumesh ${verb} `);
+    for (const [option] of examples.matchAll(/ --?[a-z]+/g)) expect(help).toContain(option);
+  }
+});

@@ -44,7 +44,7 @@ function unknownIn(code: string): readonly string[] {
 }
 
 function subcommandsOf(path: readonly string[]): readonly string[] {
-  const [, listed = ""] = helpOf(path).split(/^Commands:$/m);
+  const [listed = ""] = /^(?:\w+ )?commands:$.*/ims.exec(helpOf(path)) ?? [];
   return listed.match(/(?<=^ {2})[a-z][a-z-]*/gm) ?? [];
 }
 
