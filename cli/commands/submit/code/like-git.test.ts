@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -100,7 +100,8 @@ const uploaded = (folder: string): readonly string[] =>
 const withoutRules = (paths: readonly string[]): readonly string[] =>
   paths.filter((path) => !path.endsWith("ignore"));
 
-const scratch = mkdtempSync(join(tmpdir(), "gpumesh-like-git-"));
+// The test writes many small files, which is slow on some disks.
+const scratch = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "gpumesh-like-git-"));
 afterAll(() => {
   vi.unstubAllEnvs();
   rmSync(scratch, { recursive: true });
