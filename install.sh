@@ -15,7 +15,7 @@ from=${GPUMESH_FROM:-} pin=${GPUMESH_PIN:-} build=${GPUMESH_BUILD:-}
 digest=${GPUMESH_DIGEST:-}
 top=/opt/gpumesh
 # Programs and their compiled code take 130 MB.
-room_mb=300
+needed_mb=300
 new='' version='' old_link=''
 
 fail() {
@@ -84,8 +84,8 @@ put_in_place() {
   if old_link=$(readlink "$top"); then rm "$top"; fi
   mkdir -p "$top"
   free_mb=$(df -Pm "$top" | awk 'NR == 2 { print $4 }')
-  [ "$free_mb" -ge "$room_mb" ] ||
-    fail "the disk of $top has $free_mb MB free, and gpumesh needs $room_mb MB. Remove some files there"
+  [ "$free_mb" -ge "$needed_mb" ] ||
+    fail "the disk of $top has $free_mb MB free, and gpumesh needs $needed_mb MB. Remove some files there"
   new=$(mktemp -d "$top/new.XXXXXX")
   if [ -n "$from" ]; then
     echo "Fetching gpumesh from $from"

@@ -82,13 +82,13 @@ function terminalWidth({ stdout }: Pick<Cli, "stdout">): number {
   return columns > 0 ? columns : Infinity;
 }
 
-/** Writes a message for people to stderr, apart from the command's output. */
+/** Writes a message for users to stderr, apart from the command's output. */
 export function note(cli: Cli, message: string): void {
   const text = `${visibleLines(message)}\n`;
   if (cli.shownNotes?.delete(text) !== true) cli.stderr.write(text);
 }
 
-/** Prints `value` as JSON for programs, or the result of `text` for people. `text` gets the width of their terminal. */
+/** Prints `value` as JSON for programs, or the result of `text` for users. `text` gets the width of their terminal. */
 export async function present(
   cli: Pick<Cli, "stdout">,
   { output }: Pick<GlobalOptions, "output">,
@@ -99,20 +99,20 @@ export async function present(
 }
 
 /** How long to try, in seconds, if the user gave no `--timeout`. */
-interface Patience {
+interface Timeouts {
   /** While some daemon answers. Usually there is no leader then. */
   readonly answered: number;
   readonly unanswered: number;
 }
 
-const PATIENCE_DEFAULT: Patience = { answered: 30, unanswered: 30 };
+const DEFAULT_TIMEOUTS: Timeouts = { answered: 30, unanswered: 30 };
 
 /** Runs `work` with a connection to the mesh, and then closes it. gRPC is loaded only here. */
 export async function withMesh<T>(
   cli: Cli,
   options: GlobalOptions,
   work: (mesh: Mesh, folder: string) => Promise<T>,
-  patience = PATIENCE_DEFAULT,
+  timeouts = DEFAULT_TIMEOUTS,
 ): Promise<T> {
   const { connectMesh, contextFolder, readContext } = await import("./client/client.ts");
   const { renewContext } = await import("./client/renew-context.ts");
@@ -126,8 +126,8 @@ export async function withMesh<T>(
     ...cli.agent?.connection,
     context,
     onAddresses: (told) => void (addresses = told),
-    retryForMs: (options.timeout ?? patience.answered) * 1_000,
-    unansweredForMs: (options.timeout ?? patience.unanswered) * 1_000,
+    retryForMs: (options.timeout ?? timeouts.answered) * 1_000,
+    unansweredForMs: (options.timeout ?? timeouts.unanswered) * 1_000,
     onTrouble: (remainingMs) => {
       const seconds = Math.ceil(remainingMs / 1_000);
       note(
@@ -151,11 +151,11 @@ export async function withMesh<T>(
   }
 }
 
-/** Takes a job's number, or `12_7` for member 7 of array 12. */
+/** Takes a job's number, or `12_7` for task 7 of array 12. */
 export function jobNumber(text: string | undefined): number {
   const [, number, index] = /^(\d{1,15})(?:_(\d{1,9}))?$/.exec(text ?? "") ?? [];
   if (number === undefined || Number(number) < 1) {
-    const wanted = "give its number, e.g. 12, or 12_7 for member 7 of array 12";
+    const wanted = "give its number, e.g. 12, or 12_7 for task 7 of array 12";
     throw new CliError(`${JSON.stringify(text ?? "")} is not a job id: ${wanted}`, EXIT.usage);
   }
   return index === undefined ? Number(number) : memberId(jobId(Number(number)), Number(index));

@@ -13,7 +13,7 @@ export const EXIT = {
   interrupted: 130,
 } as const;
 
-/** Ends the command with a message for people. */
+/** Ends the command with a message for users. */
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly exitCode: number;

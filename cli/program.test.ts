@@ -300,7 +300,7 @@ describe("gpumesh mesh", () => {
       exitCode: 1,
       stderr: "gpumesh: 2 are needed\n",
     });
-    expect(wishes).toEqual(["b preferred", "b automatic", "b barred"]);
+    expect(wishes).toEqual(["preferred", "automatic", "barred"].map((wish) => `b ${wish}`));
   });
 
   it("names the present term when it asks for another leader", async () => {

@@ -1,6 +1,6 @@
 import { authorization } from "./log-in.ts";
 
-/** The mesh, or what connects this page with it, did not do what was asked. The message is for people. */
+/** The mesh, or what connects this page with it, did not do what was asked. The message is for users. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
   readonly code: string;

@@ -11,7 +11,7 @@ interface Axes {
   readonly lines: readonly Series[];
   readonly xText: (x: number) => string;
   readonly yText: (y: number) => string;
-  /** The y axis has room for 0 and this. */
+  /** The y axis includes 0 and this. */
   readonly yMost?: number;
 }
 

@@ -47,7 +47,7 @@ export class JobFiles {
       "section",
       null,
       h("h2", null, "Files"),
-      h("button", { onClick: list }, this.#lists.length === 0 ? "Show files" : "Look again"),
+      h("button", { onClick: list }, this.#lists.length === 0 ? "Show files" : "Refresh"),
       [...faults, this.#trouble].filter(Boolean).map((line) => h("p", { role: "alert" }, line)),
       h("div", { class: "wide" }, h("table", null, h("tbody", null, rows))),
     );

@@ -77,15 +77,15 @@ export class JobPage {
       this.#why !== null && changesView(this.#why),
       factsView(job),
       partsView(job),
-      this.#members !== null && jobTable("Members", this.#members, Date.now()),
-      h("div", { class: "charts" }, this.#usage.view(), this.#figuresView()),
+      this.#members !== null && jobTable("Array tasks", this.#members, Date.now()),
+      h("div", { class: "charts" }, this.#usage.view(), this.#metricsView()),
       job.array === null && this.#logView(job),
       job.array === null && this.#files.view(),
     );
   }
 
   /** What the program says about itself, over the part of the log that is here. */
-  #figuresView(): ComponentChild {
+  #metricsView(): ComponentChild {
     const xText = (nth: number): string => `value ${Math.round(nth)}`;
     return linesIn(this.#log?.output.text ?? "").map((line) =>
       h(Chart, { key: line.name, title: line.name, lines: [line], xText, yText: short }),
@@ -110,15 +110,14 @@ export class JobPage {
     const options = commands.map((command) => h("option", { key: command }, command));
     const logs = [
       ["Output", this.#log?.output.text ?? ""],
-      ["Errors", this.#log?.errors.text ?? ""],
+      ["stderr", this.#log?.errors.text ?? ""],
     ] as const;
     const written = logs.filter(([, text]) => text !== "");
     return h(
       "section",
       null,
       commands.length > 1 && h("label", null, "Log of ", h("select", { onChange: choose }, options), " "),
-      written.length > 0 &&
-        h("label", null, "Only lines with ", h("input", { type: "search", onInput: search })),
+      written.length > 0 && h("label", null, "Filter ", h("input", { type: "search", onInput: search })),
       written.length === 0 && h("p", { class: "quiet" }, "It has written nothing to its log."),
       written.map(([title, text]) => [
         h("h2", null, title),
@@ -199,7 +198,7 @@ function factsView(job: Job): ComponentChild {
     ["Priority", job.priority],
     ["Pool", linkTo("pool", job.pool)],
     ["Workspace", `${job.workspace}/${job.experiment}`],
-    ["Member of", job.member && linkTo("job", job.member.arrayId, `array ${job.member.arrayId}`)],
+    ["Task of", job.member && linkTo("job", job.member.arrayId, `array ${job.member.arrayId}`)],
     ["Trial of", job.trial && linkTo("sweep", job.trial.sweepId, `sweep ${job.trial.sweepId}`)],
     ["Parameters", job.trial && parametersOf(job.trial)],
     ["Evictions", job.evictions === 0 ? "" : `${job.evictions}, ${span(job.lostMs)} of work lost`],
@@ -208,8 +207,8 @@ function factsView(job: Job): ComponentChild {
 
 const partColumns: readonly Column<AttemptPart>[] = [
   { title: "Node", of: ({ node }) => linkTo("node", node) },
-  { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus.length, look: "figure" },
-  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "figure" },
+  { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus.length, look: "numeric" },
+  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
   { title: "Commands", of: ({ commands }) => commands.join(", ") },
   { title: "State", of: ({ progress, activity }) => `${progress} ${activity}`, look: "reason" },
 ];

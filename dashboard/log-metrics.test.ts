@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { valueAt } from "./chart.ts";
 import { parseMetrics, linesIn } from "./log-metrics.ts";
 
-it("finds the figures that a program prints", () => {
+it("finds the metrics that a program prints", () => {
   const log =
     '12:30:45 step=1 loss=0.5 lr: 3e-4\n{"loss": 0.25, "at": "2026-05-01"}\nhost: 10.0.0.1, loss = -1\n';
   expect([...parseMetrics(log)]).toEqual([

@@ -56,26 +56,26 @@ function leadOf(members: readonly Voter[]): string {
   const spare = Math.ceil(voters / 2) - 1;
   return spare === 0
     ? "No voter may fail: the mesh needs more machines."
-    : `${spare} of its ${voters} voters may fail at the same time.`;
+    : `The mesh has ${voters} voters, and tolerates ${spare} voter failure${spare === 1 ? "" : "s"}.`;
 }
 
 const voterColumns: readonly Column<Voter>[] = [
   { title: "Node", of: ({ name }) => linkTo("node", name) },
-  { title: "Part", of: ({ leader, role }) => (leader ? "leader" : role) },
-  { title: "Wish", of: ({ wish }) => wish },
+  { title: "Role", of: ({ leader, role }) => (leader ? "leader" : role) },
+  { title: "Preference", of: ({ wish }) => wish },
   { title: "Failure domain", of: ({ failureDomain }) => failureDomain },
-  { title: "Entries behind", of: ({ behind }) => behind, look: "figure" },
+  { title: "Entries behind", of: ({ behind }) => behind, look: "numeric" },
   {
     title: "Last heard",
     of: ({ silentMs }) => (silentMs < 1_000 ? "" : `${span(silentMs)} ago`),
-    look: "figure",
+    look: "numeric",
   },
   { title: "State", of: stateMark },
 ];
 
 const versionColumns: readonly Column<readonly [string, readonly Node[]]>[] = [
   { title: "gpumesh", of: ([version]) => version },
-  { title: "Nodes", of: ([, nodes]) => nodes.length, look: "figure" },
+  { title: "Nodes", of: ([, nodes]) => nodes.length, look: "numeric" },
   { title: "Which", of: ([, nodes]) => namesOf(nodes), look: "reason" },
 ];
 

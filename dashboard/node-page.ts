@@ -11,7 +11,7 @@ import { linksTo, linkTo, withLinks } from "./links.ts";
 import { facts, tableSection, type Column } from "./table.ts";
 import { count, memory, span, time } from "./words.ts";
 
-/** One machine: its GPUs and how they are linked, its jobs, and what people have said about it. */
+/** One machine: its GPUs and how they are linked, its jobs, and what users have said about it. */
 export class NodePage {
   readonly title: string;
   readonly #name: string;
@@ -91,11 +91,11 @@ function factsView(node: Node): ComponentChild {
 }
 
 const gpuColumns: readonly Column<Gpu>[] = [
-  { title: "GPU", of: ({ index }) => index, look: "figure" },
+  { title: "GPU", of: ({ index }) => index, look: "numeric" },
   { title: "Model", of: ({ name }) => name, look: "name" },
-  { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "figure" },
-  { title: "Linked best to", of: ({ nearest }) => nearest.join(", "), look: "figure" },
-  { title: "Job", of: ({ jobIds }) => linksTo("job", jobIds), look: "figure" },
+  { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "numeric" },
+  { title: "Topology", of: ({ nearest }) => nearest.join(", "), look: "numeric" },
+  { title: "Job", of: ({ jobIds }) => linksTo("job", jobIds), look: "numeric" },
   { title: "Health", of: healthOf, look: "reason" },
 ];
 
@@ -108,11 +108,11 @@ function healthOf({ healthy, withheld, reasons, sickSinceMs }: Gpu): ComponentCh
 const jobColumns: readonly Column<HeldShare>[] = [
   { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
   { title: "Name", of: ({ name }) => name, look: "name" },
-  { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus, look: "figure" },
-  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "figure" },
-  { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "figure" },
-  { title: "Started", of: ({ startedAtMs }) => time(startedAtMs), look: "figure" },
-  { title: "Ends by", of: ({ untilMs }) => time(untilMs), look: "figure" },
+  { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus, look: "numeric" },
+  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
+  { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "numeric" },
+  { title: "Started", of: ({ startedAtMs }) => time(startedAtMs), look: "numeric" },
+  { title: "Ends by", of: ({ untilMs }) => time(untilMs), look: "numeric" },
   { title: "State", of: stateMark },
 ];
 
@@ -122,7 +122,7 @@ const networkColumns: readonly Column<Interface>[] = [
   {
     title: "Speed",
     of: ({ speedMbps }) => (speedMbps > 0 ? `${speedMbps / 1_000} Gbit/s` : ""),
-    look: "figure",
+    look: "numeric",
   },
   { title: "State", of: ({ up }) => stateMark({ state: up ? "up" : "down" }) },
 ];

@@ -14,7 +14,7 @@ import { tableSection, type Column } from "./table.ts";
 
 const JOBS_MAX = 50;
 const SWEEPS_MAX = 10;
-const PEOPLE_MAX = 20;
+const USERS_MAX = 20;
 const WEEK_MS = 7 * 86_400_000;
 /** Adding up the use takes all jobs. */
 const USAGE_EVERY_MS = 60_000;
@@ -56,7 +56,7 @@ export class Overview {
     const { lines } = await call<Usage>("GetUsage", { by: ["user"], sinceMs: Date.now() - WEEK_MS });
     this.#usage = lines
       .toSorted((a, b) => b.gpuHours - a.gpuHours || b.slotHours - a.slotHours)
-      .slice(0, PEOPLE_MAX);
+      .slice(0, USERS_MAX);
     this.#usageAtMs = performance.now();
   }
 
@@ -99,7 +99,7 @@ const sweepColumns: readonly Column<Sweep>[] = [
 
 const usageColumns: readonly Column<Usage["lines"][number]>[] = [
   { title: "User", of: ({ by }) => by[0] },
-  { title: "Jobs", of: ({ jobs }) => jobs, look: "figure" },
-  { title: "GPU hours", of: ({ gpuHours }) => gpuHours.toFixed(1), look: "figure" },
-  { title: "Slot hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "figure" },
+  { title: "Jobs", of: ({ jobs }) => jobs, look: "numeric" },
+  { title: "GPU hours", of: ({ gpuHours }) => gpuHours.toFixed(1), look: "numeric" },
+  { title: "Slot hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "numeric" },
 ];

@@ -11,10 +11,10 @@ import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";
 import { SweepPage } from "./sweep-page.ts";
 
-/** What the link shows. It asks the mesh for news when it is told to, and knows how it looks. */
+/** The page that the link names. It fetches its data on demand, and renders it. */
 interface Page {
   readonly title: string;
-  /** It shows output, of which the mesh sends no news. */
+  /** It shows output, which the watch does not cover. */
   readonly isFlowing?: boolean;
   readOn(): Promise<void>;
   view(): ComponentChild;
@@ -28,9 +28,9 @@ const pages: Readonly<Record<Kind, (name: string, changed: () => void) => Page>>
   sweep: (id, changed) => new SweepPage(Number(id), changed),
 };
 
-/** How often a page asks for output, and for everything while the stream of news is broken. */
+/** How often a page asks for output, and for everything while the watch is broken. */
 const ASK_EVERY_MS = 700;
-/** How often it reads without news: times and the use of GPUs change without any. */
+/** How often it reads without a delta: times and the use of GPUs change without any. */
 const REFRESH_EVERY_MS = 5_000;
 /** A viewer takes at most a tenth of the mesh's time in the long run, and so much at once. */
 const PAUSE_PER_WORK = 9;
@@ -43,12 +43,12 @@ let trouble = "";
 /** The HTTPS port of a daemon wants a token. */
 let needsToken = false;
 let wake = (): void => undefined;
-let hasNews = false;
+let hasChanged = false;
 /** Until when (`performance.now`) the page would have to rest for all that it has read. */
 let paidUntilMs = 0;
-const news = new MeshWatch(() => {
-  if (!hasNews) setTimeout(() => hasNews && wake(), debtMs());
-  hasNews = true;
+const watch = new MeshWatch(() => {
+  if (!hasChanged) setTimeout(() => hasChanged && wake(), debtMs());
+  hasChanged = true;
 });
 
 function debtMs(): number {
@@ -93,7 +93,7 @@ addEventListener("hashchange", () => {
   scrollTo(0, 0);
   wake();
 });
-document.addEventListener("visibilitychange", () => (document.hidden ? news.close() : wake()));
+document.addEventListener("visibilitychange", () => (document.hidden ? watch.close() : wake()));
 
 /** Exchanges a link for its token, and takes it out of the address. */
 async function openLink(): Promise<void> {
@@ -108,11 +108,11 @@ let isKnown = false;
 for (;;) {
   const asked = page;
   const begunMs = performance.now();
-  hasNews = false;
+  hasChanged = false;
   try {
     await openLink();
     if (!isKnown) await learnRole();
-    if (!document.hidden) news.open();
+    if (!document.hidden) watch.open();
     [isKnown, needsToken] = [true, false];
     await asked.readOn();
     trouble = "";
@@ -126,6 +126,6 @@ for (;;) {
   draw();
   if (isNew) document.querySelector("h1")?.focus({ preventScroll: true });
   isNew = false;
-  const isTold = news.isLive && trouble === "" && page.isFlowing !== true;
-  await rest(Math.max(debtMs(), hasNews ? 0 : isTold ? REFRESH_EVERY_MS : ASK_EVERY_MS));
+  const isTold = watch.isLive && trouble === "" && page.isFlowing !== true;
+  await rest(Math.max(debtMs(), hasChanged ? 0 : isTold ? REFRESH_EVERY_MS : ASK_EVERY_MS));
 }

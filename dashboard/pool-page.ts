@@ -2,7 +2,7 @@ import { h, type ComponentChild } from "preact";
 import type { ListPoolsReply__Output as PoolList } from "../proto/gen/gpumesh/v1/ListPoolsReply.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { PlannedMachine__Output as PlannedMachine } from "../proto/gen/gpumesh/v1/PlannedMachine.ts";
-import type { PlanPoolReply__Output as Outlook } from "../proto/gen/gpumesh/v1/PlanPoolReply.ts";
+import type { PlanPoolReply__Output as ScalingPlan } from "../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolMachine__Output as PoolMachine } from "../proto/gen/gpumesh/v1/PoolMachine.ts";
 import { actionButton, type Action } from "./actions.ts";
@@ -21,7 +21,7 @@ export class PoolPage {
   #pool: Pool | null = null;
   #nodes: readonly Node[] = [];
   /** Null for a pool for which the mesh makes no machines. */
-  #scalingPlan: Outlook | null = null;
+  #scalingPlan: ScalingPlan | null = null;
 
   constructor(name: string, changed: () => void) {
     this.title = `Pool ${name}`;
@@ -34,7 +34,7 @@ export class PoolPage {
     const [{ pools }, nodes] = await Promise.all([call<PoolList>("ListPools"), readNodes(name)]);
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined) throw new Refusal({ code: "not_found", message: `there is no pool ${name}` });
-    this.#scalingPlan = pool.plan === null ? null : await call<Outlook>("PlanPool", { pool: name });
+    this.#scalingPlan = pool.plan === null ? null : await call<ScalingPlan>("PlanPool", { pool: name });
     this.#pool = pool;
     this.#nodes = nodes;
   }
@@ -80,7 +80,7 @@ function resume({ name }: Pool): Action {
   return { title: "Let it take jobs again", needs: "operator", call: "ResumeNodes", request };
 }
 
-function factsView(pool: Pool, scalingPlan: Outlook | null): ComponentChild {
+function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild {
   const { plan, machines } = pool;
   const price = scalingPlan?.pricePerHour ?? plan?.pricePerHour ?? 0;
   const paid = machines.filter(({ state }) => state !== "asked").length;

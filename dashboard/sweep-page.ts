@@ -80,16 +80,16 @@ function resubmit({ id }: Sweep): Action {
 /** Each parameter has its own column. */
 function columnsFor(trials: readonly Job[]): readonly Column<Job>[] {
   const names = new Set(trials.flatMap(({ trial }) => Object.keys(trial?.parameters ?? {})));
-  const isFigure = (name: string): boolean =>
+  const isNumeric = (name: string): boolean =>
     trials.every(({ trial }) => Number.isFinite(Number(trial?.parameters[name])));
   return [
     { title: "Job", of: ({ id }) => linkTo("job", id) },
     ...[...names].map((name) => ({
       title: name,
       of: ({ trial }: Job) => trial?.parameters[name] ?? "",
-      ...(isFigure(name) && { look: "figure" as const }),
+      ...(isNumeric(name) && { look: "numeric" as const }),
     })),
-    { title: "Time", of: timeOf, look: "figure" },
+    { title: "Time", of: timeOf, look: "numeric" },
     { title: "State", of: (job) => [stateMark(job), withLinks(job.reason)], look: "reason" },
   ];
 }

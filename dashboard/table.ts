@@ -3,11 +3,11 @@ import { h, type ComponentChild } from "preact";
 export interface Column<Item> {
   readonly title: string;
   readonly of: (item: Item) => ComponentChild;
-  /** Names and reasons may be long, so they break. Figures stand below each other. */
-  readonly look?: "name" | "reason" | "figure";
+  /** Names and reasons may be long, so they break. Numbers are aligned. */
+  readonly look?: "name" | "reason" | "numeric";
 }
 
-/** A row for each item. On a phone, where the headings are hidden, each figure has its title before it. */
+/** A row for each item. On a phone, where the headings are hidden, each number has its title before it. */
 export function table<Item>(columns: readonly Column<Item>[], items: readonly Item[]): ComponentChild {
   const heads = columns.map(({ title, look }) => h("th", { scope: "col", class: look }, title));
   const rows = items.map((item) =>

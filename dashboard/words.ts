@@ -23,7 +23,7 @@ export function span(ms: number): string {
     .join(" ");
 }
 
-/** Its number, or `12_7` for member 7 of array 12. */
+/** Its number, or `12_7` for task 7 of array 12. */
 export function jobNumber({ id, member }: Pick<Job, "id" | "member">): string {
   return member === null ? String(id) : `${member.arrayId}_${member.index}`;
 }
@@ -44,9 +44,9 @@ export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
-/** A figure with at most four digits that count. */
-export function short(figure: number): string {
-  return String(Number(figure.toPrecision(4)));
+/** A number with at most four significant digits. */
+export function short(value: number): string {
+  return String(Number(value.toPrecision(4)));
 }
 
 /** A size in its unit, e.g. `1.5 kB`. */

@@ -20,4 +20,4 @@ await build.close();
 // A message as it is sent has a type of another package, Long. As it comes back (`__Output`), it has not.
 const [text = ""] = output.flatMap((file) => (file.type === "chunk" ? file.code : []));
 const foreign = /^import .*"(?!node:)[^"]+";$/m.exec(text);
-if (foreign !== null) throw new Error(`the client's types need what people do not have: ${foreign[0]}`);
+if (foreign !== null) throw new Error(`the client's types need what users do not have: ${foreign[0]}`);

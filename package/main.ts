@@ -10,7 +10,7 @@ import { digestsOf } from "./digest.ts";
 import { writeNpmPackage } from "./npm-package.ts";
 
 /**
- * `npm run package` makes what people install, in the folder `dist` or `--out DIR`: an archive for each kind of machine,
+ * `npm run package` makes what users install, in the folder `dist` or `--out DIR`: an archive for each kind of machine,
  * a package for npm, and their checksums. With `--folder DIR` it only writes what this machine's archive holds into the
  * empty folder DIR, which takes a tenth of the time.
  */

@@ -16,8 +16,8 @@ interface AuditFlags {
 export function addAuditCommand(program: Command, bind: Bind): void {
   const command = program
     .command("audit")
-    .description("who changed what, from where, and who was refused; the newest last")
-    .option("--user <name>", "only this person or token")
+    .description("show the audit log of changes and refused calls, the newest last")
+    .option("--user <name>", "only this user or token")
     .option("--since <time>", "only from this time on, e.g. 2h, 7d or 2026-05-01")
     .option("--limit <number>", "the most lines, at most 1000", "100");
   bind<AuditFlags>(command, (cli, options) => {

@@ -22,9 +22,9 @@ interface EventsFlags {
 export function addEventsCommand(program: Command, bind: Bind): void {
   const command = program
     .command("events")
-    .description("what has happened to jobs, nodes, pools and the lead; the newest last")
+    .description("list events of jobs, nodes, pools and the leader, the newest last")
     .option("-f, --follow", "go on with what happens from now on, until Ctrl-C")
-    .option("--job <job>", "only this job, by its number or name; an array with its members")
+    .option("--job <job>", "only this job, by its number or name; an array with its tasks")
     .option("--node <name>", "only this node, and the jobs there")
     .option("--pool <name>", "only this pool, its nodes and jobs")
     .option("--since <time>", "only from this time on, e.g. 2h, 2026-05-01 or 2026-05-01T12:00:00Z")

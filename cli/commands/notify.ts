@@ -15,11 +15,13 @@ interface AddFlags {
 }
 
 const WAYS = ["webhook", "mail", "command"] as const;
-const BAD_NEWS = ["job.failed", "node.lost", "node.unhealthy", "pool.trouble"];
+const FAILURE_EVENTS = ["job.failed", "node.lost", "node.unhealthy", "pool.trouble"];
 
 /** `gpumesh notify add|list|remove` */
 export function addNotifyCommands(program: Command, bind: Bind): void {
-  const group = program.command("notify").description("have the mesh tell you of events");
+  const group = program
+    .command("notify")
+    .description("send notifications of events by webhook, mail or command");
   const add = group
     .command("add")
     .description("send a message when something happens, at most every 30 s; the same name replaces it")
@@ -27,7 +29,7 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     .option(
       "--on <events...>",
       "such as job.succeeded node.lost, or all of a group: job, node, pool",
-      BAD_NEWS,
+      FAILURE_EVENTS,
     )
     .option("--user <name>", "of jobs, only those of this user, or me")
     .option(
@@ -58,7 +60,7 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
-  bind(group.command("list").description("who is told of what, and what went wrong"), (cli, options) =>
+  bind(group.command("list").description("list notifications and their delivery failures"), (cli, options) =>
     withMesh(cli, options, async (mesh) => {
       const subscriptions = await mesh.subscriptions();
       const rows = subscriptions.map(({ name, on, user, way, shown, failure, failures, failedAtMs }) => [

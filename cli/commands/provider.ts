@@ -9,7 +9,9 @@ import { wholeNumber } from "./whole-number.ts";
 
 /** `gpumesh provider set|azure|list|remove` */
 export function addProviderCommands(program: Command, bind: Bind): void {
-  const group = program.command("provider").description("what makes and deletes machines for pools");
+  const group = program
+    .command("provider")
+    .description("manage the providers that create and delete machines for pools");
   const set = group
     .command("set")
     .description(
@@ -96,7 +98,7 @@ function addAzureCommand(group: Command, bind: Bind): void {
   });
 }
 
-/** The text of a file as people save it: without a byte order mark, and with line feeds alone. */
+/** The text of a file as users save it: without a byte order mark, and with line feeds alone. */
 async function textOf(path: string): Promise<string> {
   const text = await readFile(path, "utf8").catch((error: unknown) => {
     throw new CliError(`${path} cannot be read: ${error instanceof Error ? error.message : ""}`, EXIT.usage);

@@ -15,12 +15,12 @@ interface SetFlags {
 export function addQuotaCommands(program: Command, bind: Bind): void {
   const group = program
     .command("quota")
-    .description("limit what the jobs of a workspace or a person may hold of a pool");
+    .description("limit what the jobs of a workspace or a user may hold of a pool");
   const set = group
     .command("set")
-    .description("set the limits of a workspace or a person; a limit that you leave out stays as it is")
+    .description("set the limits of a workspace or a user; a limit that you leave out stays as it is")
     .argument("[workspace]", "the workspace's name")
-    .option("--user <name>", "instead of a workspace: this person, in all workspaces together")
+    .option("--user <name>", "instead of a workspace: this user, in all workspaces together")
     .option("--pool <pool>", "the pool", "default")
     .option("--gpus <number>", "GPUs at one time; none removes the limit")
     .option("--jobs <number>", "running jobs at one time; none removes the limit");

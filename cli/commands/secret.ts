@@ -19,7 +19,7 @@ export function addSecretCommands(program: Command, bind: Bind): void {
     .description("store a value, from stdin or as you type it; jobs get it from their next attempt on");
   set
     .argument("<name>", "the name by which jobs refer to it")
-    .option("--workspace <name>", "only for this workspace and for people with a role in all of them");
+    .option("--workspace <name>", "only for this workspace and for users with a role in all of them");
   bind<{ readonly workspace?: string }>(set, async (cli, options, [name = ""]) => {
     const value =
       cli.stdin instanceof ReadStream ? await typedValue(cli, name) : await readText(cli.stdin, "stdin");

@@ -5,7 +5,7 @@ const bench = new TestBench();
 beforeEach(() => bench.begin());
 afterEach(() => bench.end());
 
-it("gpumesh shares lists who stands back in the queue, and by how much", async () => {
+it("gpumesh shares lists fair-share penalties", async () => {
   const vision = {
     pool: "h100",
     workspace: "vision",

@@ -8,13 +8,13 @@ import { span } from "../output/times.ts";
 export function addSharesCommand(program: Command, bind: Bind): void {
   const command = program
     .command("shares")
-    .description("how much of each pool users and workspaces used lately, and how much later their jobs go");
+    .description("show the recent usage and fair-share penalty of users and workspaces");
   bind(command, (cli, options) =>
     withMesh(cli, options, async (mesh) => {
       const shares = await mesh.shares();
       await present(cli, options, { shares }, () =>
         table(
-          ["POOL", "WHO", "GPUS", "SLOTS", "GPU-HOURS", "SLOT-HOURS", "STANDS BACK"],
+          ["POOL", "WHO", "GPUS", "SLOTS", "GPU-HOURS", "SLOT-HOURS", "PENALTY"],
           shares.map(
             ({ pool, holder, workspace, user, gpus, slots, exactSlots, gpuHours, slotHours, lagSeconds }) => [
               pool,

@@ -8,7 +8,7 @@ import { visible } from "../output/visible.ts";
 import { keepAddresses } from "./node/keep-addresses.ts";
 
 /** `status` says soon that the mesh is down, but waits for a change of leader to finish. */
-const PATIENCE = { answered: 10, unanswered: 1 };
+const TIMEOUTS = { answered: 10, unanswered: 1 };
 const IDLE_JOBS_SHOWN = 5;
 
 /** `gpumesh status` */
@@ -24,7 +24,7 @@ export function addStatusCommand(program: Command, bind: Bind): void {
         await keepAddresses(cli, mesh, folder, nodes);
         return EXIT.ok;
       },
-      PATIENCE,
+      TIMEOUTS,
     ),
   );
 }

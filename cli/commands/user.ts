@@ -17,20 +17,20 @@ interface UserFlags {
 
 export const ROLES =
   "reader: sees everything; contributor: also runs jobs; operator: also changes nodes, pools and quotas; owner: also " +
-  "machines and people";
+  "machines and users";
 
 export const WORKSPACE = "the only workspace whose jobs, secrets and pools it is for; left out: all";
 
 /** `gpumesh user create|set|list|remove` */
 export function addUserCommands(program: Command, bind: Bind): void {
-  const group = program.command("user").description("who may use the mesh, and for what");
+  const group = program.command("user").description("manage users and their roles");
 
   const create = group
     .command("create")
     .description(
-      "give somebody access; prints a line for that person to type. Again: a line for one more machine",
+      "give somebody access; prints a line for that user to type. Again: a line for one more machine",
     )
-    .argument("<name>", "the person's name: small letters, digits and -")
+    .argument("<name>", "the user's name: small letters, digits and -")
     .option("--role <role>", `${ROLES} (default: contributor)`)
     .option("--workspace <name>", WORKSPACE)
     .option("--expires <span>", "how long the line is valid, e.g. 2h; at most 7d", "1d");
@@ -52,7 +52,7 @@ export function addUserCommands(program: Command, bind: Bind): void {
   const set = group
     .command("set")
     .description("change what somebody may do")
-    .argument("<name>", "the person's name")
+    .argument("<name>", "the user's name")
     .option("--role <role>", ROLES)
     .option("--workspace <name>", "limit the role to this workspace")
     .option("--all-workspaces", "let the role be for the whole mesh");
@@ -61,23 +61,23 @@ export function addUserCommands(program: Command, bind: Bind): void {
     if (Object.keys(change).length === 0)
       throw new CliError("say what to change: --role, --workspace or --all-workspaces", EXIT.usage);
     return withMesh(cli, options, async (mesh) => {
-      const { person } = await mesh.setPerson(name, change);
-      await present(cli, options, person, () => `${describe(person)}\n`);
+      const { person: user } = await mesh.setPerson(name, change);
+      await present(cli, options, user, () => `${describe(user)}\n`);
       return EXIT.ok;
     });
   });
 
   bind(group.command("list").description("everybody who was given a role"), async (cli, options) =>
     withMesh(cli, options, async (mesh) => {
-      const people = await mesh.people();
-      const rows = people.map(({ name, role, workspace, sinceMs, addedBy }) => [
+      const users = await mesh.people();
+      const rows = users.map(({ name, role, workspace, sinceMs, addedBy }) => [
         name,
         role,
         workspace || "all",
         instant(sinceMs),
         addedBy,
       ]);
-      await present(cli, options, { people }, () =>
+      await present(cli, options, { people: users }, () =>
         table(["NAME", "ROLE", "WORKSPACE", "SINCE", "ADDED BY"], rows),
       );
       return EXIT.ok;
@@ -87,7 +87,7 @@ export function addUserCommands(program: Command, bind: Bind): void {
   const remove = group
     .command("remove")
     .description("end somebody's access and open connections at once; jobs go on")
-    .argument("<name>", "the person's name");
+    .argument("<name>", "the user's name");
   bind(remove, async (cli, options, [name = ""]) =>
     withMesh(cli, options, async (mesh) => {
       await mesh.removePerson(name);
@@ -97,9 +97,9 @@ export function addUserCommands(program: Command, bind: Bind): void {
   );
 }
 
-function describe(person: Person__Output | null): string {
-  if (person === null) return "";
-  return `${person.name} is ${person.role}${person.workspace && ` for workspace ${person.workspace}`}`;
+function describe(user: Person__Output | null): string {
+  if (user === null) return "";
+  return `${user.name} is ${user.role}${user.workspace && ` for workspace ${user.workspace}`}`;
 }
 
 /** What the flags say about somebody's access. */

@@ -35,8 +35,8 @@ describe("a line prefixer", () => {
   });
 
   it("cuts a line that exceeds the shared memory, and frees the memory", () => {
-    const room = new LineBudget(10);
-    const [a, b] = [new LinePrefixer("a ", room), new LinePrefixer("b ", room)];
+    const budget = new LineBudget(10);
+    const [a, b] = [new LinePrefixer("a ", budget), new LinePrefixer("b ", budget)];
     const added = (lines: LinePrefixer, text: string): string => lines.add(Buffer.from(text)).toString();
     expect(added(a, "123456")).toBe("");
     expect(added(b, "12345")).toBe("b 12345\n");
@@ -44,6 +44,6 @@ describe("a line prefixer", () => {
     expect(added(a, "7")).toBe("a 1234567\n");
     expect(added(b, "56789")).toBe("");
     expect(b.end().toString()).toBe("b 123456789\n");
-    expect(room.take(10)).toBe(true);
+    expect(budget.take(10)).toBe(true);
   });
 });

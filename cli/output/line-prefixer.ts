@@ -29,7 +29,7 @@ export class LineBudget {
  */
 export class LinePrefixer {
   readonly #prefix: Buffer;
-  readonly #room: LineBudget;
+  readonly #budget: LineBudget;
   /**
    * The beginning of a line, in the first `#length` bytes. The buffer doubles when it is full, so bytes are seldom
    * copied.
@@ -37,9 +37,9 @@ export class LinePrefixer {
   #held: Buffer = Buffer.alloc(0);
   #length = 0;
 
-  constructor(prefix: string, room = new LineBudget()) {
+  constructor(prefix: string, budget = new LineBudget()) {
     this.#prefix = Buffer.from(prefix);
-    this.#room = room;
+    this.#budget = budget;
   }
 
   /** The lines that `data` completes. */
@@ -51,7 +51,7 @@ export class LinePrefixer {
       start = feed + 1;
     }
     const rest = data.subarray(start);
-    if (this.#room.take(rest.length)) this.#hold(rest);
+    if (this.#budget.take(rest.length)) this.#hold(rest);
     else lines.push(...this.#line(rest));
     return Buffer.concat(lines);
   }
@@ -63,7 +63,7 @@ export class LinePrefixer {
 
   #line(end: Uint8Array): readonly Uint8Array[] {
     const begin = this.#held.subarray(0, this.#length);
-    this.#room.giveBack(this.#length);
+    this.#budget.giveBack(this.#length);
     this.#held = Buffer.alloc(0);
     this.#length = 0;
     return [this.#prefix, begin, end, NEW_LINE];

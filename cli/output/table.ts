@@ -76,7 +76,7 @@ function columnsOf(text: string): number {
 }
 
 /**
- * Replaces spaces by line feeds to keep lines within `width`. Changes nothing if there is only room for a few words.
+ * Replaces spaces by line feeds to keep lines within `width`. Changes nothing if there is only space for a few words.
  */
 function folded(text: string, width: number): string {
   if (text.length <= width || width < 24) return text;

@@ -5,7 +5,7 @@ groups:
         expr: up{job="gpumesh"} == 0
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} gives no figures of the mesh. See: gpumesh status"
+          summary: "{{ $labels.instance }} gives no metrics of the mesh. See: gpumesh status"
       - alert: GpumeshVoterSilent
         expr: gpumesh_raft_voters{state="silent"} > 0
         for: 10m

@@ -3,13 +3,13 @@ import { join } from "node:path";
 
 /** The arguments of a benchmark's `run`. */
 export type BenchArguments = {
-  /** The file for the events. The figures are computed only from it. */
+  /** The file for the events. The metrics are computed only from it. */
   readonly rawFile: string;
   /** The command line without the name and --raw. */
   readonly flags: readonly string[];
 };
 
-/** The result of a benchmark's `run`: a table for people, and the same figures with keys for scripts. */
+/** The result of a benchmark's `run`: a table for users, and the same metrics with keys for scripts. */
 export type BenchResult = {
   readonly table: string;
   readonly result: object;

@@ -20,9 +20,9 @@ const REST_S = 60;
 const VOTERS = 3;
 
 /**
- * Measures the resident memory and processor time of a daemon and its children, ended ones included. The daemon does
+ * Measures the resident memory and CPU time of a daemon and its children, ended ones included. The daemon does
  * not vote. Its machine is idle and has 8 GPUs, which it samples all the time. A small script replaces nvidia-smi, so
- * the figures do not include the real command.
+ * the metrics do not include the real command.
  *
  *   --seconds N   how long it is watched (120), after a minute of rest
  */
@@ -90,7 +90,7 @@ async function watch(daemon: number, seconds: number): Promise<BenchResult> {
   };
   const table = [
     `resident memory (median):  daemon ${result.daemonMb} MB, with its children ${result.withChildrenMb} MB`,
-    `processor time of a core:   daemon ${result.daemonPercentOfCore} %, with its children ${result.percentOfCore} %`,
+    `CPU time of a core:   daemon ${result.daemonPercentOfCore} %, with its children ${result.percentOfCore} %`,
   ];
   return { table: table.join("\n"), result };
 }

@@ -65,7 +65,7 @@ function metricsOf(rawFile: string): BenchResult {
   const starts = durationsMs(events, { from: "submit", to: "start", by: "job" });
   const row = (title: string, cells: readonly string[]): string =>
     [title.padEnd(28), ...cells.map((cell) => cell.padStart(9))].join("");
-  const figures = (values: readonly number[]): readonly string[] =>
+  const metrics = (values: readonly number[]): readonly string[] =>
     PERCENTS.map((p) => percentile(values, p).toFixed(1));
   const table = [
     `${starts.length} jobs of one rank, one after the other, on ${DAEMONS} idle daemons; ms`,
@@ -73,8 +73,8 @@ function metricsOf(rawFile: string): BenchResult {
       "from the call to submit",
       PERCENTS.map((p) => (p === 100 ? "max" : `p${p}`)),
     ),
-    row("to its acknowledgement", figures(acks)),
-    row("to the rank's first action", figures(starts)),
+    row("to its acknowledgement", metrics(acks)),
+    row("to the rank's first action", metrics(starts)),
   ].join("\n");
   const rounded = (p: number): number => Math.round(percentile(starts, p) * 100) / 100;
   return { table, result: { p50Ms: rounded(50), p99Ms: rounded(99) } };

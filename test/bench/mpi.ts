@@ -54,14 +54,14 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
 function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const kinds = Map.groupBy(events, ({ mpi, name }) => `${String(mpi).padEnd(9)}${String(name).padEnd(60)}`);
-  const figures = [...kinds].map(([kind, own]) => {
+  const metrics = [...kinds].map(([kind, own]) => {
     const rounds = own.filter(({ event }) => event === "kill");
     const wrong = rounds.flatMap((round) => (round["wrong"] === "" ? [] : [String(round["wrong"])]));
     const left = rounds.reduce((sum, round) => sum + Number(round["left"]), 0);
     const slowestMs = Math.max(...durationsMs(own, { from: "kill", to: "stop", by: "round" }));
     return { kind, rounds: rounds.length, wrong, left, slowestMs };
   });
-  const lines = figures.map(({ kind, rounds, wrong, left, slowestMs }) =>
+  const lines = metrics.map(({ kind, rounds, wrong, left, slowestMs }) =>
     [
       `${kind}${rounds - wrong.length} of ${rounds} right, slowest end ${(slowestMs / 1_000).toFixed(1)} s, ${left} left running`,
       ...wrong,
@@ -69,10 +69,10 @@ function metricsOf(rawFile: string): BenchResult {
   );
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
   const result = {
-    rounds: sum(figures.map(({ rounds }) => rounds)),
-    wrong: sum(figures.map(({ wrong }) => wrong.length)),
-    leftRunning: sum(figures.map(({ left }) => left)),
-    slowestEndS: Math.round(Math.max(...figures.map(({ slowestMs }) => slowestMs)) / 100) / 10,
+    rounds: sum(metrics.map(({ rounds }) => rounds)),
+    wrong: sum(metrics.map(({ wrong }) => wrong.length)),
+    leftRunning: sum(metrics.map(({ left }) => left)),
+    slowestEndS: Math.round(Math.max(...metrics.map(({ slowestMs }) => slowestMs)) / 100) / 10,
   };
   return { table: lines.join("\n"), result, failed: result.wrong > 0 || result.leftRunning > 0 };
 }

@@ -51,9 +51,9 @@ function metricsOf(rawFile: string): BenchResult {
       events.filter(({ round }) => rounds.includes(round)),
       { from: "kill", to: "start", by: "round" },
     );
-    const figures =
+    const metrics =
       times.length === 0 ? "untouched" : `p50 ${seconds(times, 50)} s, max ${seconds(times, 100)} s`;
-    return `${cut.padEnd(34)}${String(rounds.length).padStart(4)} cuts  ${figures}`;
+    return `${cut.padEnd(34)}${String(rounds.length).padStart(4)} cuts  ${metrics}`;
   });
   const times = durationsMs(events, { from: "kill", to: "start", by: "round" });
   const overlaps = cuts.reduce((sum, event) => sum + Number(event["overlaps"]), 0);

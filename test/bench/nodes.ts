@@ -7,8 +7,8 @@ import { Crowd } from "./nodes/crowd.ts";
 import { ownTicks, residentMb, TICKS_PER_SECOND } from "./process-use.ts";
 
 const REST_MS = 10_000;
-const NEWCOMERS = 100;
-/** While the mesh is being filled. The newcomers all come at once. */
+const NEW_NODES = 100;
+/** While the mesh is being filled. The new nodes all come at once. */
 const JOINS_AT_ONCE = 20;
 /** What takes longer counts as not done. */
 const WAIT_MS_MAX = 30_000;
@@ -47,7 +47,7 @@ async function measure(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<Ben
     value === null ? `over ${WAIT_MS_MAX / 1_000}` : `${value}`;
   const lines = rows.map(
     (row) =>
-      `${row.nodes} nodes: leader at rest ${row.cores} cores, ${row.memoryMb} MB; ${NEWCOMERS} more join in ${seconds(row.joinS)} s; ` +
+      `${row.nodes} nodes: leader at rest ${row.cores} cores, ${row.memoryMb} MB; ${NEW_NODES} more join in ${seconds(row.joinS)} s; ` +
       `all held ${seconds(row.heldAgainS)} s after a kill; ${row.leasesEnded} leases ended; ${row.otherLeaders} other leaders`,
   );
   const failed = rows.some((row) => row.leasesEnded > 0 || row.otherLeaders > 0);
@@ -65,7 +65,7 @@ async function measureAt(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<R
   await sleep(REST_MS);
   const cores = Number(((ownTicks(leader.pid) - ticks) / TICKS_PER_SECOND / (REST_MS / 1_000)).toFixed(2));
   const memoryMb = Math.round(residentMb(leader.pid));
-  const joinS = await secondsOf(crowd.growTo(nodes + NEWCOMERS, NEWCOMERS));
+  const joinS = await secondsOf(crowd.growTo(nodes + NEW_NODES, NEW_NODES));
   await sleep(REST_MS / 2);
   for (const daemon of mesh.daemons)
     if (daemon.hasEnded) throw new Error(`${daemon.name} has ended:\n${daemon.log().slice(-4_000)}`);

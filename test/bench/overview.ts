@@ -22,7 +22,7 @@ const WATCH_MS = 30_000;
 
 /**
  * The dashboard's first page on a simulated mesh of 5,000 nodes and 50,000 jobs. This process is the leader, with the real
- * HTTPS port and calls, and without raft. Chromium opens the page ten times, and then keeps all ten open. They get no stream of news, so
+ * HTTPS port and calls, and without raft. Chromium opens the page ten times, and then keeps all ten open. They get no watch stream, so
  * they ask as often as on a mesh that changes all the time.
  */
 export async function run(): Promise<BenchResult> {

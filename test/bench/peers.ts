@@ -13,10 +13,10 @@ const NETWORK =
   "ip link set lo up; ip link add one type veth; ip address add 10.0.0.1/24 dev one; hostname bench";
 
 /**
- * gpumesh's archive beside Slurm, in turns, as people use them from a shell. Commands are also set beside a Node that does
+ * gpumesh's archive beside Slurm, in turns, as users use them from a shell. Commands are also set beside a Node that does
  * nothing, and submits beside etcd's writes. All runs in a network namespace, so it needs root.
  *
- *   --rounds N   each figure is the median of so many (5)
+ *   --rounds N   each metric is the median of so many (5)
  *   --commands   only the commands in a loop, beside Slurm and Nomad where they are installed
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
@@ -41,8 +41,8 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   const { status } = spawnSync("unshare", words, { stdio: "inherit" });
   if (status !== 0) throw new Error(`the measurement ended with ${status}`);
 
-  const figures = Map.groupBy(readRawLog(rawFile), ({ figure }) => String(figure));
-  const rows = [...figures].flatMap(([figure, events]) => {
+  const metrics = Map.groupBy(readRawLog(rawFile), ({ metric }) => String(metric));
+  const rows = [...metrics].flatMap(([metric, events]) => {
     const medians = [...Map.groupBy(events, ({ system }) => String(system))].map(([system, own]) => {
       const all = own.map(({ value }) => Number(value));
       return { system, median: percentile(all, 50) };
@@ -51,7 +51,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     return medians
       .filter(({ system }) => system !== "gpumesh")
       .map(({ system, median }) => ({
-        figure,
+        metric,
         gpumesh,
         beside: system,
         theirs: median,
@@ -59,8 +59,8 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
       }));
   });
   const lines = rows.map(
-    ({ figure, gpumesh, beside, theirs, ratio }) =>
-      `${figure.padEnd(44)}${cell(gpumesh)}  ${beside.padEnd(6)}${cell(theirs)}${cell(ratio)}`,
+    ({ metric, gpumesh, beside, theirs, ratio }) =>
+      `${metric.padEnd(44)}${cell(gpumesh)}  ${beside.padEnd(6)}${cell(theirs)}${cell(ratio)}`,
   );
   return {
     table: [`${"gpumesh".padStart(52)}  beside${"ratio".padStart(16)}`, ...lines].join("\n"),

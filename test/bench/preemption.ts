@@ -39,14 +39,14 @@ export function run({ rawFile }: BenchArguments): Promise<BenchResult> {
     for (const [by, price] of Object.entries(PRICES)) {
       const options = { token: () => "secret", ...(price === undefined ? {} : { price }) };
       for (const end of simulate(machines, jobs, options))
-        raw.add("stop", { workload: name, run, by, ...figures(end) });
+        raw.add("stop", { workload: name, run, by, ...metrics(end) });
     }
   }
   raw.close();
   return Promise.resolve(compare(rawFile));
 }
 
-function figures({
+function metrics({
   job,
   waitMs,
   preemptions,
@@ -100,7 +100,7 @@ function muri(): readonly Workload[] {
       const spec = specOf(value("num_gpu"), value("priority") === 1, value("job_id") % 2 === 0);
       const submitAt = HOUR + value("submit_time") + Math.round(random.between(0, HOUR));
       const runMs = value("duration");
-      // People ask for more time than they need.
+      // Users ask for more time than they need.
       const maxRunSeconds = Math.ceil((2 * runMs) / 1_000);
       return { submitAt, spec: { ...spec, maxRunSeconds }, runMs, checkpointEveryMs: HOUR };
     });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 
 /**
- * The frequency of the clock in which the kernel counts processor time. It is the same on all Linux machines
+ * The frequency of the clock in which the kernel counts CPU time. It is the same on all Linux machines
  * (sysconf(_SC_CLK_TCK)).
  */
 export const TICKS_PER_SECOND = 100;

@@ -5,7 +5,7 @@ import { benchNames, loadBench } from "./bench.ts";
 
 /**
  * npm run bench -- NAME [--raw FILE] [FLAG...] runs test/bench/NAME.ts. It prints a table and, as the last line, one
- * JSON object. --raw keeps the events from which the figures are computed. The exit code is 2 for an unknown name, and
+ * JSON object. --raw keeps the events from which the metrics are computed. The exit code is 2 for an unknown name, and
  * 1 for a broken promise.
  */
 const [name = "", ...rest] = process.argv.slice(2);

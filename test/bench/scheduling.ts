@@ -48,7 +48,7 @@ export function run({ rawFile }: BenchArguments): Promise<BenchResult> {
   idle(raw);
   place(raw, "10k", new Cluster(5_000).submit(Array.from({ length: 10_000 }, (_, i) => mixed(i))));
   place(raw, "50k", new Cluster(5_000).submit(Array.from({ length: 50_000 }, (_, i) => mixed(i))));
-  // The widest gangs first: the others are packed, and would leave no room on some nodes.
+  // The widest gangs first: the others are packed, and would leave no capacity on some nodes.
   const sets = [gangs(10, 5_000), gangs(9, 1_000), gangs(1_000, 3)];
   place(raw, "gangs", new Cluster(5_000, { gpus: 16 }).submit(sets.flat()));
   preempt(raw);
@@ -127,8 +127,8 @@ class Cluster {
     const names = Array.from({ length: nodes }, (_, i) => `n${String(i).padStart(5, "0")}`);
     const authority = { certificatePem: "certificate", privateKeyPem: "key" };
     const token = { id: "token", secretHash: "hash" };
-    const founder = nodeId(names[0] ?? "");
-    this.#apply({ kind: "initialiseMesh", at: NOW, meshId: "mesh", authority, founder });
+    const firstNode = nodeId(names[0] ?? "");
+    this.#apply({ kind: "initialiseMesh", at: NOW, meshId: "mesh", authority, founder: firstNode });
     this.#apply({ kind: "addJoinToken", at: NOW, ...token, expiresAt: Number.MAX_SAFE_INTEGER });
     names.forEach((name, i) => {
       const { id: tokenId, secretHash } = token;
@@ -201,7 +201,7 @@ function metricsOf(rawFile: string): BenchResult {
   const table = [
     `5,000 nodes, 10,000 jobs        ${result.perSecond5k10k} placements/s (${placed10k} placed)`,
     `5,000 nodes, 50,000 jobs        ${result.perSecond5k50k} placements/s (${placed50k} placed)`,
-    `5,000 nodes, 20,000 running    ${result.preemptPerSecond} preemptions/s (${preemptions} jobs made room)`,
+    `5,000 nodes, 20,000 running    ${result.preemptPerSecond} preemptions/s (${preemptions} jobs preempted)`,
     `5,000 nodes, 1,019 gangs        ${result.gangSetS} s (${gangsPlaced} placed)`,
     `10,000 nodes, ${queued} queued  an event with nothing to do: ${result.idleEventMs} ms, p99 ${result.idleEventP99Ms} ms`,
     `5,000 nodes, full               job why: p99 ${result.whyP99Ms} ms; job plan: p99 ${result.planP99Ms} ms; status: p99 ${result.statusP99Ms} ms`,

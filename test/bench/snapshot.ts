@@ -159,13 +159,13 @@ class Pair {
   }
 }
 
-const FIGURES = ["maxMs", "p99Ms", "busyMaxMs"] as const;
+const METRICS = ["maxMs", "p99Ms", "busyMaxMs"] as const;
 
 function metricsOf(rawFile: string): BenchResult {
   const events = readRawLog(rawFile);
   const of = (phase: string): readonly RawEvent[] => events.filter((event) => event["phase"] === phase);
-  const worst = (phase: string, figure: (typeof FIGURES)[number]): number =>
-    Math.round(Math.max(...of(phase).map((event) => Number(event[figure]))) * 10) / 10;
+  const worst = (phase: string, metric: (typeof METRICS)[number]): number =>
+    Math.round(Math.max(...of(phase).map((event) => Number(event[metric]))) * 10) / 10;
   const transfers = of("transfer").map(({ at }) => at);
   const seconds = transfers.map((at, nth) => (nth % 2 === 0 ? 0 : (at - (transfers[nth - 1] ?? at)) / 1e9));
   const phases = ["sender", "receiver", "bystander", "compaction", "start"];
@@ -173,7 +173,7 @@ function metricsOf(rawFile: string): BenchResult {
     [title.padEnd(24), ...cells.map((cell) => String(cell).padStart(10))].join("");
   const jobs = Math.max(...of("sender").map((event) => Number(event["jobs"])));
   const table = [
-    `pauses of the event loop with a state of ${jobs} jobs, in ms; busy: processor time of the thread in one turn`,
+    `pauses of the event loop with a state of ${jobs} jobs, in ms; busy: CPU time of the thread in one turn`,
     row("", ["max", "p99", "busy max"]),
     ...phases.flatMap((phase) =>
       of(phase)
@@ -181,7 +181,7 @@ function metricsOf(rawFile: string): BenchResult {
         .map((event) =>
           row(
             phase,
-            FIGURES.map((figure) => Number(event[figure]).toFixed(1)),
+            METRICS.map((metric) => Number(event[metric]).toFixed(1)),
           ),
         ),
     ),

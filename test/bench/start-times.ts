@@ -26,7 +26,7 @@ export function run({ flags }: BenchArguments): Promise<BenchResult> {
     const asked = askedIn(file);
     const percent = (holds: (one: Asked) => boolean): number =>
       Math.round((100 * asked.filter(holds).length) / asked.length);
-    const figures = {
+    const metrics = {
       asked: asked.length,
       inHalf: percent((one) => isIn(one.half, one)),
       inNineOfTen: percent((one) => isIn(one.nineInTen, one)),
@@ -34,11 +34,11 @@ export function run({ flags }: BenchArguments): Promise<BenchResult> {
       narrowNineOfTen: percent((one) => isNarrow(one.nineInTen, one)),
     };
     const widths = [7, 9, 16, 30, 0];
-    const cells = Object.values(figures).map((value, at) =>
+    const cells = Object.values(metrics).map((value, at) =>
       `${value}${at > 0 ? " %" : ""}`.padEnd(widths[at] ?? 0),
     );
     lines.push(`${basename(file, ".csv").padEnd(13)}${cells.join("")}`);
-    result[basename(file, ".csv")] = figures;
+    result[basename(file, ".csv")] = metrics;
   }
   return Promise.resolve({ table: lines.join("\n"), result });
 }

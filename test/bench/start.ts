@@ -11,7 +11,7 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 const ROUNDS_DEFAULT = 20;
 /** By then the garbage of the start has been collected. */
 const REST_S = 60;
-/** The kernel counts processor time in this clock on all Linux machines (sysconf(_SC_CLK_TCK)). */
+/** The kernel counts CPU time in this clock on all Linux machines (sysconf(_SC_CLK_TCK)). */
 const TICKS_PER_SECOND = 100;
 
 const execute = promisify(execFile);
@@ -26,7 +26,7 @@ interface Product {
 type Pair = readonly [checkout: number, archive: number];
 
 /**
- * Compares the unpacked archive with this checkout: the processor time of their starts and the memory of their daemons.
+ * Compares the unpacked archive with this checkout: the CPU time of their starts and the memory of their daemons.
  * The two take turns. The smallest of all values counts, because other work on the machine only adds to them.
  *
  *   --rounds N   how often they start (20)
@@ -72,7 +72,7 @@ async function smallest(
   return least;
 }
 
-/** The processor time of a command and of the shell that starts it. */
+/** The CPU time of a command and of the shell that starts it. */
 async function commandMs({ gpumesh, mesh }: Product, ...words: readonly string[]): Promise<number> {
   const script = 'TIMEFORMAT="%U %S"; time "$@" >/dev/null';
   const env = { ...process.env, LC_ALL: "C", GPUMESH_CONTEXT: mesh.contextDir };
@@ -81,7 +81,7 @@ async function commandMs({ gpumesh, mesh }: Product, ...words: readonly string[]
   return (user + system) * 1_000;
 }
 
-/** The processor time that a daemon has taken when it serves. */
+/** The CPU time that a daemon has taken when it serves. */
 async function startMs({ mesh }: Product): Promise<number> {
   const daemon = mesh.daemon("n1");
   await daemon.stop();
@@ -106,6 +106,6 @@ function report(results: Readonly<Record<string, Pair>>): BenchResult {
   );
   return {
     table: [`${" ".repeat(10)}  checkout   archive     ratio`, ...lines].join("\n"),
-    result: Object.fromEntries(rows.map(({ name, ...figures }) => [name, figures])),
+    result: Object.fromEntries(rows.map(({ name, ...metrics }) => [name, metrics])),
   };
 }

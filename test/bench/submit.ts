@@ -19,7 +19,7 @@ const waitingJob = JSON.stringify({
 
 /** One round with this many clients. Each has its own connection and one call at a time. */
 interface Round {
-  readonly key: "perSecond1" | "perSecond64" | "batchedPerSecond" | "arrayMembersPerSecond";
+  readonly key: "perSecond1" | "perSecond64" | "batchedPerSecond" | "arrayTasksPerSecond";
   readonly title: string;
   readonly clients: number;
   readonly jobsPerCall: number;
@@ -37,7 +37,7 @@ const ROUNDS: readonly Round[] = [
     jobsPerCall: BATCH_JOBS,
   },
   {
-    key: "arrayMembersPerSecond",
+    key: "arrayTasksPerSecond",
     title: "1 client, arrays of 1,000",
     clients: 1,
     jobsPerCall: 1_000,
@@ -142,7 +142,7 @@ function metricsOf(rawFile: string): BenchResult {
     const perSecond = Math.round(jobs / ((stop - start) / 1e9));
     result[key] = perSecond;
     const [p50, p99] = [50, 99].map((p) => percentile(callsMs, p).toFixed(1));
-    if (key === "arrayMembersPerSecond") result["array1000P99Ms"] = Number(p99);
+    if (key === "arrayTasksPerSecond") result["array1000P99Ms"] = Number(p99);
     lines.push(
       `${title.padEnd(26)}${String(perSecond).padStart(7)} jobs/s   a call: p50 ${p50} ms, p99 ${p99} ms`,
     );

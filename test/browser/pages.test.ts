@@ -101,7 +101,7 @@ it("the HTTPS port shows the page to those who have a token, with the buttons of
   await page.getByText("the mesh does not know this token").waitFor();
   expect(await faultsOf(page)).toEqual([]);
   await logIn(token);
-  await page.getByLabel("Only lines with").fill("LOSS=2");
+  await page.getByLabel("Filter").fill("LOSS=2");
   await expect.poll(() => page.getByLabel("Output", { exact: true }).textContent()).toBe("loss=2");
   expect(await page.getByRole("button", { name: "Cancel job" }).count()).toBe(0);
   await page.getByRole("button", { name: "Log out" }).click();

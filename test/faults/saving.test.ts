@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 
-/** This program needs more time to save its work than a failed gang gets. */
+/** This program needs a longer grace period than a failed gang gets. */
 const SAVER = `
 import signal, sys, time
 def save(*_):
@@ -82,7 +82,7 @@ describe("a job that is told to stop", () => {
     expect(await mesh.log(id)).toBe("rank 0 has saved\n");
   });
 
-  it("is killed at once with `now`, even while it saves its work, and so are all members of an array", async () => {
+  it("is killed at once with `now`, even while it saves its work, and so are all tasks of an array", async () => {
     const [one, array] = [await submit({}), await submit({ array: "0-1" })];
     const { jobs: members } = await mesh.client.jobs({ array });
     const jobs = [one, ...members.map(({ id }) => id)];

@@ -32,7 +32,7 @@ export class BatchAiMesh {
   static async start(): Promise<BatchAiMesh> {
     const dir = mkdtempSync(join(tmpdir(), "gm-"));
     await type(dir, "daemon/main.js", "up", "--dev", "3", "--slots", "1", "--data", dir);
-    const words = ["--output", "json", "api-token", "create", "judge", "--role", "owner"];
+    const words = ["--output", "json", "api-token", "create", "tester", "--role", "owner"];
     return new BatchAiMesh(dir, await type(dir, "cli/main.js", ...words));
   }
 

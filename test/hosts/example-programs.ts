@@ -5,7 +5,7 @@ import { repositoryRoot } from "../machine.ts";
 import type { Hosts } from "./hosts.ts";
 
 /**
- * The programs of a provider in examples/providers as people use them, except for these texts. Wherever they are started, they
+ * The programs of a provider in examples/providers as users use them, except for these texts. Wherever they are started, they
  * run beside the hosts and make their machines on the bridge there.
  */
 export function examplePrograms(

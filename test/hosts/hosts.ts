@@ -17,7 +17,7 @@ export class Hosts {
   readonly #prefix = `gm${process.pid}`;
   readonly #names: string[] = [];
   readonly #relays: ChildProcess[] = [];
-  readonly #doors: Server[] = [];
+  readonly #endpoints: Server[] = [];
 
   /** Makes the hosts. Removes everything again if it throws. */
   static make(count: number): Hosts {
@@ -131,7 +131,7 @@ export class Hosts {
 
   /** Opens a port on this machine's loopback that leads to a port of that host. Resolves with `host:port`. */
   async endpoint(number: number, port: number, folder: string): Promise<string> {
-    const path = join(folder, `door-${number}`);
+    const path = join(folder, `sock-${number}`);
     const words = [process.execPath, relayProgram, path, this.address(number), String(port)];
     const [program = "", ...args] = [...inNamespace(this.#host(number)), ...words];
     const relay = spawn(program, args, { stdio: "inherit" });
@@ -147,16 +147,16 @@ export class Hosts {
       far.on("error", () => near.destroy()).on("close", () => near.destroy());
       near.pipe(far).pipe(near);
     });
-    this.#doors.push(endpoint);
+    this.#endpoints.push(endpoint);
     await new Promise<void>((done) => endpoint.listen(0, "127.0.0.1", done));
     const address = endpoint.address();
-    if (typeof address !== "object" || address === null) throw new Error("a door has no port");
+    if (typeof address !== "object" || address === null) throw new Error("an endpoint has no port");
     return `127.0.0.1:${address.port}`;
   }
 
   /** Removes everything. All processes on the hosts except the relays must have ended before. */
   remove(): void {
-    for (const endpoint of this.#doors) endpoint.close();
+    for (const endpoint of this.#endpoints) endpoint.close();
     for (const relay of this.#relays) relay.kill("SIGKILL");
     // Removing a namespace removes its end of each link, and with it the other end.
     for (const name of this.#names) tryToRun("ip", "netns", "delete", name);

@@ -102,7 +102,7 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
     expect(second.changes()).toEqual(before);
   });
 
-  it("for a disk without room", async () => {
+  it("for a disk without space", async () => {
     await second.does("sudo mount -t tmpfs -o size=50m tmpfs /opt");
     await refused(
       `${install} join ${token}`,

@@ -25,7 +25,7 @@ export interface Segment {
 export interface Link {
   readonly name: string;
   readonly address: string;
-  /** `unplugged`: has no carrier. `astray`: looks healthy, but nobody else is connected to it. */
+  /** `unplugged`: its link is down. `astray`: looks healthy, but nobody else is connected to it. */
   readonly state: "well" | "unplugged" | "astray";
 }
 

@@ -49,7 +49,7 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
   const state = new ReplicatedState();
   const { clock, executor } = fakeMachine(() => SUCCEEDS);
   const { bsize, blocks } = statfsSync(folder);
-  const room = new Retention({
+  const retention = new Retention({
     folder,
     agent: {
       forget: (removed, term) => ledger.forget(removed, term),
@@ -102,7 +102,7 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
     apply({ kind: "cancelJob", at, requestId: `end-${number}`, job: jobId(number), by: "alice" });
     state.takeChanges();
     if (number % lookEvery === 0 || number === jobs) {
-      await room.tidy();
+      await retention.tidy();
       mostBytes = Math.max(mostBytes, bytesBelow(folder) - models.length * MODEL_BYTES);
       await turn();
     }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** How a suite ended. `skipped` and `faults` are for people. `faults` names each failure with its reason. */
+/** How a suite ended. `skipped` and `faults` are for users. `faults` names each failure with its reason. */
 export type Outcome = {
   readonly passed: number;
   readonly failed: number;

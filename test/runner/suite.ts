@@ -18,7 +18,7 @@ export type Need =
   | "release";
 
 /**
- * Which command runs a suite: `npm test`, which people run; `.ci/run`, which runs those too; or `npm run test:long`, for what finds
+ * Which command runs a suite: `npm test`, which developers run; `.ci/run`, which runs those too; or `npm run test:long`, for what finds
  * a fault only now and then.
  */
 export type Stage = "test" | "ci" | "long";

@@ -50,17 +50,32 @@ export const RETIRED_WORDS: readonly RetiredWord[] = [
 /** Names and texts that released versions depend on. Compound names of the wire and the client need no entry. */
 export const FROZEN: readonly RegExp[] = [
   // Fields of records, commands and messages, where they are read, set, declared or quoted.
-  /(?<=[\w)\]?!]\.)(room|person|people|founder)\b/,
-  /(?<=(^ *|[{,] |readonly ))(room|person|people|founder)(?=\??:|\()/,
-  /["`](room|person|people|founder|barred|Person|Acquaintance)["`]/,
+  /(?<=[\w)\]?!]\.)(room|person|people|founder|figure)\b/,
+  /(?<=(^ *|[{,] |readonly ))(room|person|people|founder|figure)(?=\??:|\()/,
+  /["`](room|person|people|founder|figure|barred|Person|Acquaintance)["`]/,
   /\b(person|people) = \d+;/,
+  /Person(?= person = )|async people\(/,
+
+  // The DNS name in users' certificates.
+  /\.person\\?\.gpumesh/,
 
   // Raft commands and records.
   /\b(makeRoom|roomFreeAt|gaveWay)\b/,
+  /an earlier alternative has room for it/,
 
   // Files of the data folder.
   /founding\.json/,
+  /"job-room"|(reserve|\$1)\/room/,
+
+  // A pipe that the gpumesh-rsh of running jobs makes.
+  /(?<=base\}?)\.news\b|["`]news["`]/,
+
+  // Citations of papers, and Linux's word for the state of a link.
+  /[Ff]igure \d|have no carrier/,
+
+  // The output of training scripts, where a step is an optimizer step.
+  /(?<=["`])saved step[ -]/,
 
   // Messages and services whose name is one word.
-  /(?<=message |repeated |service |v1[./]|\w\.|type \{ | as )(Person|Acquaintance)\b/,
+  /(?<=message |repeated |service |v1[./]|[\w)]\.|type \{ | as )(Person|Acquaintance)\b/,
 ];

@@ -28,12 +28,12 @@ export function isGenerated(path: string): boolean {
   return path.startsWith("proto/gen/");
 }
 
-/** True for a file that people write in a programming language. */
+/** True for a file that developers write in a programming language. */
 export function isCode(path: string): boolean {
   return CODE_EXTENSIONS.some((extension) => path.endsWith(extension)) && !isGenerated(path);
 }
 
-/** True for a TypeScript module that people write. */
+/** True for a TypeScript module that developers write. */
 export function isModule(path: string): boolean {
   return (path.endsWith(".ts") || path.endsWith(".tsx")) && !isGenerated(path);
 }

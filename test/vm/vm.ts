@@ -89,7 +89,7 @@ export class Vm {
     throw new Error(`in the VM this ended with ${code}: ${script}\n${output}\n${log}`);
   }
 
-  /** Shuts the system down as a person would, and waits until it is up again. */
+  /** Shuts the system down as a user would, and waits until it is up again. */
   async reboot(): Promise<void> {
     await this.sh("systemctl reboot --no-block");
     await this.#hear("ready\0");

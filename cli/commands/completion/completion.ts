@@ -7,7 +7,7 @@ import { nextWord, type NextWord } from "./next-word.ts";
 import { SCRIPTS } from "./scripts.ts";
 
 /** Nobody waits longer for a word. */
-const PATIENCE = { answered: 1, unanswered: 1 };
+const TIMEOUTS = { answered: 1, unanswered: 1 };
 const JOBS_MAX = 200;
 
 /** `gpumesh completion`, and `gpumesh complete`, which its scripts call */
@@ -30,7 +30,7 @@ export function addCompletionCommands(program: Command, bind: Bind): void {
     const names =
       live === null
         ? []
-        : await withMesh(cli, options, (mesh) => namesOf(mesh, live, begun), PATIENCE).catch(() => []);
+        : await withMesh(cli, options, (mesh) => namesOf(mesh, live, begun), TIMEOUTS).catch(() => []);
     const fitting = new Set([...words, ...names].filter((word) => word.startsWith(begun)));
     await print(cli, [...fitting].map((word) => `${word}\n`).join(""));
     return EXIT.ok;

@@ -19,7 +19,7 @@ interface Page {
 }
 
 const JOBS_MAX = 200;
-const PATIENCE = { answered: 10, unanswered: 3 };
+const TIMEOUTS = { answered: 10, unanswered: 3 };
 
 /** @param given the new file; undefined for one named after the time */
 export async function writeBundle(
@@ -48,7 +48,7 @@ export async function writeBundle(
 
 async function pagesOfMesh(cli: Cli, options: GlobalOptions): Promise<readonly Page[]> {
   try {
-    return await withMesh(cli, options, askMesh, PATIENCE);
+    return await withMesh(cli, options, askMesh, TIMEOUTS);
   } catch (error) {
     const why = errorMessage(error);
     note(cli, `The mesh is missing in the file: ${why}`);
@@ -83,7 +83,7 @@ async function pagesOfMachine(data: string | undefined): Promise<readonly Page[]
   ];
 }
 
-/** Nothing that people have written into the job file, except names. */
+/** Nothing that users have written into the job file, except names. */
 function outlineOf(job: Job): object {
   const {
     specJson: _spec,

@@ -5,7 +5,7 @@ import type { Bind } from "../../cli.ts";
 export function addDebugCommands(program: Command, bind: Bind): void {
   const command = program
     .command("debug")
-    .description("for support")
+    .description("collect diagnostics for a bug report")
     .command("bundle")
     .description("write one file for support: states, events, findings, and this machine's settings and log")
     .argument("[file]", "a new file (default: gpumesh-debug-TIME.tar.gz here)")

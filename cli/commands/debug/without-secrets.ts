@@ -1,7 +1,7 @@
 /** Texts that may hold a secret, whoever has written them into a log. The groups `before` and `after` stay. */
 const SUSPECTS: readonly RegExp[] = [
   /-----BEGIN [^-]+-----[\s\S]*?(?:-----END [^-]+-----|$)/g,
-  // Join tokens, tokens for people and programs.
+  // Join tokens, tokens for users and programs.
   /\bgpumesh\w*\/[\w/:.=+-]+/g,
   /(?<before>\b(?:Bearer|Basic)\s+)[^\s"',]+/gi,
   /(?<before>\w:\/\/)[^\s/@"]+(?<after>@)/g,

@@ -9,13 +9,13 @@ interface DoctorOptions {
   readonly data?: string;
 }
 
-const PATIENCE = { answered: 10, unanswered: 3 };
+const TIMEOUTS = { answered: 10, unanswered: 3 };
 
 /** `gpumesh doctor` */
 export function addDoctorCommand(program: Command, bind: Bind): void {
   const command = program
     .command("doctor")
-    .description("what is wrong with the mesh, or with this machine if it has no credentials, and what to do")
+    .description("diagnose the mesh, or this machine if it has no credentials")
     .option("--machine", "this machine and its node, also if it has credentials")
     .option("--data <dir>", "the data folder of the node, for --machine");
   bind<DoctorOptions>(command, async (cli, options) => {
@@ -44,7 +44,7 @@ async function meshFindings(cli: Cli, options: GlobalOptions): Promise<readonly 
         const [status, nodes, voters] = await Promise.all([mesh.status(), mesh.nodes(), mesh.voters()]);
         return examineMesh({ status, nodes, voters });
       },
-      PATIENCE,
+      TIMEOUTS,
     );
   } catch (error) {
     if (!(error instanceof Error && error.name === "MeshUnreachable")) throw error;

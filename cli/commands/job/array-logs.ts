@@ -8,7 +8,7 @@ import { jobName } from "./describe-job.ts";
 const MEMBERS_AT_ONCE = 64;
 
 /**
- * Copies the logs of all members of an array. Each line begins with its member: `[12_7] `, and with the command if there are
+ * Copies the logs of all tasks of an array. Each line begins with its task: `[12_7] `, and with the command if there are
  * several. Without `follow`, the members come one after the other.
  */
 export async function copyArrayLogs(
@@ -19,9 +19,9 @@ export async function copyArrayLogs(
   options: LogsOptions,
 ): Promise<CopiedLogs> {
   let lost = 0;
-  const room = new LineBudget();
+  const budget = new LineBudget();
   const copy = async (member: Job): Promise<void> => {
-    const writer = output === "json" ? jsonLines(cli, member) : prefixedLines(cli, member, room);
+    const writer = output === "json" ? jsonLines(cli, member) : prefixedLines(cli, member, budget);
     for await (const piece of mesh.logs(member.id, options)) {
       if (piece.kind === "lost") {
         lost++;
@@ -82,7 +82,7 @@ function jsonLines(cli: Cli, member: Job): PieceWriter {
   };
 }
 
-function prefixedLines(cli: Cli, member: Job, room: LineBudget): PieceWriter {
+function prefixedLines(cli: Cli, member: Job, budget: LineBudget): PieceWriter {
   const commands = new Set(member.attempts.at(-1)?.parts.flatMap((part) => part.commands));
   const prefixers = new Map<string, { readonly stream: "stdout" | "stderr"; readonly lines: LinePrefixer }>();
   return {
@@ -91,7 +91,7 @@ function prefixedLines(cli: Cli, member: Job, room: LineBudget): PieceWriter {
       const { stream, command, data } = piece;
       const prefix = commands.size > 1 ? `[${jobName(member)} ${command}] ` : `[${jobName(member)}] `;
       const key = `${stream} ${command}`;
-      const known = prefixers.get(key) ?? { stream, lines: new LinePrefixer(prefix, room) };
+      const known = prefixers.get(key) ?? { stream, lines: new LinePrefixer(prefix, budget) };
       prefixers.set(key, known);
       await write(cli[stream], known.lines.add(data));
     },

@@ -55,7 +55,7 @@ function jsonWriter(cli: Cli): PieceWriter {
 function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): PieceWriter {
   let attempt = 0;
   let several = false;
-  const room = new LineBudget();
+  const budget = new LineBudget();
   const prefixers = new Map<string, { readonly stream: "stdout" | "stderr"; readonly lines: LinePrefixer }>();
 
   const endLines = async (): Promise<void> => {
@@ -78,7 +78,7 @@ function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): 
       const { stream, command, data } = piece;
       if (!several) return write(cli[stream], data);
       const key = `${stream} ${command}`;
-      const known = prefixers.get(key) ?? { stream, lines: new LinePrefixer(`[${command}] `, room) };
+      const known = prefixers.get(key) ?? { stream, lines: new LinePrefixer(`[${command}] `, budget) };
       prefixers.set(key, known);
       return write(cli[stream], known.lines.add(data));
     },

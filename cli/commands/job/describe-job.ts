@@ -8,7 +8,7 @@ import { describeGpus } from "../node/describe-node.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 
-/** Describes a job for people. The first line has its state and the reason. */
+/** Describes a job for users. The first line has its state and the reason. */
 export function describeJob(job: Job, failedMembers: readonly Job[] = [], width = Infinity): string {
   const { wait, array } = job;
   const summary = facts([
@@ -19,7 +19,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     ["nodes", String(job.nodeCount)],
     ...(job.toolkit === "" ? [] : [["toolkit", job.toolkit] as const]),
     ...(job.alternative === 0 ? [] : [["alternative", String(job.alternative)] as const]),
-    ...(array === null ? [] : [["members", membersOf(array)] as const]),
+    ...(array === null ? [] : [["tasks", membersOf(array)] as const]),
     ...(job.trial === null ? [] : [["sweep", `${job.trial.sweepId}: ${parametersOf(job)}`] as const]),
     ...(job.secrets.length === 0 ? [] : [["secrets", job.secrets.join(", ")] as const]),
     ...(job.removedAtMs === 0
@@ -46,7 +46,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     const rows = failedMembers.map((member) => [jobName(member), String(member.exitCode), member.reason]);
     parts.push(table(["FAILED", "EXIT CODE", "REASON"], rows, width));
   }
-  if (array !== null) parts.push(`All members: gpumesh job list --array ${job.id}\n`);
+  if (array !== null) parts.push(`All tasks: gpumesh job list --array ${job.id}\n`);
   if (job.attempts.length > 0) parts.push(table(TITLES, job.attempts.flatMap(attemptRows), width));
   return parts.join("\n");
 }
@@ -110,7 +110,7 @@ export function describeEnd(job: Job): string {
   return visible(`${job.array === null ? "job" : "array"} ${jobName(job)} (${job.name}) ${state}${why}`);
 }
 
-/** Its number, or `12_7` for member 7 of array 12. */
+/** Its number, or `12_7` for task 7 of array 12. */
 export function jobName({ id, member }: Job): string {
   return member === null ? String(id) : `${member.arrayId}_${member.index}`;
 }

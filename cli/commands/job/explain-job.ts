@@ -66,7 +66,9 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
       return visible(`${who} would start now, on ${on}`) + "\n";
     case "getsRoom": {
       const until =
-        preempts.length === 0 ? "the jobs that are being stopped there have left" : roomFrom(preempts);
+        preempts.length === 0
+          ? "the jobs that are being stopped there have left"
+          : describePreempted(preempts);
       return visible(`${who} would start on ${on} once ${until}`) + "\n";
     }
     case "waits": {
@@ -77,6 +79,8 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
       if (lines.length > 0) parts.push(`Any one of these would start it now:\n${lines.join("")}`);
       return parts.join("\n");
     }
+    case "terminating":
+      return visible(`${who} ${summary}`) + "\n";
     default:
       return visible(`${who} is ${outcome}${summary === "" ? "" : `: ${summary}`}`) + "\n";
   }
@@ -92,10 +96,10 @@ function describeChange({ kind, to, preempts }: Explanation["changes"][number]):
   if (kind === "cancel") return `gpumesh job cancel ${to}`;
   if (kind === "resume") return `gpumesh node resume ${to}`;
   if (to === "") return `without ${kind}`;
-  return `${kind}: ${to}${preempts.length === 0 ? "" : `   (once ${roomFrom(preempts)})`}`;
+  return `${kind}: ${to}${preempts.length === 0 ? "" : `   (once ${describePreempted(preempts)})`}`;
 }
 
-/** The jobs that make room are queued again. They keep all work that they save in time. */
-function roomFrom(jobs: readonly number[]): string {
-  return `job${jobs.length === 1 ? "" : "s"} ${jobs.join(", ")} ${jobs.length === 1 ? "has" : "have"} made room`;
+/** Preempted jobs are requeued. They keep all work that they save in time. */
+function describePreempted(jobs: readonly number[]): string {
+  return `job${jobs.length === 1 ? "" : "s"} ${jobs.join(", ")} ${jobs.length === 1 ? "is" : "are"} preempted`;
 }

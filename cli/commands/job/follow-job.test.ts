@@ -63,7 +63,7 @@ describe("gpumesh job logs", () => {
     expect((await gpumesh("job", "logs", "7", "--rank", "2")).stderr).toContain("has no command task-2");
   });
 
-  it("shows the output of all members of an array, each line with its member", async () => {
+  it("shows the output of all tasks of an array, each line with its task", async () => {
     const array = { indexes: "0-2", members: 3, atOnce: 0, membersByState: { succeeded: 2, queued: 1 } };
     const members = [0, 1, 2].map((index) =>
       job({

@@ -25,7 +25,7 @@ export function addJobLogsCommand(group: Command, bind: Bind): void {
   const command = group
     .command("logs")
     .description("a job's output: its stdout on stdout, its stderr on stderr")
-    .argument("<id>", "the job's number or name; for an array, the output of all members")
+    .argument("<id>", "the job's number or name; for an array, the output of all tasks")
     .option("-f, --follow", "continue until the job has ended; Ctrl-C leaves the job running")
     .option("-n, --tail <lines>", "begin with so many last lines of each command")
     .addOption(

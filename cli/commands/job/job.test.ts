@@ -10,7 +10,7 @@ afterEach(() => bench.end());
 const gpumesh = (...argv: readonly string[]): Promise<Ran> => bench.run(argv);
 
 describe("gpumesh job show, why and plan", () => {
-  it("list the failed members of an array, and accept a member by its index", async () => {
+  it("list the failed tasks of an array, and accept a task by its index", async () => {
     const array = { indexes: "0-9", members: 10, atOnce: 3, membersByState: { succeeded: 9, failed: 1 } };
     const member = { id: 20, state: "failed", exitCode: 3, reason: "task-0 exited with 3" };
     const asked: number[] = [];
@@ -26,7 +26,7 @@ describe("gpumesh job show, why and plan", () => {
     });
     const { stdout } = await gpumesh("job", "show", "12");
     expect(stdout).toMatch(/^array 12 \(train\) has failed: 9 succeeded, 1 failed\n/);
-    expect(stdout).toMatch(/members +10 \(0-9\), at most 3 at one time\n/);
+    expect(stdout).toMatch(/tasks +10 \(0-9\), at most 3 at one time\n/);
     expect(stdout).toMatch(/\n12_7 +3 +task-0 exited with 3\n/);
     await gpumesh("job", "show", "12_7");
     expect(asked.at(-1)).toBe(20);
@@ -74,19 +74,19 @@ describe("gpumesh job show, why and plan", () => {
     });
     expect((await gpumesh("job", "why", "12")).stdout).toBe(
       "job 12 waits: needs 2 nodes\n\nAny one of these would start it now:\n  nodeCount: 1\n  without sameLabel\n" +
-        "  priority: 1   (once jobs 4, 5 have made room)\n  gpumesh job cancel 4\n",
+        "  priority: 1   (once jobs 4, 5 are preempted)\n  gpumesh job cancel 4\n",
     );
     const file = join(bench.folder, "job.yaml");
     writeFileSync(file, "name: x");
     expect((await gpumesh("job", "plan", "-f", file)).stdout).toBe(
-      "it would start on dev1 by alternative 2 once job 4 has made room\n",
+      "it would start on dev1 by alternative 2 once job 4 is preempted\n",
     );
     expect(jobFiles).toEqual(["name: x"]);
   });
 });
 
 describe("gpumesh job submit", () => {
-  it("names a member of an array to follow, because the array itself has no output", async () => {
+  it("names a task of an array to follow, because the array itself has no output", async () => {
     const array = { indexes: "3-9", members: 7, atOnce: 0, membersByState: { queued: 7 } };
     await bench.serve({
       SubmitJob: (_, reply) => reply(null, { jobId: 12, faults: [] }),

@@ -47,7 +47,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       const jobs = await mesh.endedJobs({ ids, endedBeforeMs, states });
       if (jobs.length > 0 && options.yes !== true) await ask(cli, mesh, jobs);
       const freed = await mesh.removeJobs(jobs, { onProgress: progressOn(cli, "removed", jobs.length) });
-      noteAway(cli, freed, "goes once they are back");
+      noteAway(cli, freed, "will be deleted on reconnection");
       await present(cli, options, { jobIds: jobs, ...freed }, () =>
         jobs.length === 0
           ? "there is nothing to remove\n"
@@ -60,13 +60,13 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
 
 /** Throws unless the user agrees. Does not ask for jobs that have left no files. */
 async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[]): Promise<void> {
-  const room = await mesh.roomOfJobs(jobs, { onProgress: progressOn(cli, "looked at", jobs.length) });
-  noteAway(cli, room, "is not counted here, and goes once they are back");
-  if (room.bytes === 0 && room.away.length === 0) return;
+  const space = await mesh.roomOfJobs(jobs, { onProgress: progressOn(cli, "looked at", jobs.length) });
+  noteAway(cli, space, "are not in this total, and will be deleted on reconnection");
+  if (space.bytes === 0 && space.away.length === 0) return;
   const [first] = jobs;
   note(
     cli,
-    `This removes ${jobsText(jobs.length)} and frees ${formatBytes(room.bytes)}. The mesh has no other copy of what ` +
+    `This removes ${jobsText(jobs.length)} and frees ${formatBytes(space.bytes)}. The mesh has no other copy of what ` +
       `they wrote into their own folders; to fetch it first: gpumesh job files get ${first}`,
   );
   note(cli, "Remove? (y/N)");
@@ -82,8 +82,7 @@ function jobsText(count: number): string {
 }
 
 function noteAway(cli: Cli, { away }: FreedRoom, what: string): void {
-  if (away.length > 0)
-    note(cli, `${away.join(", ")} did not answer in time: what the jobs have there ${what}`);
+  if (away.length > 0) note(cli, `${away.join(", ")} did not answer in time: the jobs' files there ${what}`);
 }
 
 /** Says how far a long removal has come. */

@@ -69,7 +69,7 @@ export async function saveFiles(
   try {
     const drafts = wanted.filter(({ file }) => file.link === "").map((one) => ({ ...one, to: draftOf(one) }));
     const begun = drafts.reduce((sum, draft) => sum + (look(draft.to)?.size ?? 0), 0);
-    await checkRoom(to, bytes - begun);
+    await checkFreeSpace(to, bytes - begun);
     progress.skip(begun);
     for (const folder of new Set(drafts.map(({ path }) => dirname(path))))
       await mkdir(folder, { recursive: true });
@@ -215,11 +215,11 @@ async function makeLink({ file: { link }, path }: PlacedFile, root: string): Pro
 }
 
 /** Says at once what would otherwise be clear only after a long time. */
-async function checkRoom(to: string, needed: number): Promise<void> {
+async function checkFreeSpace(to: string, needed: number): Promise<void> {
   await mkdir(to, { recursive: true });
   const { bavail, bsize } = await statfs(to);
   if (needed <= bavail * bsize) return;
-  const free = `${to} has room for ${formatBytes(bavail * bsize)}`;
+  const free = `${to} has space for ${formatBytes(bavail * bsize)}`;
   throw new CliError(
     `the files need ${formatBytes(needed)}, and ${free}: name some of them, or another folder with --to`,
     EXIT.failed,
@@ -232,7 +232,7 @@ function isFull(error: unknown): boolean {
 
 function full(to: string): CliError {
   return new CliError(
-    `the disk with ${to} is full: make room, and type the same command again; it goes on where it stopped`,
+    `the disk with ${to} is full: free some space, and type the same command again; it goes on where it stopped`,
     EXIT.failed,
   );
 }

@@ -7,7 +7,7 @@ import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 
 /**
- * Describes a node for people: first its state and the reason, then what it has and which jobs hold it, last a useful
+ * Describes a node for users: first its state and the reason, then what it has and which jobs hold it, last a useful
  * next command.
  */
 export function describeNode(node: Node, leftovers: Leftovers | null = null): string {
@@ -168,7 +168,7 @@ function interfaceRow(network: Node["interfaces"][number]): readonly string[] {
   ];
 }
 
-/** The command that a person who looks at the node most likely needs next, and its purpose. */
+/** The command that a user who looks at the node most likely needs next, and its purpose. */
 export function nextStep({ name, state, shares }: Node): {
   readonly command: string;
   readonly purpose: string;

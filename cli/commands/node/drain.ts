@@ -85,7 +85,7 @@ export function describeDrained(nodes: readonly Node[], { move = false }: DrainF
   const lines = nodes.map(({ name, jobs, drain }) => {
     const deadlineMs = drain?.deadlineMs ?? 0;
     const future = move
-      ? "is ended, and starts elsewhere once there is room"
+      ? "is requeued"
       : deadlineMs === 0
         ? "finishes there"
         : `may finish there until ${instant(deadlineMs)}, and then starts elsewhere`;

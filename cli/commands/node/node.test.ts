@@ -91,7 +91,7 @@ describe("gpumesh node show", () => {
 describe("gpumesh node drain and resume", () => {
   it.each([
     [[], 0, "job 3 finishes there"],
-    [["--move"], 1, "job 3 is ended, and starts elsewhere once there is room"],
+    [["--move"], 1, "job 3 is requeued"],
     [
       ["--deadline", "2h"],
       7_200_000,

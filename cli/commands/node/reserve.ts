@@ -17,7 +17,7 @@ interface ReserveFlags {
 export function addReserveCommands(group: Command, bind: Bind): void {
   const reserve = group
     .command("reserve")
-    .description("reserve nodes for some people for a time; other jobs that run there then start elsewhere")
+    .description("reserve nodes for some users for a time; other jobs that run there then start elsewhere")
     .argument("<names...>", "the nodes")
     .requiredOption("--for <names>", "users and workspaces, e.g. alice,bob,workspace:vision")
     .option("--from <time>", "when it begins, e.g. 2026-12-19T09:00Z (default: now)")

@@ -42,7 +42,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     .option("--gpu-name <name>", "as nvidia-smi prints it, for jobs that ask for a kind of GPU")
     .option("--size <name>", "the provider's name for such a machine")
     .option("--price <number>", "price per hour of one machine")
-    .option("--workspace <name>", "only for this workspace and for people with a role in all of them")
+    .option("--workspace <name>", "only for this workspace and for users with a role in all of them")
     .option("--provider <name>", "who makes the machines, if the mesh has several providers");
   bind<ShapeFlags & SizeFlags>(create, async (cli, options, [pool = ""]) =>
     withMesh(cli, options, async (mesh) => {

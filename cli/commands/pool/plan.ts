@@ -27,7 +27,7 @@ export function addPlanCommands(group: Command, bind: Bind): void {
         job === null ? undefined : { ...job, ...(array === undefined ? {} : { array }) },
       );
       if (scalingPlan.faults.length > 0) return printFaults(cli, options, { faults: scalingPlan.faults });
-      await present(cli, options, scalingPlan, (width) => describeOutlook(pool, scalingPlan, width));
+      await present(cli, options, scalingPlan, (width) => describeScalingPlan(pool, scalingPlan, width));
       return EXIT.ok;
     });
   });
@@ -53,7 +53,7 @@ export function addPlanCommands(group: Command, bind: Bind): void {
   );
 }
 
-function describeOutlook(pool: string, scalingPlan: PlanPoolReply__Output, width: number): string {
+function describeScalingPlan(pool: string, scalingPlan: PlanPoolReply__Output, width: number): string {
   const { machines, trouble, unserved, pricePerHour } = scalingPlan;
   const rows = machines.map(({ name, spot, action, atMs, reason }) => [
     atMs === 0 ? action : `${action} at ${instant(atMs)}`,

@@ -20,7 +20,7 @@ describe("gpumesh simulate queue", () => {
   const simulate = async (file: string, ...more: readonly string[]): Promise<Ran> =>
     bench.run(["simulate", "queue", "--trace", join(folder, file), "--cluster", "1x8", ...more]);
 
-  it("prints the figures as JSON", async () => {
+  it("prints the metrics as JSON", async () => {
     const { stdout } = await simulate(
       "trace.csv",
       "--format",

@@ -59,10 +59,10 @@ export function addQueueVerb(group: Command, bind: Bind): void {
     if (jobs.length === 0) throw new CliError(`${options.trace} has no job that ran on GPUs`, EXIT.failed);
     if (withoutRun > 0) note(cli, `left out: ${withoutRun} jobs that never ran on GPUs`);
     const { policy } = options;
-    const figures = simulateQueue(jobs, cluster, policy, options.durations);
-    if (figures.finished < figures.jobs)
-      note(cli, `${figures.jobs - figures.finished} jobs are too large for this cluster`);
-    await present(cli, options, { policy, ...figures }, (width) => describe(policy, figures, width));
+    const metrics = simulateQueue(jobs, cluster, policy, options.durations);
+    if (metrics.finished < metrics.jobs)
+      note(cli, `${metrics.jobs - metrics.finished} jobs are too large for this cluster`);
+    await present(cli, options, { policy, ...metrics }, (width) => describe(policy, metrics, width));
     return EXIT.ok;
   });
 }
@@ -72,23 +72,23 @@ async function clusterOf(text: string): Promise<Cluster> {
   return parseClusterSize(text) ?? readInput(text, readCluster);
 }
 
-function describe(policy: QueuePolicy, figures: QueueMetrics, width: number): string {
+function describe(policy: QueuePolicy, metrics: QueueMetrics, width: number): string {
   const time = (seconds: number): string => span(seconds * 1_000);
   return facts(
     [
       ["policy", policy],
-      ["jobs", `${figures.finished} of ${figures.jobs} finished`],
+      ["jobs", `${metrics.finished} of ${metrics.jobs} finished`],
       [
         "from submit to end",
-        `${time(figures.avgJctS)} on average, 99 of 100 within ${time(figures.p99JctS)}`,
+        `${time(metrics.avgJctS)} on average, 99 of 100 within ${time(metrics.p99JctS)}`,
       ],
-      ["wait for the start", `${time(figures.avgWaitS)} on average`],
-      ["all done after", time(figures.makespanS)],
+      ["wait for the start", `${time(metrics.avgWaitS)} on average`],
+      ["all done after", time(metrics.makespanS)],
       [
         "fairness",
-        `${figures.jain} of 1; the worst job took ${figures.worstFtf} times its fair share of time`,
+        `${metrics.jain} of 1; the worst job took ${metrics.worstFtf} times its fair share of time`,
       ],
-      ["lost to restarts", `${Math.round(figures.lostGpuS / 3_600)} GPU-hours`],
+      ["lost to restarts", `${Math.round(metrics.lostGpuS / 3_600)} GPU-hours`],
     ],
     width,
   );

@@ -8,10 +8,10 @@ import { TestBench, type Ran } from "../../cli.fixture.ts";
 
 const bench = new TestBench();
 const authority = { certificatePem: "", privateKeyPem: "" };
-const founder = nodeId("dev1");
+const firstNode = nodeId("dev1");
 const lines = [
   ...linesOfRun([
-    { index: 1, command: { kind: "initialiseMesh", at: 1, meshId: "m", authority, founder } },
+    { index: 1, command: { kind: "initialiseMesh", at: 1, meshId: "m", authority, founder: firstNode } },
     { index: 3, command: { kind: "cancelLate", at: 2 } },
   ]),
 ];

@@ -21,7 +21,7 @@ export function variablesOf(path = ""): readonly (typeof DOLLAR)[] {
   return path.includes(REFERENCE) ? [DOLLAR] : [];
 }
 
-/** A path from `filePath`, for people to read. */
+/** A path from `filePath`, for users to read. */
 export function shownPath(path: string): string {
   return path.replaceAll(REFERENCE, () => DOLLAR.value);
 }

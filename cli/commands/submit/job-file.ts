@@ -158,7 +158,7 @@ export function noteOddLetter(cli: Cli, path: string, file: string): void {
     note(cli, `${nameOf(path)}: ${odd.place} has ${odd.name}, which a shell treats as a letter`);
 }
 
-/** Prints every fault, for people one on each line of stderr. Returns the exit code. */
+/** Prints every fault, for users one on each line of stderr. Returns the exit code. */
 export async function printFaults(
   cli: Cli,
   options: Pick<GlobalOptions, "output">,

@@ -45,7 +45,7 @@ const lines =
   (text) =>
     text.replaceAll("\n", end);
 
-/** How editors, Windows, spreadsheets and people change any file. */
+/** How editors, Windows, spreadsheets and users change any file. */
 const savedOtherwise: readonly (readonly [string, Change])[] = [
   ["Windows' ends of lines", lines("\r\n")],
   ["the same made twice", lines("\r\r\n")],

@@ -7,9 +7,9 @@ import { describeLoss } from "../job/copy-logs.ts";
 export const PICKS = ["last", "mean", "min", "max"] as const;
 export type MetricPick = (typeof PICKS)[number];
 
-/** How a job's figure is found in its output. */
+/** How a job's metric is found in its output. */
 export interface Metric {
-  /** Is applied to each line; its first group is the figure. */
+  /** Is applied to each line; its first group is the value. */
   readonly pattern: RegExp;
   readonly pick: MetricPick;
 }
@@ -23,7 +23,7 @@ export function metricOf(pattern: string, pick: MetricPick): Metric {
 }
 
 type Measured =
-  | { readonly kind: "figure"; readonly figure: number }
+  | { readonly kind: "value"; readonly value: number }
   /** Nothing in the job's stdout matches. */
   | { readonly kind: "none" }
   /** The job's stdout cannot be read to the end. */
@@ -51,7 +51,7 @@ export async function measureAll(
 const LINE_LENGTH_MAX = 16 * 1024 * 1024;
 
 async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: Metric): Promise<Measured> {
-  const figures: number[] = [];
+  const values: number[] = [];
   const decoder = new TextDecoder();
   let [rest, restLength] = [[] as string[], 0];
   try {
@@ -62,7 +62,7 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
       restLength += first.length;
       const last = lines.pop();
       if (last !== undefined) {
-        for (const figure of parseMetrics([rest.join(""), ...lines], pattern)) figures.push(figure);
+        for (const value of parseMetrics([rest.join(""), ...lines], pattern)) values.push(value);
         [rest, restLength] = [[last], last.length];
       }
       while (restLength > LINE_LENGTH_MAX) restLength -= rest.shift()?.length ?? 0;
@@ -71,8 +71,8 @@ async function measure(mesh: Mesh, { id }: Pick<Job, "id">, { pattern, pick }: M
     if (!(error instanceof Error) || error.name !== "ApiError") throw error;
     return { kind: "unread", reason: error.message };
   }
-  const figure = pickFrom([...figures, ...parseMetrics([rest.join("")], pattern)], pick);
-  return figure === null ? { kind: "none" } : { kind: "figure", figure };
+  const value = pickFrom([...values, ...parseMetrics([rest.join("")], pattern)], pick);
+  return value === null ? { kind: "none" } : { kind: "value", value };
 }
 
 /** The time limit for the lines of one piece of a log. A pattern with nested repetition may need years for one line. */
@@ -96,17 +96,17 @@ export function parseMetrics(lines: readonly string[], pattern: RegExp): readonl
   }
 }
 
-export function pickFrom(figures: readonly number[], pick: MetricPick): number | null {
-  const last = figures.at(-1);
+export function pickFrom(values: readonly number[], pick: MetricPick): number | null {
+  const last = values.at(-1);
   if (last === undefined) return null;
   switch (pick) {
     case "last":
       return last;
     case "mean":
-      return figures.reduce((sum, figure) => sum + figure, 0) / figures.length;
+      return values.reduce((sum, value) => sum + value, 0) / values.length;
     case "min":
-      return figures.reduce((least, figure) => Math.min(least, figure));
+      return values.reduce((least, value) => Math.min(least, value));
     case "max":
-      return figures.reduce((most, figure) => Math.max(most, figure));
+      return values.reduce((most, value) => Math.max(most, value));
   }
 }

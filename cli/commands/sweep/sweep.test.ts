@@ -107,7 +107,7 @@ describe("gpumesh sweep", () => {
     expect(stdout).toMatch(/\n11 +succeeded +0 +LR=0\.1/);
   });
 
-  it("names the best trial by a figure in its output", async () => {
+  it("names the best trial by a metric in its output", async () => {
     const trials = [trial(10, "0.1"), trial(11, "0.01"), trial(12, "1"), trial(13, "2")];
     await bench.serve({
       ListJobs: (_, reply) => reply(null, { jobs: trials }),
@@ -118,14 +118,14 @@ describe("gpumesh sweep", () => {
           return;
         }
         const text = { 10: "loss=0.5\nloss=0.3\n", 11: "loss=0.2\n", 12: "diverged\n" }[call.request.jobId];
-        // The figure is at the beginning of a line that comes in two pieces.
+        // The metric is at the beginning of a line that comes in two pieces.
         const begin = Buffer.from(`${text?.trimEnd()}${" ".repeat(200_000)}`);
         call.write({ offset: 0, data: begin });
         call.write({ offset: begin.length, data: Buffer.from("end\n"), end: true });
         call.end();
       },
     });
-    const best = ["sweep", "best", "9", "--metric", "loss=(\\S+)", "--least"];
+    const best = ["sweep", "best", "9", "--metric", "loss=(\\S+)", "--minimize"];
     const { stdout, stderr, exitCode } = await gpumesh(...best);
     expect(stdout.split("\n").slice(1, 3)).toEqual([
       expect.stringMatching(/^0\.2 +11 +LR=0\.01$/),
@@ -140,6 +140,7 @@ describe("gpumesh sweep", () => {
       trials: [{ figure: 0.2 }, { figure: 0.3 }],
       leftOut: [{ jobId: 12 }, { jobId: 13, reason: lost }],
     });
+    expect((await gpumesh(...best.slice(0, -1), "--least")).stdout).toBe(stdout);
     expect(await gpumesh("sweep", "best", "9", "--metric", "(")).toMatchObject({ exitCode: 2 });
   });
 });
@@ -150,8 +151,8 @@ describe("a metric", () => {
     ["mean", 3],
     ["min", 1],
     ["max", 6],
-  ] as const)("picks the %s", (pick, figure) => {
-    expect(pickFrom(parseMetrics(["a=3 a=1", "a=6 a=x a= a=2"], /a=(\w*)/g), pick)).toBe(figure);
+  ] as const)("picks the %s", (pick, value) => {
+    expect(pickFrom(parseMetrics(["a=3 a=1", "a=6 a=x a= a=2"], /a=(\w*)/g), pick)).toBe(value);
     expect(pickFrom([], pick)).toBeNull();
   });
 

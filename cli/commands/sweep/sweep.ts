@@ -133,24 +133,25 @@ function addChangeCommand(group: Command, bind: Bind, { name, description, chang
 interface BestFlags extends GlobalOptions {
   readonly metric: string;
   readonly pick: MetricPick;
-  readonly least?: true;
+  readonly minimize?: true;
 }
 
 function addBestCommand(group: Command, bind: Bind): void {
   const command = group
     .command("best")
-    .description("the trials that succeeded, by a figure in their output, the best first")
+    .description("the trials that succeeded, by a metric in their output, the best first")
     .argument("<id>", "the sweep's number")
     .requiredOption(
       "--metric <pattern>",
-      "regular expression for a line of stdout; its first group is the figure",
+      "regular expression for a line of stdout; its first group is the metric",
     )
     .addOption(
-      new Option("--pick <which>", "which figure to take if the output has several")
+      new Option("--pick <which>", "which value to take if the output has several")
         .choices(PICKS)
         .default("last"),
     )
-    .option("--least", "the lowest figure is the best (default: the highest)");
+    .option("--minimize", "the lowest value is the best (default: the highest)")
+    .addOption(new Option("--least").implies({ minimize: true }).hideHelp());
   bind<BestFlags>(command, async (cli, options, [word]) => {
     const id = jobNumber(word);
     const metric = metricOf(options.metric, options.pick);
@@ -162,16 +163,16 @@ function addBestCommand(group: Command, bind: Bind): void {
       const leftOut: { readonly jobId: number; readonly reason: string }[] = [];
       let isWhole = true;
       for (const [job, measured] of await measureAll(mesh, jobs, metric)) {
-        if (measured.kind === "figure") trials.push({ job, figure: measured.figure });
-        else leftOut.push({ jobId: job.id, reason: measured.kind === "none" ? NO_FIGURE : measured.reason });
+        if (measured.kind === "value") trials.push({ job, figure: measured.value });
+        else leftOut.push({ jobId: job.id, reason: measured.kind === "none" ? NO_MATCH : measured.reason });
         isWhole &&= measured.kind !== "unread";
       }
-      const sign = options.least === true ? 1 : -1;
+      const sign = options.minimize === true ? 1 : -1;
       const sorted = trials.toSorted((a, b) => sign * (a.figure - b.figure));
       await present(cli, options, { trials: sorted, leftOut }, () =>
         table(
-          ["FIGURE", "JOB", "PARAMETERS"],
-          sorted.map(({ job, figure }) => [String(figure), String(job.id), parametersOf(job)]),
+          ["METRIC", "JOB", "PARAMETERS"],
+          sorted.map(({ job, figure: value }) => [String(value), String(job.id), parametersOf(job)]),
         ),
       );
       for (const [reason, some] of Map.groupBy(leftOut, (one) => one.reason)) {
@@ -183,7 +184,7 @@ function addBestCommand(group: Command, bind: Bind): void {
   });
 }
 
-const NO_FIGURE = "nothing in its stdout matches --metric";
+const NO_MATCH = "nothing in its stdout matches --metric";
 
 /** The number of trials, and how many are in each state. */
 function trialsOf({ trials, trialsByState }: Sweep): string {

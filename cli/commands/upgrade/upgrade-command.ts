@@ -5,9 +5,7 @@ import type { Bind } from "../../cli.ts";
 export function addUpgradeCommand(group: Command, bind: Bind): void {
   const command = group
     .command("upgrade")
-    .description(
-      "put the newest version that a machine of the mesh runs in on all others, one after another, while jobs run",
-    )
+    .description("upgrade all nodes, one at a time, to the newest version in the mesh, while jobs run")
     .argument("[archive...]", "first put in this one, e.g. gpumesh-0.3.0-linux-x64.tar.gz")
     .option("--from <node...>", "put in what this node runs, also if that is older");
   bind<{ readonly from?: readonly string[] }>(command, async (...typed) => {

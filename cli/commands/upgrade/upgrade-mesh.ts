@@ -31,12 +31,12 @@ export async function upgradeMesh(
   if (from.length > 0 && wanted.length > 0)
     throw new CliError("name archives or --from, not both", EXIT.usage);
   const machines = await withMesh(cli, options, (mesh) => lookAtAll(mesh));
-  const patience = { answered: AWAY_S_MAX, unanswered: AWAY_S_MAX };
+  const timeouts = { answered: AWAY_S_MAX, unanswered: AWAY_S_MAX };
   return withMesh(
     cli,
     options,
     (mesh) => new Upgrade(cli, options, mesh).run(machines, wanted, from),
-    patience,
+    timeouts,
   );
 }
 

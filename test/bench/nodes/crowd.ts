@@ -15,7 +15,7 @@ import { SimulatedNode } from "./simulated-node.ts";
 
 type Key = Awaited<ReturnType<typeof createKeyAndRequest>>;
 
-/** The played nodes of a mesh. Each joins with the token, and has a certificate and connections of its own. */
+/** The simulated nodes of a mesh. Each joins with the token, and has a certificate and connections of its own. */
 export class Crowd {
   readonly nodes: SimulatedNode[] = [];
   readonly #dialer: Dialer;

@@ -7,7 +7,7 @@ const HANDSHAKES_MAX = 64;
 const PROBE_EVERY_MS = 200;
 
 /**
- * Opens the connections of all played nodes. Real nodes have a processor each, and these share one thread. So only some
+ * Opens the connections of all simulated nodes. Real nodes have a processor each, and these share one thread. So only some
  * shake hands at the same time, and one of them finds out for all when a dead daemon is back.
  */
 export class Dialer {

@@ -8,7 +8,7 @@ const FLAGS = { none: 0, ack: 1, endStream: 1, endHeaders: 4 } as const;
 const HEAD_BYTES = 9;
 const initialWindowSetting = Buffer.from([0, 4]);
 const CANCEL_CODE = 8;
-/** Far more than a played node receives, so that no window needs an update. */
+/** Far more than a simulated node receives, so that no window needs an update. */
 const WINDOW_BYTES = 2 ** 30;
 /** Before each message: a byte for compression and four for the length (grpc/doc/PROTOCOL-HTTP2.md). */
 const PREFIX_BYTES = 5;
@@ -33,7 +33,7 @@ interface Stream {
 }
 
 /**
- * As much of gRPC and HTTP/2 as a played node needs: with grpc-js or `node:http2`, thousands of nodes cost more than the
+ * As much of gRPC and HTTP/2 as a simulated node needs: with grpc-js or `node:http2`, thousands of nodes cost more than the
  * leader that is measured. It reads no headers, so a call ends without a status. It sends without regard to windows, so a
  * message must fit into one frame of 16 KiB.
  */

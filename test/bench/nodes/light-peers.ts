@@ -43,7 +43,7 @@ export class LightPeers implements Pick<Peers, "connection" | "connectionThrough
     for (const connection of this.#connections.values()) connection.close();
   }
 
-  /** Each played node would otherwise keep all others, in this one process. */
+  /** Each simulated node would otherwise keep all others, in this one process. */
   #withoutPlayed(bytes: Buffer): FromLeader__Output {
     if (lastDirectory?.bytes.equals(bytes) === true) return lastDirectory.message;
     const message = Session.responseDeserialize(bytes);

@@ -17,7 +17,7 @@ export async function* commandLoops(
   systems: readonly Contender[],
   nomad: Nomad | null,
   rounds: number,
-): AsyncGenerator<readonly [system: string, figures: Metrics], void, void> {
+): AsyncGenerator<readonly [system: string, metrics: Metrics], void, void> {
   const agents = new AgentFolder();
   const agentMs = (): number =>
     (agents.pids().reduce((sum, pid) => sum + ticksOf(pid), 0) * 1_000) / TICKS_PER_SECOND;

@@ -1,4 +1,4 @@
-/** A batch system on three nodes of two slots each, and the lines that people type for it. */
+/** A batch system on three nodes of two slots each, and the lines that users type for it. */
 export interface Contender {
   readonly name: "gpumesh" | "slurm";
   readonly environment: Readonly<Record<string, string>>;

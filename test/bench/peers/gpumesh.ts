@@ -7,7 +7,7 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 import { repositoryRoot } from "../../machine.ts";
 import type { Contender } from "./contender.ts";
 
-/** gpumesh as people install it: the unpacked archive. */
+/** gpumesh as users install it: the unpacked archive. */
 export async function startGpumesh(archive: string): Promise<Contender & { readonly mesh: TestMesh }> {
   const pack = ["run", "--silent", "package", "--", "--folder", archive];
   await promisify(execFile)("npm", pack, { cwd: repositoryRoot });

@@ -21,8 +21,8 @@ const LISTED_JOBS = 10_000;
 const waitingJob = JSON.stringify({ slotsPerNode: 1, customToolkitSettings: { commandLine: "true" } });
 
 const raw = new RawLog(rawFile);
-const keep = (system: string, figures: Metrics): void => {
-  for (const [figure, value] of Object.entries(figures)) raw.add("stop", { system, figure, value });
+const keep = (system: string, metrics: Metrics): void => {
+  for (const [metric, value] of Object.entries(metrics)) raw.add("stop", { system, metric, value });
 };
 const folder = mkdtempSync(join(tmpdir(), "gpumesh-peers-"));
 const started: { stop(): Promise<void> }[] = [];
@@ -34,7 +34,7 @@ try {
     ...(slurmMissing() === null ? [own(await startSlurm(join(folder, "slurm")))] : []),
   ];
   const nomad = hasNomad() ? own(await startNomad(join(folder, "nomad"))) : null;
-  for await (const [system, figures] of commandLoops(systems, nomad, Number(rounds))) keep(system, figures);
+  for await (const [system, metrics] of commandLoops(systems, nomad, Number(rounds))) keep(system, metrics);
   await nomad?.stop();
   if (scope === "all") await compareSystems(gpumesh, systems);
 } finally {
@@ -61,12 +61,12 @@ async function compareSystems(
   );
   const load = [process.execPath, join(import.meta.dirname, "../raft/load.ts")];
   const client = own(startTied(load, { logFile: join(folder, "client.log"), ipc: true }));
-  const figure = `durable writes a second, ${IN_FLIGHT} in flight`;
+  const metric = `durable writes a second, ${IN_FLIGHT} in flight`;
   await submitsPerSecond(gpumesh.mesh);
   for (let round = 0; round < Number(rounds); round++) {
     const { report } = await measure(client, etcd, { inFlight: IN_FLIGHT, measureMs: LOAD_MS });
-    keep("etcd", { [figure]: (report.commands * 1e9) / (report.stopNs - report.startNs) });
-    keep("gpumesh", { [figure]: await submitsPerSecond(gpumesh.mesh) });
+    keep("etcd", { [metric]: (report.commands * 1e9) / (report.stopNs - report.startNs) });
+    keep("gpumesh", { [metric]: await submitsPerSecond(gpumesh.mesh) });
   }
 
   while ((await gpumesh.unfinished()) < LISTED_JOBS) await submitsPerSecond(gpumesh.mesh);

@@ -39,7 +39,7 @@ export async function atRest(system: Contender): Promise<Metrics> {
   return { "controller at rest, MB": residentMb(pid), "controller at rest, % of a core": percent };
 }
 
-/** Each job adds a byte to a file. The processor time is that of the whole machine: Slurm's steps leave their parents. */
+/** Each job adds a byte to a file. The CPU time is that of the whole machine: Slurm's steps leave their parents. */
 export async function onFreeNodes(system: Contender): Promise<Metrics> {
   const { wallMs } = await typed(system, system.run, 3);
   await untilEmpty(system);

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 
-/** /proc counts processor time in hundredths of a second (USER_HZ, the same on all machines with Linux). */
+/** /proc counts CPU time in hundredths of a second (USER_HZ, the same on all machines with Linux). */
 const TICK_MS = 10;
 
-/** The processor time that a process has used so far, with all its threads, in milliseconds. */
+/** The CPU time that a process has used so far, with all its threads, in milliseconds. */
 export function processorMs(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
   // The second field is the program's name in parentheses, and may contain any character.

@@ -26,7 +26,7 @@ export interface LoadReport {
   /** The time from a call to its answer. */
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** The processor time of each process, in the order of `pids`. */
+  /** The CPU time of each process, in the order of `pids`. */
   readonly membersMs: readonly number[];
   readonly clientMs: number;
 }

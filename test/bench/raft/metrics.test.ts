@@ -7,7 +7,7 @@ import { metricsOf } from "./metrics.ts";
 
 let folder = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "gpumesh-figures-"));
+  folder = mkdtempSync(join(tmpdir(), "gpumesh-metrics-"));
 });
 afterEach(() => {
   rmSync(folder, { recursive: true });

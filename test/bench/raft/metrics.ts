@@ -9,7 +9,7 @@ interface Round {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Processor time of one command, in microseconds. */
+  /** CPU time of one command, in microseconds. */
   readonly leaderUs: number;
   readonly followersUs: number;
   readonly clientUs: number;

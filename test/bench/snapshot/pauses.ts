@@ -6,7 +6,7 @@ export interface Pauses {
   readonly maxMs: number;
   /** Over all turns of a chain of 1 ms timers. The chain is never more than one turn behind the events that wait. */
   readonly p99Ms: number;
-  /** The most processor time that the loop's own thread used in one of those turns. */
+  /** The most CPU time that the loop's own thread used in one of those turns. */
   readonly busyMaxMs: number;
   readonly turns: number;
 }
@@ -41,7 +41,7 @@ export class PauseWatch {
     this.#delays.reset();
     this.#gapsMs = [];
     this.#busyMaxMs = 0;
-    // The time for computing these figures does not count as a pause.
+    // The time for computing these metrics does not count as a pause.
     this.#lastMs = performance.now();
     this.#lastCpuMs = threadCpuMs();
     return pauses;

@@ -37,7 +37,7 @@ const accesses: readonly Access[] = [
   { role: "owner", workspace: "vision" },
 ];
 
-it.each(accesses)("a person with %o may make its calls and no others", async (access) => {
+it.each(accesses)("a user with %o may make its calls and no others", async (access) => {
   const line = await lineOf(`p-${access.role}-${access.workspace ?? "all"}`, access);
   const api = line.api as unknown as Readonly<Record<string, Call>>;
   const permitted: string[] = [];

@@ -16,8 +16,8 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 /** Types a line as somebody who has the credentials in this folder. Returns all that it prints. */
-async function type(person: string, ...words: readonly string[]): Promise<string> {
-  const env = { ...process.env, GPUMESH_CONTEXT: join(mesh.dir, person), HOME: join(mesh.dir, person) };
+async function type(user: string, ...words: readonly string[]): Promise<string> {
+  const env = { ...process.env, GPUMESH_CONTEXT: join(mesh.dir, user), HOME: join(mesh.dir, user) };
   try {
     return (await promisify(execFile)(process.execPath, [cliProgram, ...words], { env })).stdout;
   } catch (error) {
@@ -25,7 +25,7 @@ async function type(person: string, ...words: readonly string[]): Promise<string
   }
 }
 
-it("a person logs in with one line, may do what the role says, and nothing once the access has ended", async () => {
+it("a user logs in with one line, may do what the role says, and nothing once the access has ended", async () => {
   const owner = mesh.contextDir.slice(mesh.dir.length + 1);
   const line = await type(owner, "user", "create", "ada", "--role", "reader");
   const words = line.trim().split(" ").slice(1);

@@ -116,7 +116,7 @@ describe("a job in containers", () => {
     await mesh.client.cancel(id);
   });
 
-  it("has the time to save its work when it is cancelled", async () => {
+  it("has a grace period to save its work when it is cancelled", async () => {
     const commandLine = "trap 'sleep 6; echo saved; exit' TERM; echo ready; while :; do sleep 0.1; done";
     const id = await mesh.submit({
       containerSettings,

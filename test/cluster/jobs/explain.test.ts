@@ -65,7 +65,7 @@ it("names a change that would start a waiting job, and the change does start it"
   expect(await mesh.client.why(job)).toMatchObject({ outcome: "succeeded", changes: [] });
 });
 
-it("runs a job with its second choice while the first has no room, and with the first choice on the retry", async () => {
+it("runs a job with its second choice while the first does not fit, and with the first choice on the retry", async () => {
   const holder = await mesh.submit({ slotsPerNode: 3, customToolkitSettings: command("exec sleep 86400") });
   await mesh.inState(holder, "running");
   const finish = join(mesh.dir, "finish");

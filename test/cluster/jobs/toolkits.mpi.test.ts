@@ -128,7 +128,7 @@ describe("Batch AI's job files, run for real", () => {
     expect(job.reason).toMatch(/^task-0 on node n\d exited with code 1: rank 2: AssertionError: no data$/);
   });
 
-  it("ranks under mpirun have time to save their work before they end", async () => {
+  it("ranks under mpirun have a grace period to save their work before they end", async () => {
     const begun = join(mesh.dir, "begun");
     const save = "trap 'sleep 2; echo saved; exit 0' TERM";
     const commandLine = `${save}; echo >>${begun}; while :; do sleep 0.1; done`;

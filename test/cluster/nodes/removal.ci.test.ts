@@ -8,13 +8,13 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 
 describe("a node that is removed from the mesh", () => {
   let mesh: TestMesh;
-  let newcomer: TestDaemon | undefined;
+  let newNode: TestDaemon | undefined;
   beforeAll(async () => {
     mesh = await TestMesh.start({ daemons: 4, slots: 2 });
   });
   afterAll(async () => {
-    await newcomer?.killNode();
-    await newcomer?.removeTraces();
+    await newNode?.killNode();
+    await newNode?.removeTraces();
     await mesh?.stop();
   });
 
@@ -53,11 +53,11 @@ describe("a node that is removed from the mesh", () => {
       async () => (await mesh.client.nodes()).every((node) => node.name !== name),
       "the mesh to forget the node",
     );
-    const folder = join(mesh.dir, "newcomer");
-    newcomer = new TestDaemon({ name, address, folder, wrap: [], environment: {} });
+    const folder = join(mesh.dir, "new-node");
+    newNode = new TestDaemon({ name, address, folder, wrap: [], environment: {} });
     const place = ["--data", folder, "--context-dir", `${folder}-context`, "--no-start"];
-    await newcomer.run("join", token, "--name", name, "--advertise", address, ...place);
-    await newcomer.start();
+    await newNode.run("join", token, "--name", name, "--advertise", address, ...place);
+    await newNode.start();
     await mesh.until(async () => {
       const node = (await mesh.client.nodes()).find((one) => one.name === name);
       return node?.state === "idle" && node.number === 5 && node.pool === "other";
@@ -68,7 +68,7 @@ describe("a node that is removed from the mesh", () => {
   });
 
   it("never runs a job beside its next attempt, even if the mesh refuses it at once", async () => {
-    const name = newcomer?.name ?? "";
+    const name = newNode?.name ?? "";
     const job = await startJob("at-once", [name], "other");
     await mesh.client.removeNode(name, { atOnce: true });
     await mesh.until(

@@ -57,7 +57,7 @@ describe("a job that is told to stop", () => {
   });
   afterAll(() => mesh?.stop());
 
-  it("has time to save its work, however its processes are started", async () => {
+  it("has a grace period to save its work, however its processes are started", async () => {
     const script = join(mesh.dir, "save.py");
     const commandLine = `python3 ${script}`;
     const mpi = { customMpiSettings: { commandLine, processCount: 4 } };

@@ -49,7 +49,7 @@ it("takes the request of every published example, and gives an answer that the d
   const secret = "A".repeat(22);
   const token = {
     id: "0123abcd",
-    name: "judge",
+    name: "tester",
     secretHash: hashSecret(secret),
     role: "owner",
     by: "admin",

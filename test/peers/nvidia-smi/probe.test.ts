@@ -36,7 +36,7 @@ describe("gpumesh node probe", () => {
     expect(Object.keys(model.links.nic)).toHaveLength(8);
   });
 
-  it("shows a machine with unhealthy GPUs to people, and exits with 0", () => {
+  it("shows a machine with unhealthy GPUs to users, and exits with 0", () => {
     const { status, stdout } = probe(
       ["--nvidia-smi-xml", samplePath("xml/nvidia-k8stest-mock-qx-gb200-lost.xml")],
       ["--exit-code", "15"],

@@ -61,7 +61,7 @@ describe.each(samples)("$file", ({ file }) => {
 });
 
 describe("the samples of nvidia-smi topo -m", () => {
-  it("are 13, and the expected figures of all of them are known", () => {
+  it("are 13, and the expected values of all of them are known", () => {
     expect(samples).toHaveLength(13);
     expect(
       samples.filter(({ file }) => file in expectedOf || file.startsWith("topo/exporter-")),

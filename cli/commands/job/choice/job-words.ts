@@ -6,7 +6,7 @@ import { CliError, EXIT } from "../../../exit-code.ts";
 /** What a word of the command line means. A word of digits, `-` and `_` alone is always made of numbers. */
 type JobWord =
   | { readonly kind: "number"; readonly id: number; readonly member: string | null }
-  /** Jobs by their numbers, or members of an array by their indexes. */
+  /** Jobs by their numbers, or tasks of an array by their indexes. */
   | { readonly kind: "range"; readonly array: number | null; readonly first: number; readonly last: number }
   | { readonly kind: "name" };
 
@@ -44,13 +44,13 @@ export async function jobNamed(mesh: Mesh, text = ""): Promise<number> {
   return word.id;
 }
 
-/** Throws if array 12 has no member 7, because the number would belong to another job. */
+/** Throws if array 12 has no task 7, because the number would belong to another job. */
 async function checkMember(mesh: Mesh, id: number, text: string): Promise<void> {
   const [array, index] = text.split("_").map(Number);
   const { member } = await mesh.job(id);
   if (member?.arrayId === array && member?.index === index) return;
   throw new CliError(
-    `there is no job ${text}; to see the members of the array: gpumesh job show ${array}`,
+    `there is no job ${text}; to see the tasks of the array: gpumesh job show ${array}`,
     EXIT.failed,
   );
 }

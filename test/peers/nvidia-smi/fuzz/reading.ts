@@ -5,7 +5,7 @@ import { parseComputeApps } from "../../../../daemon/hardware/nvidia-smi-parser/
 import { sampleColumnsIn, sampleIn } from "../../../../daemon/hardware/nvidia-smi-parser/samples.ts";
 import type { Mutant } from "./mutant.ts";
 
-/** Processor time. The largest documents need a tenth of it. */
+/** CPU time. The largest documents need a tenth of it. */
 const READING_MAX_MS = 2_000;
 
 /** Reads a mutant as the daemon does. Throws if the reader throws, is slow, or returns something impossible. */
