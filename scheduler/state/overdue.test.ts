@@ -56,3 +56,16 @@ it("does not requeue a job at its deadline", () => {
   cluster.stop(job);
   expect(cluster.job(job).state).toMatchObject({ kind: "failed", exitCode: 124 });
 });
+
+it.each([
+  [2, "it ran for longer than the 60 s that it may (maxWallClockTime)"],
+  [3, "time limit (60 s) exceeded (maxWallClockTime)"],
+])("stores the reason that all voters of format %i store", (format, reason) => {
+  const cluster = new TestCluster();
+  cluster.register("dev1", { format });
+  const job = cluster.submit({ maxRunSeconds: 60 });
+  cluster.run(job, "dev1");
+  reachLimit(cluster, job);
+  cluster.stop(job);
+  expect(cluster.job(job).state).toMatchObject({ kind: "failed", reason });
+});
