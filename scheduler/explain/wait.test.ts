@@ -203,7 +203,7 @@ describe("a job in another state", () => {
     c.stop(job, "dev1");
     expect(explainWait(c.state, job, c.now)).toEqual({
       kind: "stopping",
-      summary: "is being stopped on dev2: cancelled by alice",
+      summary: "waits for its processes to exit on dev2: cancelled by alice",
       nodes: ["dev2"],
     });
     c.stop(job, "dev2");
@@ -222,12 +222,12 @@ describe("a job in another state", () => {
     expect(explainWait(c.state, job, c.now)).toEqual({ kind: "outOfTouch", summary: away, nodes: ["dev2"] });
     c.cancel(job);
     expect(explainWait(c.state, job, c.now)).toMatchObject({
-      summary: `is being stopped on dev1, dev2: cancelled by alice; ${away}`,
+      summary: `waits for its processes to exit on dev1, dev2: cancelled by alice; ${away}`,
       nodes: ["dev1", "dev2"],
     });
     c.register("dev2");
     expect(explainWait(c.state, job, c.now)).toMatchObject({
-      summary: "is being stopped on dev1, dev2: cancelled by alice",
+      summary: "waits for its processes to exit on dev1, dev2: cancelled by alice",
     });
   });
 });

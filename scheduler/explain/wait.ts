@@ -66,7 +66,7 @@ export function explainWait(view: StateView, id: JobId, now: number): WaitReason
       const away = nodes.filter((node) => isLost(view, node));
       const { outcome } = job.state;
       const summary =
-        `is being stopped on ${listed(nodes)}${"reason" in outcome ? `: ${outcome.reason}` : ""}` +
+        `waits for its processes to exit on ${listed(nodes)}${"reason" in outcome ? `: ${outcome.reason}` : ""}` +
         (away.length > 0 ? `; ${outOfTouch(away)}` : "");
       return { kind: "stopping", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
     }
