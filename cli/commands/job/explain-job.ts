@@ -79,8 +79,6 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
       if (lines.length > 0) parts.push(`Any one of these would start it now:\n${lines.join("")}`);
       return parts.join("\n");
     }
-    case "terminating":
-      return visible(`${who} ${summary}`) + "\n";
     default:
       return visible(`${who} is ${outcome}${summary === "" ? "" : `: ${summary}`}`) + "\n";
   }
