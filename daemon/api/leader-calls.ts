@@ -1,137 +1,100 @@
+import { leaderCallNames, methodName, type LeaderCallName, type RequestOf } from "../../proto/api-calls.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { EventTrail } from "../store/event-trail.ts";
+import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
-import { confirmDead } from "./nodes/confirm-dead.ts";
-import { usedContents } from "./data/content-calls.ts";
-import { listDataSets, setDataSet } from "./data/data-calls.ts";
-import { listFileServers, setFileServer } from "./data/file-server-calls.ts";
-import { clearNodes, drainNodes, resumeNodes } from "./nodes/drain-calls.ts";
-import { explainCalls } from "./jobs/explain-calls.ts";
-import { cancelJob, getJob, listJobs, noteCheckpoint } from "./jobs/job-calls.ts";
 import { listEventsOf } from "./events/event-calls.ts";
-import { getMesh, listNodes } from "./nodes/mesh-calls.ts";
-import { changePool, createPool, deletePool } from "./pools/plan-calls.ts";
-import { planPoolBy } from "./pools/scaling-plan-calls.ts";
-import { createApiToken, listApiTokens, openLink, revokeApiToken } from "./users/api-token-calls.ts";
-import { listPeople, removePerson, setPerson } from "./users/user-calls.ts";
-import { authorizeRequest } from "./middleware/workspace-scope.ts";
-import { listPools, setPool } from "./pools/pool-calls.ts";
-import { listProviders, setProvider } from "./pools/provider-calls.ts";
-import { releaseNodes, reserveNodes } from "./nodes/reservation-calls.ts";
-import { listSecrets, setSecret } from "./secrets/secret-calls.ts";
-import { listSubscriptions, setSubscription } from "./events/subscription-calls.ts";
-import { createSweep, getSweep, listSweeps, resubmitSweep, stopSweep } from "./jobs/sweep-calls.ts";
-import { listQuotas, listShares, setQuota } from "./users/quota-calls.ts";
-import { getUsage } from "./users/usage-calls.ts";
-import { submitJob, submitJobs } from "./jobs/submit-calls.ts";
-import { createJoinToken, listJoinTokens, revokeJoinToken } from "./nodes/join-token-calls.ts";
-import { findEndedJobs, getLeftovers, removeJobs, settledJobs } from "./jobs/removal-calls.ts";
-import { removeNode } from "./nodes/remove-node.ts";
-import { configureMesh, listVoters, setVote, transferLeader } from "./nodes/voter-calls.ts";
-import { resubmitJob, resumeJob } from "./jobs/resubmit-job.ts";
 import { watchMesh } from "./events/watch-mesh.ts";
+import { explainCalls } from "./jobs/explain-calls.ts";
 import { watchJob } from "./jobs/watch-job.ts";
+import { authorizeRequest } from "./middleware/workspace-scope.ts";
+import { planPoolBy } from "./pools/scaling-plan-calls.ts";
+import * as contentCalls from "./data/content-calls.ts";
+import * as dataCalls from "./data/data-calls.ts";
+import * as fileServerCalls from "./data/file-server-calls.ts";
+import * as subscriptionCalls from "./events/subscription-calls.ts";
+import * as jobCalls from "./jobs/job-calls.ts";
+import * as removalCalls from "./jobs/removal-calls.ts";
+import * as resubmitJob from "./jobs/resubmit-job.ts";
+import * as submitCalls from "./jobs/submit-calls.ts";
+import * as sweepCalls from "./jobs/sweep-calls.ts";
+import * as confirmDead from "./nodes/confirm-dead.ts";
+import * as drainCalls from "./nodes/drain-calls.ts";
+import * as joinTokenCalls from "./nodes/join-token-calls.ts";
+import * as meshCalls from "./nodes/mesh-calls.ts";
+import * as removeNode from "./nodes/remove-node.ts";
+import * as reservationCalls from "./nodes/reservation-calls.ts";
+import * as voterCalls from "./nodes/voter-calls.ts";
+import * as planCalls from "./pools/plan-calls.ts";
+import * as poolCalls from "./pools/pool-calls.ts";
+import * as providerCalls from "./pools/provider-calls.ts";
+import * as secretCalls from "./secrets/secret-calls.ts";
+import * as apiTokenCalls from "./users/api-token-calls.ts";
+import * as quotaCalls from "./users/quota-calls.ts";
+import * as usageCalls from "./users/usage-calls.ts";
+import * as userCalls from "./users/user-calls.ts";
+
+export type Handler<Request = object, Reply = object> = (
+  context: ApiContext,
+  request: Request,
+  user: string,
+  call?: Cancellable,
+) => Promise<Reply>;
+
+type ReplyOf<Name extends LeaderCallName> = NonNullable<Parameters<Parameters<ApiHandlers[Name]>[1]>[1]>;
+
+type Handlers = {
+  readonly [Name in LeaderCallName as Uncapitalize<Name>]: Handler<RequestOf<Name>, ReplyOf<Name>>;
+};
 
 /**
- * The users' calls that the leader carries out. A daemon that cannot lead never loads this module and its imports.
- *
- * @param decide the scheduler, asked what it would do
- * @param scalingPlan the same for the machines of a pool
- * @param events what has happened
+ * The users' calls that the leader carries out. The handler of a call is the function of its name in one of these
+ * modules. A daemon that cannot lead never loads them.
  */
-export const leaderCalls = (decide: Decide, scalingPlan: PlanScaling, events: Pick<EventTrail, "all">) => ({
-  ...withAuthorization(unaryCalls(decide, scalingPlan, events)),
+export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pick<EventTrail, "all">) => ({
+  ...withAuthorization({
+    ...contentCalls,
+    ...dataCalls,
+    ...fileServerCalls,
+    ...subscriptionCalls,
+    ...jobCalls,
+    ...removalCalls,
+    ...resubmitJob,
+    ...submitCalls,
+    ...sweepCalls,
+    ...confirmDead,
+    ...drainCalls,
+    ...joinTokenCalls,
+    ...meshCalls,
+    ...removeNode,
+    ...reservationCalls,
+    ...voterCalls,
+    ...planCalls,
+    ...poolCalls,
+    ...providerCalls,
+    ...secretCalls,
+    ...apiTokenCalls,
+    ...quotaCalls,
+    ...usageCalls,
+    ...userCalls,
+    ...explainCalls(decide),
+    listEvents: listEventsOf(events),
+    planPool: planPoolBy(planScaling),
+  }),
   watchJob,
   watchMesh,
 });
 
 export type LeaderCalls = ReturnType<typeof leaderCalls>;
 
-type Unary = (context: ApiContext, request: never, user: string, call?: Cancellable) => Promise<object>;
-
-type Guarded<Calls extends Readonly<Record<string, Unary>>> = {
-  readonly [Name in keyof Calls]: (
-    context: ApiContext,
-    request: Parameters<Calls[Name]>[1],
-    user: string,
-    call?: Cancellable,
-  ) => ReturnType<Calls[Name]>;
-};
-
-/** The same calls, refused to people with a role for one workspace if the request names a thing of another one. */
-function withAuthorization<Calls extends Readonly<Record<string, Unary>>>(calls: Calls): Guarded<Calls> {
-  const guarded = Object.entries(calls).map(([name, answer]): [string, Unary] => [
-    name,
+/** Picks the handlers of the declared calls, and has each check its workspace scope first. */
+function withAuthorization(handlers: Handlers): Handlers {
+  const guarded = leaderCallNames.map((name): [string, Handler] => [
+    methodName(name),
     async (context, request, user, call) => {
-      await authorizeRequest(context, user, request);
-      return answer(context, request, user, call);
+      await authorizeRequest(context, user, name, request);
+      return (handlers[methodName(name)] as Handler)(context, request, user, call);
     },
   ]);
-  return Object.fromEntries(guarded) as Guarded<Calls>;
+  return Object.fromEntries(guarded) as Record<keyof Handlers, Handler>;
 }
-
-const unaryCalls = (decide: Decide, scalingPlan: PlanScaling, events: Pick<EventTrail, "all">) => ({
-  ...explainCalls(decide),
-  submitJob,
-  submitJobs,
-  cancelJob,
-  noteCheckpoint,
-  usedContents,
-  findEndedJobs,
-  removeJobs,
-  settledJobs,
-  getLeftovers,
-  getJob,
-  listJobs,
-  listNodes,
-  listEvents: listEventsOf(events),
-  drainNodes,
-  resumeNodes,
-  clearNodes,
-  reserveNodes,
-  releaseNodes,
-  removeNode,
-  getMesh,
-  createJoinToken,
-  listJoinTokens,
-  revokeJoinToken,
-  setPerson,
-  listPeople,
-  removePerson,
-  createApiToken,
-  listApiTokens,
-  revokeApiToken,
-  openLink,
-  listVoters,
-  setVote,
-  transferLeader,
-  configureMesh,
-  confirmDead,
-  setQuota,
-  listQuotas,
-  listShares,
-  getUsage,
-  setPool,
-  listPools,
-  createPool,
-  changePool,
-  deletePool,
-  planPool: planPoolBy(scalingPlan),
-  setProvider,
-  listProviders,
-  setSecret,
-  listSecrets,
-  setSubscription,
-  listSubscriptions,
-  setDataSet,
-  listDataSets,
-  setFileServer,
-  listFileServers,
-  createSweep,
-  getSweep,
-  listSweeps,
-  stopSweep,
-  resubmitSweep,
-  resubmitJob,
-  resumeJob,
-});

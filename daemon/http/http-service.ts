@@ -49,13 +49,13 @@ export class HttpService {
   }
 
   /** Repeats the request until a leader has taken it, which is safe: see `x-ms-client-request-id` in the answers. */
-  async ask(question: PortRequest, signal: AbortSignal): Promise<PortResponse> {
+  async ask(request: PortRequest, signal: AbortSignal): Promise<PortResponse> {
     const until = performance.now() + LEADER_MS_MAX;
     for (;;) {
       try {
-        if (this.#leads()) return await this.#answer(question, signal);
-        const line = this.#leader();
-        if (line !== null) return await forwarded(line, question, signal);
+        if (this.#leads()) return await this.#answer(request, signal);
+        const leader = this.#leader();
+        if (leader !== null) return await forwarded(leader, request, signal);
       } catch (error) {
         if (callErrorOf(error).code !== status.UNAVAILABLE) throw error;
       }
@@ -73,25 +73,20 @@ export class HttpService {
       if (issued.kind === "issued") return issued.certificatePem;
       throw new CallError(status.INVALID_ARGUMENT, issued.message);
     }
-    const line = this.#leader();
-    if (line === null) throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment");
+    const leader = this.#leader();
+    if (leader === null) throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment");
     const request = { publicKey: Buffer.from(publicKey), hosts: [...hosts] };
     return new Promise((resolve, reject) => {
       const done = (error: Error | null, reply?: CertifyPortReply__Output): void =>
         error === null ? resolve(reply?.certificate ?? "") : reject(error);
-      line.certifyPort(request, { deadline: Date.now() + CERTIFY_MS_MAX }, done);
+      leader.certifyPort(request, { deadline: Date.now() + CERTIFY_MS_MAX }, done);
     });
   }
 
   /** The calls with which other daemons ask this one. */
-  handlers(isDaemon: (call: unknown) => boolean): Pick<PeerHandlers, "AnswerHttp" | "CertifyPort"> {
-    const onlyDaemons = new CallError(
-      status.PERMISSION_DENIED,
-      "only daemons of this mesh may make this call",
-    );
+  handlers(): Pick<PeerHandlers, "AnswerHttp" | "CertifyPort"> {
     return {
       AnswerHttp: (call) => {
-        if (!isDaemon(call)) return void call.emit("error", onlyDaemons);
         const send = async (): Promise<void> => {
           if (!this.#leads()) throw new CallError(status.UNAVAILABLE, "this daemon does not lead");
           const { status: code, headers, body } = await this.#answer(call.request, abortedBy(call));
@@ -109,7 +104,6 @@ export class HttpService {
         return void send().catch((error: unknown) => call.emit("error", callErrorOf(error)));
       },
       CertifyPort: (call, callback) => {
-        if (!isDaemon(call)) return callback(onlyDaemons);
         const { publicKey, hosts } = call.request;
         return void this.certify(publicKey, hosts).then(
           (certificate) => callback(null, { certificate }),
@@ -130,30 +124,26 @@ export class HttpService {
       : (this.#options.context.peers.connection(name)?.peer ?? null);
   }
 
-  async #answer(question: PortRequest, signal: AbortSignal): Promise<PortResponse> {
+  async #answer(request: PortRequest, signal: AbortSignal): Promise<PortResponse> {
     // Most daemons never lead while somebody calls.
-    if (question.path.startsWith(CALLS_PATH)) {
+    if (request.path.startsWith(CALLS_PATH)) {
       const { answerCall } = await import("./connect/answer-call.ts");
-      return answerCall(this.#options, question, signal);
+      return answerCall(this.#options, request, signal);
     }
-    if (question.path.split("?", 1)[0] === METRICS_PATH) {
+    if (request.path.split("?", 1)[0] === METRICS_PATH) {
       const { answerMetrics } = await import("./metrics/answer-metrics.ts");
-      return answerMetrics(this.#options, question);
+      return answerMetrics(this.#options, request);
     }
     const { notedAnswer } = await import("./batch-ai/noted-answer.ts");
-    return notedAnswer(this.#options, question);
+    return notedAnswer(this.#options, request);
   }
 }
 
-async function forwarded(
-  peer: PeerClient,
-  question: PortRequest,
-  signal: AbortSignal,
-): Promise<PortResponse> {
+async function forwarded(peer: PeerClient, request: PortRequest, signal: AbortSignal): Promise<PortResponse> {
   const call = peer.answerHttp({
-    ...question,
-    headers: { ...question.headers },
-    body: Buffer.from(question.body),
+    ...request,
+    headers: { ...request.headers },
+    body: Buffer.from(request.body),
   });
   signal.addEventListener("abort", () => call.cancel(), { once: true });
   const pieces = (call as AsyncIterable<HttpPiece__Output>)[Symbol.asyncIterator]();

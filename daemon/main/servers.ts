@@ -18,6 +18,7 @@ import { FileSystemHangs } from "../files/file-child.ts";
 import { apiService } from "../api/api-service.ts";
 import { CallError, callErrorOf } from "../api/call-error.ts";
 import { forwardedUser } from "../api/middleware/forward.ts";
+import { callingDaemon, daemonsOnly, notADaemon } from "../api/middleware/guard.ts";
 import { joinHandler } from "../api/nodes/join-service.ts";
 import { certificatesService } from "../api/nodes/renew-service.ts";
 import { userCertificates } from "../api/users/user-certificates.ts";
@@ -97,7 +98,7 @@ export function createServers(options: ServersOptions): {
     self,
   });
   mutual.addService(loadApi().Api.service, audited(options.trail, api, context.now));
-  mutual.addService(mesh.Peer.service, peerService(options));
+  mutual.addService(mesh.Peer.service, daemonsOnly(peerService(options)));
   const raft = raftService({
     peerNumber: (call) => context.directory.byName(daemonName(call) ?? "")?.number ?? null,
     isMember: (number) => options.replica()?.isMember(number) ?? false,
@@ -122,70 +123,46 @@ export function createServers(options: ServersOptions): {
 
 function peerService(options: ServersOptions): PeerHandlers {
   const { context, leaderName } = options;
-  const admit = inTurn(joinHandler(context, () => null));
-  const isDaemon = (call: unknown): boolean => daemonName(call as IncomingCall) !== null;
   return {
     Session: (call) => {
-      const name = daemonName(call);
-      if (name === null) return call.emit("error", onlyDaemons());
+      const name = callingDaemon(call);
       const replica = options.replica();
       if (replica !== null) return replica.leader.acceptSession(call, name);
       const leader = leaderName() ?? "";
       call.write({ notLeader: { leader, address: context.directory.byName(leader)?.address ?? "" } });
       return call.end();
     },
-    Shell: (call) => {
-      if (daemonName(call) === null) call.emit("error", onlyDaemons());
-      else serveShell(options.agent, call);
-    },
+    Shell: (call) => serveShell(options.agent, call),
     Tunnel: (call) => {
       const user = forwardedUser(call.metadata);
-      if (daemonName(call) === null) call.emit("error", onlyDaemons());
-      else serveTunnel(options.agent, options.commands, call, (what) => options.log(`${user} ${what}`));
+      serveTunnel(options.agent, options.commands, call, (what) => options.log(`${user} ${what}`));
     },
-    Admit: (call, callback) => {
-      if (daemonName(call) === null) callback(onlyDaemons());
-      else admit(call, callback);
-    },
+    Admit: inTurn(joinHandler(context, () => null)),
     ReadHeldLog: (call) => {
-      if (daemonName(call) === null) return call.emit("error", onlyDaemons());
       writeChunks(heldLog(options, call.request, abortedBy(call)), call).catch((error: unknown) =>
         call.emit("error", callErrorOf(error)),
       );
-      return undefined;
     },
     Hold: (call) => {
-      const name = daemonName(call);
+      const name = callingDaemon(call);
       // A node that was excluded at a recovery is not in the directory, and the mesh has given up its ranks.
-      if (name === null || context.directory.byName(name) === undefined)
-        return call.emit("error", onlyDaemons());
+      if (context.directory.byName(name) === undefined) return call.emit("error", notADaemon());
       return answerPings(options.witness, name, call);
     },
     Testify: (call, callback) => {
-      if (daemonName(call) === null) return callback(onlyDaemons());
       const { nodes } = call.request;
       return callback(null, { silentMs: nodes.map((node) => options.witness.silentMs(node)) });
     },
-    Relay: (call) => {
-      if (daemonName(call) === null) call.emit("error", onlyDaemons());
-      else serveRelay(context.directory, call);
-    },
-    ...options.http.handlers(isDaemon),
-    ...heldAuditCalls(options, isDaemon),
+    Relay: (call) => serveRelay(context.directory, call),
+    ...options.http.handlers(),
+    ...heldAuditCalls(options),
     ShareFolder: (call) => serveFolder(call, options.jobsDir, options.runAs),
     ...contentPeerCalls(options.blobStore, options.steps, options.runAs),
     ...checkpointPeerCalls(options),
-    ListHeldFiles: (call) => {
-      if (daemonName(call) === null) call.emit("error", onlyDaemons());
-      else options.jobFiles.list(call);
-    },
-    ReadHeldFile: (call) => {
-      if (daemonName(call) === null) call.emit("error", onlyDaemons());
-      else options.jobFiles.read(call);
-    },
+    ListHeldFiles: (call) => options.jobFiles.list(call),
+    ReadHeldFile: (call) => options.jobFiles.read(call),
     ...holderCalls(options),
     ClearJobs: (call, callback) => {
-      if (daemonName(call) === null) return callback(onlyDaemons());
       return void options.retention.clear(call.request).then(
         (reply) => callback(null, reply),
         (error: unknown) => {
@@ -194,17 +171,13 @@ function peerService(options: ServersOptions): PeerHandlers {
         },
       );
     },
-    CountLeftovers: (call, callback) => {
-      if (daemonName(call) === null) return callback(onlyDaemons());
+    CountLeftovers: (_call, callback) => {
       return void options.retention.leftovers().then(
         (reply) => callback(null, reply),
         (error: unknown) => callback(callErrorOf(error)),
       );
     },
-    Probe: (call) => {
-      if (daemonName(call) === null) call.emit("error", onlyDaemons());
-      else serveProbe(context.peers, call);
-    },
+    Probe: (call) => serveProbe(context.peers, call),
   };
 }
 
@@ -268,8 +241,4 @@ type IncomingCall = Parameters<typeof peerIdentity>[0];
 function daemonName(call: IncomingCall): string | null {
   const identity = peerIdentity(call);
   return identity?.role === "daemon" ? identity.name : null;
-}
-
-function onlyDaemons(): CallError {
-  return new CallError(grpc.status.PERMISSION_DENIED, "only daemons of this mesh may make this call");
 }

@@ -1,35 +1,11 @@
 import type { CallOptions, ClientReadableStream, ClientUnaryCall, requestCallback } from "@grpc/grpc-js";
+import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import { messageOfStream, endOfStream } from "../../../proto/envelope.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import { fromJson, toJson } from "../../../proto/json.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { Connection } from "../../client/connection.ts";
-
-/** All that the page can do in the user's name. */
-const PASSED = [
-  "GetMesh",
-  "ListNodes",
-  "ListJobs",
-  "GetJob",
-  "ExplainJob",
-  "ReadLog",
-  "ListJobFiles",
-  "ReadJobFile",
-  "ListPools",
-  "PlanPool",
-  "GetSweep",
-  "ListSweeps",
-  "ListVoters",
-  "GetUsage",
-  "WatchMesh",
-  "CancelJob",
-  "ResubmitJob",
-  "DrainNodes",
-  "ResumeNodes",
-  "StopSweep",
-  "ResubmitSweep",
-] as const;
 
 export interface Answer {
   readonly status: number;
@@ -53,11 +29,10 @@ export async function passCall(
   body: string,
   signal: AbortSignal,
 ): Promise<Answer> {
-  const known = PASSED.find((each) => each === name);
-  if (known === undefined)
+  if (!isCallName(name) || declarationOf(name).dashboard !== true)
     return json(404, { code: "unimplemented", message: `the page has no call ${name}` });
-  const { requestType, responseType, responseStream = false }: Method = wire.services.Api.methods[known];
-  const own = (known.charAt(0).toLowerCase() + known.slice(1)) as Uncapitalize<typeof known>;
+  const { requestType, responseType, responseStream = false }: Method = wire.services.Api.methods[name];
+  const own = methodName(name);
   try {
     const request = fromJson(requestType, JSON.parse(body));
     if (responseStream) {
@@ -75,7 +50,7 @@ export async function passCall(
 
 type Unary = (request: object, options: CallOptions, done: requestCallback<object>) => ClientUnaryCall;
 type Streaming = (request: object) => ClientReadableStream<object>;
-type Calls<Call> = Readonly<Record<Uncapitalize<(typeof PASSED)[number]>, Call>>;
+type Calls<Call> = Readonly<Record<Uncapitalize<CallName>, Call>>;
 
 async function* streamed(messages: AsyncIterable<object>, type: string): AsyncGenerator<Uint8Array> {
   try {

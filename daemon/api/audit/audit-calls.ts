@@ -1,4 +1,3 @@
-import { status } from "@grpc/grpc-js";
 import type { ApiHandlers } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { AuditEntry } from "../../../proto/gen/gpumesh/v1/AuditEntry.ts";
 import type { ListAuditReply__Output } from "../../../proto/gen/gpumesh/v1/ListAuditReply.ts";
@@ -6,7 +5,7 @@ import type { ListAuditRequest__Output } from "../../../proto/gen/gpumesh/v1/Lis
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { CallError, callErrorOf } from "../call-error.ts";
+import { callErrorOf } from "../call-error.ts";
 import type { AuditTrail } from "./audit-trail.ts";
 
 const ENTRIES_MAX = 1_000;
@@ -31,17 +30,13 @@ export function auditCalls(sources: AuditSources): Pick<ApiHandlers, "ListAudit"
   };
 }
 
-export function heldAuditCalls(
-  { self, trail }: Pick<AuditSources, "self" | "trail">,
-  isDaemon: (call: unknown) => boolean,
-): Pick<PeerHandlers, "ListHeldAudit"> {
+export function heldAuditCalls({
+  self,
+  trail,
+}: Pick<AuditSources, "self" | "trail">): Pick<PeerHandlers, "ListHeldAudit"> {
   return {
     ListHeldAudit: (call, callback) => {
-      if (!isDaemon(call))
-        return callback(
-          new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may make this call"),
-        );
-      return void held(trail, self, call.request).then(
+      held(trail, self, call.request).then(
         (entries) => callback(null, { entries }),
         (error: unknown) => callback(callErrorOf(error)),
       );
@@ -64,11 +59,11 @@ async function gather(
 ): Promise<{ entries: AuditEntry[]; silentNodes: string[] }> {
   const ask = (name: string): Promise<AuditEntry[]> =>
     new Promise((resolve, reject) => {
-      const line = peers.connection(name);
-      if (line === null) return reject(new Error(`the address of ${name} is not known`));
+      const connection = peers.connection(name);
+      if (connection === null) return reject(new Error(`the address of ${name} is not known`));
       const done = (error: Error | null, reply?: ListAuditReply__Output): void =>
         error === null ? resolve(reply?.entries ?? []) : reject(error);
-      return void line.peer.listHeldAudit(request, { deadline: Date.now() + NODE_MS_MAX }, done);
+      return void connection.peer.listHeldAudit(request, { deadline: Date.now() + NODE_MS_MAX }, done);
     });
   const silentNodes: string[] = [];
   let entries = await held(trail, self, request);

@@ -1,10 +1,8 @@
 import { status } from "@grpc/grpc-js";
+import { declarationOf, isCallName } from "../../../proto/api-calls.ts";
 import type { CallError } from "../call-error.ts";
-import { roleForCall } from "./roles.ts";
 import type { AuditNote, AuditTrail } from "../audit/audit-trail.ts";
 
-/** Nobody would look for these: an upload belongs to the call that uses it, and a note changes nothing for people. */
-const MINOR = new Set(["PutContent", "PutTree", "NoteCheckpoint"]);
 const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);
 const SUBJECTS = [
   ["jobId", "job"],
@@ -34,10 +32,12 @@ export function noteCall(trail: AuditTrail, { caller, call, subject, error }: No
 /** Each call that changes something is noted, and each that was refused to its caller. */
 function isNoted(call: string, code: status | null): boolean {
   if (code !== null && refusals.has(code)) return true;
-  return roleForCall(call) !== "reader" && !MINOR.has(call);
+  if (!isCallName(call)) return true;
+  const { role, audit } = declarationOf(call);
+  return audit ?? role !== "reader";
 }
 
-/** What a call is about. It never has more of the messages than these names, since people write secrets into the rest. */
+/** The subject of a call. It takes only these names from the messages, since the rest may contain secrets. */
 export function subjectOf(request: object, reply: object = {}): string {
   const values = Object.entries({ ...request, ...pick(reply, "jobId"), ...jobsOf(reply) });
   const known = new Map<string, unknown>(values);

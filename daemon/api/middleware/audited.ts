@@ -7,14 +7,14 @@ import { forwardedUser } from "./forward.ts";
 import type { AuditTrail } from "../audit/audit-trail.ts";
 import { noteCall, subjectOf } from "./audit-entry.ts";
 
-type Asked = Pick<ServerUnaryCall<unknown, unknown>, "getAuthContext" | "getPeer"> & {
+type AuditedCall = Pick<ServerUnaryCall<unknown, unknown>, "getAuthContext" | "getPeer"> & {
   readonly metadata: Metadata;
   readonly request?: object;
   once(event: "error", listener: (error: unknown) => void): unknown;
   once(event: "data", listener: (message: TunnelInput__Output) => void): unknown;
 };
 type Done = (error: Partial<ServiceError> | null, reply?: object) => void;
-type Handler = (call: Asked, done?: Done) => void;
+type Handler = (call: AuditedCall, done?: Done) => void;
 
 /** The same service, which notes what its callers do. Calls of other daemons were noted there. */
 export function audited(trail: AuditTrail, handlers: ApiHandlers, now: () => number): ApiHandlers {

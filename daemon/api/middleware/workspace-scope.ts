@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { declarationOf, type CallName, type ScopeFields } from "../../../proto/api-calls.ts";
 import { workspaceInSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import { jobId, poolId, type JobId } from "../../../scheduler/model/ids.ts";
@@ -10,7 +11,7 @@ import { CallError } from "../call-error.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
-/** What belongs to a workspace, or to everybody if that is undefined. */
+/** A job, pool or secret with its workspace; undefined if all workspaces share it. */
 type Thing = readonly [name: string, workspace: string | undefined];
 
 /** Whether the user may see what belongs to this workspace. */
@@ -26,11 +27,13 @@ export function seenBy(
 export async function authorizeRequest(
   context: Pick<ApiContext, "store">,
   user: string,
+  call: CallName,
   request: object,
 ): Promise<void> {
   if (workspaceOf(storeOf(context).view().mesh, user) === null) return;
   const view = (await freshStore(context)).view();
-  mustBeOwn(view, user, thingsNamedBy(view, request));
+  const { scope } = declarationOf(call);
+  if (typeof scope === "object") mustBeOwn(view, user, thingsNamedBy(view, scope, request));
 }
 
 /** The same for what the job needs. */
@@ -48,17 +51,16 @@ export function mustBeOwn(view: StateView, user: string, things: Iterable<Thing>
   }
 }
 
-function* thingsNamedBy(view: StateView, request: object): Iterable<Thing> {
-  const {
-    jobIds = [],
-    pool,
-    ...named
-  } = request as {
-    readonly [Name in "jobId" | "arrayId" | "sweepId"]?: number;
-  } & { readonly jobIds?: readonly number[]; readonly pool?: string };
-  for (const id of [named.jobId, named.arrayId, named.sweepId, ...jobIds])
-    if (id) yield [`job ${id}`, workspaceOfJob(view, jobId(id))];
-  if (pool) yield thingOfPool(view, pool);
+function* thingsNamedBy(view: StateView, fields: ScopeFields, request: object): Iterable<Thing> {
+  const values = request as Readonly<Record<string, string | number | number[] | undefined>>;
+  for (const [field, kind] of Object.entries(fields))
+    for (const value of [values[field]].flat()) {
+      // An unset field is 0 or empty.
+      if (!value) continue;
+      yield kind === "pool"
+        ? thingOfPool(view, String(value))
+        : [`job ${value}`, workspaceOfJob(view, jobId(Number(value)))];
+    }
 }
 
 function* thingsOf(view: StateView, spec: JobSpec): Iterable<Thing> {

@@ -1,4 +1,5 @@
 import { status, type CallOptions, type ClientReadableStream, type requestCallback } from "@grpc/grpc-js";
+import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import { endOfStream, messageOfStream } from "../../../proto/envelope.ts";
 import { fromJson, JsonFault, toJson } from "../../../proto/json.ts";
 import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
@@ -27,15 +28,12 @@ export interface CallSources {
 }
 
 interface Method {
-  readonly name: string;
+  readonly name: CallName;
   readonly requestType: string;
   readonly responseType: string;
   readonly requestStream?: boolean;
   readonly responseStream?: boolean;
 }
-
-/** Only people can make tokens: a token's rights are those of a person. A transfer needs a certificate. */
-const NOT_FOR_TOKENS = new Set(["CreateApiToken", "PutTree", "GrantJobFiles"]);
 
 /**
  * Answers a call of the users' service in JSON, as the Connect protocol describes it (https://connectrpc.com/docs/protocol).
@@ -43,26 +41,26 @@ const NOT_FOR_TOKENS = new Set(["CreateApiToken", "PutTree", "GrantJobFiles"]);
  */
 export async function answerCall(
   sources: CallSources,
-  question: PortRequest,
+  portRequest: PortRequest,
   signal: AbortSignal,
 ): Promise<PortResponse> {
   const { trail, context } = sources;
-  const caller = { atMs: context.now(), user: "", from: question.from };
-  const call = nameOf(question);
+  const caller = { atMs: context.now(), user: "", from: portRequest.from };
+  const call = nameOf(portRequest);
   let subject = "";
   try {
-    const method = methodOf(question, call);
+    const method = methodOf(portRequest, call);
     if (call === "OpenLink") {
-      const link = readRequest(method.requestType, question.body) as OpenLinkRequest__Output;
+      const link = readRequest(method.requestType, portRequest.body) as OpenLinkRequest__Output;
       return json(200, await openLink(context, link));
     }
-    const holder = holderOf(await freshStore(context), question.headers["authorization"], context.now());
+    const holder = holderOf(await freshStore(context), portRequest.headers["authorization"], context.now());
     caller.user = holder.name;
     mustBeAllowed(holder, call);
-    const body = method.responseStream === true ? bodyOf(question.body) : question.body;
+    const body = method.responseStream === true ? bodyOf(portRequest.body) : portRequest.body;
     const request = readRequest(method.requestType, body);
     subject = subjectOf(request);
-    if (method.responseStream === true) await authorizeRequest(context, holder.name, request);
+    if (method.responseStream === true) await authorizeRequest(context, holder.name, method.name, request);
     if (method.responseStream === true)
       return {
         status: 200,
@@ -85,14 +83,15 @@ function nameOf({ path }: PortRequest): string {
 }
 
 function methodOf({ method: verb }: PortRequest, name: string): Method {
-  const methods: Readonly<Record<string, Omit<Method, "name">>> = wire.services.Api.methods;
-  const known = Object.hasOwn(methods, name) ? methods[name] : undefined;
-  if (known === undefined || known.requestStream === true || NOT_FOR_TOKENS.has(name)) {
+  const known: Method | undefined = isCallName(name)
+    ? { name, ...wire.services.Api.methods[name] }
+    : undefined;
+  if (known === undefined || known.requestStream === true || declarationOf(known.name).tokens === false) {
     const why = known === undefined ? "there is no such call" : "a token cannot make this call";
     throw new CallError(status.UNIMPLEMENTED, `${name.slice(0, 80)}: ${why}; api.proto has the calls`);
   }
   if (verb !== "POST") throw new CallError(status.UNIMPLEMENTED, `${name} is called with POST, not ${verb}`);
-  return { name, ...known };
+  return known;
 }
 
 function mustBeAllowed(holder: TokenHolder, call: string): void {
@@ -119,16 +118,16 @@ async function reply(
   if (own === null) throw new CallError(status.UNAVAILABLE, "this daemon leads no more");
   type Unary = (context: ApiContext, request: object, user: string) => Promise<object>;
   const known = own as unknown as Readonly<Record<string, Unary | undefined>>;
-  const call = known[ownName(name)];
+  const call = known[methodName(name)];
   if (call !== undefined) {
     const answer = await call(context, request, user);
     return name === "GetMesh" ? { ...answer, ...access } : answer;
   }
-  // What any daemon answers by itself, such as the audit.
+  // A call that any daemon answers by itself, such as the audit.
   type Asking = (request: object, options: CallOptions, done: requestCallback<object>) => void;
   return askLeader<object>(context, self, ({ api }, ...rest) => {
     const asking = api as unknown as Readonly<Record<string, Asking | undefined>>;
-    asking[ownName(name)]?.(request, ...rest);
+    asking[methodName(name)]?.(request, ...rest);
   });
 }
 
@@ -142,7 +141,7 @@ async function* streamed(
   type Streaming = (request: object) => ClientReadableStream<object>;
   const api = context.peers.connection(self)?.api as unknown as
     Readonly<Record<string, Streaming>> | undefined;
-  const call = api?.[ownName(name)]?.(request);
+  const call = api?.[methodName(name)]?.(request);
   if (call === undefined) throw new Error(`this daemon cannot call its own ${name}`);
   const hangUp = (): void => call.cancel();
   signal.addEventListener("abort", hangUp, { once: true });
@@ -157,10 +156,6 @@ async function* streamed(
     signal.removeEventListener("abort", hangUp);
     call.cancel();
   }
-}
-
-function ownName(name: string): string {
-  return name.charAt(0).toLowerCase() + name.slice(1);
 }
 
 function json(code: number, value: object): PortResponse {
