@@ -1,4 +1,5 @@
-import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { EventEmitter } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { errorMessage } from "../../runtime/errors.ts";
@@ -22,12 +23,11 @@ import { computeProcesses } from "../hardware/compute-processes.ts";
 import { deviceHolders } from "../hardware/device-holders.ts";
 import type { HttpPort } from "../http/http-port.ts";
 import { PeerDiscovery } from "../mesh/members/peer-discovery.ts";
-import { Directory, type RaftRole } from "../mesh/members/directory.ts";
-import { createListener, type Listener } from "../mesh/tls/listener.ts";
+import { Directory } from "../mesh/members/directory.ts";
+import { createListener } from "../mesh/tls/listener.ts";
 import { Peers } from "../mesh/peers.ts";
 import { whyRevoked } from "../mesh/tls/revocation.ts";
 import { Witness } from "../mesh/witness/witness.ts";
-import { LogSuperseded } from "../raft/log/raft-log.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import { readDaemonCredentials } from "../security/credentials-store.ts";
 import { formatJoinToken } from "../security/join-token.ts";
@@ -40,18 +40,16 @@ import { followAddress } from "../setup/present-address.ts";
 import { openStorage } from "../storage/open-storage.ts";
 import { diskUsers, type DiskUser } from "../disk/disk-users.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
-import { bootstrapCommands } from "../setup/bootstrap-commands.ts";
-import type { LeaderCalls } from "../api/leader-calls.ts";
 import { AuditTrail } from "../api/audit/audit-trail.ts";
 import { HttpService, openHttp } from "../http/http-service.ts";
 import { openRetention } from "../disk/open-retention.ts";
 import { OwnCertificate, renewalBy } from "../node/own-certificate.ts";
 import { OwnFacts } from "../node/own-facts.ts";
 import { machineMaker, ownProviders } from "./machine-maker.ts";
-import { refuseOtherVersion, VERSION } from "../setup/version.ts";
+import { VERSION } from "../setup/version.ts";
 import { processesOf } from "../node/processes-of.ts";
 import { NodeRefused } from "./refusal.ts";
-import type { Replica } from "./replica.ts";
+import { RaftMember } from "./raft-member.ts";
 import { jobPaths } from "../node/job-paths.ts";
 import { createServers } from "./servers.ts";
 
@@ -63,6 +61,10 @@ export interface RunOptions {
   /** Called when the process must end, because it can no longer keep its promises. */
   readonly onFatal: (error: Error) => void;
 }
+
+type Execution = ReturnType<typeof prepareExecution>;
+type Stores = ReturnType<typeof openStorage>;
+type Servers = ReturnType<typeof createServers>;
 
 /** One running daemon. It builds all parts from the configuration and connects them. */
 export class Daemon {
@@ -76,15 +78,16 @@ export class Daemon {
   readonly #witness = new Witness();
   readonly #facts: OwnFacts;
   readonly #trail: AuditTrail;
-  #diskUsers: () => readonly DiskUser[] = () => [];
-  #replica: Replica | null = null;
-  #startingReplica: Promise<void> | null = null;
-  #isLogSuperseded = false;
+  readonly #raft: RaftMember;
+  readonly #events = new EventEmitter<{ certificate: [Credentials]; directory: [] }>();
+  /** Stop functions of the started parts. The servers outlive the replica, which hands over the lead through them. */
+  readonly #stopBeforeRaft: (() => void)[] = [];
+  readonly #stopAfterRaft: (() => Promise<void> | void)[] = [];
+  /** Closes a cycle: the agent needs storage, which calls the leader that the agent has found. */
   #agent: Agent | null = null;
-  #listener: Listener | null = null;
-  #servers: ReturnType<typeof createServers> | null = null;
+  /** Closes a cycle: the port serves the API, whose replies name the port. Stays null without a port. */
   #http: HttpPort | null = null;
-  #shell: ShellRequests | null = null;
+  #diskUsers: () => readonly DiskUser[] = () => [];
   #unlock: () => Promise<void> = () => Promise.resolve();
   #stopped = false;
   readonly #ending = new AbortController();
@@ -100,15 +103,27 @@ export class Daemon {
     this.#certificate = new OwnCertificate({
       credentials,
       folder: options.folder.identity,
-      renew: renewalBy(self, this.#directory, () => this.#replica?.store ?? null),
+      renew: renewalBy(self, this.#directory, () => this.#raft.replica?.store ?? null),
       onRenewed: (renewed) => {
-        this.#listener?.renew(renewed);
+        this.#events.emit("certificate", renewed);
         this.#peers.credentialsChanged();
       },
       now: () => Date.now(),
       log: options.log,
     });
     this.#peers = new Peers(this.#directory, this.#certificate.openChannel);
+    this.#raft = new RaftMember({
+      folder: options.folder,
+      config,
+      directory: this.#directory,
+      kept: this.#kept,
+      openChannel: this.#certificate.openChannel,
+      maker: () => machineMaker(options.folder, config, this.#apiContext()),
+      inquiry: { self: config.name, peers: this.#peers, witness: this.#witness, bootClockMs },
+      onRole: () => this.#agent?.factsChanged(),
+      log: options.log,
+      onFatal: options.onFatal,
+    });
     this.#peerDiscovery = new PeerDiscovery({
       self: config.name,
       address: config.advertise,
@@ -172,15 +187,9 @@ export class Daemon {
     this.#facts.stop();
     this.#certificate.stop();
     this.#peerDiscovery.stop();
-    this.#http?.close();
-    this.#agent?.stop();
-    this.#shell?.stop();
-    // If a replica is starting now, wait until it has failed or can be stopped.
-    await this.#startingReplica?.catch(() => undefined);
-    await this.#replica?.stop();
-    await this.#listener?.stop();
-    this.#servers?.mutual.forceShutdown();
-    this.#servers?.joining.forceShutdown();
+    for (const stop of this.#stopBeforeRaft.toReversed()) stop();
+    await this.#raft.stop();
+    for (const stop of this.#stopAfterRaft.toReversed()) await stop();
     this.#peers.stop();
     this.#kept.stop();
     await this.#trail.flush();
@@ -189,30 +198,51 @@ export class Daemon {
 
   async #start(): Promise<void> {
     const { folder, log } = this.#options;
+    const { name, meshId, advertise } = this.#config;
     if (folder.readWelcomedBoot() === readBootId()) this.#witness.open();
     this.#directory.onChange(() => {
-      this.#listener?.disconnectRevoked();
-      if (this.#kept.follow()) this.#followRole();
+      this.#events.emit("directory");
+      this.#raft.followDirectory();
     });
-    // Only root can run jobs as others.
-    if (process.getuid?.() === 0) folder.openForJobs();
-    const processes = processesOf(folder, this.#config);
-    const { topologyFile } = this.#facts.current().inventory;
-    const { paths, containerFolders } = jobPaths(folder, this.#config.meshId, topologyFile);
-    const executor = new BlamingExecutor({ ...processes, containerFolders });
-    const { name: self, runAs } = this.#config;
-    const asking = { peers: this.#peers, leaderName: (): string | null => this.#leaderName(), log };
-    const { storage, ...stores } = openStorage({
-      self,
+
+    const execution = prepareExecution(folder, this.#config, this.#facts);
+    const stores = this.#openStorage(execution);
+    const agent = await this.#openAgent(execution, stores);
+    await this.#startShell(agent);
+    await this.#raft.start();
+    // A voter can do this while all certificates of the mesh have ended.
+    if (this.#raft.replica !== null) await this.#certificate.check();
+    const http = this.#createHttpService();
+    const servers = this.#createServers(execution, stores, agent, http);
+    await this.#listen(servers, stores);
+
+    this.#certificate.start();
+    this.#peerDiscovery.start();
+    agent.start();
+    await this.#facts.watch(() => agent.factsChanged());
+    await this.#openHttpPort(http);
+    writeFileSync(folder.readyFile, `${advertise}\n`);
+    log(`serving on ${advertise} as ${name} of mesh ${meshId}`);
+  }
+
+  #openStorage({ processes }: Execution): Stores {
+    return openStorage({
+      self: this.#config.name,
       credentials: () => this.#certificate.credentials,
       transferLimit: this.#config.transferLimit,
-      folders: folder,
+      folders: this.#options.folder,
       cgroupBaseName: processes.cgroupBaseName,
       directory: this.#directory,
-      ...asking,
+      peers: this.#peers,
+      leaderName: () => this.#leaderName(),
+      log: this.#options.log,
       ending: this.#ending.signal,
     });
-    this.#agent = await Agent.open({
+  }
+
+  async #openAgent({ processes, executor, jobs }: Execution, { storage }: Stores): Promise<Agent> {
+    const { folder, log } = this.#options;
+    const agent = await Agent.open({
       self: this.#config.name,
       dataDir: folder.path,
       executor,
@@ -234,7 +264,7 @@ export class Daemon {
       },
       findNetwork: (entry, signal) => findNetwork({ peers: this.#peers, log }, entry, signal),
       storage,
-      paths,
+      paths: jobs.paths,
       runAs: this.#config.runAs,
       bootClockMs,
       onLeftBehind: (reason) => this.#options.onFatal(new NodeRefused(reason)),
@@ -243,22 +273,37 @@ export class Daemon {
       onPoolSettings: (settingsJson) => void this.#facts.followPool(settingsJson),
       log,
     });
-    const agent = this.#agent;
-    const jobs = { jobsDir: join(folder.path, "jobs"), paths, runAs };
+    this.#agent = agent;
     this.#diskUsers = () => diskUsers(agent.parts(), jobs, executor, folder);
-    this.#shell = new ShellRequests({ agent, peers: this.#peers, self, folder: folder.bin });
-    await this.#shell.start();
-    await this.#startReplica();
-    // A voter can do this while all certificates of the mesh have ended.
-    if (this.#replica !== null) await this.#certificate.check();
+    this.#stopBeforeRaft.push(() => agent.stop());
+    return agent;
+  }
+
+  async #startShell(agent: Agent): Promise<void> {
+    const folder = this.#options.folder.bin;
+    const shell = new ShellRequests({ agent, peers: this.#peers, self: this.#config.name, folder });
+    this.#stopBeforeRaft.push(() => shell.stop());
+    await shell.start();
+  }
+
+  #createHttpService(): HttpService {
+    return new HttpService({
+      self: this.#config.name,
+      context: this.#apiContext(),
+      trail: this.#trail,
+      calls: () => this.#raft.replica?.calls ?? null,
+      leaderName: () => this.#leaderName(),
+    });
+  }
+
+  #createServers({ processes, jobs }: Execution, stores: Stores, agent: Agent, http: HttpService): Servers {
+    const { folder, log } = this.#options;
+    const mesh = { peers: this.#peers, leaderName: (): string | null => this.#leaderName(), log };
     const ownCommands = { stateDir: folder.ownCommands, cgroupBaseName: `${processes.cgroupBaseName}/own` };
     const nodeCommands = new NodeCommands(new ProcessExecutor(ownCommands), ownCommands.stateDir, log);
-    const context = this.#apiContext();
-    const calls = (): LeaderCalls | null => this.#replica?.calls ?? null;
-    const http = new HttpService({ self, context, trail: this.#trail, calls, leaderName: asking.leaderName });
-    this.#servers = createServers({
-      self,
-      context,
+    const servers = createServers({
+      self: this.#config.name,
+      context: this.#apiContext(),
       http,
       agent,
       commands: new ExecSessions(agent, nodeCommands),
@@ -266,39 +311,48 @@ export class Daemon {
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
       jobsDir: jobs.jobsDir,
-      retention: openRetention(folder.path, this.#config, agent, asking, this.#ending.signal),
+      retention: openRetention(folder.path, this.#config, agent, mesh, this.#ending.signal),
       runAs: this.#config.runAs,
-      replica: () => this.#replica,
+      replica: () => this.#raft.replica,
       witness: this.#witness,
       peerDiscovery: this.#peerDiscovery,
-      ...asking,
+      ...mesh,
     });
-    const address = parseAddress(this.#config.advertise);
-    if (address === null) throw new SetupError(`${this.#config.advertise} is not host:port`);
-    const { mutual, joining, connectionEnded } = this.#servers;
-    this.#listener = createListener({
+    this.#stopAfterRaft.push(() => {
+      servers.mutual.forceShutdown();
+      servers.joining.forceShutdown();
+    });
+    return servers;
+  }
+
+  async #listen({ mutual, joining, connectionEnded }: Servers, { transfers }: Stores): Promise<void> {
+    const { advertise } = this.#config;
+    const address = parseAddress(advertise);
+    if (address === null) throw new SetupError(`${advertise} is not host:port`);
+    const listener = createListener({
       ...address,
       identity: this.#certificate.credentials,
       mutual,
       joining,
-      onTransfer: (socket) => stores.transfers.accept(socket),
+      onTransfer: (socket) => transfers.accept(socket),
       onEndedByPeer: connectionEnded,
       onRefused: (refusal, from) => this.#trail.noteConnection(refusal, from),
       whyRevoked: (identity) => whyRevoked(this.#directory, identity),
     });
-    await this.#listener.start().catch((error: unknown) => {
-      this.#listener = null;
-      const why = errorMessage(error);
-      throw new SetupError(`cannot listen on ${this.#config.advertise}: ${why}`);
+    this.#events.on("certificate", (renewed) => listener.renew(renewed));
+    this.#events.on("directory", () => listener.disconnectRevoked());
+    await listener.start().catch((error: unknown) => {
+      throw new SetupError(`cannot listen on ${advertise}: ${errorMessage(error)}`);
     });
-    this.#certificate.start();
-    this.#peerDiscovery.start();
-    agent.start();
-    await this.#facts.watch(() => agent.factsChanged());
+    this.#stopAfterRaft.push(() => listener.stop());
+  }
+
+  async #openHttpPort(service: HttpService): Promise<void> {
+    const { folder, log } = this.#options;
     const { authorityPem } = this.#certificate.credentials;
-    this.#http = await openHttp(this.#config, folder, http, { authorityPem, log });
-    writeFileSync(folder.readyFile, `${this.#config.advertise}\n`);
-    log(`serving on ${this.#config.advertise} as ${this.#config.name} of mesh ${this.#config.meshId}`);
+    const port = await openHttp(this.#config, folder, service, { authorityPem, log });
+    this.#http = port;
+    this.#stopBeforeRaft.push(() => port?.close());
   }
 
   /**
@@ -313,88 +367,13 @@ export class Daemon {
     } catch (error) {
       this.#options.log(
         `after a restart, this daemon cannot testify until a leader accepts it: ${String(error)}`,
+        "warn",
       );
     }
-  }
-
-  /** A daemon becomes a raft member when the leader's directory says so. */
-  #followRole(): void {
-    if (this.#startingReplica !== null || this.#stopped) return;
-    this.#startReplica().then(
-      () => this.#agent?.factsChanged(),
-      (error: unknown) => this.#options.onFatal(error instanceof Error ? error : new Error(String(error))),
-    );
-  }
-
-  #startReplica(): Promise<void> {
-    const self = this.#directory.byName(this.#config.name);
-    if (self === undefined || self.raftRole === "client") return Promise.resolve();
-    // Only a learner may begin with an empty log. A voter that the recovery has excluded keeps its data.
-    if (this.#isLogSuperseded && self.raftRole !== "learner") return Promise.resolve();
-    this.#startingReplica = this.#openReplica(self.number, self.raftRole);
-    return this.#startingReplica;
-  }
-
-  /** This node voted some time before a recovery. It goes on as a worker, until the mesh makes it a learner. */
-  async #retireReplica(starting: Promise<void> | null): Promise<void> {
-    await starting;
-    const replica = this.#replica;
-    this.#replica = null;
-    await replica?.stop();
-    this.#isLogSuperseded = true;
-    this.#startingReplica = null;
-    if (this.#kept.follow()) this.#followRole();
-  }
-
-  #replicaFailed(failure: Error): void {
-    const { log, onFatal } = this.#options;
-    if (!(failure instanceof LogSuperseded)) return onFatal(failure);
-    log(`${failure.message}; this node goes on without that log`);
-    this.#startingReplica = this.#retireReplica(this.#startingReplica).catch(onFatal);
-  }
-
-  async #openReplica(number: number, role: RaftRole): Promise<void> {
-    const { folder, log } = this.#options;
-    if (this.#isLogSuperseded) {
-      const aside = `${folder.raft}.before-recovery`;
-      rmSync(aside, { recursive: true, force: true });
-      renameSync(folder.raft, aside);
-      this.#isLogSuperseded = false;
-    }
-    const meshBootstrap = folder.readBootstrap();
-    // With an empty log, this voter could vote against entries that it has acknowledged.
-    if (role === "voter" && meshBootstrap === null && !existsSync(folder.raft))
-      throw new SetupError(
-        `${folder.raft} is gone, and this daemon cannot vote without it. ` +
-          `Restore it, or remove ${folder.path} and join again under another name`,
-      );
-    refuseOtherVersion();
-    // In a large mesh most daemons are not raft members and never need this module.
-    const { Replica } = await import("./replica.ts");
-    this.#replica = await Replica.start({
-      number,
-      meshId: this.#config.meshId,
-      folder: folder.raft,
-      directory: this.#directory,
-      openChannel: this.#certificate.openChannel,
-      maker: machineMaker(folder, this.#config, this.#apiContext()),
-      inquiry: { self: this.#config.name, peers: this.#peers, witness: this.#witness, bootClockMs },
-      meshBootstrap: meshBootstrap === null ? null : bootstrapCommands(meshBootstrap, this.#config),
-      now: () => Date.now(),
-      log,
-      onFatal: (error) => this.#replicaFailed(error),
-    });
-    const { store } = this.#replica;
-    if (meshBootstrap === null) return;
-    const unwatch = store.watch(() => {
-      if (!store.view().tokens.has(meshBootstrap.token.id)) return;
-      unwatch();
-      folder.removeBootstrap().catch((error: unknown) => log(String(error)));
-    });
   }
 
   #leaderName(): string | null {
-    const number = this.#replica?.store.leadership().leader ?? null;
+    const number = this.#raft.replica?.store.leadership().leader ?? null;
     const known = number === null ? undefined : this.#directory.byNumber(number);
     return known?.name ?? this.#agent?.leader()?.name ?? null;
   }
@@ -402,12 +381,12 @@ export class Daemon {
   #apiContext(): ApiContext {
     const digest = spkiDigestOf(new X509Certificate(this.#certificate.credentials.authorityPem));
     return {
-      store: () => this.#replica?.store ?? null,
+      store: () => this.#raft.replica?.store ?? null,
       directory: this.#directory,
       peers: this.#peers,
       now: () => Date.now(),
-      silentMs: (node) => this.#replica?.leader.silentMs(node) ?? null,
-      activityOf: (...which) => this.#replica?.leader.activityOf(...which) ?? null,
+      silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
+      activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,
       version: VERSION,
       joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest, ...parts }),
       installer: () => this.#http?.installer() ?? null,
@@ -415,4 +394,17 @@ export class Daemon {
       ownProviders: ownProviders(this.#config),
     };
   }
+}
+
+/** The executor of this node's jobs, and their folders. */
+function prepareExecution(folder: DataFolder, config: DaemonConfig, facts: OwnFacts) {
+  // Only root can run jobs as others.
+  if (process.getuid?.() === 0) folder.openForJobs();
+  const processes = processesOf(folder, config);
+  const { paths, containerFolders } = jobPaths(folder, config.meshId, facts.current().inventory.topologyFile);
+  return {
+    processes,
+    executor: new BlamingExecutor({ ...processes, containerFolders }),
+    jobs: { jobsDir: join(folder.path, "jobs"), paths, runAs: config.runAs },
+  };
 }

@@ -1,12 +1,10 @@
 import * as grpc from "@grpc/grpc-js";
 import type { Logger } from "../../runtime/logger.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
 import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
 import type { Agent } from "../agent/agent.ts";
-import { readHeldLog } from "../agent/output/held-log.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
 import type { Retention } from "../disk/retention.ts";
 import { serveProbe } from "../agent/network/remote-prober.ts";
@@ -14,9 +12,8 @@ import { serveShell } from "../agent/remote-shell/shell-service.ts";
 import type { ExecSessions } from "../agent/tunnel/exec-sessions.ts";
 import { serveTunnel } from "../agent/tunnel/tunnel-service.ts";
 import { Turns } from "../../runtime/turns.ts";
-import { FileSystemHangs } from "../files/file-child.ts";
 import { apiService } from "../api/api-service.ts";
-import { CallError, callErrorOf } from "../api/call-error.ts";
+import { callErrorOf } from "../api/call-error.ts";
 import { forwardedUser } from "../api/middleware/forward.ts";
 import { callingDaemon, daemonsOnly, notADaemon } from "../api/middleware/guard.ts";
 import { joinHandler } from "../api/nodes/join-service.ts";
@@ -30,6 +27,7 @@ import { peerIdentity, SERVER_OPTIONS } from "../mesh/tls/channels.ts";
 import { serveRelay } from "../mesh/relay.ts";
 import { answerPings } from "../mesh/witness/witness.ts";
 import type { Witness } from "../mesh/witness/witness.ts";
+import { heldLog } from "../node/held-logs.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
 import { isConfinedCaller } from "../api/middleware/roles.ts";
 import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
@@ -166,7 +164,7 @@ function peerService(options: ServersOptions): PeerHandlers {
       return void options.retention.clear(call.request).then(
         (reply) => callback(null, reply),
         (error: unknown) => {
-          options.log(`the files of removed jobs are still here: ${String(error)}`);
+          options.log(`the files of removed jobs are still here: ${String(error)}`, "warn");
           callback(callErrorOf(error));
         },
       );
@@ -188,52 +186,6 @@ function peerService(options: ServersOptions): PeerHandlers {
 function inTurn(handler: ReturnType<typeof joinHandler>): typeof handler {
   const turns = new Turns();
   return (call, callback) => void turns.next().then(() => handler(call, callback));
-}
-
-function outputIsGone(where: string): CallError {
-  const why = "its node removed it to free the disk (gpumeshd init --help: --keep-output, --output-share)";
-  return new CallError(grpc.status.FAILED_PRECONDITION, `the output of ${where} is gone: ${why}`);
-}
-
-async function* heldLog(
-  { agent, retention, blobStore }: Pick<ServersOptions, "agent" | "retention" | "blobStore">,
-  request: ReadHeldLogRequest,
-  signal: AbortSignal,
-): AsyncGenerator<HeldLogChunk, void> {
-  const job = jobId(Number(request.jobId));
-  const attempt = request.attempt ?? 0;
-  const { command = "", copyOf = "", fileName = "" } = request;
-  const part = copyOf === "" ? agent.part(job, attempt) : undefined;
-  const copy =
-    copyOf === "" ? null : blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
-  const current = () => part?.log(command) ?? copy;
-  const log = current();
-  if (log === null) {
-    const where = `attempt ${attempt} of job ${job}`;
-    if (request.isOver === true) throw outputIsGone(where);
-    throw new CallError(grpc.status.NOT_FOUND, `this node has no log of ${command} of ${where}`);
-  }
-  if (part && retention.isGone(part.name, log.stdoutPath)) throw outputIsGone(`attempt ${part.name}`);
-  let offset = Number(request.offset ?? 0);
-  const stream = request.stream === "stderr" ? "stderr" : "stdout";
-  const sinceMs = Number(request.sinceMs ?? 0);
-  try {
-    if (sinceMs > 0) offset = await agent.outputTimes.startSince(log, stream, sinceMs);
-    const pieces = readHeldLog(current, {
-      stream,
-      offset,
-      follow: request.follow ?? false,
-      signal,
-    });
-    for await (const piece of pieces) {
-      offset = piece.offset + piece.data.length;
-      yield { ...piece, end: false };
-    }
-  } catch (error) {
-    if (!(error instanceof FileSystemHangs)) throw error;
-    throw new CallError(grpc.status.FAILED_PRECONDITION, `the log cannot be read: ${error.message}`);
-  }
-  yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true };
 }
 
 type IncomingCall = Parameters<typeof peerIdentity>[0];
