@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
+import { pump, send } from "../../runtime/streams.ts";
 import type { TunnelInput } from "../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import type { TunnelOpen } from "../../proto/gen/gpumesh/v1/TunnelOpen.ts";
 import type { TunnelOutput__Output as TunnelOutput } from "../../proto/gen/gpumesh/v1/TunnelOutput.ts";
@@ -93,7 +94,7 @@ async function exchange(
         isOpen = true;
         sendFrom(socket, call);
       }
-      if (data && !socket.write(data)) await once(socket, "drain", { signal });
+      if (data) await send(socket, data, signal);
     }
   } catch (error) {
     throw isOpen && error instanceof BrokenCall ? error.toApiError() : error;
@@ -102,11 +103,7 @@ async function exchange(
 
 /** Sends the socket's data at the pace of the mesh. */
 function sendFrom(socket: Socket, call: ClientDuplexStream<TunnelInput, TunnelOutput>): void {
-  socket.on("data", (data) => {
-    if (call.write({ data })) return;
-    socket.pause();
-    call.once("drain", () => socket.resume());
-  });
+  pump<Buffer, TunnelInput>(socket, call, (data) => ({ data }));
   socket.on("end", () => call.end());
   socket.resume();
 }

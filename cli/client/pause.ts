@@ -1,3 +1,5 @@
+import { backoffMs } from "../../runtime/backoff.ts";
+
 /** Resolves after `ms`; rejects with the signal's reason as soon as it is aborted. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -19,13 +21,12 @@ export function abortReason(signal: AbortSignal): Error {
   return reason instanceof Error ? reason : new Error("stopped");
 }
 
-const FIRST_MS = 50;
-const LONGEST_MS = 1_000;
+const RETRY_BACKOFF = { firstMs: 50, maxMs: 1_000 };
 
 /**
  * 50 ms, doubled with each failure up to 1 s, less a random part of up to half. So clients do not all retry at once.
  */
 export function retryDelayMs(failures: number): number {
-  const full = Math.min(LONGEST_MS, FIRST_MS * 2 ** Math.min(failures, 10));
+  const full = backoffMs(RETRY_BACKOFF, failures + 1);
   return full * (1 - Math.random() / 2);
 }

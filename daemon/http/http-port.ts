@@ -137,7 +137,7 @@ export class HttpPort {
     return new Promise((resolve) => {
       let told = false;
       this.#server.on("error", (error) => {
-        if (!told) log(`cannot serve on ${this.#place.url}, and goes on trying: ${error.message}`);
+        if (!told) log(`cannot serve on ${this.#place.url}, and goes on trying: ${error.message}`, "warn");
         told = true;
         this.#retry = setTimeout(() => this.#server.listen({ host, port }), RETRY_MS).unref();
         resolve();
@@ -176,7 +176,7 @@ export class HttpPort {
     try {
       this.#operators = await readOperatorCertificate(operatorFiles);
     } catch (error) {
-      log(errorMessage(error));
+      log(errorMessage(error), "warn");
     }
   }
 
@@ -186,7 +186,7 @@ export class HttpPort {
     try {
       await this.#sign();
     } catch (error) {
-      log(`the certificate of ${this.#place.url} was not renewed: ${errorMessage(error)}`);
+      log(`the certificate of ${this.#place.url} was not renewed: ${errorMessage(error)}`, "warn");
     }
   }
 
@@ -203,7 +203,7 @@ export class HttpPort {
     try {
       await answer(response, url.searchParams);
     } catch (error) {
-      this.#options.log(`${url.pathname} could not be served: ${errorMessage(error)}`);
+      this.#options.log(`${url.pathname} could not be served: ${errorMessage(error)}`, "error");
       sendLine(response, 500, `this daemon cannot serve ${url.pathname} now; its log says why`);
     }
   }

@@ -188,7 +188,7 @@ export async function openHttp(
       log,
     });
   } catch (error) {
-    log(`the HTTPS port does not open: ${errorMessage(error)}`);
+    log(`the HTTPS port does not open: ${errorMessage(error)}`, "error");
     return null;
   }
 }

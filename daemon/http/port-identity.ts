@@ -9,7 +9,7 @@ import type { KeyObject } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { hasErrorCode } from "../../runtime/errors.ts";
+import { ifExists } from "../../runtime/if-exists.ts";
 import { finishReplacement, replaceFiles } from "../security/atomic-files.ts";
 
 /** The key and certificate with which the HTTPS port answers. */
@@ -36,11 +36,11 @@ const RENEW_DAYS = 30;
  */
 export async function portIdentity(folder: string, host: string, now: number): Promise<PortIdentity> {
   await finishReplacement(folder);
-  const kept = await readIfThere(join(folder, KEY_FILE));
+  const kept = await ifExists(readFile(join(folder, KEY_FILE), "utf8"));
   const key = kept === null ? newKey() : readKey(kept, join(folder, KEY_FILE));
   const privateKeyPem = kept ?? key.export({ type: "pkcs8", format: "pem" }).toString();
   const pin = pinOf(key);
-  const old = await readIfThere(join(folder, CERTIFICATE_FILE));
+  const old = await ifExists(readFile(join(folder, CERTIFICATE_FILE), "utf8"));
   if (old !== null && isGood(old, key, host, now)) return { privateKeyPem, certificatePem: old, pin };
   const certificatePem = await newCertificate(key, host, now);
   await replaceFiles(folder, { [KEY_FILE]: privateKeyPem, [CERTIFICATE_FILE]: certificatePem });
@@ -102,13 +102,4 @@ async function newCertificate(key: KeyObject, host: string, now: number): Promis
     ],
   });
   return `${certificate.toString("pem")}\n`;
-}
-
-async function readIfThere(path: string): Promise<string | null> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    if (hasErrorCode(error, "ENOENT")) return null;
-    throw error;
-  }
 }

@@ -37,7 +37,10 @@ export class RequestLimiter {
     } catch (error) {
       if (gone.signal.aborted) return;
       const why = errorMessage(error);
-      this.#log(`${request.method} ${(request.url ?? "").split("?")[0]?.slice(0, 200)} failed: ${why}`);
+      this.#log(
+        `${request.method} ${(request.url ?? "").split("?")[0]?.slice(0, 200)} failed: ${why}`,
+        "error",
+      );
       if (response.headersSent) response.destroy();
       else await hand(textResponse(500, "this daemon cannot answer; its log says why"), response);
     } finally {

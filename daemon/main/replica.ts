@@ -101,7 +101,8 @@ export class Replica {
       transport,
       bootstrap: options.meshBootstrap === null ? null : { voters: [options.number] },
       onFatal: options.onFatal,
-      report: (level: string, line: string) => (level === "info" ? undefined : options.log(`raft: ${line}`)),
+      report: (level: string, line: string) =>
+        level === "info" ? undefined : options.log(`raft: ${line}`, level === "error" ? "error" : "warn"),
     };
     const store = await RaftStore.start(raft, events.note).catch(async (error: unknown) => {
       await transport.stop();

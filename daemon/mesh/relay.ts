@@ -3,6 +3,7 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import * as grpc from "@grpc/grpc-js";
+import { pump } from "../../runtime/streams.ts";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { RelayBytes, RelayBytes__Output } from "../../proto/gen/gpumesh/v1/RelayBytes.ts";
 import { hostAndPort } from "./tls/channels.ts";
@@ -80,11 +81,7 @@ export function joinStream<Message>(
   stream: ByteStream<Message>,
   message: (data: Buffer) => Message,
 ): void {
-  socket.on("data", (data: Buffer) => {
-    if (stream.write(message(data))) return;
-    socket.pause();
-    stream.once("drain", () => socket.resume());
-  });
+  pump(socket, stream, message);
   socket.on("error", () => undefined);
   socket.on("close", () => stream.end());
   stream.on("data", ({ data }: { readonly data?: Buffer }) => {

@@ -1,6 +1,7 @@
 import { chmod, mkdir, open, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import { hasErrorCode } from "../../runtime/errors.ts";
+import { syncToDisk } from "../../runtime/durable-file.ts";
+import { ifExists } from "../../runtime/if-exists.ts";
 
 /**
  * Holds a complete replacement that is not yet moved into place. Once this folder exists, the replacement is committed.
@@ -24,23 +25,23 @@ export async function replaceFiles(folder: string, files: Readonly<Record<string
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { mode: 0o700 });
   for (const [name, text] of Object.entries(files)) await writeSynced(join(draft, name), text);
-  await syncFolder(draft);
+  await syncToDisk(draft);
   await rename(draft, join(folder, DECIDED_FOLDER));
-  await syncFolder(folder);
+  await syncToDisk(folder);
   await finishReplacement(folder);
 }
 
 /** Moves a committed replacement into place, if there is one. Safe to call at any time and repeatedly. */
 export async function finishReplacement(folder: string): Promise<void> {
   const decided = join(folder, DECIDED_FOLDER);
-  const names = await listIfThere(decided);
+  const names = await ifExists(readdir(decided));
   if (names === null) return;
   for (const name of names) await rename(join(decided, name), join(folder, name));
   // The moves must be on disk before the folder is removed. Otherwise a crash could leave some old files without the
   // commit mark.
-  await syncFolder(folder);
+  await syncToDisk(folder);
   await rmdir(decided);
-  await syncFolder(folder);
+  await syncToDisk(folder);
 }
 
 async function writeSynced(path: string, text: string): Promise<void> {
@@ -50,23 +51,5 @@ async function writeSynced(path: string, text: string): Promise<void> {
     await file.sync();
   } finally {
     await file.close();
-  }
-}
-
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
-}
-
-async function listIfThere(path: string): Promise<readonly string[] | null> {
-  try {
-    return await readdir(path);
-  } catch (error) {
-    if (hasErrorCode(error, "ENOENT")) return null;
-    throw error;
   }
 }

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
-import { hasErrorCode } from "../../runtime/errors.ts";
+import { ifExists } from "../../runtime/if-exists.ts";
 import { finishReplacement, replaceFiles } from "./atomic-files.ts";
 import { identityOf, type Identity, type Role } from "./identity.ts";
 import { meshIdSchema } from "./names.ts";
@@ -88,7 +88,7 @@ export async function readClientContext(folder: string): Promise<ClientContextRe
   const found = await readCredentials(folder, "client");
   if (found.kind !== "found") return found;
   const path = join(folder, CONTEXT_FILE);
-  const text = await readIfThere(path);
+  const text = await ifExists(readFile(path, "utf8"));
   if (text === null) return storeFault(path, "it is missing", ADVICE.client);
   const parsed = contextSchema.safeParse(parseJson(text));
   if (!parsed.success) {
@@ -126,9 +126,9 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
   const certificatePath = join(folder, `${role}.pem`);
   const keyPath = join(folder, `${role}.key`);
   const [authorityPem, certificatePem, privateKeyPem] = await Promise.all([
-    readIfThere(authorityPath),
-    readIfThere(certificatePath),
-    readIfThere(keyPath),
+    ifExists(readFile(authorityPath, "utf8")),
+    ifExists(readFile(certificatePath, "utf8")),
+    ifExists(readFile(keyPath, "utf8")),
   ]);
   if (authorityPem === null && certificatePem === null && privateKeyPem === null) return { kind: "absent" };
   if (authorityPem === null) return storeFault(authorityPath, "it is missing", ADVICE[role]);
@@ -156,15 +156,6 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
     return storeFault(certificatePath, `it is not the certificate of a ${role}`, ADVICE[role]);
   const credentials = { authorityPem, certificatePem, privateKeyPem };
   return { kind: "found", credentials, identity, notAfter: leaf.validToDate };
-}
-
-async function readIfThere(path: string): Promise<string | null> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    if (hasErrorCode(error, "ENOENT")) return null;
-    throw error;
-  }
 }
 
 function parseOrNull<T>(parse: () => T): T | null {

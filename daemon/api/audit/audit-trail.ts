@@ -32,7 +32,7 @@ export class AuditTrail {
   readonly #strangers = new Map<string, number>();
 
   constructor(path: string, log: Logger, bytesMax = FILE_BYTES_MAX) {
-    const lost = (error: unknown): void => log(`the audit lacks what happens now: ${String(error)}`);
+    const lost = (error: unknown): void => log(`the audit lacks what happens now: ${String(error)}`, "error");
     this.#file = new LineFile(path, bytesMax, lost);
     this.#log = log;
   }
@@ -45,7 +45,7 @@ export class AuditTrail {
 
   /** Notes a caller who did not even get a connection. */
   noteConnection(refusal: string, from: string): void {
-    this.#log(`refused a connection from ${from}: ${refusal}`);
+    this.#log(`refused a connection from ${from}: ${refusal}`, "warn");
     this.note({ atMs: Date.now(), user: "", from, call: "connect", subject: "", refusal });
   }
 

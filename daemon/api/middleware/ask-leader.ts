@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { CallOptions, requestCallback } from "@grpc/grpc-js";
+import { LeaderClient, NoLeader } from "../../mesh/leader-client.ts";
 import type { PeerConnection } from "../../mesh/peers.ts";
 import type { ApiContext } from "../api-context.ts";
 import { callErrorOf, CallError } from "../call-error.ts";
@@ -12,16 +13,9 @@ export function askLeader<Reply>(
   name: string | null,
   send: (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void,
 ): Promise<Reply> {
-  const leader = name === null ? null : peers.connection(name);
-  return new Promise((resolve, reject) => {
-    if (leader === null)
-      return reject(
-        new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly"),
-      );
-    return send(leader, { deadline: Date.now() + TIMEOUT_MS }, (error, reply) => {
-      if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
-      else resolve(reply);
-    });
+  return new LeaderClient(peers, () => name).call(TIMEOUT_MS, send).catch((error: unknown) => {
+    throw error instanceof NoLeader
+      ? new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly")
+      : callErrorOf(error);
   });
 }

@@ -6,6 +6,7 @@ import type {
   ServerWritableStream,
   ServiceError,
 } from "@grpc/grpc-js";
+import { pump } from "../../../runtime/streams.ts";
 import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { saysRemoved } from "../../mesh/members/removed.ts";
@@ -54,13 +55,13 @@ export class Forwarder {
 
   #leaderApi(metadata: Metadata): ApiClient {
     const name = metadata.get(FORWARDED_KEY).length > 0 ? null : this.#leader();
-    const line = name === null ? null : this.#peers.connection(name);
-    if (line === null) {
+    const leader = name === null ? null : this.#peers.connection(name);
+    if (leader === null) {
       const why =
         "this daemon does not lead and knows no leader at the moment; try again shortly, or another daemon";
       throw new CallError(status.UNAVAILABLE, why);
     }
-    return line.api;
+    return leader.api;
   }
 }
 
@@ -96,11 +97,7 @@ export function relay<Request, Reply>(
   call: ServerWritableStream<Request, Reply> | ServerDuplexStream<Request, Reply>,
   toCallError: (error: ServiceError) => CallError = callErrorOf,
 ): void {
-  source.on("data", (message: Reply) => {
-    if (call.write(message)) return;
-    source.pause();
-    call.once("drain", () => source.resume());
-  });
+  pump<Reply, Reply>(source, call, (message) => message);
   source.on("end", () => call.end());
   source.on("error", (error: ServiceError) => call.emit("error", toCallError(error)));
   call.on("cancelled", () => source.cancel());
@@ -114,11 +111,7 @@ export function relayBoth<Request, Reply>(
   toCallError: (error: ServiceError) => CallError,
 ): void {
   relay(far, call, toCallError);
-  call.on("data", (message: Request) => {
-    if (far.write(message)) return;
-    call.pause();
-    far.once("drain", () => call.resume());
-  });
+  pump<Request, Request>(call, far, (message) => message);
   call.on("end", () => far.end());
   call.resume();
 }
