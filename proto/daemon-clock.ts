@@ -21,7 +21,7 @@ export async function clockOf(
   const socket = connectTls({
     host,
     port,
-    // The door for callers without a certificate.
+    // The endpoint for callers without a certificate.
     servername: "join.gpumesh",
     ALPNProtocols: ["h2"],
     minVersion: "TLSv1.3",
@@ -50,7 +50,7 @@ export async function clockOf(
   }
 }
 
-/** What to tell a person about two clocks that differ; null if they do not. */
+/** The warning about two clocks that differ; null if they do not. */
 export function clockAdvice(now: Date, theirs: Date, whose: string): string | null {
   if (Math.abs(now.getTime() - theirs.getTime()) < DIFFERENCE_MS_MAX) return null;
   return (

@@ -166,7 +166,7 @@ export interface Mesh
   /** All pages as one list. */
   jobs(options?: JobsOptions): Promise<JobList>;
   /**
-   * Ends a job, or all members of an array. A job has 30 s to save its work. `now` ends it at once, even within these
+   * Ends a job, or all tasks of an array. A job has 30 s to save its work. `now` ends it at once, even within these
    * 30 s.
    */
   cancel(id: number, options?: { readonly now?: boolean; readonly requestId?: string }): Promise<void>;

@@ -17,8 +17,8 @@ function retrying(
   addresses: readonly string[],
   reportTrouble: (remainingMs: number) => void = () => undefined,
 ): Retrying {
-  const patience = { retryForMs: 30_000, unansweredForMs: 1_000 };
-  const rotation = { meshId: "mesh-1", addresses, ...patience, moveOnFrom: () => {}, reportTrouble };
+  const timeouts = { retryForMs: 30_000, unansweredForMs: 1_000 };
+  const rotation = { meshId: "mesh-1", addresses, ...timeouts, moveOnFrom: () => {}, reportTrouble };
   return new Retrying(rotation, signal);
 }
 

@@ -80,7 +80,7 @@ export class StreamedCommand implements UserCommand {
   /** The attempt in which the command runs; 0 until that is known. */
   #attempt = 0;
   #call: ClientDuplexStream<TunnelInput, TunnelOutput> | null = null;
-  #room = Promise.withResolvers<void>();
+  #drained = Promise.withResolvers<void>();
 
   constructor(connection: Connection, place: CommandTarget, options: CommandOptions) {
     this.#connection = connection;
@@ -88,7 +88,7 @@ export class StreamedCommand implements UserCommand {
     this.#options = options;
     this.exit = this.#run().finally(() => {
       this.#hasEnded = true;
-      this.#room.resolve();
+      this.#drained.resolve();
     });
     // The command may fail before the caller waits for `exit`.
     this.exit.catch(() => undefined);
@@ -96,7 +96,7 @@ export class StreamedCommand implements UserCommand {
 
   async write(data: Uint8Array): Promise<void> {
     this.#give(data, false);
-    while (!this.#hasEnded && this.#given - this.#taken > INPUT_AHEAD_BYTES_MAX) await this.#room.promise;
+    while (!this.#hasEnded && this.#given - this.#taken > INPUT_AHEAD_BYTES_MAX) await this.#drained.promise;
   }
 
   end(): void {
@@ -196,8 +196,8 @@ export class StreamedCommand implements UserCommand {
   #drop(taken: number): void {
     this.#taken = taken;
     while (this.#ahead[0] !== undefined && isTaken(this.#ahead[0], taken)) this.#ahead.shift();
-    this.#room.resolve();
-    this.#room = Promise.withResolvers();
+    this.#drained.resolve();
+    this.#drained = Promise.withResolvers();
   }
 }
 

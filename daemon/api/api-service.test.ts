@@ -89,7 +89,7 @@ describe("a call", () => {
     });
   });
 
-  it("says what a job has saved only if a node makes it, not a person", async () => {
+  it("says what a job has saved only if a node makes it, not a user", async () => {
     const first = await daemons.start({ name: "one", store });
     const [alice, node] = [await daemons.client(first), await daemons.client(first, "daemon", "two")];
     const parts = [{ id: "a".repeat(64), bytes: 1, nodes: ["two"] }];

@@ -38,7 +38,7 @@ export function jobRequest(requestId: string, jobFile: string): SubmitJobRequest
   return { requestId, jobFile, array: "", secrets: {}, code: null };
 }
 
-/** The store of a mesh whose founder `one` has registered, with the join token `t1`. */
+/** The store of a mesh whose first node `one` has registered, with the join token `t1`. */
 export async function storeOfMesh(
   authority = { certificatePem: "", privateKeyPem: "" },
 ): Promise<MemoryStore> {

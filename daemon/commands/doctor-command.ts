@@ -44,7 +44,7 @@ export function doctorCommand(): Command {
     });
 }
 
-/** For people who help from afar. Nothing of it is secret, except what somebody has written into the log. */
+/** For remote support. Nothing of it is secret, except what somebody has written into the log. */
 async function describe(folder: DataFolder): Promise<object> {
   let settings: unknown;
   try {

@@ -12,7 +12,7 @@ import { mustBeWritable, wantsContext } from "../setup/context-location.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { contextOption, defaultContextDir } from "./node-options.ts";
 
-/** `gpumesh login`: a person's first command on a machine that is no part of the mesh. */
+/** `gpumesh login`: a user's first command on a machine that is no part of the mesh. */
 export function loginCommand(): Command {
   return new Command("login")
     .description("get your credentials for a mesh, on any machine that reaches it")
@@ -27,7 +27,7 @@ export function loginCommand(): Command {
     });
 }
 
-/** Trusts only the authority that the token names. Returns the person's name. */
+/** Trusts only the authority that the token names. Returns the user's name. */
 async function logIn(text: string, contextDir: string): Promise<string> {
   const parsed = parseJoinToken(text);
   if (parsed.kind === "fault") throw new SetupError(parsed.message);

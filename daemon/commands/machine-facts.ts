@@ -11,7 +11,7 @@ const DRIVER_MS_MAX = 30_000;
 const CLOCK_MS_MAX = 5_000;
 const DOCKER_SOCKET = "/var/run/docker.sock";
 
-/** Reads what `problemsOf` judges. */
+/** Reads the facts that `problemsOf` checks. */
 export async function readMachineFacts(dataDir: string): Promise<MachineFacts> {
   const mounts = readFileSync("/proc/mounts", "utf8");
   const hasGpu = await hasNvidiaGpu();

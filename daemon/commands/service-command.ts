@@ -172,7 +172,7 @@ async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
 }
 
 /**
- * Has the mesh forget this node, unless it is the last one or was removed before. The jobs here get time to save their work,
+ * Has the mesh forget this node, unless it is the last one or was removed before. The jobs here get their grace period,
  * and start elsewhere.
  */
 async function leaveMesh(installation: Installation, folder: DataFolder): Promise<void> {

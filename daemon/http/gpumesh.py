@@ -71,7 +71,7 @@ def report(**metrics):
 
 
 def checkpointed():
-    """Says that this job has just saved its work, so that it may give way to others. Does nothing outside a job."""
+    """Says that this job has just saved its work, so that preempting it loses little. Does nothing outside a job."""
     _touch_mark("")
 
 
@@ -160,7 +160,7 @@ class Mesh:
         return listed
 
     def download(self, job, path, to=None, node=None):
-        """Writes one file of the job, as files() lists it, to `to`, by default its name in the present folder."""
+        """Writes one file of the job, as files() lists it, to `to`, by default its name in the working directory."""
         if node is None:
             nodes = [file["node"] for file in self.files(job) if file["path"] == path]
             if not nodes:

@@ -2,7 +2,7 @@ import { hostname, networkInterfaces } from "node:os";
 
 const HOSTS_MAX = 64;
 
-/** The names and addresses by which people may call this machine, the given one first. */
+/** The names and addresses by which users may call this machine, the given one first. */
 export function ownHosts(host: string): readonly string[] {
   const addresses = Object.values(networkInterfaces()).flatMap((one) => one ?? []);
   // An address with a zone, such as fe80::1%eth0, cannot be in a certificate.

@@ -1,7 +1,7 @@
 /** Before the name of a call of the users' service, as gRPC has it too. */
 export const CALLS_PATH = "/gpumesh.v1.Api/";
 
-/** Where Prometheus reads the mesh's figures. */
+/** Where Prometheus reads the mesh's metrics. */
 export const METRICS_PATH = "/metrics";
 
 /** A request of the HTTPS port, as the leader answers it. */
@@ -26,7 +26,7 @@ export interface PortResponse {
 
 export const HEADERS_PASSED = ["authorization", "range", "x-ms-client-request-id"] as const;
 
-/** The answer for people: one line of text. */
+/** A response of one line of text. */
 export function textResponse(status: number, line: string): PortResponse {
   const headers = { "content-type": "text/plain; charset=utf-8" };
   return { status, headers, body: Buffer.from(`${line}\n`) };

@@ -15,7 +15,7 @@ const ALL_BYTES_MAX = 64 * 1024 * 1024;
 /** Until an answer begins. How long it then takes is up to its reader. */
 const ANSWER_MS_MAX = 60_000;
 
-/** Takes people's requests, each within its limits, and hands the answers out at the pace of their readers. */
+/** Takes users' requests, each within its limits, and hands the answers out at the pace of their readers. */
 export class RequestLimiter {
   readonly #ask: AskLeader;
   readonly #log: Logger;

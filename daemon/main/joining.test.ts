@@ -35,9 +35,9 @@ beforeEach(async () => {
   now = () => Date.now();
   const port = await freePort();
   const advertise = `127.0.0.1:${port}`;
-  const folder = new DataFolder(join(dir, "founder"));
+  const folder = new DataFolder(join(dir, "first"));
   const common = {
-    name: "founder",
+    name: "first",
     advertise,
     pool: "default",
     spot: false,
@@ -51,8 +51,14 @@ beforeEach(async () => {
   const meshBootstrap = folder.readBootstrap();
   const credentials = await readDaemonCredentials(folder.identity);
   if (meshBootstrap === null || credentials.kind !== "found") throw new Error("init left something out");
-  const founder = nodeId("founder");
-  await propose({ kind: "initialiseMesh", at: now(), meshId, authority: meshBootstrap.authority, founder });
+  const first = nodeId("first");
+  await propose({
+    kind: "initialiseMesh",
+    at: now(),
+    meshId,
+    authority: meshBootstrap.authority,
+    founder: first,
+  });
   await propose({ kind: "addJoinToken", at: now(), ...meshBootstrap.token });
 
   directory = folder.readDirectory() ?? new Directory(meshId, []);
@@ -166,7 +172,7 @@ describe("join", () => {
         .readDirectory()
         ?.members()
         .map((member) => member.name),
-    ).toEqual(["founder"]);
+    ).toEqual(["first"]);
     expect(store.view().nodes.get(nodeId("second"))?.number).toBe(2);
   });
 
@@ -224,7 +230,7 @@ describe("join", () => {
       /secret in this join token is wrong/,
     ],
     ["another mesh's digest", () => ({ token: otherDigest(token) }), /another mesh's certificate/],
-    ["a name that is taken", () => ({ name: "founder" }), /already has a node named founder/],
+    ["a name that is taken", () => ({ name: "first" }), /already has a node named first/],
     ["an invalid name", () => ({ name: "-x-" }), /name "-x-" cannot be used/],
     ["an invalid pool", () => ({ pool: "a/b" }), /pool "a\/b" cannot be used/],
     ["an invalid address", () => ({ advertise: "x" }), /advertise "x" cannot be used/],

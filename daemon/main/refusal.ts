@@ -1,6 +1,6 @@
 import { LogError } from "../raft/log/raft-log.ts";
 
-/** The mesh takes this daemon back only after people have done something, so it must not be started again by itself. */
+/** The mesh takes this daemon back only after an operator has acted, so it must not be started again by itself. */
 export class NodeRefused extends Error {}
 
 /**

@@ -125,13 +125,13 @@ export async function issueCertificate(authority: Authority, options: IssueOptio
 export async function certifyKey(
   authority: Signer,
   publicKey: Uint8Array,
-  { meshId, name, role, member, person, days, now }: Grant,
+  { meshId, name, role, member, person: user, days, now }: Grant,
 ): Promise<Issued> {
   const uri = identityUri({ meshId: meshIdSchema.parse(meshId), role, name });
   const hosts = [
     ...(role === "daemon" ? [daemonServerName(name), ANY_DAEMON_SERVER_NAME] : []),
     ...(member === undefined ? [] : [memberName(member)]),
-    ...(person === undefined ? [] : [userDnsName(person)]),
+    ...(user === undefined ? [] : [userDnsName(user)]),
   ];
   const names: X509.JsonGeneralNames = hosts.map((value) => ({ type: "dns", value }));
   names.push({ type: "url", value: uri });
@@ -220,7 +220,7 @@ async function readIssuer({ certificatePem, privateKeyPem }: Signer): Promise<Is
   };
 }
 
-/** Creates a P-256 key and a request for it. `name` is only a label for people: the issuer decides on the identity. */
+/** Creates a P-256 key and a request for it. `name` is only a label for users: the issuer decides on the identity. */
 export async function createKeyAndRequest(name: string): Promise<KeyAndRequest> {
   const x509 = await loadX509();
   const keys = await newKeys();

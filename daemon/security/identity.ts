@@ -10,7 +10,7 @@ export type Identity = {
   readonly name: string;
   /** The number of the node that the certificate was issued to; absent for users, and for nodes of older meshes. */
   readonly member?: number;
-  /** The number of the person that the certificate was issued to; absent for clients that were given no role. */
+  /** The number of the user that the certificate was issued to; absent for clients that were given no role. */
   readonly person?: number;
 };
 
@@ -27,9 +27,9 @@ export function memberName(member: number): string {
   return `${member}.member.gpumesh`;
 }
 
-/** The DNS name that carries the number of a person. */
-export function userDnsName(person: number): string {
-  return `${person}.person.gpumesh`;
+/** The DNS name that carries the number of a user. */
+export function userDnsName(user: number): string {
+  return `${user}.person.gpumesh`;
 }
 
 /** `gpumesh://<meshId>/<role>/<name>`: the URI in the subject alternative names that carries an identity. */
@@ -38,7 +38,7 @@ export function identityUri(identity: Identity): string {
 }
 
 const MEMBER_PATTERN = /(?:^|, )DNS:(\d{1,15})\.member\.gpumesh(?:,|$)/;
-const PERSON_PATTERN = /(?:^|, )DNS:(\d{1,15})\.person\.gpumesh(?:,|$)/;
+const USER_PATTERN = /(?:^|, )DNS:(\d{1,15})\.person\.gpumesh(?:,|$)/;
 const URI_PATTERN = /^gpumesh:\/\/([^/]+)\/(daemon|client)\/([^/]+)$/;
 
 /**
@@ -59,13 +59,13 @@ export function identityOf(certificate: X509Certificate | Uint8Array): Identity 
   const named = nodeNameSchema.safeParse(name);
   if (!mesh.success || !named.success || (role !== "daemon" && role !== "client")) return null;
   const [, member] = MEMBER_PATTERN.exec(names) ?? [];
-  const [, person] = PERSON_PATTERN.exec(names) ?? [];
+  const [, user] = USER_PATTERN.exec(names) ?? [];
   return {
     meshId: mesh.data,
     role,
     name: named.data,
     ...(member !== undefined && { member: Number(member) }),
-    ...(person !== undefined && { person: Number(person) }),
+    ...(user !== undefined && { person: Number(user) }),
   };
 }
 

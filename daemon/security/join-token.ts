@@ -78,7 +78,7 @@ export function tokenOfRequest(
 
 /**
  * The SHA-256 of a secret in base64url, which is all that the mesh stores of it. A plain hash is enough, because 128
- * random bits cannot be guessed. A slow hash would only let strangers use up the leader's processor time.
+ * random bits cannot be guessed. A slow hash would only let strangers use up the leader's CPU time.
  */
 export function hashSecret(secret: string): string {
   return digestOf(secret).toString("base64url");

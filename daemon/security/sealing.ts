@@ -9,7 +9,7 @@ export interface Label {
 
 /** The owner of the secrets that the mesh itself keeps. Every request id is longer. */
 export const KEPT_OWNER = "mesh";
-/** The owner of the places where people are told of events. */
+/** The owner of the destinations of notifications. */
 export const SUBSCRIPTION_OWNER = "events";
 
 const ALGORITHM = "aes-256-gcm";

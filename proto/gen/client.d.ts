@@ -28,7 +28,7 @@ interface Event__Output {
   'pool': (string);
   'user': (string);
   /**
-   * One line for people.
+   * One line for users.
    */
   'text': (string);
 }
@@ -119,7 +119,7 @@ interface Explanation__Output {
    */
   'alternative': (number);
   /**
-   * For a job that waits for room, if the jobs that it waits for have time limits.
+   * For a job that waits for capacity, if the jobs that it waits for have time limits.
    */
   'starts': (StartTimes__Output | null);
 }
@@ -371,7 +371,7 @@ interface Job__Output {
    */
   'array': (JobArray__Output | null);
   /**
-   * Set for a member of an array.
+   * Set for an array task.
    */
   'member': (ArrayMember__Output | null);
   /**
@@ -445,7 +445,7 @@ interface Voter__Output {
   'role': (string);
   'leader': (boolean);
   /**
-   * automatic, preferred or barred.
+   * `automatic`, `preferred` or `barred`.
    */
   'wish': (string);
   'failureDomain': (string);
@@ -742,7 +742,7 @@ interface Quota__Output {
   'jobsUsed': (number);
   'gpusUsed': (number);
   /**
-   * In the quota of a person, which has no workspace.
+   * In the quota of a user, which has no workspace.
    */
   'user': (string);
   '_gpus'?: "gpus";
@@ -894,7 +894,7 @@ interface PoolPlan {
    */
   'idleSeconds'?: (number);
   /**
-   * People with a role for another workspace cannot use the pool. Empty if everybody can.
+   * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
   '_provider'?: "provider";
@@ -940,7 +940,7 @@ interface PoolPlan__Output {
    */
   'idleSeconds'?: (number);
   /**
-   * People with a role for another workspace cannot use the pool. Empty if everybody can.
+   * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
   '_provider'?: "provider";
@@ -966,7 +966,7 @@ interface ApiToken__Output {
    */
   'name': (string);
   /**
-   * As of a person.
+   * As for a user.
    */
   'role': (string);
   'sinceMs': (number);
@@ -1163,7 +1163,7 @@ interface Pool__Output {
    */
   'volumes': (string)[];
   /**
-   * need or arrival: whose turn it is among the jobs of one person, workspace and priority.
+   * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
    */
   'order': (string);
 }
@@ -1582,8 +1582,8 @@ interface NodeCalls {
     readonly requestId?: string;
   }): Promise<readonly Node__Output[]>;
   /**
-   * Reserves the nodes for some people: all of the nodes, or none. Returns the changed nodes. Rejects if a node is
-   * reserved for others. For the same people, the new times replace the old ones.
+   * Reserves the nodes for some users: all of the nodes, or none. Returns the changed nodes. Rejects if a node is
+   * reserved for others. For the same users, the new times replace the old ones.
    */
   reserve(nodes: readonly string[], options: ReserveOptions): Promise<readonly Node__Output[]>;
   /** Lets reserved nodes take everybody's jobs again. */
@@ -1606,11 +1606,11 @@ interface NodeCalls {
   }): Promise<void>;
 }
 interface PersonOptions {
-  /** `reader`, `contributor`, `operator` or `owner`. Default: the present one; a new person is a contributor. */
+  /** `reader`, `contributor`, `operator` or `owner`. Default: the present one; a new user is a contributor. */
   readonly role?: string;
-  /** The only workspace that the role is for; empty for all. Default: the present one, and for a new person all. */
+  /** The only workspace that the role is for; empty for all. Default: the present one, and for a new user all. */
   readonly workspace?: string;
-  /** Make a token with which the person can log in on one more machine. */
+  /** Make a token with which the user can log in on one more machine. */
   readonly login?: boolean;
   /** How long that token is valid; 0 or left out: one day; at most 7 days. */
   readonly validMs?: number;
@@ -1628,7 +1628,7 @@ interface ApiTokenOptions {
   readonly requestId?: string;
 }
 interface AuditOptions {
-  /** Only what this person or token did. */
+  /** Only what this user or token did. */
   readonly user?: string;
   /** Only what happened since (Unix ms). */
   readonly sinceMs?: number;
@@ -1636,10 +1636,10 @@ interface AuditOptions {
   readonly limit?: number;
 }
 interface PeopleCalls {
-  /** Gives somebody access to the mesh, or changes what that person may do. */
+  /** Gives somebody access to the mesh, or changes what that user may do. */
   setPerson(name: string, options?: PersonOptions): Promise<SetPersonReply__Output>;
   people(): Promise<readonly Person__Output[]>;
-  /** Ends a person's access and connections at once. Jobs go on. */
+  /** Ends a user's access and connections at once. Jobs go on. */
   removePerson(name: string, options?: {
     readonly requestId?: string;
   }): Promise<void>;
@@ -1698,7 +1698,7 @@ interface DataCalls {
    * with the version that they have.
    *
    * @param content from `putTree`, or a tar file from `putContent`; null removes the data set
-   * @param options.files how many files it has, for people
+   * @param options.files how many files it has, for display
    * @param options.fileBytes the size of those files together
    */
   setDataSet(name: string, content: Content__Output | null, options?: {
@@ -1742,7 +1742,7 @@ interface RemovalCalls {
 }
 interface SecretCalls {
   /**
-   * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, people who have a
+   * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, users who have a
    * role for another one cannot use it.
    */
   setSecret(name: string, value: string | null, options?: {
@@ -1807,6 +1807,8 @@ interface SubmitCalls {
   })[]): Promise<readonly SubmittedTogether[]>;
   /** Queues a new job like an earlier one, with the same code, secrets and data. */
   rerun(id: number, options?: RerunOptions): Promise<Submitted>;
+  /** The JSON Schema of the job files that this mesh accepts. */
+  jobSchema(): Promise<Readonly<Record<string, unknown>>>;
 }
 /** Who is told of which events. */
 interface SubscriptionWish {
@@ -2022,7 +2024,7 @@ export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, Fi
   /** All pages as one list. */
   jobs(options?: JobsOptions): Promise<JobList>;
   /**
-   * Ends a job, or all members of an array. A job has 30 s to save its work. `now` ends it at once, even within these
+   * Ends a job, or all tasks of an array. A job has 30 s to save its work. `now` ends it at once, even within these
    * 30 s.
    */
   cancel(id: number, options?: {

@@ -10,7 +10,7 @@ export interface DataCalls {
    * with the version that they have.
    *
    * @param content from `putTree`, or a tar file from `putContent`; null removes the data set
-   * @param options.files how many files it has, for people
+   * @param options.files how many files it has, for display
    * @param options.fileBytes the size of those files together
    */
   setDataSet(

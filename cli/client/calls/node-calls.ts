@@ -38,8 +38,8 @@ export interface NodeCalls {
     options?: { readonly requestId?: string },
   ): Promise<readonly Node__Output[]>;
   /**
-   * Reserves the nodes for some people: all of the nodes, or none. Returns the changed nodes. Rejects if a node is
-   * reserved for others. For the same people, the new times replace the old ones.
+   * Reserves the nodes for some users: all of the nodes, or none. Returns the changed nodes. Rejects if a node is
+   * reserved for others. For the same users, the new times replace the old ones.
    */
   reserve(nodes: readonly string[], options: ReserveOptions): Promise<readonly Node__Output[]>;
   /** Lets reserved nodes take everybody's jobs again. */

@@ -5,7 +5,7 @@ import type { Connection } from "../connection.ts";
 
 export interface SecretCalls {
   /**
-   * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, people who have a
+   * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, users who have a
    * role for another one cannot use it.
    */
   setSecret(

@@ -9,11 +9,11 @@ import type { SetPersonReply__Output } from "../../../proto/gen/gpumesh/v1/SetPe
 import type { Connection } from "../connection.ts";
 
 export interface PersonOptions {
-  /** `reader`, `contributor`, `operator` or `owner`. Default: the present one; a new person is a contributor. */
+  /** `reader`, `contributor`, `operator` or `owner`. Default: the present one; a new user is a contributor. */
   readonly role?: string;
-  /** The only workspace that the role is for; empty for all. Default: the present one, and for a new person all. */
+  /** The only workspace that the role is for; empty for all. Default: the present one, and for a new user all. */
   readonly workspace?: string;
-  /** Make a token with which the person can log in on one more machine. */
+  /** Make a token with which the user can log in on one more machine. */
   readonly login?: boolean;
   /** How long that token is valid; 0 or left out: one day; at most 7 days. */
   readonly validMs?: number;
@@ -33,7 +33,7 @@ export interface ApiTokenOptions {
 }
 
 export interface AuditOptions {
-  /** Only what this person or token did. */
+  /** Only what this user or token did. */
   readonly user?: string;
   /** Only what happened since (Unix ms). */
   readonly sinceMs?: number;
@@ -42,10 +42,10 @@ export interface AuditOptions {
 }
 
 export interface PeopleCalls {
-  /** Gives somebody access to the mesh, or changes what that person may do. */
+  /** Gives somebody access to the mesh, or changes what that user may do. */
   setPerson(name: string, options?: PersonOptions): Promise<SetPersonReply__Output>;
   people(): Promise<readonly Person__Output[]>;
-  /** Ends a person's access and connections at once. Jobs go on. */
+  /** Ends a user's access and connections at once. Jobs go on. */
   removePerson(name: string, options?: { readonly requestId?: string }): Promise<void>;
   /** Makes a token with which a script may call the mesh over HTTPS. */
   createApiToken(name: string, options: ApiTokenOptions): Promise<CreateApiTokenReply__Output>;

@@ -63,7 +63,7 @@ function addListCommand(group: Command, bind: Bind, name = "list"): void {
     .description("jobs, the newest first")
     .addOption(new Option("--state <states...>", "only jobs in these states").choices(STATES))
     .option("--user <name>", "only the jobs of this user, or me")
-    .option("--array <id>", "the members of this array")
+    .option("--array <id>", "the tasks of this array")
     .option("-w, --watch", "show them live until Ctrl-C")
     .option(...LIMIT_OPTION);
   bind<ListFlags>(command, async (cli, options) => {
@@ -152,7 +152,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
   const command = group
     .command("cancel")
     .description(
-      `end jobs, or all members of an array; each has ${span(NOTICE_MS)} to save its work, or its stopGrace`,
+      `end jobs, or all tasks of an array; each has ${span(NOTICE_MS)} to save its work, or its stopGrace`,
     )
     .option("--now", "end them at once, even while they save their work");
   bind<ChoiceFlags & { readonly now?: true }>(addChoice(command), (cli, options, words) =>

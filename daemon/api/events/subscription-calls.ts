@@ -77,7 +77,7 @@ function wishOf(
   return { on: [...new Set(on)], ...(user === "" ? {} : { user }), way, sealed, shown };
 }
 
-/** What people may see of the place. Throws a CallError if nothing could be sent there. */
+/** The part of the destination that users may see. Throws a CallError if nothing could be sent there. */
 function shownOf(way: SubscriptionWay, place: string): string {
   switch (way) {
     case "webhook": {

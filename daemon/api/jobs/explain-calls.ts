@@ -45,12 +45,12 @@ export function explainCalls(decide: Decide) {
     request: SubmitJobRequest__Output,
     user: string,
   ): Promise<Explanation> => {
-    const judged = await validateJob(context, request, user);
-    if (judged.kind === "faults") return { faults: [...judged.faults] };
-    checkRights(context, judged.spec, user);
+    const verdict = await validateJob(context, request, user);
+    if (verdict.kind === "faults") return { faults: [...verdict.faults] };
+    checkRights(context, verdict.spec, user);
     const view = (await freshStore(context)).view();
     const now = context.now();
-    const job = asSubmitted(view, judged.spec, user, now);
+    const job = asSubmitted(view, verdict.spec, user, now);
     if (job.state.kind !== "queued") throw new Error("a submitted job must be queued first");
     const forecast = new Forecast(view, now, decide);
     const reason = explainQueued(view, job, job.state, now);

@@ -62,7 +62,7 @@ export async function noteCheckpoint(
   const command = { kind: "noteCheckpoint", at: context.now(), job: jobId(request.jobId) } as const;
   const step = request.stepJson === "" ? null : parseCheckpointRecord(request.stepJson);
   if (step?.kind === "malformed")
-    throw new CallError(status.INVALID_ARGUMENT, `the saved step does not parse: ${step.reason}`);
+    throw new CallError(status.INVALID_ARGUMENT, `the checkpoint does not parse: ${step.reason}`);
   await resultOf(storeOf(context).propose(step === null ? command : { ...command, step: step.value }));
   return {};
 }

@@ -66,7 +66,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
   };
 }
 
-/** The first queued member of the array. */
+/** The first queued array task. */
 export function nextOf(view: StateView, { id, indexes }: JobArray): JobRecord | undefined {
   return indexesOf(indexes)
     .map((index) => view.job(memberId(id, index)))

@@ -131,7 +131,7 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
       return [
         describeReplication(checkpoint),
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
-        up === null ? "" : `moves up from ${formatInstant(up)} on, once an earlier alternative has room`,
+        up === null ? "" : `moves up from ${formatInstant(up)} on, once an earlier alternative has capacity`,
       ]
         .filter((text) => text !== "")
         .join("; ");
@@ -195,7 +195,7 @@ function pastAttempt(record: JobRecord, attempt: PastAttempt): Attempt {
   };
 }
 
-/** All that has run of an attempt that never started, as far as people may read its output. */
+/** All that has run of an attempt that never started, as far as users may read its output. */
 function setupsOf({ setup }: JobSpec, partIndex: number): string[] {
   return setup === undefined ? [] : [setupCommand(partIndex)];
 }

@@ -83,9 +83,9 @@ async function rerun(
     );
   checkRetention(store, earlier, context.now());
   const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
-  const [judged] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array: null }], user);
-  if (judged?.kind !== "job") return { jobId: 0, faults: [...(judged?.faults ?? [])] };
-  return { jobId: await queue(context, judged, user), faults: [] };
+  const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array: null }], user);
+  if (verdict?.kind !== "job") return { jobId: 0, faults: [...(verdict?.faults ?? [])] };
+  return { jobId: await queue(context, verdict, user), faults: [] };
 }
 
 /** Throws a CallError if the mesh no longer keeps the job's code, its environment, or its version of a data set. */

@@ -120,7 +120,7 @@ describe("submit", () => {
     const later = contextOf(store, { now: () => NOW + 3_600_000 });
     const reply = await submitJob(later, jobRequest("request-2", wide), "alice");
     expect(reply.faults).toMatchObject([{ path: "nodeCount" }]);
-    // An accepted job is not judged again.
+    // An accepted job is not checked again.
     expect(await submitJob(later, jobRequest("request-1", wide), "alice")).toMatchObject({
       jobId: 1,
     });

@@ -49,9 +49,9 @@ export async function submitJob(
   user: string,
 ): Promise<SubmitJobReply> {
   checkRequestId(request.requestId);
-  const judged = await validateJob(context, request, user);
-  if (judged.kind !== "job") return { jobId: 0, faults: [...judged.faults] };
-  return { jobId: await queue(context, judged, user), faults: [] };
+  const verdict = await validateJob(context, request, user);
+  if (verdict.kind !== "job") return { jobId: 0, faults: [...verdict.faults] };
+  return { jobId: await queue(context, verdict, user), faults: [] };
 }
 
 /**
@@ -65,14 +65,14 @@ export async function submitJobs(
   user: string,
 ): Promise<SubmitJobsReply> {
   checkBatch(request.jobs);
-  const judged = await checkFeasibility(context, await parseAll(context, request.jobs, user), user);
-  if (judged.every((one) => one.kind === "job")) {
-    const ids = await Promise.all(judged.map((one) => queue(context, one, user)));
+  const verdicts = await checkFeasibility(context, await parseAll(context, request.jobs, user), user);
+  if (verdicts.every((one) => one.kind === "job")) {
+    const ids = await Promise.all(verdicts.map((one) => queue(context, one, user)));
     return { jobs: ids.map((id) => ({ jobId: id, faults: [] })) };
   }
   const view = storeOf(context).view();
   return {
-    jobs: judged.map((one) =>
+    jobs: verdicts.map((one) =>
       one.kind === "faults"
         ? { jobId: 0, faults: [...one.faults] }
         : { jobId: view.madeByRequest(one.requestId) ?? 0, faults: [] },
@@ -96,9 +96,9 @@ export async function submitNamed(
   user: string,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [judged] = await checkFeasibility(context, [await parse(context, request, user, placed)], user);
-  if (judged?.kind !== "job") return judged?.faults ?? [];
-  await queue(context, judged, user, resource);
+  const [verdict] = await checkFeasibility(context, [await parse(context, request, user, placed)], user);
+  if (verdict?.kind !== "job") return verdict?.faults ?? [];
+  await queue(context, verdict, user, resource);
   return [];
 }
 
@@ -109,7 +109,7 @@ interface ParsedJob {
   /** Null for a single job. */
   readonly array: ArrayShape | null;
 }
-type Judged = ParsedJob | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+type Verdict = ParsedJob | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
 function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
@@ -129,18 +129,18 @@ export async function validateJob(
   context: ApiContext,
   request: SubmitJobRequest__Output,
   user: string,
-): Promise<Judged> {
-  const [judged] = await checkFeasibility(context, [await parse(context, request, user)], user);
-  if (judged === undefined) throw new Error("judge returned no result for a job");
-  return judged;
+): Promise<Verdict> {
+  const [verdict] = await checkFeasibility(context, [await parse(context, request, user)], user);
+  if (verdict === undefined) throw new Error("admission returned no result for a job");
+  return verdict;
 }
 
 async function parseAll(
   context: ApiContext,
   requests: readonly SubmitJobRequest__Output[],
   user: string,
-): Promise<readonly Judged[]> {
-  const all: Judged[] = [];
+): Promise<readonly Verdict[]> {
+  const all: Verdict[] = [];
   let bytes = 0;
   for (const request of requests) {
     all.push(await parse(context, request, user));
@@ -163,7 +163,7 @@ async function parse(
   request: SubmitJobRequest__Output,
   user: string,
   placed = placedFor(context, user),
-): Promise<Judged> {
+): Promise<Verdict> {
   const { requestId, jobFile, array: asked } = request;
   const parsed = await inTurns(parseJobFileInSteps(jobFile));
   if (parsed.kind === "faults") return parsed;
@@ -206,22 +206,22 @@ function codeOf(context: ApiContext, { code }: SubmitJobRequest__Output): Pick<J
 /** Replaces each job that could never run by its faults. */
 export async function checkFeasibility(
   context: ApiContext,
-  jobs: readonly Judged[],
+  jobs: readonly Verdict[],
   user: string,
-): Promise<readonly Judged[]> {
+): Promise<readonly Verdict[]> {
   const first = await admitJobs(context, storeOf(context), jobs, user);
   // A refusal is a read, so it must use the newest state. An accepted job is checked again when it is applied.
-  const refuses = first.some((judged, nth) => judged !== jobs[nth]);
+  const refuses = first.some((verdict, nth) => verdict !== jobs[nth]);
   return refuses ? admitJobs(context, await freshStore(context), jobs, user) : first;
 }
 
-/** Judges the jobs by the state of this store. A job that was accepted before is not judged again. */
+/** Checks the jobs against the state of this store. A job that was accepted before is not checked again. */
 async function admitJobs(
   context: ApiContext,
   store: Store,
-  jobs: readonly Judged[],
+  jobs: readonly Verdict[],
   user: string,
-): Promise<readonly Judged[]> {
+): Promise<readonly Verdict[]> {
   const view = store.view();
   if (view.mesh === null)
     throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
@@ -246,7 +246,7 @@ async function admitJobs(
     known.set(demand, faults);
     return faults;
   };
-  const judged: Judged[] = [];
+  const verdicts: Verdict[] = [];
   for (const job of jobs) {
     const isNew = job.kind === "job" && view.madeByRequest(job.requestId) === null;
     const faults = isNew
@@ -262,9 +262,9 @@ async function admitJobs(
           ...(await faultsOf(job.spec)),
         ]
       : [];
-    judged.push(faults.length === 0 ? job : { kind: "faults", faults });
+    verdicts.push(faults.length === 0 ? job : { kind: "faults", faults });
   }
-  return judged;
+  return verdicts;
 }
 
 /** Throws a CallError if the user may not run the job as the user that it names, or where it belongs. */

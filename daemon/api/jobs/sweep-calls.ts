@@ -73,12 +73,12 @@ async function faultsOfJobs(
     if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
       needFormat(context, "give trials more than 7 days", 3);
     checkRights(context, spec, submittedBy);
-    const [judged] = await checkFeasibility(
+    const [verdict] = await checkFeasibility(
       context,
       [{ kind: "job", requestId, spec, array: null }],
       submittedBy,
     );
-    if (judged?.kind === "faults") return faultsOfTrial(parameters, judged.faults);
+    if (verdict?.kind === "faults") return faultsOfTrial(parameters, verdict.faults);
     await nextTurn();
   }
   return [];

@@ -23,7 +23,7 @@ export function needOf(call: string): Need {
 
 export const COMMAND_ON_NODE: Need = { role: "operator", wholeMesh: true };
 
-/** Why the role is not enough, to follow the name of the person or token; null if it is. */
+/** Why the role is not enough, to follow the name of the user or token; null if it is. */
 export function whyNotEnough({ role, workspace }: Access, need: Need): string | null {
   if (!mayDo(role, need.role)) return `has the role ${role}, and this needs ${need.role}`;
   if (workspace === undefined || !need.wholeMesh) return null;
@@ -48,7 +48,7 @@ export function needRole(directory: Directory, call: IncomingCall, need: Need): 
   throw new CallError(status.PERMISSION_DENIED, `${caller.name} ${why}; ${next}`);
 }
 
-/** Whether a daemon makes this call itself, not for a person. */
+/** Whether a daemon makes this call itself, not for a user. */
 export function isDaemonItself(call: IncomingCall): boolean {
   return peerIdentity(call)?.role === "daemon" && forwardedUser(call.metadata) === null;
 }

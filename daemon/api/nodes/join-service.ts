@@ -18,7 +18,7 @@ type StateView = ReturnType<Store["view"]>;
 
 /** Voters of an older format would not note which nodes have such certificates. */
 const NUMBERED_FROM_FORMAT = 2;
-/** A newcomer is told the raft members and so many others. The leader tells it the rest when it registers. */
+/** A new node is told the raft members and so many others. The leader tells it the rest when it registers. */
 const MEMBERS_TOLD_MAX = 32;
 const FORWARD_TIMEOUT_MS = 10_000;
 /** At most so many characters of an unusable name are quoted in the answer. */

@@ -57,7 +57,7 @@ function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string
   if (jobs.length > 0 && node.leaving?.atOnce !== true) {
     const which = jobs.length === 1 ? `job ${jobs[0]}` : `${jobs.length} jobs`;
     const isHeard = state.kind === "ready" && state.silence === null;
-    if (isHeard) return `${which} on ${id} ${jobs.length === 1 ? "gets" : "get"} time to save work`;
+    if (isHeard) return `${which} on ${id} ${jobs.length === 1 ? "gets" : "get"} a grace period`;
     return `${which} may still run on ${id}, which does not answer; if the machine is off: gpumesh node confirm-dead ${id}`;
   }
   if (members.voters.includes(number) || members.learners.includes(number)) {

@@ -18,7 +18,7 @@ const FORWARD_TIMEOUT_MS = 10_000;
 type StateView = ReturnType<Store["view"]>;
 
 /**
- * Renews certificates, and gives people theirs. Anybody can call this. A daemon that does not lead forwards the request to the leader.
+ * Renews certificates, and gives users theirs. Anybody can call this. A daemon that does not lead forwards the request to the leader.
  */
 export function certificatesService(
   context: ApiContext,

@@ -40,7 +40,7 @@ export async function reserveNodes(
   const store = await freshStore(context);
   const nodes = knownNodes(store, request.nodes);
   const reservation = { forWhom, from, until, by: user, reason };
-  const seen = peopleIn(store.view());
+  const seen = usersIn(store.view());
   const strangers = forWhom.filter((name) => name !== user && !seen.has(name));
   const leavesNone = !hasOpenNode(store.view(), new Set(nodes));
   await resultOf(store.propose({ kind: "reserveNodes", at, requestId, nodes, ...reservation }));
@@ -52,15 +52,15 @@ export async function reserveNodes(
 }
 
 /** The users and workspaces whose jobs or quotas the mesh knows, written as reservations name them. */
-function peopleIn(view: StateView): ReadonlySet<string> {
-  const people = new Set<string>();
+function usersIn(view: StateView): ReadonlySet<string> {
+  const users = new Set<string>();
   const see = ({ submittedBy, spec }: Submission): void => {
-    people.add(submittedBy).add(`workspace:${spec.workspace}`);
+    users.add(submittedBy).add(`workspace:${spec.workspace}`);
   };
   for (const job of view.jobs.values()) see(job);
   for (const array of view.arrays()) see(array);
-  for (const { workspace, user } of view.quotas.values()) people.add(user ?? `workspace:${workspace}`);
-  return people;
+  for (const { workspace, user } of view.quotas.values()) users.add(user ?? `workspace:${workspace}`);
+  return users;
 }
 
 /** Whether any node outside `taken` accepts jobs of every user. */

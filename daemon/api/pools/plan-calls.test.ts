@@ -91,7 +91,7 @@ it("asks what the pool would make for a job file, and whether the job runs there
   await expect(plan(job)).rejects.toThrow("the job runs in pool default: write pool: cloud into its file");
 });
 
-it("drains a pool that has no nodes yet, and says so until people resume it", async () => {
+it("drains a pool that has no nodes yet, and says so until users resume it", async () => {
   await useFormat(2);
   await create(shape);
   const drain = { requestId: "drain-cloud", nodes: [], reason: "budget", deadlineAfterMs: 0 };

@@ -23,7 +23,7 @@ import { CallError } from "../call-error.ts";
 const PLANS_FROM_FORMAT = 2;
 
 const count = z.int().min(0).max(MACHINES_MAX);
-/** What people may say of a pool; the names are those of the command line. */
+/** The settings of a pool that users may give; the names are those of the command line. */
 const words = z.object({
   provider: z.string().min(1).max(64),
   workspace: z.string().regex(NAME_PATTERN, NAME_ALLOWED),
@@ -187,7 +187,7 @@ export function planNamed(store: Store, pool: string): Plan {
   );
 }
 
-/** The provider that people name, or else the only one. */
+/** The provider that users name, or else the only one. */
 function providerOf({ ownProviders }: ApiContext, store: Store, named: string | undefined): string {
   const known = [...store.view().cloud.providers.keys(), ...ownProviders].toSorted();
   const [only] = known;

@@ -21,12 +21,12 @@ export const planPoolBy =
     const store = await storeWithPlans(context);
     const plan = planNamed(store, request.pool);
     const now = context.now();
-    const judged = request.job === null ? null : await validateJob(context, request.job, user);
-    if (judged?.kind === "faults") return { faults: [...judged.faults] };
+    const verdict = request.job === null ? null : await validateJob(context, request.job, user);
+    if (verdict?.kind === "faults") return { faults: [...verdict.faults] };
     const view = store.view();
     const supposed: JobRecord[] = [];
-    if (judged !== null) {
-      const { array, spec } = judged;
+    if (verdict !== null) {
+      const { array, spec } = verdict;
       const first = asSubmitted(view, spec, user, now);
       if (!alternativesOf(first).some((job) => job.spec.pool === plan.pool))
         throw new CallError(

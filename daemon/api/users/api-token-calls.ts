@@ -115,7 +115,7 @@ export async function revokeApiToken(
   return {};
 }
 
-/** The person or script behind a request of the HTTPS port. */
+/** The user or script behind a request of the HTTPS port. */
 export interface TokenHolder extends Access {
   readonly name: string;
 }
@@ -133,12 +133,12 @@ export function holderOf(store: Store, authorization: string | undefined, now: n
   const renew = "make another one: gpumesh api-token create";
   if (now >= expiresAt)
     throw unknown(`token ${name} has expired (${formatInstant(expiresAt)}); ${renew} ${name}`);
-  const people = (mesh?.people ?? []).map((person) => ({
-    ...person,
-    role: person.removed === undefined ? person.role : null,
+  const users = (mesh?.people ?? []).map((user) => ({
+    ...user,
+    role: user.removed === undefined ? user.role : null,
   }));
-  // A token never allows more than the person who made it may do today.
-  const maker = accessOf(people, { name: by }) ?? null;
+  // A token never allows more than the user who made it may do today.
+  const maker = accessOf(users, { name: by }) ?? null;
   if (maker === null)
     throw unknown(`the access of ${by}, who made token ${name}, has ended; ${renew} ${name}`);
   const lesser = mayDo(maker.role, role) ? role : maker.role;

@@ -10,7 +10,7 @@ import { CallError, callErrorOf } from "../call-error.ts";
 const FORWARD_TIMEOUT_MS = 10_000;
 const ADDRESSES_MAX = 16;
 
-/** Exchanges a person's token for a certificate. Anybody can call this. A daemon that does not lead asks the leader. */
+/** Exchanges a user's token for a certificate. Anybody can call this. A daemon that does not lead asks the leader. */
 export async function logIn(
   context: ApiContext,
   request: LogInRequest__Output,
@@ -43,11 +43,11 @@ async function admit(context: ApiContext, request: LogInRequest__Output): Promis
     );
   const fault = whyNotForLogin(token, context.now());
   if (fault !== null || token.person === undefined) throw forbidden(fault ?? "");
-  const { name, number: person } = token.person;
+  const { name, number } = token.person;
   const now = new Date(context.now());
   const issued = await issueCertificate(
     { ...mesh.authority, spkiDigest: "" },
-    { meshId: mesh.id, role: "client", name, person, requestPem, days: CERTIFICATE_DAYS, now },
+    { meshId: mesh.id, role: "client", name, person: number, requestPem, days: CERTIFICATE_DAYS, now },
   );
   if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
   const secretHash = hashSecret(tokenSecret);

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ListPeopleReply } from "../../../proto/gen/gpumesh/v1/ListPeopleReply.ts";
 import type { ListPeopleRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPeopleRequest.ts";
-import type { Person as PresentedPerson } from "../../../proto/gen/gpumesh/v1/Person.ts";
+import type { Person as PresentedUser } from "../../../proto/gen/gpumesh/v1/Person.ts";
 import type { RemovePersonReply } from "../../../proto/gen/gpumesh/v1/RemovePersonReply.ts";
 import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/RemovePersonRequest.ts";
 import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
@@ -24,7 +24,7 @@ import { CallError } from "../call-error.ts";
 const DAY_MS = 86_400_000;
 const VALID_MAX_MS = 7 * DAY_MS;
 /** Voters of an older format do not know these commands. */
-const PEOPLE_FROM_FORMAT = 2;
+const USERS_FROM_FORMAT = 2;
 
 export async function setPerson(
   context: ApiContext,
@@ -37,7 +37,7 @@ export async function setPerson(
   const named = nodeNameSchema.safeParse(name);
   if (!named.success)
     throw invalid(
-      `${JSON.stringify(name.slice(0, 70))} cannot be a person's name: ${named.error.issues[0]?.message}`,
+      `${JSON.stringify(name.slice(0, 70))} cannot be a user's name: ${named.error.issues[0]?.message}`,
     );
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (7 days)`);
@@ -60,9 +60,9 @@ export async function setPerson(
       }),
     }),
   );
-  const person = store.view().mesh?.people?.find((one) => one.name === name);
+  const user = store.view().mesh?.people?.find((one) => one.name === name);
   return {
-    person: person === undefined ? null : presentPerson(person),
+    person: user === undefined ? null : presentUser(user),
     token: made === null ? "" : context.joinToken(made),
     // An earlier try of this request may have made the token. Then that token's expiry holds.
     expiresAtMs: made === null ? 0 : (store.view().tokens.get(made.id)?.expiresAt ?? 0),
@@ -73,8 +73,8 @@ export async function listPeople(
   context: ApiContext,
   _request: ListPeopleRequest__Output,
 ): Promise<ListPeopleReply> {
-  const people = (await freshStore(context)).view().mesh?.people ?? [];
-  return { people: people.filter(({ removed }) => removed === undefined).map(presentPerson) };
+  const users = (await freshStore(context)).view().mesh?.people ?? [];
+  return { people: users.filter(({ removed }) => removed === undefined).map(presentUser) };
 }
 
 export async function removePerson(
@@ -89,7 +89,7 @@ export async function removePerson(
   return {};
 }
 
-function presentPerson({ name, role, workspace = "", at, by }: UserRecord): PresentedPerson {
+function presentUser({ name, role, workspace = "", at, by }: UserRecord): PresentedUser {
   return { name, role, workspace, sinceMs: at, addedBy: by };
 }
 
@@ -100,8 +100,8 @@ export function roleNamed(text: string): UserRole | undefined {
 }
 
 export function requireUserSupport(store: Store): void {
-  if ((store.view().mesh?.format ?? 0) >= PEOPLE_FROM_FORMAT) return;
-  const why = "people can get roles once all nodes have this version of gpumesh (see gpumesh node list)";
+  if ((store.view().mesh?.format ?? 0) >= USERS_FROM_FORMAT) return;
+  const why = "users can get roles once all nodes have this version of gpumesh (see gpumesh node list)";
   throw new CallError(status.FAILED_PRECONDITION, why);
 }
 

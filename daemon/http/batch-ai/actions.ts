@@ -3,7 +3,7 @@ import type { Need } from "../../api/middleware/roles.ts";
 
 const PROVIDER = "Microsoft.BatchAI";
 
-/** [resource, its name for people, verb, what it does, the least role] */
+/** [resource, its display name, verb, what it does, the least role] */
 const ROWS = [
   ["workspaces", "Workspaces", "read", "List or get workspaces", "reader"],
   ["workspaces", "Workspaces", "write", "Create or change a workspace", "contributor"],

@@ -12,7 +12,7 @@ const IDLE_SECONDS = 300;
 const NAME_LENGTH_MAX = 50;
 const MARK_LENGTH = 6;
 
-/** The pool of a new cluster: a pool of its name that people set up, or else a new one. */
+/** The pool of a new cluster: a pool of its name that users set up, or else a new one. */
 export function poolFor(
   { context, store, params }: Pick<AuthorizedRequest, "context" | "store" | "params">,
   { name, uid }: { readonly name: string; readonly uid: string },

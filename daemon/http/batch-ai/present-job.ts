@@ -1,6 +1,6 @@
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
-import { presentJob as presentForPeople } from "../../api/jobs/present-job.ts";
+import { presentJob as presentApiJob } from "../../api/jobs/present-job.ts";
 import { propertiesIn } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
 import type { AuthorizedRequest } from "./route.ts";
@@ -26,7 +26,7 @@ export function presentJob(
   const view = store.view();
   const record = resource.job === undefined ? undefined : view.job(resource.job);
   if (record === undefined) throw new Error(`the mesh has no job for ${id}`);
-  const job = presentForPeople(view, record, context.now());
+  const job = presentApiJob(view, record, context.now());
   const properties = propertiesIn(body);
   const { workspace, experiment } = record.spec;
   return {

@@ -14,7 +14,7 @@ type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
 /** Waits are averaged over the jobs that got their first nodes in this time. */
 const RECENT_MS = 3_600_000;
 
-/** The figures of docs/monitoring.md. They follow from the replicated state, so a change of leader breaks no curve. */
+/** The metrics of docs/monitoring.md. They follow from the replicated state, so a change of leader breaks no curve. */
 export function meshMetrics(view: StateView, consensus: Consensus, sources: Sources): readonly Metric[] {
   const { leader: node } = consensus;
   return [
@@ -94,7 +94,7 @@ function holderMetrics(view: StateView, { activityOf }: Sources): readonly Metri
   }
   for (const { job, gpus } of idleJobs(active, activityOf)) idle.add(holderOf(job), gpus);
   return [
-    gauge("user_gpus", "GPUs that the jobs of a person hold.", held.series()),
+    gauge("user_gpus", "GPUs that the jobs of a user hold.", held.series()),
     gauge("user_idle_gpus", "Those of them whose jobs have done nothing for long.", idle.series()),
     gauge("job_gpus", "GPUs that a job holds.", byJob.series()),
   ];

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { exposition } from "./text-format.ts";
 
-it("writes what people have typed so that Prometheus reads it as text", () => {
+it("writes what users have typed so that Prometheus reads it as text", () => {
   const name = 'a"b\\c\nd } 1';
   const series = [
     { labels: { name, user: "é" }, value: 0.5 },

@@ -1,4 +1,4 @@
-/** One figure with its labels. */
+/** One sample with its labels. */
 export interface Series {
   /** A label with an empty value counts as absent. */
   readonly labels: Readonly<Record<string, string>>;

@@ -33,12 +33,12 @@ export function removedOf({ removed }: Directory__Output): Removed | undefined {
   return removed ?? undefined;
 }
 
-/** The people in a directory message; undefined if it comes from an older version. */
-export function usersOf({ people }: Directory__Output): readonly PersonOfMesh[] | undefined {
-  return people?.people.map(({ name, number, role, workspace }) => ({
+/** The users in a directory message; undefined if it comes from an older version. */
+export function usersOf(directory: Directory__Output): readonly PersonOfMesh[] | undefined {
+  return directory.people?.people.map(({ name, number, role, workspace }) => ({
     name,
     number,
-    role: isPersonRole(role) ? role : null,
+    role: isUserRole(role) ? role : null,
     ...(workspace !== "" && { workspace }),
   }));
 }
@@ -51,11 +51,11 @@ export function directoryMessage(directory: Directory, members = directory.membe
     nodes: members.map((member) => ({ ...member })),
     witnesses: { ...witnesses, members: [...witnesses.members] },
     removed: { numbers: [...directory.removed().numbers], names: [...directory.removed().names] },
-    people: { people: directory.people().map((person) => ({ ...person, role: person.role ?? "" })) },
+    people: { people: directory.people().map((user) => ({ ...user, role: user.role ?? "" })) },
   };
 }
 
-function isPersonRole(role: string): role is UserRole {
+function isUserRole(role: string): role is UserRole {
   return USER_ROLES.some((known) => known === role);
 }
 

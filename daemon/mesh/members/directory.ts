@@ -51,7 +51,7 @@ export class Directory {
   #witnesses: WitnessSet;
   #nextWitnesses: WitnessSet | null = null;
   #removed: Removed;
-  #people: readonly PersonOfMesh[];
+  #users: readonly PersonOfMesh[];
   readonly #found = new FoundAddresses();
   readonly #listeners = new Set<() => void>();
 
@@ -60,13 +60,13 @@ export class Directory {
     members: readonly Member[],
     witnesses: WitnessSet = NO_WITNESSES,
     removed: Removed = NOBODY,
-    people = unknownUsers,
+    users = unknownUsers,
   ) {
     this.meshId = meshId;
     this.#members = members;
     this.#witnesses = witnesses;
     this.#removed = removed;
-    this.#people = people;
+    this.#users = users;
   }
 
   members(): readonly Member[] {
@@ -87,7 +87,7 @@ export class Directory {
   }
 
   people(): readonly PersonOfMesh[] {
-    return this.#people;
+    return this.#users;
   }
 
   /** The witnesses on which this daemon relies. */
@@ -120,14 +120,14 @@ export class Directory {
   }
 
   /**
-   * Replaces the members, those that were removed and the people, and notes a newer set of witnesses. Listeners are called only if
+   * Replaces the members, those that were removed and the users, and notes a newer set of witnesses. Listeners are called only if
    * something has changed.
    */
   replace(
     members: readonly Member[],
     witnesses: WitnessSet = this.#witnesses,
     removed: Removed = this.#removed,
-    people: readonly PersonOfMesh[] = this.#people,
+    users: readonly PersonOfMesh[] = this.#users,
   ): void {
     const sorted = this.#found.applyTo(members).toSorted((a, b) => a.number - b.number);
     const newest = this.#nextWitnesses ?? this.#witnesses;
@@ -135,11 +135,11 @@ export class Directory {
     const before = this.#members;
     const areSame =
       sorted.length === before.length && sorted.every((one, at) => isSameMember(one, before[at]));
-    const isRestSame = JSON.stringify([removed, people]) === JSON.stringify([this.#removed, this.#people]);
+    const isRestSame = JSON.stringify([removed, users]) === JSON.stringify([this.#removed, this.#users]);
     if (!isNewer && areSame && isRestSame) return;
     if (!areSame) this.#members = sorted;
     this.#removed = removed;
-    this.#people = people;
+    this.#users = users;
     if (isNewer) this.#nextWitnesses = witnesses;
     this.#tell();
   }

@@ -10,7 +10,7 @@ const INTERVAL_MS = 2_000;
 /** Without a leader for this long, a daemon looks for the others. A change of leader takes less. */
 const ALONE_AFTER_MS = 5_000;
 /** A daemon with a new address tells the others for this long. */
-const TELLING_MS = 60_000;
+const ANNOUNCE_MS = 60_000;
 /** A busy machine takes seconds for a handshake. */
 const CALL_TIMEOUT_MS = 10_000;
 const CALLS_AT_ONCE_MAX = 16;
@@ -79,7 +79,7 @@ export class PeerDiscovery {
     const now = performance.now();
     this.#aloneSince = hasLeader() ? null : (this.#aloneSince ?? now);
     const isAlone = this.#aloneSince !== null && now - this.#aloneSince >= ALONE_AFTER_MS;
-    if (!isAlone && !(this.#isNewAddress && now - this.#startedAt < TELLING_MS)) return;
+    if (!isAlone && !(this.#isNewAddress && now - this.#startedAt < ANNOUNCE_MS)) return;
     const all = this.#known();
     const from = (this.#turn * CALLS_AT_ONCE_MAX) % Math.max(1, all.length);
     this.#turn += 1;

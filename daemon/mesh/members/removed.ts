@@ -1,7 +1,7 @@
 import { contains, type IndexSet } from "../../../scheduler/model/index-set.ts";
 import type { Identity } from "../../security/identity.ts";
 
-/** The nodes that people have removed from the mesh. */
+/** The nodes that users have removed from the mesh. */
 export interface Removed {
   readonly numbers: IndexSet;
   /** The names of those whose certificates do not carry a number. */

@@ -1,7 +1,7 @@
 import type { UserRole } from "../../../scheduler/model/users/user.ts";
 import type { Identity } from "../../security/identity.ts";
 
-/** What somebody may do. */
+/** The rights of a user or token. */
 export interface Access {
   readonly role: UserRole;
   /** The only workspace that the role is for; absent for all. */
@@ -18,27 +18,27 @@ export interface PersonOfMesh extends Pick<Access, "workspace"> {
 
 export const unknownUsers: readonly PersonOfMesh[] = [];
 
-/** The caller's name, and the number of the person if the certificate has one. */
+/** The caller's name, and the number of the user if the certificate has one. */
 export type Caller = Pick<Identity, "name" | "person">;
 
 /**
- * What this caller may do; null for nothing any more, undefined while this daemon has not heard of the person yet. Names that
- * never got a role belong to people who have set up machines of the mesh, and may do everything.
+ * The caller's access; null if it has ended, undefined while this daemon has not heard of the user yet. Names that
+ * never got a role belong to users who have set up machines of the mesh, and may do everything.
  */
 export function accessOf(
-  people: readonly PersonOfMesh[],
-  { name, person }: Caller,
+  users: readonly PersonOfMesh[],
+  { name, person: userNumber }: Caller,
 ): Access | null | undefined {
-  const known = people.find((one) => one.name === name);
-  if (known === undefined) return person === undefined ? { role: "owner" } : undefined;
-  if (person !== undefined && known.number < person) return undefined;
+  const known = users.find((one) => one.name === name);
+  if (known === undefined) return userNumber === undefined ? { role: "owner" } : undefined;
+  if (userNumber !== undefined && known.number < userNumber) return undefined;
   const { role, workspace, number } = known;
-  if (role === null || (person !== undefined && number !== person)) return null;
+  if (role === null || (userNumber !== undefined && number !== userNumber)) return null;
   return { role, ...(workspace !== undefined && { workspace }) };
 }
 
-/** Why the mesh refuses credentials of a person, as text for that person; null if it does not. */
-export function whyNoAccess(people: readonly PersonOfMesh[], identity: Identity): string | null {
-  if (identity.role !== "client" || accessOf(people, identity) !== null) return null;
+/** Why the mesh refuses credentials of a user, as text for that user; null if it does not. */
+export function whyNoAccess(users: readonly PersonOfMesh[], identity: Identity): string | null {
+  if (identity.role !== "client" || accessOf(users, identity) !== null) return null;
   return `the access of ${identity.name} to this mesh has ended; an owner can give it again: gpumesh user create ${identity.name}`;
 }

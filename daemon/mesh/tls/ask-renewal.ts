@@ -12,7 +12,7 @@ export type RenewalAnswer =
   | { readonly kind: "failed"; readonly reasons: readonly string[] };
 
 /**
- * Asks one member after the other to renew a certificate (PEM), the voters first. This goes through the joining door, because
+ * Asks one member after the other to renew a certificate (PEM), the voters first. This goes through the joining endpoint, because
  * the present certificate may have ended.
  */
 export async function askForRenewal(

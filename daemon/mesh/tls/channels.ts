@@ -15,7 +15,7 @@ import { ChannelError, channelErrorOf } from "./channels-faults.ts";
 export { ChannelError, channelErrorOf } from "./channels-faults.ts";
 export { watchConnecting } from "./channels-watch.ts";
 
-/** The server name (SNI) that selects the joining door. No certificate contains it. */
+/** The server name (SNI) that selects the joining endpoint. No certificate contains it. */
 export const JOIN_SERVER_NAME = "join.gpumesh";
 
 /** The size limit of a message, in both directions. Larger data travels in chunks. */
@@ -109,7 +109,7 @@ export function openChannel(target: ChannelTarget): grpc.Channel {
 }
 
 /**
- * Opens a channel to the joining door of any daemon whose authority is `authorityPem`. The client presents no
+ * Opens a channel to the joining endpoint of any daemon whose authority is `authorityPem`. The client presents no
  * certificate.
  */
 export function openJoiningChannel(address: string, authorityPem: string): grpc.Channel {
@@ -142,12 +142,12 @@ export async function fetchAuthority(
   }
 }
 
-/** The public key of the caller's certificate; empty on the joining door. */
+/** The public key of the caller's certificate; empty on the joining endpoint. */
 export function peerKey(call: Parameters<typeof peerIdentity>[0]): Buffer {
   return call.getAuthContext().sslPeerCertificate?.pubkey ?? Buffer.alloc(0);
 }
 
-/** The caller's identity, from the certificate of its connection; null on the joining door. */
+/** The caller's identity, from the certificate of its connection; null on the joining endpoint. */
 export function peerIdentity(
   call: Pick<grpc.ServerUnaryCall<unknown, unknown>, "getAuthContext">,
 ): Identity | null {
@@ -162,7 +162,7 @@ export function peerIdentity(
 const identities = new WeakMap<PeerCertificate, Identity | null>();
 
 /**
- * Used for the joining door. The name in the SNI only selects the door, so the certificate is checked like that of any
+ * Used for the joining endpoint. The name in the SNI only selects the endpoint, so the certificate is checked like that of any
  * daemon.
  */
 function checkDaemon(_serverName: string, certificate: PeerCertificate): Error | undefined {

@@ -10,9 +10,9 @@ export type ListenerLimits = {
   readonly handshakesMax: number;
   /** Connections in all. */
   readonly connectionsMax: number;
-  /** Connections through the joining door, whose callers are still unknown. */
+  /** Connections through the joining endpoint, whose callers are still unknown. */
   readonly joiningConnectionsMax: number;
-  /** A connection through the joining door ends after this time, whatever it does. */
+  /** A connection through the joining endpoint ends after this time, whatever it does. */
   readonly joiningConnectionMsMax: number;
   /** `stop` waits this long for calls in progress before it cuts their connections. */
   readonly drainMs: number;

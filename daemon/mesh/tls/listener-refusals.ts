@@ -2,7 +2,7 @@ import type { TLSSocket } from "node:tls";
 import { identityOf } from "../../security/identity.ts";
 
 /**
- * Why the mutual door refuses a connection after its handshake, as text for a log line; null if it accepts the
+ * Why the mutual endpoint refuses a connection after its handshake, as text for a log line; null if it accepts the
  * connection.
  */
 export function refusalOfMember(socket: TLSSocket, meshId: string): string | null {

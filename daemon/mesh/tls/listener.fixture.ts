@@ -37,7 +37,7 @@ export async function makeMesh(meshId: string): Promise<TestMesh> {
 }
 
 /**
- * One unary call for each door. `Members/WhoAmI` returns the caller's identity after the requested number of ms.
+ * One unary call for each endpoint. `Members/WhoAmI` returns the caller's identity after the requested number of ms.
  * `Join/Ask` returns what it was sent.
  */
 const METHODS = { whoAmI: "/test.Members/WhoAmI", ask: "/test.Join/Ask" } as const;
@@ -78,8 +78,8 @@ export async function runDaemon(
     const line = `${remoteAddress}: ${reason}`;
     waiting.get(refusals.push(line))?.(line);
   };
-  const doors = { mutual, joining, limits, onRefused, ...(whyRevoked && { whyRevoked }) };
-  const listener = createListener({ host: "127.0.0.1", port, identity, ...doors });
+  const endpoints = { mutual, joining, limits, onRefused, ...(whyRevoked && { whyRevoked }) };
+  const listener = createListener({ host: "127.0.0.1", port, identity, ...endpoints });
   await listener.start();
   return {
     address: `127.0.0.1:${listener.port}`,

@@ -64,7 +64,7 @@ async function tlsEnd(to: RunningDaemon, options: ConnectionOptions): Promise<st
   return end;
 }
 
-describe("the mutual door", () => {
+describe("the mutual endpoint", () => {
   it("serves a daemon and a client of its mesh, and identifies each by its certificate", async () => {
     const to = await daemon();
     expect(await whoAmI(to, beta)).toEqual({ meshId: "mesh-1", role: "daemon", name: "beta" });
@@ -162,7 +162,7 @@ describe("the mutual door", () => {
   });
 });
 
-describe("the joining door", () => {
+describe("the joining endpoint", () => {
   it("serves its own service to callers without a certificate, and nothing else", async () => {
     const to = await daemon();
     const open = () => openJoiningChannel(to.address, mesh.authority.certificatePem);

@@ -44,12 +44,12 @@ export type ListenerOptions = {
 };
 
 /**
- * One TCP port with two doors. The server name (SNI) that a connection asks for selects the door. `join.gpumesh`
- * selects the joining door, which requires no client certificate. Any other name selects the mutual door, which
+ * One TCP port with two endpoints. The server name (SNI) that a connection asks for selects the endpoint. `join.gpumesh`
+ * selects the joining endpoint, which requires no client certificate. Any other name selects the mutual endpoint, which
  * requires a certificate of this mesh's authority.
  *
  * TLS ends here and not in grpc-js, whose own TLS server sets no minimum version and does not report handshake
- * failures. Both doors accept only TLS 1.3, and a grpc server gets only sockets that have passed their door.
+ * failures. Both endpoints accept only TLS 1.3, and a grpc server gets only sockets that have passed their endpoint.
  */
 export type Listener = {
   /** The port on which it listens. Throws before `start`. */
@@ -70,12 +70,12 @@ export type Listener = {
 
 /** Creates a listener that does not listen yet. Throws if the identity cannot be parsed. */
 export function createListener(options: ListenerOptions): Listener {
-  return new TwoDoorListener(options);
+  return new TwoEndpointListener(options);
 }
 
-type DoorKind = "mutual" | "joining";
+type EndpointKind = "mutual" | "joining";
 
-type Door = {
+type Endpoint = {
   readonly tls: TlsServer;
   readonly injector: ReturnType<grpc.Server["createConnectionInjector"]>;
 };
@@ -89,11 +89,11 @@ type Connection = {
   identity?: Identity | null;
 };
 
-class TwoDoorListener implements Listener {
+class TwoEndpointListener implements Listener {
   readonly #options: ListenerOptions;
   readonly #limits: ListenerLimits;
   readonly #server: Server;
-  readonly #doors: Readonly<Record<DoorKind, Door>>;
+  readonly #endpoints: Readonly<Record<EndpointKind, Endpoint>>;
   readonly #connections = new Map<string, Connection>();
   /** Those of `#connections` that have not finished their handshake. */
   readonly #handshaking = new Set<Connection>();
@@ -105,9 +105,9 @@ class TwoDoorListener implements Listener {
     this.#options = options;
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#meshId = meshIdOf(options.identity);
-    this.#doors = {
-      mutual: this.#makeDoor("mutual", options.mutual),
-      joining: this.#makeDoor("joining", options.joining),
+    this.#endpoints = {
+      mutual: this.#makeEndpoint("mutual", options.mutual),
+      joining: this.#makeEndpoint("joining", options.joining),
     };
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
     this.#server.maxConnections = this.#limits.connectionsMax;
@@ -151,7 +151,7 @@ class TwoDoorListener implements Listener {
       connection.stage = "closing";
       connection.socket.destroy();
     }
-    for (const door of Object.values(this.#doors)) door.injector.destroy();
+    for (const endpoint of Object.values(this.#endpoints)) endpoint.injector.destroy();
     const cut = setTimeout(() => {
       for (const connection of this.#connections.values()) connection.socket.destroy();
     }, this.#limits.drainMs);
@@ -172,10 +172,11 @@ class TwoDoorListener implements Listener {
 
   renew(identity: Credentials): void {
     this.#meshId = meshIdOf(identity);
-    for (const door of Object.values(this.#doors)) door.tls.setSecureContext(secureContextOptions(identity));
+    for (const endpoint of Object.values(this.#endpoints))
+      endpoint.tls.setSecureContext(secureContextOptions(identity));
   }
 
-  #makeDoor(kind: DoorKind, server: grpc.Server): Door {
+  #makeEndpoint(kind: EndpointKind, server: grpc.Server): Endpoint {
     const tls = createTlsServer({
       ...secureContextOptions(this.#options.identity),
       ALPNProtocols: ["h2"],
@@ -227,7 +228,7 @@ class TwoDoorListener implements Listener {
           if (hello.serverName === TRANSFER_SERVER_NAME && this.#options.onTransfer)
             return this.#options.onTransfer(socket);
           connection.stage = "handshake";
-          this.#doors[hello.serverName === JOIN_SERVER_NAME ? "joining" : "mutual"].tls.emit(
+          this.#endpoints[hello.serverName === JOIN_SERVER_NAME ? "joining" : "mutual"].tls.emit(
             "connection",
             socket,
           );
@@ -236,8 +237,8 @@ class TwoDoorListener implements Listener {
     });
   }
 
-  /** Passes a connection through its door after the handshake, or refuses it. */
-  #enter(kind: DoorKind, socket: TLSSocket): void {
+  /** Passes a connection through its endpoint after the handshake, or refuses it. */
+  #enter(kind: EndpointKind, socket: TLSSocket): void {
     // grpc-js and http2 do not handle errors of a TLS socket that others created (nodejs/node#35824).
     socket.on("error", ignoreError);
     const connection = this.#connections.get(endpointsOf(socket));
@@ -246,16 +247,16 @@ class TwoDoorListener implements Listener {
       return;
     }
     connection.socket = socket;
-    const refusal = kind === "mutual" ? refusalOfMember(socket, this.#meshId) : this.#refusalOfNewcomer();
+    const refusal = kind === "mutual" ? refusalOfMember(socket, this.#meshId) : this.#refusalOfJoining();
     if (refusal !== null) return this.#refuse(connection, refusal);
     const certificate = kind === "mutual" ? socket.getPeerX509Certificate() : undefined;
     connection.identity = certificate === undefined ? null : identityOf(certificate);
-    const barred = this.#whyRevoked(connection);
-    if (barred !== null) {
+    const revoked = this.#whyRevoked(connection);
+    if (revoked !== null) {
       connection.stage = "closing";
       this.#handshaking.delete(connection);
-      refuseCalls(socket, barred);
-      return this.#report(barred, connection.remoteAddress);
+      refuseCalls(socket, revoked);
+      return this.#report(revoked, connection.remoteAddress);
     }
     if (socket.alpnProtocol !== "h2") return this.#refuse(connection, NOT_HTTP2);
     connection.stage = "open";
@@ -263,10 +264,10 @@ class TwoDoorListener implements Listener {
     if (kind === "joining") this.#limitJoining(connection);
     else this.#watchPeer(connection);
     keepPeerCertificate(socket);
-    this.#doors[kind].injector.injectConnection(socket);
+    this.#endpoints[kind].injector.injectConnection(socket);
   }
 
-  #refusalOfNewcomer(): string | null {
+  #refusalOfJoining(): string | null {
     const { joiningConnectionsMax } = this.#limits;
     return this.#joining.size < joiningConnectionsMax
       ? null

@@ -155,16 +155,16 @@ class HoldLine {
   readonly #name: string;
   readonly #peers: HoldsOptions["peers"];
   /** Called when a ping was answered, and when a stream has ended. */
-  readonly #onNews: () => void;
+  readonly #onChange: () => void;
   #stream: grpc.ClientDuplexStream<HoldPing, HoldAnswer__Output> | null = null;
   /** The unanswered pings, oldest first. There are only a few, because a silent connection is soon replaced. */
   #pings: { readonly sequence: number; readonly sentMs: number }[] = [];
   #sequence = 0;
 
-  constructor(name: string, peers: HoldsOptions["peers"], onNews: () => void) {
+  constructor(name: string, peers: HoldsOptions["peers"], onChange: () => void) {
     this.#name = name;
     this.#peers = peers;
-    this.#onNews = onNews;
+    this.#onChange = onChange;
   }
 
   /** Whether its stream is open, and has answered every ping. The keepalive of gRPC ends a stream that breaks later. */
@@ -198,7 +198,7 @@ class HoldLine {
     const over = (): void => {
       if (stream === this.#stream) this.#stream = null;
       this.hasFailed = true;
-      this.#onNews();
+      this.#onChange();
     };
     stream?.on("error", over);
     stream?.on("end", over);
@@ -207,7 +207,7 @@ class HoldLine {
       if (stream !== this.#stream || answered === undefined) return;
       this.#pings = this.#pings.filter((ping) => ping.sequence > sequence);
       this.heldSinceMs = answered.sentMs;
-      this.#onNews();
+      this.#onChange();
     });
     return stream;
   }

@@ -11,7 +11,7 @@ export interface ApiToken {
    */
   'name'?: (string);
   /**
-   * As of a person.
+   * As for a user.
    */
   'role'?: (string);
   'sinceMs'?: (number | string | Long);
@@ -29,7 +29,7 @@ export interface ApiToken__Output {
    */
   'name': (string);
   /**
-   * As of a person.
+   * As for a user.
    */
   'role': (string);
   'sinceMs': (number);

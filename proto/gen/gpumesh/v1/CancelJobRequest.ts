@@ -9,7 +9,7 @@ export interface CancelJobRequest {
    */
   'requestId'?: (string);
   /**
-   * Ends the job at once, without time to save its work. If it is already ending, the rest of its grace period is
+   * Ends the job at once, without a grace period. If it is already ending, the rest of its grace period is
    * dropped.
    */
   'now'?: (boolean);
@@ -23,7 +23,7 @@ export interface CancelJobRequest__Output {
    */
   'requestId': (string);
   /**
-   * Ends the job at once, without time to save its work. If it is already ending, the rest of its grace period is
+   * Ends the job at once, without a grace period. If it is already ending, the rest of its grace period is
    * dropped.
    */
   'now'?: (boolean);

@@ -12,14 +12,14 @@ import type { RenewCertificateRequest as _gpumesh_v1_RenewCertificateRequest, Re
  */
 export interface CertificatesClient extends grpc.Client {
   /**
-   * Exchanges a person's token for that person's certificate. Safe to repeat with the same request_id.
+   * Exchanges a user's token for that user's certificate. Safe to repeat with the same request_id.
    */
   LogIn(argument: _gpumesh_v1_LogInRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LogInReply__Output>): grpc.ClientUnaryCall;
   LogIn(argument: _gpumesh_v1_LogInRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_LogInReply__Output>): grpc.ClientUnaryCall;
   LogIn(argument: _gpumesh_v1_LogInRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LogInReply__Output>): grpc.ClientUnaryCall;
   LogIn(argument: _gpumesh_v1_LogInRequest, callback: grpc.requestCallback<_gpumesh_v1_LogInReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Exchanges a person's token for that person's certificate. Safe to repeat with the same request_id.
+   * Exchanges a user's token for that user's certificate. Safe to repeat with the same request_id.
    */
   logIn(argument: _gpumesh_v1_LogInRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LogInReply__Output>): grpc.ClientUnaryCall;
   logIn(argument: _gpumesh_v1_LogInRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_LogInReply__Output>): grpc.ClientUnaryCall;
@@ -50,7 +50,7 @@ export interface CertificatesClient extends grpc.Client {
  */
 export interface CertificatesHandlers extends grpc.UntypedServiceImplementation {
   /**
-   * Exchanges a person's token for that person's certificate. Safe to repeat with the same request_id.
+   * Exchanges a user's token for that user's certificate. Safe to repeat with the same request_id.
    */
   LogIn: grpc.handleUnaryCall<_gpumesh_v1_LogInRequest__Output, _gpumesh_v1_LogInReply>;
   

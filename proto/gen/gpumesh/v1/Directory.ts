@@ -14,7 +14,7 @@ export interface Directory {
   'nodes'?: (_gpumesh_v1_DirectoryEntry)[];
   'witnesses'?: (_gpumesh_v1_WitnessSet | null);
   /**
-   * Nodes that people have removed from the mesh. Their certificates are refused.
+   * Nodes that users have removed from the mesh. Their certificates are refused.
    */
   'removed'?: (_gpumesh_v1_RemovedNodes | null);
   /**
@@ -40,7 +40,7 @@ export interface Directory__Output {
   'nodes': (_gpumesh_v1_DirectoryEntry__Output)[];
   'witnesses': (_gpumesh_v1_WitnessSet__Output | null);
   /**
-   * Nodes that people have removed from the mesh. Their certificates are refused.
+   * Nodes that users have removed from the mesh. Their certificates are refused.
    */
   'removed': (_gpumesh_v1_RemovedNodes__Output | null);
   /**

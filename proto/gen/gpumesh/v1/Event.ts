@@ -21,7 +21,7 @@ export interface Event {
   'pool'?: (string);
   'user'?: (string);
   /**
-   * One line for people.
+   * One line for users.
    */
   'text'?: (string);
 }
@@ -45,7 +45,7 @@ export interface Event__Output {
   'pool': (string);
   'user': (string);
   /**
-   * One line for people.
+   * One line for users.
    */
   'text': (string);
 }

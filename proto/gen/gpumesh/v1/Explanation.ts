@@ -38,7 +38,7 @@ export interface Explanation {
    */
   'alternative'?: (number);
   /**
-   * For a job that waits for room, if the jobs that it waits for have time limits.
+   * For a job that waits for capacity, if the jobs that it waits for have time limits.
    */
   'starts'?: (_gpumesh_v1_StartTimes | null);
 }
@@ -75,7 +75,7 @@ export interface Explanation__Output {
    */
   'alternative': (number);
   /**
-   * For a job that waits for room, if the jobs that it waits for have time limits.
+   * For a job that waits for capacity, if the jobs that it waits for have time limits.
    */
   'starts': (_gpumesh_v1_StartTimes__Output | null);
 }

@@ -60,7 +60,7 @@ export interface Job {
    */
   'array'?: (_gpumesh_v1_JobArray | null);
   /**
-   * Set for a member of an array.
+   * Set for an array task.
    */
   'member'?: (_gpumesh_v1_ArrayMember | null);
   /**
@@ -166,7 +166,7 @@ export interface Job__Output {
    */
   'array': (_gpumesh_v1_JobArray__Output | null);
   /**
-   * Set for a member of an array.
+   * Set for an array task.
    */
   'member': (_gpumesh_v1_ArrayMember__Output | null);
   /**

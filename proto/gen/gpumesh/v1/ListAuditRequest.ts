@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface ListAuditRequest {
   /**
-   * Only entries of this person or token; empty for all.
+   * Only entries of this user or token; empty for all.
    */
   'user'?: (string);
   /**
@@ -19,7 +19,7 @@ export interface ListAuditRequest {
 
 export interface ListAuditRequest__Output {
   /**
-   * Only entries of this person or token; empty for all.
+   * Only entries of this user or token; empty for all.
    */
   'user': (string);
   /**

@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface ListEventsRequest {
   /**
-   * Only events of this job, of the members of this array, or of this node or pool. 0 or empty for all.
+   * Only events of this job, of the tasks of this array, or of this node or pool. 0 or empty for all.
    */
   'jobId'?: (number | string | Long);
   'node'?: (string);
@@ -25,7 +25,7 @@ export interface ListEventsRequest {
 
 export interface ListEventsRequest__Output {
   /**
-   * Only events of this job, of the members of this array, or of this node or pool. 0 or empty for all.
+   * Only events of this job, of the tasks of this array, or of this node or pool. 0 or empty for all.
    */
   'jobId': (number);
   'node': (string);

@@ -12,7 +12,7 @@ export interface ListJobsRequest {
    */
   'limit'?: (number);
   /**
-   * Lists only the members of this array. 0 lists all jobs except members of arrays.
+   * Lists only the tasks of this array. 0 lists all jobs except members of arrays.
    */
   'arrayId'?: (number | string | Long);
   /**
@@ -35,7 +35,7 @@ export interface ListJobsRequest__Output {
    */
   'limit': (number);
   /**
-   * Lists only the members of this array. 0 lists all jobs except members of arrays.
+   * Lists only the tasks of this array. 0 lists all jobs except members of arrays.
    */
   'arrayId': (number);
   /**

@@ -5,7 +5,7 @@ import type { Long } from '@grpc/proto-loader';
 export interface PersonOfMesh {
   'name'?: (string);
   /**
-   * The credentials of this person carry it.
+   * The credentials of this user carry it.
    */
   'number'?: (number | string | Long);
   /**
@@ -21,7 +21,7 @@ export interface PersonOfMesh {
 export interface PersonOfMesh__Output {
   'name': (string);
   /**
-   * The credentials of this person carry it.
+   * The credentials of this user carry it.
    */
   'number': (number);
   /**

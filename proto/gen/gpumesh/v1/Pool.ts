@@ -37,7 +37,7 @@ export interface Pool {
    */
   'volumes'?: (string)[];
   /**
-   * need or arrival: whose turn it is among the jobs of one person, workspace and priority.
+   * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
    */
   'order'?: (string);
 }
@@ -76,7 +76,7 @@ export interface Pool__Output {
    */
   'volumes': (string)[];
   /**
-   * need or arrival: whose turn it is among the jobs of one person, workspace and priority.
+   * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
    */
   'order': (string);
 }

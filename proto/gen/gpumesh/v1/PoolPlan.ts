@@ -30,7 +30,7 @@ export interface PoolPlan {
    */
   'idleSeconds'?: (number);
   /**
-   * People with a role for another workspace cannot use the pool. Empty if everybody can.
+   * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
   '_provider'?: "provider";
@@ -77,7 +77,7 @@ export interface PoolPlan__Output {
    */
   'idleSeconds'?: (number);
   /**
-   * People with a role for another workspace cannot use the pool. Empty if everybody can.
+   * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
   '_provider'?: "provider";

@@ -9,7 +9,7 @@ export interface Quota {
   'jobsUsed'?: (number);
   'gpusUsed'?: (number | string);
   /**
-   * In the quota of a person, which has no workspace.
+   * In the quota of a user, which has no workspace.
    */
   'user'?: (string);
   '_gpus'?: "gpus";
@@ -24,7 +24,7 @@ export interface Quota__Output {
   'jobsUsed': (number);
   'gpusUsed': (number);
   /**
-   * In the quota of a person, which has no workspace.
+   * In the quota of a user, which has no workspace.
    */
   'user': (string);
   '_gpus'?: "gpus";

@@ -17,7 +17,7 @@ export interface SetDataSetRequest {
    */
   'content'?: (_gpumesh_v1_Content | null);
   /**
-   * How many files it has, for people.
+   * How many files it has, for display.
    */
   'files'?: (number | string | Long);
   /**
@@ -45,7 +45,7 @@ export interface SetDataSetRequest__Output {
    */
   'content': (_gpumesh_v1_Content__Output | null);
   /**
-   * How many files it has, for people.
+   * How many files it has, for display.
    */
   'files': (number);
   /**

@@ -6,11 +6,11 @@ export interface SetPersonRequest {
   'requestId'?: (string);
   'name'?: (string);
   /**
-   * Empty to keep the present one; a new person is then a contributor.
+   * Empty to keep the present one; a new user is then a contributor.
    */
   'role'?: (string);
   /**
-   * Make a token with which the person can log in on one more machine.
+   * Make a token with which the user can log in on one more machine.
    */
   'login'?: (boolean);
   /**
@@ -18,7 +18,7 @@ export interface SetPersonRequest {
    */
   'validMs'?: (number | string | Long);
   /**
-   * The only workspace that the role is for; empty for all. Absent to keep the present one; a new person then has all.
+   * The only workspace that the role is for; empty for all. Absent to keep the present one; a new user then has all.
    */
   'workspace'?: (string);
   '_workspace'?: "workspace";
@@ -28,11 +28,11 @@ export interface SetPersonRequest__Output {
   'requestId': (string);
   'name': (string);
   /**
-   * Empty to keep the present one; a new person is then a contributor.
+   * Empty to keep the present one; a new user is then a contributor.
    */
   'role': (string);
   /**
-   * Make a token with which the person can log in on one more machine.
+   * Make a token with which the user can log in on one more machine.
    */
   'login': (boolean);
   /**
@@ -40,7 +40,7 @@ export interface SetPersonRequest__Output {
    */
   'validMs': (number);
   /**
-   * The only workspace that the role is for; empty for all. Absent to keep the present one; a new person then has all.
+   * The only workspace that the role is for; empty for all. Absent to keep the present one; a new user then has all.
    */
   'workspace'?: (string);
   '_workspace'?: "workspace";

@@ -17,7 +17,7 @@ export interface SetQuotaRequest {
    */
   'jobs'?: (number);
   /**
-   * Instead of a workspace: the quota is for this person's jobs in all workspaces together.
+   * Instead of a workspace: the quota is for this user's jobs in all workspaces together.
    */
   'user'?: (string);
   '_gpus'?: "gpus";
@@ -40,7 +40,7 @@ export interface SetQuotaRequest__Output {
    */
   'jobs'?: (number);
   /**
-   * Instead of a workspace: the quota is for this person's jobs in all workspaces together.
+   * Instead of a workspace: the quota is for this user's jobs in all workspaces together.
    */
   'user': (string);
   '_gpus'?: "gpus";

@@ -15,7 +15,7 @@ export interface SetSecretRequest {
    */
   'value'?: (string);
   /**
-   * People with a role for another workspace cannot use the secret. Empty to keep the present one; a new secret is then
+   * Users with a role for another workspace cannot use the secret. Empty to keep the present one; a new secret is then
    * everybody's.
    */
   'workspace'?: (string);
@@ -36,7 +36,7 @@ export interface SetSecretRequest__Output {
    */
   'value'?: (string);
   /**
-   * People with a role for another workspace cannot use the secret. Empty to keep the present one; a new secret is then
+   * Users with a role for another workspace cannot use the secret. Empty to keep the present one; a new secret is then
    * everybody's.
    */
   'workspace': (string);

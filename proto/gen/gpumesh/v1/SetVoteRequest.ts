@@ -8,7 +8,7 @@ export interface SetVoteRequest {
   'requestId'?: (string);
   'node'?: (string);
   /**
-   * automatic, preferred or barred.
+   * `automatic`, `preferred` or `barred`.
    */
   'wish'?: (string);
 }
@@ -20,7 +20,7 @@ export interface SetVoteRequest__Output {
   'requestId': (string);
   'node': (string);
   /**
-   * automatic, preferred or barred.
+   * `automatic`, `preferred` or `barred`.
    */
   'wish': (string);
 }

@@ -11,7 +11,7 @@ export interface Voter {
   'role'?: (string);
   'leader'?: (boolean);
   /**
-   * automatic, preferred or barred.
+   * `automatic`, `preferred` or `barred`.
    */
   'wish'?: (string);
   'failureDomain'?: (string);
@@ -43,7 +43,7 @@ export interface Voter__Output {
   'role': (string);
   'leader': (boolean);
   /**
-   * automatic, preferred or barred.
+   * `automatic`, `preferred` or `barred`.
    */
   'wish': (string);
   'failureDomain': (string);
