@@ -60,6 +60,7 @@ const API_CALLS = {
   GrantJobFiles: { role: "reader", scope: { jobId: "job" }, route: "local", tokens: false },
   ExplainJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },
   PlanJob: { role: "reader", scope: "handler" },
+  GetJobSchema: { role: "reader", scope: "shared" },
   GetSweep: { role: "reader", scope: { sweepId: "job" }, dashboard: true },
   ListSweeps: { role: "reader", scope: "handler", dashboard: true },
   ListNodes: { role: "reader", scope: { pool: "pool" }, dashboard: true },

@@ -56,6 +56,7 @@ import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__O
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from './gpumesh/v1/FindFolderRequest.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
+import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from './gpumesh/v1/GetUsageReply.ts';
@@ -77,6 +78,7 @@ import type { JobArray as _gpumesh_v1_JobArray, JobArray__Output as _gpumesh_v1_
 import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_v1_JobChange__Output } from './gpumesh/v1/JobChange.ts';
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from './gpumesh/v1/JobFile.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from './gpumesh/v1/JobFiles.ts';
+import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
 import type { KeepContentReply as _gpumesh_v1_KeepContentReply, KeepContentReply__Output as _gpumesh_v1_KeepContentReply__Output } from './gpumesh/v1/KeepContentReply.ts';
 import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentRequest__Output as _gpumesh_v1_KeepContentRequest__Output } from './gpumesh/v1/KeepContentRequest.ts';
 import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from './gpumesh/v1/KeepResultsInput.ts';
@@ -289,6 +291,7 @@ export interface ProtoGrpcType {
       FindFolderRequest: MessageTypeDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderRequest__Output>
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
+      GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GetUsageReply: MessageTypeDefinition<_gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageReply__Output>
@@ -310,6 +313,7 @@ export interface ProtoGrpcType {
       JobChange: MessageTypeDefinition<_gpumesh_v1_JobChange, _gpumesh_v1_JobChange__Output>
       JobFile: MessageTypeDefinition<_gpumesh_v1_JobFile, _gpumesh_v1_JobFile__Output>
       JobFiles: MessageTypeDefinition<_gpumesh_v1_JobFiles, _gpumesh_v1_JobFiles__Output>
+      JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
       KeepContentReply: MessageTypeDefinition<_gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentReply__Output>
       KeepContentRequest: MessageTypeDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentRequest__Output>
       KeepResultsInput: MessageTypeDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsInput__Output>

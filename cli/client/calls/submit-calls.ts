@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
+import type { JobSchema__Output } from "../../../proto/gen/gpumesh/v1/JobSchema.ts";
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { SubmitJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
@@ -53,6 +54,8 @@ export interface SubmitCalls {
   ): Promise<readonly SubmittedTogether[]>;
   /** Queues a new job like an earlier one, with the same code, secrets and data. */
   rerun(id: number, options?: RerunOptions): Promise<Submitted>;
+  /** The JSON Schema of the job files that this mesh accepts. */
+  jobSchema(): Promise<Readonly<Record<string, unknown>>>;
 }
 
 export function submitCalls(connection: Connection): SubmitCalls {
@@ -82,6 +85,12 @@ export function submitCalls(connection: Connection): SubmitCalls {
           : api.resubmitJob({ requestId, jobId }, call, done),
       );
       return submitted(reply);
+    },
+    async jobSchema() {
+      const reply = await connection.unary<JobSchema__Output>((api, call, done) =>
+        api.getJobSchema({}, call, done),
+      );
+      return JSON.parse(reply.schemaJson) as Record<string, unknown>;
     },
   };
 }

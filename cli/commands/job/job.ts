@@ -23,10 +23,11 @@ import { addRerunCommand } from "./rerun.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
 
-/** `gpumesh job validate|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|cancel|remove` */
+/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
   const group = program.command("job").description("submit, follow and end jobs");
   addJobFileCommands(group, bind);
+  addSchemaCommand(group, bind);
   addRerunCommand(group, bind);
   addLayoutCommand(group, bind);
   addListCommand(group, bind);
@@ -49,6 +50,17 @@ export function addShortForms(program: Command, bind: Bind): void {
   addJobLogsCommand(program, bind);
   addWhyCommand(program, bind);
   addCancelCommand(program, bind);
+}
+
+function addSchemaCommand(group: Command, bind: Bind): void {
+  const command = group.command("schema").description("print the JSON Schema of job files, for editors");
+  bind(command, (cli, options) =>
+    withMesh(cli, options, async (mesh) => {
+      const schema = await mesh.jobSchema();
+      await present(cli, options, schema, () => `${JSON.stringify(schema, null, 2)}\n`);
+      return EXIT.ok;
+    }),
+  );
 }
 
 interface ListFlags extends ChoiceFlags {

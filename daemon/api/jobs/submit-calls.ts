@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { jobFileJsonSchema } from "../../../scheduler/jobfile/schema/job-file-schema.ts";
 import { missingDataSets } from "../../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { deadlineFaults, feasibility } from "../../../scheduler/explain/feasibility.ts";
@@ -18,6 +19,7 @@ import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { PutOfResource } from "../../../scheduler/model/resource.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
 import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { JobSchema } from "../../../proto/gen/gpumesh/v1/JobSchema.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
@@ -294,4 +296,8 @@ export async function queue(
   const result = await resultOf(storeOf(context).propose(command));
   if (result.kind !== "job") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   return result.job;
+}
+
+export function getJobSchema(): Promise<JobSchema> {
+  return Promise.resolve({ schemaJson: JSON.stringify(jobFileJsonSchema()) });
 }

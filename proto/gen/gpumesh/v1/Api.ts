@@ -29,12 +29,14 @@ import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEnde
 import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__Output as _gpumesh_v1_FindFolderReply__Output } from '../../gpumesh/v1/FindFolderReply.ts';
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from '../../gpumesh/v1/FindFolderRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from '../../gpumesh/v1/GetJobRequest.ts';
+import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from '../../gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from '../../gpumesh/v1/GetMeshRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from '../../gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from '../../gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from '../../gpumesh/v1/GetUsageRequest.ts';
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from '../../gpumesh/v1/Job.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from '../../gpumesh/v1/JobFiles.ts';
+import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from '../../gpumesh/v1/JobSchema.ts';
 import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_v1_Leftovers__Output } from '../../gpumesh/v1/Leftovers.ts';
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from '../../gpumesh/v1/LeftoversRequest.ts';
 import type { ListApiTokensReply as _gpumesh_v1_ListApiTokensReply, ListApiTokensReply__Output as _gpumesh_v1_ListApiTokensReply__Output } from '../../gpumesh/v1/ListApiTokensReply.ts';
@@ -138,7 +140,7 @@ import type { WatchMeshRequest as _gpumesh_v1_WatchMeshRequest, WatchMeshRequest
 
 export interface ApiClient extends grpc.Client {
   /**
-   * Ends a job, or all members of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
+   * Ends a job, or all tasks of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
    * runs.
    */
   CancelJob(argument: _gpumesh_v1_CancelJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
@@ -146,7 +148,7 @@ export interface ApiClient extends grpc.Client {
   CancelJob(argument: _gpumesh_v1_CancelJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   CancelJob(argument: _gpumesh_v1_CancelJobRequest, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Ends a job, or all members of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
+   * Ends a job, or all tasks of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
    * runs.
    */
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
@@ -353,6 +355,21 @@ export interface ApiClient extends grpc.Client {
   getJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   getJob(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   getJob(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The JSON Schema of the job files that the leader's version accepts.
+   */
+  GetJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  GetJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  GetJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  GetJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  /**
+   * The JSON Schema of the job files that the leader's version accepts.
+   */
+  getJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  getJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  getJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
+  getJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
   
   GetLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   GetLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
@@ -751,14 +768,14 @@ export interface ApiClient extends grpc.Client {
   removeNode(argument: _gpumesh_v1_RemoveNodeRequest, callback: grpc.requestCallback<_gpumesh_v1_RemoveNodeReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Ends a person's access and connections at once. Jobs go on.
+   * Ends a user's access and connections at once. Jobs go on.
    */
   RemovePerson(argument: _gpumesh_v1_RemovePersonRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
   RemovePerson(argument: _gpumesh_v1_RemovePersonRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
   RemovePerson(argument: _gpumesh_v1_RemovePersonRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
   RemovePerson(argument: _gpumesh_v1_RemovePersonRequest, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Ends a person's access and connections at once. Jobs go on.
+   * Ends a user's access and connections at once. Jobs go on.
    */
   removePerson(argument: _gpumesh_v1_RemovePersonRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
   removePerson(argument: _gpumesh_v1_RemovePersonRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
@@ -905,14 +922,14 @@ export interface ApiClient extends grpc.Client {
   setFileServer(argument: _gpumesh_v1_SetFileServerRequest, callback: grpc.requestCallback<_gpumesh_v1_SetFileServerReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Gives somebody access to the mesh, or changes what that person may do. Safe to repeat with the same request_id.
+   * Gives somebody access to the mesh, or changes what that user may do. Safe to repeat with the same request_id.
    */
   SetPerson(argument: _gpumesh_v1_SetPersonRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   SetPerson(argument: _gpumesh_v1_SetPersonRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   SetPerson(argument: _gpumesh_v1_SetPersonRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   SetPerson(argument: _gpumesh_v1_SetPersonRequest, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Gives somebody access to the mesh, or changes what that person may do. Safe to repeat with the same request_id.
+   * Gives somebody access to the mesh, or changes what that user may do. Safe to repeat with the same request_id.
    */
   setPerson(argument: _gpumesh_v1_SetPersonRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   setPerson(argument: _gpumesh_v1_SetPersonRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
@@ -980,14 +997,14 @@ export interface ApiClient extends grpc.Client {
   setSecret(argument: _gpumesh_v1_SetSecretRequest, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Has the leader tell people of events, by HTTP, mail or a command.
+   * Has the leader notify users of events, by HTTP, mail or a command.
    */
   SetSubscription(argument: _gpumesh_v1_SetSubscriptionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSubscriptionReply__Output>): grpc.ClientUnaryCall;
   SetSubscription(argument: _gpumesh_v1_SetSubscriptionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetSubscriptionReply__Output>): grpc.ClientUnaryCall;
   SetSubscription(argument: _gpumesh_v1_SetSubscriptionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSubscriptionReply__Output>): grpc.ClientUnaryCall;
   SetSubscription(argument: _gpumesh_v1_SetSubscriptionRequest, callback: grpc.requestCallback<_gpumesh_v1_SetSubscriptionReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Has the leader tell people of events, by HTTP, mail or a command.
+   * Has the leader notify users of events, by HTTP, mail or a command.
    */
   setSubscription(argument: _gpumesh_v1_SetSubscriptionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSubscriptionReply__Output>): grpc.ClientUnaryCall;
   setSubscription(argument: _gpumesh_v1_SetSubscriptionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetSubscriptionReply__Output>): grpc.ClientUnaryCall;
@@ -1132,7 +1149,7 @@ export interface ApiClient extends grpc.Client {
 
 export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   /**
-   * Ends a job, or all members of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
+   * Ends a job, or all tasks of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
    * runs.
    */
   CancelJob: grpc.handleUnaryCall<_gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply>;
@@ -1201,6 +1218,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   FindFolder: grpc.handleUnaryCall<_gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply>;
   
   GetJob: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job>;
+  
+  /**
+   * The JSON Schema of the job files that the leader's version accepts.
+   */
+  GetJobSchema: grpc.handleUnaryCall<_gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema>;
   
   GetLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
@@ -1328,7 +1350,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   RemoveNode: grpc.handleUnaryCall<_gpumesh_v1_RemoveNodeRequest__Output, _gpumesh_v1_RemoveNodeReply>;
   
   /**
-   * Ends a person's access and connections at once. Jobs go on.
+   * Ends a user's access and connections at once. Jobs go on.
    */
   RemovePerson: grpc.handleUnaryCall<_gpumesh_v1_RemovePersonRequest__Output, _gpumesh_v1_RemovePersonReply>;
   
@@ -1380,7 +1402,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   SetFileServer: grpc.handleUnaryCall<_gpumesh_v1_SetFileServerRequest__Output, _gpumesh_v1_SetFileServerReply>;
   
   /**
-   * Gives somebody access to the mesh, or changes what that person may do. Safe to repeat with the same request_id.
+   * Gives somebody access to the mesh, or changes what that user may do. Safe to repeat with the same request_id.
    */
   SetPerson: grpc.handleUnaryCall<_gpumesh_v1_SetPersonRequest__Output, _gpumesh_v1_SetPersonReply>;
   
@@ -1405,7 +1427,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   SetSecret: grpc.handleUnaryCall<_gpumesh_v1_SetSecretRequest__Output, _gpumesh_v1_SetSecretReply>;
   
   /**
-   * Has the leader tell people of events, by HTTP, mail or a command.
+   * Has the leader notify users of events, by HTTP, mail or a command.
    */
   SetSubscription: grpc.handleUnaryCall<_gpumesh_v1_SetSubscriptionRequest__Output, _gpumesh_v1_SetSubscriptionReply>;
   
@@ -1475,6 +1497,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   FindEndedJobs: MethodDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply__Output>
   FindFolder: MethodDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply__Output>
   GetJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Job, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job__Output>
+  GetJobSchema: MethodDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_JobSchema, _gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema__Output>
   GetLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   GetMesh: MethodDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_Mesh, _gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh__Output>
   GetSweep: MethodDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep__Output>
