@@ -62,7 +62,7 @@ describe("a restarted daemon", () => {
     expect(next.reports.map(kindOf)).not.toContain("exited");
   });
 
-  it("gives a part the rest of its time to save its work, unless the leader orders it killed at once", async () => {
+  it("gives a part the rest of its grace period, unless the leader orders it killed at once", async () => {
     const savesFor = (savesForMs: number) => () => ({ runsForMs: null, code: 0, onTerm: { savesForMs } });
     for (const [savesForMs, isKilled] of [
       [5_000, false],

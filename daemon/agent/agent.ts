@@ -159,7 +159,7 @@ export class Agent {
   }
 
   /**
-   * Continues the work of an earlier daemon. A part that was already ending has the rest of its time to save its work.
+   * Continues the work of an earlier daemon. A part that was already ending has the rest of its grace period.
    * A part whose records are gone ends at once, because nobody can say any more which of its processes run.
    */
   async #adopt(): Promise<void> {

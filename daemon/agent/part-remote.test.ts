@@ -144,11 +144,11 @@ describe("remote commands of a part", () => {
     let refusals = 1;
     const through = (executor: FakeExecutor): Executor =>
       startingWith(executor, ({ name }) => {
-        if (name === "rsh-0001" && refusals-- > 0) throw new ExecutorError("shim-failed", "no room");
+        if (name === "rsh-0001" && refusals-- > 0) throw new ExecutorError("shim-failed", "no space");
       });
     const node = await nodeWith({ through });
     await node.part.start();
-    await expect(node.part.runRemote("rsh-0001", "true")).rejects.toThrow("no room");
+    await expect(node.part.runRemote("rsh-0001", "true")).rejects.toThrow("no space");
     await node.part.runRemote("rsh-0001", "true");
     expect(await commandsOf(node.executor, "7.1")).toEqual(["task-0", "rsh-0001"]);
   });

@@ -63,17 +63,17 @@ export class DiskReserve {
     const kept = isStart ? 0 : PIECES_TO_START;
     const bytes = this.#heldBytes;
     const piece = Math.ceil(this.#look().wantedBytes / PIECES);
-    if (bytes > kept * piece) truncateSync(this.#room, Math.max(kept * piece, bytes - piece));
+    if (bytes > kept * piece) truncateSync(this.#reserveFile, Math.max(kept * piece, bytes - piece));
     const files = this.#heldFiles().slice((kept * FILES) / PIECES);
     for (const file of files.slice(0, FILES / PIECES)) rmSync(join(this.#folder, file));
   }
 
-  get #room(): string {
+  get #reserveFile(): string {
     return join(this.#folder, "room");
   }
 
   get #heldBytes(): number {
-    return statSync(this.#room, { throwIfNoEntry: false })?.size ?? 0;
+    return statSync(this.#reserveFile, { throwIfNoEntry: false })?.size ?? 0;
   }
 
   #heldFiles(): readonly string[] {

@@ -32,7 +32,7 @@ export class DiskWatch {
   /** The device and inode of the data folder when this watch began. */
   readonly #identity: string | null;
   #timer: NodeJS.Timeout | undefined;
-  #isMakingRoom = false;
+  #isFreeingSpace = false;
   #wasGone = false;
   #searchAgainMs = 0;
   /** Whether a job was already ended for the present shortage. */
@@ -69,11 +69,11 @@ export class DiskWatch {
     const isGone = this.folderProblem() !== null;
     if (isGone !== this.#wasGone) this.#options.onChange(null);
     this.#wasGone = isGone;
-    if (isGone || this.#isMakingRoom) return;
-    this.#isMakingRoom = true;
+    if (isGone || this.#isFreeingSpace) return;
+    this.#isFreeingSpace = true;
     this.#makeRoom()
       .catch((error: unknown) => this.#options.log(`cannot free space on the disk: ${String(error)}`))
-      .finally(() => (this.#isMakingRoom = false));
+      .finally(() => (this.#isFreeingSpace = false));
   }
 
   /** Ends the job that filled the disk, then uses the reserve. In the other order, the job could fill the reserve too. */

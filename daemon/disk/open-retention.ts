@@ -17,13 +17,13 @@ export function openRetention(
 ): Retention {
   const { log } = asking;
   const rules = retentionPolicyOf(config);
-  const room = new Retention({
+  const retention = new Retention({
     folder,
     agent,
     rules,
     askLeader: (jobs) => fetchSettledJobs(asking, jobs),
     log,
   });
-  room.tidyUntil(signal);
-  return room;
+  retention.tidyUntil(signal);
+  return retention;
 }

@@ -58,7 +58,7 @@ export function selectForDeletion(
 ): Deletion {
   const folders: string[] = [];
   const outputs: string[] = [];
-  let room = rules.outputShare * diskBytes;
+  let budgetBytes = rules.outputShare * diskBytes;
   const newestFirst = attempts
     .filter(({ endedAtMs }) => endedAtMs >= sinceMs)
     .toSorted((a, b) => b.endedAtMs - a.endedAtMs);
@@ -69,8 +69,8 @@ export function selectForDeletion(
       continue;
     }
     if (outputBytes === 0) continue;
-    room -= outputBytes;
-    if (room < 0 || ageMs > rules.outputMs) outputs.push(name);
+    budgetBytes -= outputBytes;
+    if (budgetBytes < 0 || ageMs > rules.outputMs) outputs.push(name);
   }
   return { folders, outputs };
 }

@@ -14,14 +14,14 @@ let ledger: Ledger;
 let answer: Omit<Settled, "term">;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "gm-room-"));
+  folder = mkdtempSync(join(tmpdir(), "gm-retention-"));
   ledger = await Ledger.open(join(folder, "ledger"));
   answer = { removed: [], ended: [] };
   writeFileSync(join(folder, "job-room"), `${Date.now() - 100 * DAY_MS}\n`);
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const roomWith = (rules: Partial<RetentionPolicy> = {}): Retention =>
+const retentionWith = (rules: Partial<RetentionPolicy> = {}): Retention =>
   new Retention({
     folder,
     agent: {
@@ -50,25 +50,25 @@ async function attempt(job: number, daysAgo: number): Promise<string> {
   return path;
 }
 
-describe("the room of ended jobs", () => {
+describe("the retention of ended jobs' files", () => {
   it("loses old output, and keeps what may be the only copy", async () => {
     const [old, young] = [await attempt(1, 40), await attempt(2, 1)];
     const open = await attempt(3, 40);
     answer = { removed: [], ended: [1, 2] };
-    const room = roomWith();
-    await room.tidy();
+    const retention = retentionWith();
+    await retention.tidy();
     expect(readdirSync(old)).toEqual(["work"]);
     expect(readdirSync(young)).toEqual(["logs", "work"]);
     expect(readdirSync(open)).toEqual(["logs", "work"]);
-    expect(room.isGone("1.1", join(old, "logs/stdout.txt"))).toBe(true);
-    expect(room.isGone("2.1", join(young, "logs/stdout.txt"))).toBe(false);
-    expect(await room.leftovers()).toMatchObject({ jobs: 3 });
+    expect(retention.isGone("1.1", join(old, "logs/stdout.txt"))).toBe(true);
+    expect(retention.isGone("2.1", join(young, "logs/stdout.txt"))).toBe(false);
+    expect(await retention.leftovers()).toMatchObject({ jobs: 3 });
   });
 
   it("loses everything once the operator says after how long", async () => {
     const [old, young] = [await attempt(1, 40), await attempt(2, 1)];
     answer = { removed: [], ended: [1, 2] };
-    await roomWith({ filesMs: 5 * DAY_MS }).tidy();
+    await retentionWith({ filesMs: 5 * DAY_MS }).tidy();
     expect([existsSync(old), existsSync(young)]).toEqual([false, true]);
     expect(readdirSync(join(folder, "ledger")).toSorted()).toEqual(["2.1.json", "term"]);
   });
@@ -77,19 +77,19 @@ describe("the room of ended jobs", () => {
     const old = await attempt(1, 40);
     answer = { removed: [], ended: [1] };
     rmSync(join(folder, "job-room"));
-    await roomWith({ filesMs: 1, outputMs: 1 }).tidy();
+    await retentionWith({ filesMs: 1, outputMs: 1 }).tidy();
     expect(readdirSync(old)).toEqual(["logs", "work"]);
   });
 
   it("loses what was removed while the node was away, and obeys no older leader then", async () => {
     const removed = await attempt(1, 1);
     answer = { removed: [1], ended: [] };
-    await roomWith().tidy();
+    await retentionWith().tidy();
     expect(existsSync(removed)).toBe(false);
     expect(ledger.get("1.1")).toBeUndefined();
     expect(await ledger.acceptTerm(4)).toBe(false);
     const other = await attempt(2, 1);
-    await expect(roomWith().remove(new Set([jobId(2)]), 4)).rejects.toThrow(
+    await expect(retentionWith().remove(new Set([jobId(2)]), 4)).rejects.toThrow(
       "the leader of term 4 was replaced",
     );
     expect(existsSync(other)).toBe(true);
@@ -102,7 +102,9 @@ describe("the room of ended jobs", () => {
     writeFileSync(join(data, "precious"), "");
     execFileSync("mount", ["--bind", data, mount]);
     try {
-      await expect(roomWith().remove(new Set([jobId(1)]), 5)).rejects.toThrow(`still mounted on ${mount}`);
+      await expect(retentionWith().remove(new Set([jobId(1)]), 5)).rejects.toThrow(
+        `still mounted on ${mount}`,
+      );
     } finally {
       execFileSync("umount", [mount]);
     }

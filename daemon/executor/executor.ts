@@ -129,10 +129,10 @@ export interface ContainerSetup {
 
 /** Limits for all processes of the part together. What is not given is not limited, except `pids`. */
 export interface PartLimits {
-  /** Processes and threads at one time. The default leaves the machine room for others (`defaultPidsMax`). */
+  /** Processes and threads at one time. The default leaves process ids for others (`defaultPidsMax`). */
   readonly pids?: number | undefined;
   readonly memoryMiB?: number | undefined;
-  /** Processor time: 1.5 is the time of one and a half CPUs. */
+  /** CPU time: 1.5 is the time of one and a half CPUs. */
   readonly cpus?: number | undefined;
 }
 

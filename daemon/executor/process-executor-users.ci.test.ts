@@ -161,9 +161,9 @@ describe("limits", () => {
     expect(exit.reason).toMatch(/^out of memory: all \d+ MiB of the node were in use$/);
   });
 
-  it("of processor time slow the command down", async (context) => {
-    if (!canLimit("cpu")) context.skip("no control group limits processor time here");
-    // Ended by the kernel after one second of processor time, which it counts in ticks: two seconds here, more or less.
+  it("of CPU time slow the command down", async (context) => {
+    if (!canLimit("cpu")) context.skip("no control group limits CPU time here");
+    // Ended by the kernel after one second of CPU time, which it counts in ticks: two seconds here, more or less.
     const exit = await run({ limits: { cpus: 0.5 } }, "ulimit -t 1; while :; do :; done");
     expect(exit.endedAtMs - exit.startedAtMs).toBeGreaterThan(1_400);
   });

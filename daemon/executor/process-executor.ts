@@ -310,7 +310,7 @@ export class ProcessExecutor implements Executor {
     folder: CommandFolder,
     spawned: SpawnedShim,
   ): Promise<number | undefined> {
-    // Read before the state: if the shim had ended by then, there is no news to wait for.
+    // Read before the state: if the shim had ended by then, there is no change to wait for.
     const ended = spawned.ended;
     const state = this.#state(folder);
     switch (state.kind) {

@@ -77,13 +77,13 @@ describe("checkMachineHealth", () => {
     ]);
   });
 
-  it("calls a disk full until it has clearly more room, with an unchanged text", () => {
-    const judge = (freeMiB: number, known: readonly NodeFault[]): readonly NodeFault[] =>
+  it("calls a disk full until it has clearly more space, with an unchanged text", () => {
+    const faultsAt = (freeMiB: number, known: readonly NodeFault[]): readonly NodeFault[] =>
       checkMachineHealth({ ...well, disk: { ...disk, freeMiB } }, known, now + freeMiB);
-    const full = judge(700, []);
-    expect(judge(1_200, full)).toEqual(full);
-    expect(judge(2_000, full)).toEqual([]);
-    expect(judge(1_200, [])).toEqual([]);
+    const full = faultsAt(700, []);
+    expect(faultsAt(1_200, full)).toEqual(full);
+    expect(faultsAt(2_000, full)).toEqual([]);
+    expect(faultsAt(1_200, [])).toEqual([]);
   });
 });
 

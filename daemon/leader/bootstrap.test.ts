@@ -32,7 +32,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe("founding", () => {
+describe("bootstrap", () => {
   it("creates the mesh and its first token", async () => {
     const store = new MemoryStore();
     found(store);

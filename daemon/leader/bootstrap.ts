@@ -7,7 +7,7 @@ const RETRY_DELAY_MS = 500;
 
 export interface BootstrapOptions {
   readonly store: Store;
-  /** The first commands of a mesh, in order; empty on every daemon except its founder. */
+  /** The first commands of a mesh, in order; empty on every daemon except the bootstrap node. */
   readonly commands: readonly (InitialiseMesh | AddJoinToken)[];
   readonly log: Logger;
 }

@@ -29,9 +29,9 @@ const upTo = (count: number): readonly Member[] =>
   Array.from({ length: count }, (_, at) => member(`n${at + 1}`, at + 1));
 
 function leaderOf(directory: Directory): DirectoryDeltas<Daemon> {
-  const news = new DirectoryDeltas<Daemon>(directory, (daemon, message) => daemon.take(message));
-  news.start();
-  return news;
+  const deltas = new DirectoryDeltas<Daemon>(directory, (daemon, message) => daemon.take(message));
+  deltas.start();
+  return deltas;
 }
 
 beforeEach(() => void vi.useFakeTimers());
@@ -39,10 +39,10 @@ afterEach(() => void vi.useRealTimers());
 
 it("sends only the member that has joined, and everything to a daemon of an older version", () => {
   const directory = new Directory("mesh", upTo(50));
-  const news = leaderOf(directory);
+  const deltas = leaderOf(directory);
   const [present, older] = [new Daemon(), new Daemon()];
-  news.add(present, present);
-  news.add(older, null);
+  deltas.add(present, present);
+  deltas.add(older, null);
   directory.replace(upTo(51));
   expect([present.named, older.named]).toEqual([
     [50, 1],
@@ -59,12 +59,12 @@ it("sends no member again after a change of leader", () => {
 
 it("gathers changes in a large mesh, except for a daemon that needs them now", () => {
   const directory = new Directory("mesh", upTo(1));
-  const news = leaderOf(directory);
+  const deltas = leaderOf(directory);
   const [waits, hurries] = [new Daemon(), new Daemon()];
   for (const daemon of [waits, hurries, ...Array.from({ length: 198 }, () => new Daemon())])
-    news.add(daemon, daemon);
+    deltas.add(daemon, daemon);
   for (let count = 2; count <= 20; count++) directory.replace(upTo(count));
-  news.deliver(hurries);
+  deltas.deliver(hurries);
   expect([waits.named, hurries.named]).toEqual([
     [1, 1],
     [1, 1, 18],
@@ -89,13 +89,13 @@ it("leaves each daemon with the leader's members, whatever changes and whenever 
   fc.assert(
     fc.property(fc.array(fc.tuple(members, fc.boolean())), (steps) => {
       const directory = new Directory("mesh", []);
-      const news = leaderOf(directory);
+      const deltas = leaderOf(directory);
       const daemon = new Daemon();
-      news.add(daemon, daemon);
+      deltas.add(daemon, daemon);
       for (const [next, isAway] of steps) {
-        if (isAway) news.remove(daemon);
+        if (isAway) deltas.remove(daemon);
         directory.replace(next);
-        if (isAway) news.add(daemon, daemon);
+        if (isAway) deltas.add(daemon, daemon);
         expect(daemon.members).toEqual(directory.members());
       }
     }),

@@ -42,7 +42,7 @@ it("a node is drained while its cloud is about to end it, and then takes jobs ag
   expect(drainOf(cluster)).toBe("resume");
 });
 
-it("a node that people have drained is theirs, but its jobs leave in time", () => {
+it("a node that operators have drained is theirs, but its jobs leave in time", () => {
   const cluster = withJob();
   cluster.drain(["n1"], { reason: "new disk" });
   deliver(cluster, ["eviction", cluster.now + 30_000]);

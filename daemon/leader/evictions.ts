@@ -61,6 +61,6 @@ export function drainFor(
   const deadline = Math.max(now, departure.at);
   if (drain === null) return { by: DRAINER, reason: departure.reason, deadline };
   if (jobs.length === 0 || (drain.deadline ?? Infinity) <= deadline) return null;
-  // People's own drain stays when the notice is over.
+  // An operator's drain stays when the notice is over.
   return { by: drain.by, reason: drain.by === DRAINER ? departure.reason : drain.reason, deadline };
 }

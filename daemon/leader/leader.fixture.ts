@@ -18,10 +18,10 @@ import type { SessionStream } from "./sessions.ts";
 /** The time (Unix ms) of every command in these tests. */
 export const NOW = 1_700_000_000_000;
 
-/** A store of a mesh that has admitted these nodes. The first one is the founder, has number 1, and leads. */
+/** A store of a mesh that has admitted these nodes. The first one bootstraps it, has number 1, and leads. */
 export async function storeOfMesh(...names: readonly string[]): Promise<MemoryStore> {
   const store = new MemoryStore();
-  const [founder = "n1", ...others] = names;
+  const [firstNode = "n1", ...others] = names;
   const authority = { certificatePem: "certificate", privateKeyPem: "key" };
   const token = { id: "token", secretHash: "hash" };
   await propose(store, {
@@ -29,7 +29,7 @@ export async function storeOfMesh(...names: readonly string[]): Promise<MemorySt
     at: NOW,
     meshId: "mesh",
     authority,
-    founder: nodeId(founder),
+    founder: nodeId(firstNode),
   });
   await propose(store, { kind: "addJoinToken", at: NOW, ...token, expiresAt: Number.MAX_SAFE_INTEGER });
   for (const name of others) {

@@ -29,14 +29,14 @@ export interface LeaderOptions {
   readonly directory: Directory;
   /** Asks all these witnesses at the same time about all these nodes. */
   readonly inquire: (witnesses: readonly NodeId[], nodes: readonly NodeId[]) => Promise<Answers>;
-  /** Tells people of events; absent where nobody does. */
+  /** Delivers notifications; absent if this daemon sends none. */
   readonly notifier?: Pick<NotifierOptions, "events" | "deliver">;
   /** Makes machines for pools; absent where nobody does. */
   readonly maker?: MachineMaker;
   /** Reaches the nodes that copy results; absent where none does. */
   readonly peers?: Peers;
   readonly now: () => number;
-  /** The first commands of a new mesh; null on every daemon except its founder. */
+  /** The first commands of a new mesh; null on every daemon except the bootstrap node. */
   readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
   readonly log: Logger;
 }

@@ -268,7 +268,7 @@ describe("a node that the leader does not hear", () => {
   const witnesses = ["n1", "n2", "n3", "n4", "n5"];
   const LONG_MS = 10_000;
 
-  /** Lets time pass while all nodes except n1 renew, so that only n1 is judged. */
+  /** Lets time pass while all nodes except n1 renew, so that only n1 can expire. */
   async function pass(ms: number): Promise<void> {
     for (let passed = 0; passed < ms; passed += 500) {
       for (const name of witnesses.slice(1))
@@ -318,7 +318,7 @@ describe("a node that the leader does not hear", () => {
     expect(lines).toContain("node n1 is heard again");
   });
 
-  it("is not judged by its own testimony, because a witness does not ping itself", async () => {
+  it("is not declared lost on its own testimony, because a witness does not ping itself", async () => {
     silentMs = { n1: LONG_MS, n2: LONG_MS, n3: LONG_MS, n4: 100, n5: 100 };
     await pass(5 * EXPIRY_MS);
     expect(stateOf()).toBe("ready");

@@ -86,7 +86,7 @@ class World {
     this.#jobs.push(this.cluster.submit(asked));
   }
 
-  /** People drain the pool, or end that. */
+  /** Operators drain the pool, or end that. */
   drain(isOn: boolean): void {
     const { now: at, log, state } = this.cluster;
     const pool = poolId("gpus");

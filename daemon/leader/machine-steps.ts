@@ -64,7 +64,7 @@ function withMachine(
   ];
   if (state.kind === "unwanted") {
     const node = view.nodes.get(name);
-    // Its jobs get time to save their work, and its node leaves the mesh first.
+    // Its jobs get their grace period, and its node leaves the mesh first.
     const isLeft = node?.state.kind !== "ready" || node.state.silence !== null;
     return isLeft && there.state !== "deleting" ? [{ kind: "delete", name }] : [];
   }

@@ -10,8 +10,8 @@ import { LEASE_MS } from "./timing.ts";
 
 /**
  * The members of the mesh according to the state and to raft. A node that has not registered yet keeps the address that
- * the directory already has; this is how the founder keeps its own address until it has registered. Nodes that a
- * recovery left behind, or that people have removed, are no members, and no daemon contacts them.
+ * the directory already has; this is how the bootstrap node keeps its own address until it has registered. Nodes that a
+ * recovery left behind, or that operators have removed, are no members, and no daemon contacts them.
  */
 export function membersOfMesh(view: StateView, raft: Members, known: Directory): readonly Member[] {
   // Until a change of the voters is over, raft needs the answers of those that it removes.
@@ -31,7 +31,7 @@ export function membersOfMesh(view: StateView, raft: Members, known: Directory):
   }));
 }
 
-/** The nodes that the mesh refuses because people have removed them. */
+/** The nodes that the mesh refuses because operators have removed them. */
 export function removedFrom(view: StateView, raft: Members): Removed {
   const { numbers = [], names = [] } = view.mesh?.removed ?? {};
   const leaving = [...view.nodes.values()].filter((node) => isRefused(view, raft, node));
@@ -41,7 +41,7 @@ export function removedFrom(view: StateView, raft: Members): Removed {
   return { numbers: indexSet(all), names: [...names, ...unnumbered] };
 }
 
-function peopleFrom({ mesh }: StateView): readonly PersonOfMesh[] {
+function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
   return (mesh?.people ?? []).map(({ name, number, role, workspace, removed }) => {
     return { name, number, role: removed === undefined ? role : null, ...(workspace && { workspace }) };
   });
@@ -67,7 +67,7 @@ export function startMembership(store: Store, directory: Directory): () => void 
       membersOfMesh(view, raft, directory),
       witnesses,
       removedFrom(view, raft),
-      peopleFrom(view),
+      usersFrom(view),
     );
   };
   update();

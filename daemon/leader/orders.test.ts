@@ -93,7 +93,7 @@ describe("orders", () => {
     expect(ordersOf(cluster, "n2")).toEqual(["stop 1.1"]);
   });
 
-  it("give a preempted gang time to save its work", () => {
+  it("give a preempted gang a grace period", () => {
     const cluster = placed();
     const urgent = cluster.submit({ priority: "high" });
     const victims = [{ job, attempt: 1 }];
@@ -222,8 +222,8 @@ describe("a report is new", () => {
     [{ kind: "stopped", exits }, []],
     [{ kind: "lost", reason: "silent" }, []],
   ];
-  for (const [progress, news] of cases) {
-    it(`to a part that is ${progress.kind}: ${news.join(", ") || "never"}`, () => {
+  for (const [progress, advancing] of cases) {
+    it(`to a part that is ${progress.kind}: ${advancing.join(", ") || "never"}`, () => {
       const reports = [
         { kind: "prepared" },
         { kind: "refused", reason: "no port" },
@@ -231,7 +231,7 @@ describe("a report is new", () => {
         { kind: "stopped", exits },
       ] as const;
       expect(reports.filter((report) => advancesPart(progress, report)).map(({ kind }) => kind)).toEqual(
-        news,
+        advancing,
       );
     });
   }
@@ -244,10 +244,10 @@ describe("a report is new", () => {
     cluster.skip(90_000);
     const saved = { kind: "saved", at: cluster.now } as const;
     cluster.must(cluster.report(id, "dev1", { ...saved, tookMs: 7 }));
-    const news = [{}, { tookMs: 7 }, { tookMs: 8 }].map((took) =>
+    const advancing = [{}, { tookMs: 7 }, { tookMs: 8 }].map((took) =>
       advancesPart({ kind: "started" }, { ...saved, ...took }, cluster.job(id)),
     );
-    expect(news).toEqual([false, false, true]);
+    expect(advancing).toEqual([false, false, true]);
   });
 
   it("to a part that has exited with success: a later failure, once", () => {

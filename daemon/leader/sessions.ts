@@ -51,7 +51,7 @@ export class Sessions {
   readonly #streams = new Set<SessionStream>();
   /** The newest connection of each daemon. Messages of older ones are ignored, and nothing is sent to them. */
   readonly #lines = new Map<NodeId, NodeConnection>();
-  readonly #news: DirectoryDeltas<NodeConnection>;
+  readonly #deltas: DirectoryDeltas<NodeConnection>;
   readonly #registrations: Registrations;
   readonly #stops: (() => void)[] = [];
   #stopped = false;
@@ -59,12 +59,12 @@ export class Sessions {
   constructor(options: SessionsOptions) {
     this.#options = options;
     this.#registrations = new Registrations(options.store, options.now);
-    this.#news = new DirectoryDeltas(options.directory, (line, message) => this.#send(line, message));
+    this.#deltas = new DirectoryDeltas(options.directory, (line, message) => this.#send(line, message));
   }
 
   start(): void {
     this.#stops.push(this.#options.store.watch(() => this.#dispatchAll()));
-    this.#stops.push(this.#news.start());
+    this.#stops.push(this.#deltas.start());
   }
 
   stop(): void {
@@ -126,11 +126,11 @@ export class Sessions {
     if (!message.renewal) return;
     const { sequence, witnessGeneration, activities } = message.renewal;
     const hadEnded = (name: string): boolean => line.activities[name]?.ranksEnded === true;
-    const areNews = Object.entries(activities).some(
+    const hasChanged = Object.entries(activities).some(
       ([name, { ranksEnded }]) => ranksEnded && !hadEnded(name),
     );
     line.activities = activities;
-    if (areNews) this.#dispatchAll();
+    if (hasChanged) this.#dispatchAll();
     const acknowledge = (): void =>
       this.#send(line, { renewalAccepted: { sequence, nowMs: this.#options.now() } });
     this.#options.leases.renewed(line.node, line.session, witnessGeneration, acknowledge);
@@ -149,7 +149,7 @@ export class Sessions {
     this.#send(line, { welcome: { session, term, leaseMs: LEASE_MS } });
     // This daemon's own directory is the source, and a copy that came back would be older.
     if (store.view().nodes.get(line.node)?.number !== store.leadership().leader)
-      this.#news.add(line, hello.members);
+      this.#deltas.add(line, hello.members);
     for (const status of hello.parts) this.#report(line, status);
     this.#stopForgotten(line, hello);
     this.#dispatch(line);
@@ -210,7 +210,7 @@ export class Sessions {
       this.#options.log(`node ${line.node}: a report on job ${job} does not parse: ${report.reason}`);
     } else if (!current) {
       if (report?.value.kind === "stopped") this.#settle(line, status, "stopped");
-      // A fence above the index applied here means that this mesh lost data. Such an attempt is left alone until people
+      // A fence above the index applied here means that this mesh lost data. Such an attempt is left alone until operators
       // confirm, by a recovery, that the data will not come back.
       else if (fence.index <= store.view().version || fence.epoch < (store.view().mesh?.recoveryEpoch ?? 0))
         this.#sendStop(line, job, status.attempt, fence);
@@ -276,7 +276,7 @@ export class Sessions {
       if (line.sent.has(order.key)) continue;
       line.sent.add(order.key);
       // The order may name a node that has just joined.
-      this.#news.deliver(line);
+      this.#deltas.deliver(line);
       this.#send(line, order.message());
     }
     if (line.sent.size === wanted.length) return;
@@ -301,7 +301,7 @@ export class Sessions {
 
   #forget(line: NodeConnection): void {
     if (this.#isOpen(line)) this.#lines.delete(line.node);
-    this.#news.remove(line);
+    this.#deltas.remove(line);
   }
 
   #refuse(stream: SessionStream, name: string, error: unknown): void {

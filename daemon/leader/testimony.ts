@@ -26,7 +26,7 @@ export interface Verdict {
 }
 
 /**
- * Judges a node by the answers of its witnesses.
+ * Decides whether a node is lost, from the answers of its witnesses.
  *
  * @param silentMs for how long each witness had answered no ping of the node, at least, by the node's own clock. All
  * values are counted back from the one time at which all witnesses were asked. Witnesses that did not answer are

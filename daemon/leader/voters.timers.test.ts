@@ -49,7 +49,7 @@ describe("the voters", () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it("get a new leader before a barred one is removed", async () => {
+  it("get a new leader before an excluded one is removed", async () => {
     const store = await storeOfMesh("n1", "n2", "n3", "n4");
     for (const name of ["n1", "n2", "n3", "n4"]) await register(store, name);
     await store.changeMembers([2, 3].map((member) => ({ kind: "addVoter", member })));

@@ -86,7 +86,7 @@ export class OwnFacts {
       canMount: canMount(),
     };
     const own = new OwnFacts(options, xids, gpus, facts);
-    await own.#judge();
+    await own.#checkHealth();
     return own;
   }
 
@@ -114,7 +114,7 @@ export class OwnFacts {
   /** Checks the machine for faults at once. */
   diskChanged(filledBy: string | null): void {
     this.#diskFilledBy = filledBy;
-    void this.#judge();
+    void this.#checkHealth();
   }
 
   /** Runs the set-up task and the health checks that the node's pool defines. */
@@ -138,8 +138,8 @@ export class OwnFacts {
   /** Calls `onChange` whenever the facts change, until `stop`. On a machine without nvidia-smi, GPUs are not watched. */
   async watch(onChange: () => void): Promise<void> {
     this.#onChange = onChange;
-    files.onChange = () => void this.#judge();
-    this.#healthTimer = setInterval(() => void this.#judge(), HEALTH_INTERVAL_MS).unref();
+    files.onChange = () => void this.#checkHealth();
+    this.#healthTimer = setInterval(() => void this.#checkHealth(), HEALTH_INTERVAL_MS).unref();
     await this.#heedCloud();
     if (this.#gpus.state === "absent") return;
     const { InventoryWatch } = await import("../hardware/inventory-watch.ts");
@@ -185,7 +185,7 @@ export class OwnFacts {
   }
 
   /** Checks the machine as a whole for faults. */
-  async #judge(): Promise<void> {
+  async #checkHealth(): Promise<void> {
     const { dataDir, log } = this.#options;
     const disk = await readDisk(dataDir);
     const { state, gpus, problems } = this.#gpus;

@@ -30,17 +30,17 @@ export function messageFor(
   const { told, trouble } = subscription;
   if (now < sentAt + GAP_MS) return null;
   if (trouble !== undefined && now < trouble.at + pauseAfter(trouble.times)) return null;
-  const news: MeshEvent[] = [];
+  const undelivered: MeshEvent[] = [];
   // The newest events are at the end, and usually all others were told.
   for (let at = events.length - 1; at >= 0; at--) {
     const event = events[at];
     if (event === undefined || !isLater(event.id, told)) break;
-    if (isAbout(subscription, event)) news.push(event);
+    if (isAbout(subscription, event)) undelivered.push(event);
   }
-  const oldest = news.at(-1);
+  const oldest = undelivered.at(-1);
   if (oldest === undefined || now < oldest.at + COLLECT_MS) return null;
-  const shown = news.slice(0, EVENTS_MAX).toReversed();
-  return { events: shown, more: news.length - shown.length };
+  const shown = undelivered.slice(0, EVENTS_MAX).toReversed();
+  return { events: shown, more: undelivered.length - shown.length };
 }
 
 function pauseAfter(times: number): number {

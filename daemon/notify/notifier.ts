@@ -25,7 +25,7 @@ const CHECK_EVERY_MS = 1_000;
 const FAILURE_LENGTH_MAX = 300;
 
 /**
- * Tells people of events while this daemon leads. What was told is in the log only after the message has arrived. So each
+ * Tells users of events while this daemon leads. What was told is in the log only after the message has arrived. So each
  * event is told at least once, and after a change of leader perhaps twice. Returns the stop function.
  */
 export function startNotifier({ store, events, deliver, now, log }: NotifierOptions): () => void {

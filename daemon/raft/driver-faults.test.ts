@@ -107,35 +107,35 @@ describe("a disk that hangs", () => {
 
   it("acknowledges nothing before it is synced", async () => {
     let log: HangingLog | null = null;
-    const founder = await group.start(1, [1], {
+    const firstVoter = await group.start(1, [1], {
       openLog: async (folder, options) => (log = new HangingLog(await LevelLog.open(folder, options))),
     });
     await group.leader();
     log!.hang();
     let acknowledged = false;
-    const proposal = founder.driver.propose(bytes("a")).then(() => (acknowledged = true));
+    const proposal = firstVoter.driver.propose(bytes("a")).then(() => (acknowledged = true));
     await vi.waitFor(() => expect(log!.waiting).toBe(1));
     const refusals: unknown[] = [];
     await vi.waitFor(() => {
-      founder.driver.propose(bytes("b")).catch((error: unknown) => refusals.push(error));
+      firstVoter.driver.propose(bytes("b")).catch((error: unknown) => refusals.push(error));
       expect(refusals[0]).toMatchObject({ code: "dropped" });
     });
     expect(acknowledged).toBe(false);
-    expect(founder.applied).toEqual([]);
+    expect(firstVoter.applied).toEqual([]);
     log!.release();
     await proposal;
-    expect(founder.applied[0]).toBe("3:a");
+    expect(firstVoter.applied[0]).toBe("3:a");
   });
 });
 
 it("a snapshot that could not be sent while the disk hung is sent afterwards", async () => {
   let log: HangingLog | null = null;
-  const founder = await group.start(1, [1], {
+  const firstVoter = await group.start(1, [1], {
     openLog: async (folder, options) => (log = new HangingLog(await LevelLog.open(folder, options))),
     compaction: KEEP_LITTLE,
   });
   await group.leader();
-  for (let nth = 0; nth < 60; nth++) await founder.driver.propose(bytes(`p${nth}`));
+  for (let nth = 0; nth < 60; nth++) await firstVoter.driver.propose(bytes(`p${nth}`));
   // The answer that tells the leader that the learner's log is empty arrives while the leader's disk hangs.
   let lateMs = 600;
   let held = 0;
@@ -145,13 +145,13 @@ it("a snapshot that could not be sent while the disk hung is sent afterwards", a
     return { delayMs: lateMs };
   });
   await group.start(2);
-  await founder.driver.proposeConfChange({
+  await firstVoter.driver.proposeConfChange({
     transition: "ConfChangeTransitionAuto",
     changes: [{ type: "ConfChangeAddLearnerNode", nodeId: 2 }],
   });
   await vi.waitFor(() => expect(held).toBeGreaterThan(0), 5_000);
   log!.hang();
-  const last = founder.driver.propose(bytes("last"));
+  const last = firstVoter.driver.propose(bytes("last"));
   // By then the delayed answers have arrived, and the member knows that its disk hangs.
   await new Promise((resolve) => setTimeout(resolve, 2 * lateMs));
   lateMs = 0;
@@ -163,7 +163,7 @@ it("a snapshot that could not be sent while the disk hung is sent afterwards", a
 describe("a disk that fails", () => {
   it("ends the member, and proposals in flight have an unknown outcome", async () => {
     let log: LevelLog | null = null;
-    const founder = await group.start(1, [1], {
+    const firstVoter = await group.start(1, [1], {
       openLog: async (folder, options) => (log = await LevelLog.open(folder, options)),
     });
     await group.leader();
@@ -173,11 +173,11 @@ describe("a disk that fails", () => {
       if (batch.entries.length > 0) await log!.close();
       return append(batch);
     };
-    await expect(founder.driver.propose(bytes("a"))).rejects.toMatchObject({ code: "unknown-outcome" });
-    expect(founder.fatal).toHaveLength(1);
-    expect(founder.fatal[0]).toMatchObject({ code: "storage" });
-    expect(founder.applied).toEqual([]);
-    await expect(founder.driver.propose(bytes("b"))).rejects.toMatchObject({ code: "dropped" });
+    await expect(firstVoter.driver.propose(bytes("a"))).rejects.toMatchObject({ code: "unknown-outcome" });
+    expect(firstVoter.fatal).toHaveLength(1);
+    expect(firstVoter.fatal[0]).toMatchObject({ code: "storage" });
+    expect(firstVoter.applied).toEqual([]);
+    await expect(firstVoter.driver.propose(bytes("b"))).rejects.toMatchObject({ code: "dropped" });
   });
 });
 

@@ -263,16 +263,16 @@ describe("a group of three", () => {
 describe("membership", () => {
   it("grows from one voter to three; each new one is a learner until it has caught up", async () => {
     await group.startAll([1]);
-    const founder = await group.leader();
-    for (let nth = 0; nth < 50; nth++) await founder.driver.propose(bytes(`p${nth}`));
+    const firstVoter = await group.leader();
+    for (let nth = 0; nth < 50; nth++) await firstVoter.driver.propose(bytes(`p${nth}`));
     await group.start(2);
     await group.start(3);
-    await founder.driver.proposeConfChange(addLearner(2));
-    await founder.driver.proposeConfChange(addLearner(3));
-    expect(founder.driver.status()).toMatchObject({ voters: [1], learners: [2, 3] });
+    await firstVoter.driver.proposeConfChange(addLearner(2));
+    await firstVoter.driver.proposeConfChange(addLearner(3));
+    expect(firstVoter.driver.status()).toMatchObject({ voters: [1], learners: [2, 3] });
     await group.converge();
     expect(texts(group.member(3).applied)).toHaveLength(50);
-    const joint = await founder.driver.proposeConfChange({
+    const joint = await firstVoter.driver.proposeConfChange({
       transition: "ConfChangeTransitionAuto",
       changes: [2, 3].map((nodeId) => ({ type: "ConfChangeAddNode", nodeId })),
     });
@@ -287,12 +287,12 @@ describe("membership", () => {
       }
     });
     await group.stop(1);
-    await proposeSurely(group, "without the founder");
-    // The founder reads the membership from its log again.
+    await proposeSurely(group, "without the bootstrap node");
+    // The bootstrap node reads the membership from its log again.
     const back = await group.start(1);
     expect(back.driver.status().voters).toEqual([1, 2, 3]);
     await group.converge();
-    expect(back.applied.at(-1)).toContain("without the founder");
+    expect(back.applied.at(-1)).toContain("without the bootstrap node");
   });
 
   it("makes one change at a time", async () => {

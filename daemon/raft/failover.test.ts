@@ -19,8 +19,8 @@ afterEach(async () => {
 /** The members other than the given leader. */
 async function startWithLeader(ids: readonly number[]): Promise<{ old: TestMember; others: TestMember[] }> {
   // A group of one elects its leader without a timeout; the others join it.
-  const [founder = 1, ...joining] = ids;
-  const old = await group.start(founder, [founder], { timing: NO_TIMEOUT });
+  const [firstVoter = 1, ...joining] = ids;
+  const old = await group.start(firstVoter, [firstVoter], { timing: NO_TIMEOUT });
   for (const id of joining) await group.start(id, null, { timing: NO_TIMEOUT });
   await group.leader();
   await old.driver.proposeConfChange({

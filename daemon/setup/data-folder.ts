@@ -66,7 +66,7 @@ export interface DaemonConfig {
 export const CLOUDS = ["azure", "aws", "gcp"] as const;
 export type CloudName = (typeof CLOUDS)[number];
 
-/** What people say about a node. Its join token, or else the defaults, fill in the rest. */
+/** The operator's settings for a node. Its join token, or else the defaults, fill in the rest. */
 export type NodeSettings = Omit<DaemonConfig, "meshId" | "pool" | "spot"> &
   Partial<Pick<DaemonConfig, "pool" | "spot">>;
 

@@ -159,7 +159,7 @@ export class DataSets {
 }
 
 /**
- * Root unpacks as nobody. The files come from people who submit jobs, and could otherwise be devices, or programs that run
+ * Root unpacks as nobody. The files come from users who submit jobs, and could otherwise be devices, or programs that run
  * as root.
  */
 async function unpack(chunks: AsyncIterable<Buffer>, folder: string, signal: AbortSignal): Promise<void> {

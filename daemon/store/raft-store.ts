@@ -120,7 +120,7 @@ export class RaftStore implements Store {
     return this.#driver.position();
   }
 
-  /** The full status of this daemon's raft member, for people to read. */
+  /** The full status of this daemon's raft member, for display. */
   raftStatus(): RaftStatus {
     return this.#driver.status();
   }

@@ -80,9 +80,9 @@ it("refuses a record under a wrong key", () => {
 });
 
 describe("data that only a newer daemon understands", () => {
-  const [at, founder] = [1, nodeId("n1")];
+  const [at, firstNode] = [1, nodeId("n1")];
   const authority = { certificatePem: "", privateKeyPem: "" };
-  const mesh = { kind: "initialiseMesh", at, meshId: "mesh", authority, founder } as const;
+  const mesh = { kind: "initialiseMesh", at, meshId: "mesh", authority, founder: firstNode } as const;
   const ofFormat = (format: number): Command => ({
     kind: "registerNode",
     at,

@@ -17,7 +17,7 @@ export interface TestNode {
   readonly domain?: string;
   readonly vote?: VoteWish;
   readonly drained?: boolean;
-  /** Whether people are removing the node from the mesh. */
+  /** Whether operators are removing the node from the mesh. */
   readonly leaving?: boolean;
   /** Whether the node has only just become ready. */
   readonly isNew?: boolean;

@@ -87,13 +87,13 @@ describe("the voters of a mesh", () => {
       steps: ["-4 -5", "done"],
     },
     {
-      of: "a barred leader",
+      of: "an excluded leader",
       nodes: [{ vote: "barred" }, ready, ready, ready],
       members: three,
       steps: ["learn4", "lead>2", "+4 -1", "done"],
     },
     {
-      of: "a barred voter, with no node to replace it",
+      of: "an excluded voter, with no node to replace it",
       nodes: [ready, { vote: "barred" }, ready],
       members: three,
       steps: ["done"],

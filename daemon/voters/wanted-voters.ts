@@ -38,17 +38,17 @@ interface Candidate {
  *   majority. This is worth it only where such losses are rare accidents, so spot machines do not count.
  * - A mesh that has three voters never returns to one by itself. Otherwise the loss of two voters could leave a single
  *   one.
- * - People may set a lower limit.
+ * - Operators may set a lower limit.
  *
- * Which ones, by these criteria in order: preferred by people, not drained, already a voter, not spot, in another
+ * Which ones, by these criteria in order: preferred by operators, not drained, already a voter, not spot, in another
  * failure domain than those already chosen, lower number.
  *
- * A barred voter, or one that has been lost for long enough, loses its seat when another node can take it, or when
+ * A voter that is excluded from voting, or one that has been lost for long enough, loses its seat when another node can take it, or when
  * there are fewer seats. If there is nothing else to do, one seat at a time moves to a better node: one that is not
  * spot, or in a less used failure domain. That node must have been ready for as long as the mesh waits for a lost
  * voter.
  *
- * A node that people remove from the mesh counts as gone at once. So a mesh of three that becomes one of two goes on with
+ * A node that operators remove from the mesh counts as gone at once. So a mesh of three that becomes one of two goes on with
  * one voter.
  */
 export function wantedVoters(asked: WantedVotersOptions): readonly number[] {
@@ -108,7 +108,7 @@ function candidatesOf(options: WantedVotersOptions): readonly Candidate[] {
       settled: state.kind === "ready" && now - state.since >= replaceAfterMs,
     });
   }
-  // A founder is a voter before the mesh knows any node.
+  // The bootstrap node is a voter before the mesh knows any node.
   const unknown = members.voters.filter((number) => view.nodeByNumber(number) === null);
   const nothing = {
     preferred: false,
@@ -145,7 +145,7 @@ function seatRank(one: Candidate, chosen: readonly Candidate[], leader: number |
 }
 
 /**
- * Voters that should lose their seats keep them while no node can take over. Lost ones stay rather than barred ones.
+ * Voters that should lose their seats keep them while no node can take over. Lost ones stay rather than excluded ones.
  */
 function withoutSubstitutes(
   { view, members, wishOf }: WantedVotersOptions,
@@ -153,13 +153,13 @@ function withoutSubstitutes(
   size: number,
 ): readonly number[] {
   const taken = chosen.map(({ number }) => number);
-  const barred = (number: number): number => {
+  const excluded = (number: number): number => {
     const node = view.nodeByNumber(number);
     return node !== null && (wishOf?.(node) ?? node.vote) === "barred" ? 1 : 0;
   };
   const staying = members.voters
     .filter((number) => !taken.includes(number))
-    .toSorted((a, b) => barred(a) - barred(b) || a - b);
+    .toSorted((a, b) => excluded(a) - excluded(b) || a - b);
   const seats = Math.min(size, members.voters.length);
   return ascending([...taken, ...staying.slice(0, Math.max(0, seats - taken.length))]);
 }
@@ -171,16 +171,16 @@ function improved(
   leader: number | null,
 ): readonly Candidate[] {
   const outside = candidates.filter((one) => one.settled && !one.drained && !chosen.includes(one));
-  const newcomers = outside.toSorted(by((one) => [one.spot ? 1 : 0, inDomainOf(one, chosen), one.number]));
-  for (const newcomer of newcomers) {
-    const replaceable = chosen.filter((voter) => !voter.preferred && suitsBetter(newcomer, voter, chosen));
+  const challengers = outside.toSorted(by((one) => [one.spot ? 1 : 0, inDomainOf(one, chosen), one.number]));
+  for (const challenger of challengers) {
+    const replaceable = chosen.filter((voter) => !voter.preferred && suitsBetter(challenger, voter, chosen));
     const worst = first(replaceable, (voter) => [
       voter.spot ? 0 : 1,
       -inDomainOf(voter, chosen),
       voter.number === leader ? 1 : 0,
       -voter.number,
     ]);
-    if (worst !== undefined) return [...chosen.filter((voter) => voter !== worst), newcomer];
+    if (worst !== undefined) return [...chosen.filter((voter) => voter !== worst), challenger];
   }
   return chosen;
 }
@@ -189,11 +189,11 @@ function improved(
  * Whether the replacement leaves fewer spot voters, or the same number and fewer voters that share a failure domain.
  * Each replacement is a strict improvement, so there is an end to them.
  */
-function suitsBetter(newcomer: Candidate, voter: Candidate, chosen: readonly Candidate[]): boolean {
-  if (newcomer.spot !== voter.spot) return voter.spot;
-  if (newcomer.domain === null || voter.domain === null) return false;
+function suitsBetter(challenger: Candidate, voter: Candidate, chosen: readonly Candidate[]): boolean {
+  if (challenger.spot !== voter.spot) return voter.spot;
+  if (challenger.domain === null || voter.domain === null) return false;
   const others = chosen.filter((one) => one !== voter);
-  return inDomainOf(newcomer, others) < inDomainOf(voter, others);
+  return inDomainOf(challenger, others) < inDomainOf(voter, others);
 }
 
 /** How many of the others are in the same failure domain, as far as it is known. */

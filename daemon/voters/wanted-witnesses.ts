@@ -8,7 +8,7 @@ import type { StateView } from "../../scheduler/state/state-view.ts";
  * voters give the same witnesses on every leader.
  *
  * These are all nodes that are not spot, or all nodes if fewer than two are not spot. A provider may take spot machines
- * away at any time, and half of the witnesses must answer to judge a lost node.
+ * away at any time, and half of the witnesses must answer before a node is declared lost.
  *
  * If there are too many, these criteria decide, in order: voters, present witnesses, nodes that share their failure
  * domain with the fewest chosen ones. A lost witness stays for as long as a lost voter does.

@@ -17,7 +17,7 @@ export function whyNotWished(at: VotersAtHand, id: NodeId, wish: VoteWish, now: 
   const wishOf = (other: NodeRecord): VoteWish => (other === node ? wish : other.vote);
   const after = wantedVoters({ view, members, leader, now, wishOf });
   if (wish === "preferred" && !after.includes(node.number)) return whyNotPreferred(at, node, after.length);
-  if (wish === "barred" && after.includes(node.number)) return whyNotBarred(at, node);
+  if (wish === "barred" && after.includes(node.number)) return whyNotExcluded(at, node);
   const isHere = hereBy(at);
   const fault = faultOfChange(members.voters, after, isHere);
   if (fault === null) return null;
@@ -36,7 +36,7 @@ function whyNotPreferred(at: VotersAtHand, node: NodeRecord, seats: number): str
 }
 
 /** The node keeps its seat because no other node can take it. */
-function whyNotBarred(at: VotersAtHand, node: NodeRecord): string {
+function whyNotExcluded(at: VotersAtHand, node: NodeRecord): string {
   const left = at.members.voters.filter((member) => member !== node.number);
   const names = left.map((member) => nameOf(at, member));
   if (left.length === 0)

@@ -15,7 +15,7 @@ export interface ClientRates {
   /** The mean time in ms between two operations of one client. */
   readonly thinkMs: number;
   /** How long a client waits for one replica before it asks another. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** The probability that an answer is lost. */
   readonly answerLoss: number;
 }
@@ -33,11 +33,11 @@ type Answer =
   | { readonly kind: "seen"; readonly job: JobId | null; readonly seen: Seen; readonly version: number }
   | { readonly kind: "error"; readonly error: StoreError | null };
 
-/** This patience is enough to get an answer from a healthy group. */
-const LONG_PATIENCE_MS = 3_000;
+/** This timeout is enough to get an answer from a healthy group. */
+const LONG_TIMEOUT_MS = 3_000;
 /** The minimum for the mean time in ms between two operations of one client, once the group is healed. */
 const CALM_THINK_MS = 100;
-/** How long the store may take to answer, as a fraction of the client's patience. */
+/** How long the store may take to answer, as a fraction of the client's timeout. */
 const PROPOSE_SHARE = 0.7;
 const READ_SHARE = 0.25;
 const BACK_OFF_MS = 60;
@@ -59,7 +59,7 @@ export class Clients {
   /** For each client the time at which its last answered operation began. */
   readonly #answered: number[];
   #answerLoss: number;
-  #patienceMs: number;
+  #timeoutMs: number;
   #thinkMs: number;
   #answeredLast: number | null = null;
   #idle = 0;
@@ -81,7 +81,7 @@ export class Clients {
     this.#replicas = replicas;
     this.#rates = rates;
     this.#answerLoss = rates.answerLoss;
-    this.#patienceMs = rates.patienceMs;
+    this.#timeoutMs = rates.timeoutMs;
     this.#thinkMs = rates.thinkMs;
     this.#answered = Array.from({ length: rates.clients }, () => -1);
     for (let client = 0; client < rates.clients; client++) this.#think(client);
@@ -103,7 +103,7 @@ export class Clients {
   heal(): void {
     this.#thinkMs = Math.max(this.#rates.thinkMs, CALM_THINK_MS);
     this.#answerLoss = 0;
-    this.#patienceMs = LONG_PATIENCE_MS;
+    this.#timeoutMs = LONG_TIMEOUT_MS;
   }
 
   /** Stops the clients after their present operations. */
@@ -180,7 +180,7 @@ export class Clients {
       });
     };
     const backOff = (leader: number | null): void => again(leader, this.#random.around(BACK_OFF_MS));
-    this.#clock.after(this.#patienceMs, () => again(null, 0));
+    this.#clock.after(this.#timeoutMs, () => again(null, 0));
     this.#clock.after(this.#random.around(0.5), () => {
       const process = replica?.process ?? null;
       if (replica === undefined || process === null) return backOff(null);
@@ -208,7 +208,7 @@ export class Clients {
     const at = Math.floor(this.#clock.now);
     const command = { kind: "submitJob", at, requestId, spec: SPEC, submittedBy: "alice" } as const;
     replica.process?.post("io", 0, () => {
-      replica.store?.propose(command, { timeoutMs: LONG_PATIENCE_MS }).then(
+      replica.store?.propose(command, { timeoutMs: LONG_TIMEOUT_MS }).then(
         (result) => {
           if (result.kind === "job") this.#states.acknowledge(requestId, result.job);
         },
@@ -233,10 +233,10 @@ export class Clients {
     const { store } = replica;
     if (store === null) return { kind: "error", error: null };
     const at = Math.floor(this.#clock.now);
-    const patienceMs = this.#patienceMs;
+    const timeoutMs = this.#timeoutMs;
     try {
       if (kind === "read") {
-        await store.readBarrier(READ_SHARE * patienceMs);
+        await store.readBarrier(READ_SHARE * timeoutMs);
         const job = store.view().madeByRequest(id);
         const state = job === null ? undefined : store.view().job(job)?.state.kind;
         if (!store.leadership().leads) this.#verdict.mark("read served by a follower");
@@ -257,7 +257,7 @@ export class Clients {
             } as const);
       return {
         kind: "result",
-        result: await store.propose(command, { timeoutMs: PROPOSE_SHARE * patienceMs }),
+        result: await store.propose(command, { timeoutMs: PROPOSE_SHARE * timeoutMs }),
       };
     } catch (error) {
       if (error instanceof StoreError) return { kind: "error", error };

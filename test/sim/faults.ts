@@ -121,7 +121,7 @@ export class Faults {
   }
 
   #hasJoined({ id }: Replica): boolean {
-    if (id <= this.#world.scenario.founders) return true;
+    if (id <= this.#world.scenario.initialVoters) return true;
     const members = this.membership();
     return [members?.voters, members?.votersOutgoing, members?.learners].some((ids) => ids?.includes(id));
   }

@@ -29,7 +29,7 @@ export interface OperatorsOptions {
 }
 
 /**
- * People who change the membership. Several ask at the same time. Each asks a replica that believes that it leads,
+ * Operators who change the membership. Several ask at the same time. Each asks a replica that believes that it leads,
  * which may have been elected a moment ago, or deposed without knowing it. They ask again when they are refused.
  */
 export class Operators {
@@ -42,9 +42,9 @@ export class Operators {
     this.#options = options;
   }
 
-  ask({ changes, pick, patienceMs, blow }: MembersFault): void {
+  ask({ changes, pick, timeoutMs, blow }: MembersFault): void {
     const { clock } = this.#options.world;
-    const until = clock.now + patienceMs;
+    const until = clock.now + timeoutMs;
     this.#restless.push({ changes, until });
     let coming = blow;
     changes.forEach((change, nth) => {
@@ -148,7 +148,7 @@ export class Operators {
     const { replicas, scenario } = this.#options.world;
     return [...replicas.values()].find(
       ({ id, process }) =>
-        process === null && id > scenario.founders && ![...voters, ...learners].includes(id),
+        process === null && id > scenario.initialVoters && ![...voters, ...learners].includes(id),
     )?.id;
   }
 }

@@ -21,7 +21,7 @@ export class Policy {
   readonly #world: World;
   readonly #mesh = new TestCluster();
   readonly #busy = new WeakSet<RaftStore>();
-  #resting = false;
+  #isPaused = false;
   #lastStep: VoterStep["kind"] | null = null;
 
   constructor(world: World) {
@@ -31,7 +31,7 @@ export class Policy {
     for (const { id } of replicas.values()) {
       const failureDomain = random.pick(["a", "b", "c"]);
       this.#mesh.register(`n${id}`, { spot: random.chance(0.2), failureDomain });
-      if (id <= scenario.founders) continue;
+      if (id <= scenario.initialVoters) continue;
       clock.after(random.between(0.2, 0.95) * scenario.chaosMs, () => replicas.get(id)?.start());
     }
     const { state } = this.#mesh;
@@ -41,11 +41,11 @@ export class Policy {
 
   /** Changes nothing until `goOn`. */
   rest(): void {
-    this.#resting = true;
+    this.#isPaused = true;
   }
 
   goOn(): void {
-    this.#resting = false;
+    this.#isPaused = false;
     this.#lastStep = null;
   }
 
@@ -58,7 +58,7 @@ export class Policy {
     this.#world.clock.after(LOOK_MS, () => {
       this.#look();
       this.#noteNodes();
-      if (this.#resting) return;
+      if (this.#isPaused) return;
       for (const replica of this.#world.replicas.values()) {
         const { store } = replica;
         if (store !== null && store.leadership().leads && !this.#busy.has(store)) this.#step(replica, store);

@@ -64,16 +64,16 @@ export class Recovery {
   }
 
   /**
-   * Lets one of the founders fall ill while the others are still in the state in which the faults left them. Only if
+   * Lets one of the bootstrap nodes fall ill while the others are still in the state in which the faults left them. Only if
    * this certainly leaves a quorum: no operator has asked for another membership, and no disk was damaged.
    */
   #fallIllAtOnce(): void {
-    const { founders, faults, illFromChaos, ill } = this.#world.scenario;
+    const { initialVoters, faults, illFromChaos, ill } = this.#world.scenario;
     const asked = faults.some(({ kind }) => ["members", "damage", "put back"].includes(kind));
-    if (ill === null || !illFromChaos || asked || founders < 3) return;
+    if (ill === null || !illFromChaos || asked || initialVoters < 3) return;
     const { raft, random } = this.#world;
     const newest = raft.leaderOf(raft.newestTerm);
-    this.#makeIll(ill, newest !== undefined && random.chance(0.6) ? newest : 1 + random.below(founders));
+    this.#makeIll(ill, newest !== undefined && random.chance(0.6) ? newest : 1 + random.below(initialVoters));
   }
 
   #hasQuorum(): boolean {

@@ -39,7 +39,7 @@ export class Replica {
   readonly #network: Network;
   readonly #random: Random;
   readonly #verdict: Verdict;
-  readonly #founders: readonly number[] | null;
+  readonly #initialVoters: readonly number[] | null;
   readonly #compaction: CompactionLimits;
   readonly #limits: RaftLimits;
   readonly #onEvent: (replica: Replica) => void;
@@ -60,7 +60,7 @@ export class Replica {
     readonly verdict: Verdict;
     readonly machine: MachineClock;
     /** Null for a replica that joins later. */
-    readonly founders: readonly number[] | null;
+    readonly initialVoters: readonly number[] | null;
     readonly compaction: CompactionLimits;
     readonly limits: RaftLimits;
     /** Called after each event in this replica. */
@@ -75,7 +75,7 @@ export class Replica {
     this.#random = options.random;
     this.#verdict = options.verdict;
     this.clock = options.machine;
-    this.#founders = options.founders;
+    this.#initialVoters = options.initialVoters;
     this.#compaction = options.compaction;
     this.#limits = options.limits;
     this.#onEvent = options.onEvent;
@@ -115,7 +115,7 @@ export class Replica {
         folder: `replica-${this.id}`,
         transport: this.#network.join(this.id, process),
         environment: process.environment,
-        bootstrap: this.#hasRun || this.#founders === null ? null : { voters: this.#founders },
+        bootstrap: this.#hasRun || this.#initialVoters === null ? null : { voters: this.#initialVoters },
         openLog: (_folder, options) => this.#openLog(process, options),
         compaction: this.#compaction,
         limits: this.#limits,

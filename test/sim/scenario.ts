@@ -79,7 +79,7 @@ export type Fault = { readonly atMs: number } & (
       readonly changes: readonly MembersChange[];
       readonly pick: number;
       /** For how long each operator asks again. It always asks a replica that believes that it leads. */
-      readonly patienceMs: number;
+      readonly timeoutMs: number;
       /**
        * What happens `afterMs` after a replica was asked. Either the network splits for `ms`, with the asked replica on
        * the side of the new members, or the process of the asked replica is killed.
@@ -114,7 +114,7 @@ type FaultKind = Fault["kind"];
  */
 export interface Scenario {
   readonly seed: number;
-  readonly founders: number;
+  readonly initialVoters: number;
   /** Replicas that may join later. */
   readonly spares: number;
   readonly network: NetworkRates;
@@ -198,13 +198,13 @@ export function scenarioOf(seed: number): Scenario {
   const random = new Random(`scenario ${seed}`);
   const policy = random.chance(0.18);
   // By itself a mesh never has two voters, because removing one of them could cause a deadlock.
-  const founders = random.pick(policy ? [1, 1, 1, 3] : [1, 2, 3, 3, 3, 3, 4, 5, 5]);
+  const initialVoters = random.pick(policy ? [1, 1, 1, 3] : [1, 2, 3, 3, 3, 3, 4, 5, 5]);
   const ill =
     !policy && random.chance(0.5)
       ? random.pick(["deaf", "mute", "half", "hung disk", "dead"] as const)
       : null;
   const illFromChaos = random.chance(0.7);
-  const leaderless = ill !== null && illFromChaos && founders >= 3 && random.chance(0.45);
+  const leaderless = ill !== null && illFromChaos && initialVoters >= 3 && random.chance(0.45);
   const theme = random.chance(0.5) ? random.pick(THEMES) : null;
   const drawn = theme ?? FAULT_KINDS.filter(() => random.chance(0.45));
   const kinds = policy || leaderless ? drawn.filter((kind) => !OF_MEMBERSHIP.includes(kind)) : drawn;
@@ -213,22 +213,24 @@ export function scenarioOf(seed: number): Scenario {
   const faults: Fault[] = [];
   let atMs = random.between(0, 2_000);
   while (kinds.length > 0 && atMs < chaosMs) {
-    faults.push(faultOf(random, random.pick(kinds), Math.round(atMs), founders));
+    faults.push(faultOf(random, random.pick(kinds), Math.round(atMs), initialVoters));
     atMs += random.around(meanGapMs);
   }
   const unreliable = random.chance(0.6);
   if (random.chance(0.5)) faults.push(strikesAtSnapshots(random, chaosMs));
   if (leaderless) faults.push(failedElections(random, chaosMs));
-  if (ill === null && !policy && founders >= 3 && random.chance(0.6))
-    faults.push(lossOfDisk(random, chaosMs, founders));
+  if (ill === null && !policy && initialVoters >= 3 && random.chance(0.6))
+    faults.push(lossOfDisk(random, chaosMs, initialVoters));
   // A separate source of random numbers, so that the other faults of a seed stay the same.
   const ofRelapse = random.fork("relapse");
   if (ofRelapse.chance(0.25)) {
-    faults.push(faultOf(ofRelapse, "relapse", Math.round(ofRelapse.between(0.1, 0.8) * chaosMs), founders));
+    faults.push(
+      faultOf(ofRelapse, "relapse", Math.round(ofRelapse.between(0.1, 0.8) * chaosMs), initialVoters),
+    );
   }
   return passable({
     seed,
-    founders,
+    initialVoters,
     spares: SPARES,
     network: {
       delayMs: random.pick([0.3, 2, 10, 40]),
@@ -245,7 +247,7 @@ export function scenarioOf(seed: number): Scenario {
     clients: {
       clients: random.pick(policy ? [10, 16] : [2, 5, 10, 16]),
       thinkMs: random.pick(policy ? [10, 40] : [10, 40, 120]),
-      patienceMs: random.pick([300, 1_000, 3_000]),
+      timeoutMs: random.pick([300, 1_000, 3_000]),
       answerLoss: random.pick([0, 0, 0.1, 0.3]),
     },
     readGapMs: random.pick([null, 8, 8, 25]),
@@ -270,10 +272,10 @@ function passable(scenario: Scenario): Scenario {
   return { ...scenario, limits: { ...limits, inflightMessagesMax: INFLIGHT_MESSAGES_OF_A_SLOW_NETWORK } };
 }
 
-function lossOfDisk(random: Random, chaosMs: number, founders: number): Fault {
+function lossOfDisk(random: Random, chaosMs: number, initialVoters: number): Fault {
   const kind = random.pick(["damage", "damage", "put back"] as const);
-  const fault = faultOf(random, kind, Math.round(random.between(0.3, 0.9) * chaosMs), founders);
-  return "target" in fault ? { ...fault, target: 1 + random.below(founders) } : fault;
+  const fault = faultOf(random, kind, Math.round(random.between(0.3, 0.9) * chaosMs), initialVoters);
+  return "target" in fault ? { ...fault, target: 1 + random.below(initialVoters) } : fault;
 }
 
 /** Strikes replicas that receive a snapshot after all others are healed. */
@@ -287,10 +289,10 @@ function strikesAtSnapshots(random: Random, chaosMs: number): Fault {
  * crashed.
  */
 function failedElections(random: Random, chaosMs: number): Fault {
-  const lastingMs = Math.round(random.between(3_000, 6_000));
-  const atMs = Math.max(0, Math.round(chaosMs - lastingMs));
+  const durationMs = Math.round(random.between(3_000, 6_000));
+  const atMs = Math.max(0, Math.round(chaosMs - durationMs));
   const ms = Math.round(random.between(100, 1_000));
-  return { atMs, kind: "ambush", deposeMs: lastingMs, how: "crash", times: 6, delayMs: 0, ms };
+  return { atMs, kind: "ambush", deposeMs: durationMs, how: "crash", times: 6, delayMs: 0, ms };
 }
 
 function compactionOf(random: Random): CompactionLimits | null {
@@ -322,8 +324,8 @@ function limitsOf(random: Random): RaftLimits | null {
   };
 }
 
-function faultOf(random: Random, kind: FaultKind, atMs: number, founders: number): Fault {
-  const target = random.chance(0.45) ? 0 : 1 + random.below(founders);
+function faultOf(random: Random, kind: FaultKind, atMs: number, initialVoters: number): Fault {
+  const target = random.chance(0.45) ? 0 : 1 + random.below(initialVoters);
   const ms = Math.round(random.around(random.pick([200, 1_500, 4_000])));
   const group = [1, 2, 3, 4, 5, 6, 7, 8].filter(() => random.chance(0.5));
   switch (kind) {
@@ -367,8 +369,8 @@ function faultOf(random: Random, kind: FaultKind, atMs: number, founders: number
       const afterMs = random.around(random.pick([1, 5, 20, 100]));
       const how = random.pick(["split", "kill"] as const);
       const blow = random.chance(0.7) ? { how, afterMs, ms } : null;
-      const patienceMs = random.pick([500, 3_000, 5_000]);
-      return { atMs, kind, changes, pick: random.below(1_000), patienceMs, blow };
+      const timeoutMs = random.pick([500, 3_000, 5_000]);
+      return { atMs, kind, changes, pick: random.below(1_000), timeoutMs, blow };
     }
     case "transfer":
       return { atMs, kind };

@@ -45,8 +45,8 @@ export async function simulate(scenario: Scenario): Promise<Outcome> {
   const clock = new Clock(random.fork("clock"));
   const verdict = new Verdict(clock);
   const logs = new DurableLogs(verdict);
-  const founders = Array.from({ length: scenario.founders }, (_, nth) => nth + 1);
-  const promotions = new Promotions(verdict, logs, founders);
+  const initialVoters = Array.from({ length: scenario.initialVoters }, (_, nth) => nth + 1);
+  const promotions = new Promotions(verdict, logs, initialVoters);
   const raft = new RaftInvariants(verdict, logs);
   const states = new StateMachines(verdict);
   const replicas = new Map<number, Replica>();
@@ -97,7 +97,7 @@ export async function simulate(scenario: Scenario): Promise<Outcome> {
     if (term === raft.newestTerm) states.checkComplete(touched.id, store.view());
   };
 
-  for (let id = 1; id <= scenario.founders + scenario.spares; id++) {
+  for (let id = 1; id <= scenario.initialVoters + scenario.spares; id++) {
     const own = random.fork(`replica ${id}`);
     const disk = new Disk(own.fork("disk"), scenario.disk, verdict, () => clock.now, {
       onDurable: (batch) => logs.append(id, batch),
@@ -112,7 +112,7 @@ export async function simulate(scenario: Scenario): Promise<Outcome> {
       random: own,
       verdict,
       machine: new MachineClock(clock, clockRate),
-      founders: founders.includes(id) ? founders : null,
+      initialVoters: initialVoters.includes(id) ? initialVoters : null,
       compaction: scenario.compaction ?? DEFAULT_COMPACTION,
       limits,
       onEvent: (each) => {
@@ -130,7 +130,7 @@ export async function simulate(scenario: Scenario): Promise<Outcome> {
       },
     });
     replicas.set(id, replica);
-    if (id <= scenario.founders) replica.start();
+    if (id <= scenario.initialVoters) replica.start();
   }
   const faults = new Faults(world);
   const recovery = new Recovery(world, faults, new Policy(world));

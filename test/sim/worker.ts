@@ -4,7 +4,7 @@ import { simulatorNamed } from "./simulators.ts";
 /** A worker's report about one seed. */
 export interface Report {
   readonly trial: Trial;
-  /** Processor time in seconds, summed over all cores. */
+  /** CPU time in seconds, summed over all cores. */
   readonly coreSeconds: number;
 }
 

@@ -18,7 +18,7 @@ export type GpuUser = (
 ) & {
   /** The whole GPU, also for a process on one of its MIG devices. */
   readonly gpuUuid: string;
-  /** For people: `python train.py (pid 12, user bob)`. */
+  /** For display: `python train.py (pid 12, user bob)`. */
   readonly who: string;
 };
 

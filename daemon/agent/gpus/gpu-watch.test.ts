@@ -168,7 +168,7 @@ describe("a GPU that attempts share", () => {
     expect([machine.looks, changes]).toEqual([2, []]);
   });
 
-  it("is given to no more attempts than have room on it, whatever the leader believes", async () => {
+  it("is given to no more attempts than fit on it, whatever the leader believes", async () => {
     const { machine, watch } = node();
     const third = sharer("3.1", 1);
     machine.holders = [half, other, third];

@@ -161,7 +161,7 @@ export class GpuWatch {
     const giveUpMs = performance.now() + CLEAR_MS_MAX;
     for (;;) {
       const users = await this.#read();
-      const found = uuids.map((uuid) => [uuid, judge(uuid, users, this.#sharers(uuid))] as const);
+      const found = uuids.map((uuid) => [uuid, whyWithheld(uuid, users, this.#sharers(uuid))] as const);
       const mayClear = found.some(([, withheld]) => withheld?.kind === "quarantined");
       if (!mayClear || performance.now() >= giveUpMs || signal?.aborted === true) {
         this.#set(found);
@@ -185,7 +185,9 @@ export class GpuWatch {
     const users = await this.#read();
     const verdicts = this.#all().flatMap(({ uuid }) => {
       const [then, now] = [before.get(uuid), this.#sharers(uuid)];
-      return now !== null && then?.isSubsetOf(now) === true ? [[uuid, judge(uuid, users, now)] as const] : [];
+      return now !== null && then?.isSubsetOf(now) === true
+        ? [[uuid, whyWithheld(uuid, users, now)] as const]
+        : [];
     });
     this.#set(verdicts);
   }
@@ -291,7 +293,7 @@ function thousandthsOf({ gpuPart }: GpuHolder): number {
  *
  * @param sharers attempts that have a part of the GPU; null if one attempt has it whole
  */
-function judge(uuid: string, users: GpuUsers, sharers: ReadonlySet<string> | null): Withheld | null {
+function whyWithheld(uuid: string, users: GpuUsers, sharers: ReadonlySet<string> | null): Withheld | null {
   if (users.kind === "unknown") {
     return { kind: "quarantined", reason: `its users are unknown: ${users.reason}` };
   }

@@ -13,7 +13,7 @@ export type LeaseMove = "prolonged" | "begun";
 /**
  * The node's right to run ranks. It lasts until `leaseMs` after the node sent the newest renewal that a leader
  * accepted, and longer while the witnesses hold the node. Only a leader begins a lease: when one has run out, the node
- * may have been judged lost, and then nothing here may start. All times are in ms of the boot clock, so that a
+ * may have been declared lost, and then nothing here may start. All times are in ms of the boot clock, so that a
  * suspended machine gains no time.
  */
 export class Lease {

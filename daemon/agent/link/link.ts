@@ -42,7 +42,7 @@ export interface LinkOptions {
   /** What the parts do, as a renewal reports it. */
   readonly activities: () => Record<string, PartActivity>;
   readonly bootClockMs: () => number;
-  /** Called with an order, or with the news that a report was settled. */
+  /** Called with an order, or with the notice that a report was settled. */
   readonly onOrder: (message: FromLeader__Output) => void;
   /** Called with the reason when the mesh has excluded this daemon: it must exit. */
   readonly onLeftBehind: (reason: string) => void;
@@ -162,7 +162,7 @@ export class Link {
     const members = { digest: this.#members.digest };
     stream.write({ hello: { factsJson: this.#toldFacts, parts: [...this.#options.statuses()], members } });
     this.#reports.carried(this.#lastAcceptedMs);
-    // setImmediate: messages that arrived while this process was held up are read before the silence is judged.
+    // setImmediate: messages that arrived while this process was held up are read before the silence is measured.
     this.#renewals = setInterval(() => setImmediate(() => this.#renew(stream)), RENEWAL_INTERVAL_MS);
   }
 

@@ -111,7 +111,7 @@ function reach(call: ProbeCall): Promise<string | null> {
     let why = "no answer";
     const end = (result: string | null): void => {
       clearTimeout(again);
-      clearTimeout(patience);
+      clearTimeout(giveUpTimer);
       for (const socket of sockets) socket.destroy();
       resolve(result);
     };
@@ -127,7 +127,7 @@ function reach(call: ProbeCall): Promise<string | null> {
     // end the daemon.
     attempt();
     const again = setTimeout(attempt, AGAIN_AFTER_MS);
-    const patience = setTimeout(() => end(why), GIVE_UP_AFTER_MS);
+    const giveUpTimer = setTimeout(() => end(why), GIVE_UP_AFTER_MS);
   });
 }
 

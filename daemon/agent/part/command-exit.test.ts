@@ -25,7 +25,7 @@ it.each<[string, Partial<CommandExit>, string, string | null]>([
     "sh: 1: ./a: Permission denied",
   ],
   ["no message about it", {}, "bye\n", null],
-  ["a failure of the program's own", { code: 1 }, "no room\n--\n", "no room"],
+  ["a failure of the program's own", { code: 1 }, "no space\n--\n", "no space"],
   ["a crash", { code: 139, signal: "SIGSEGV" }, "loading\n", "ended by SIGSEGV: loading"],
   ["an end from outside", { endedBy: "stopped" }, "x: not found\n", null],
   ["a known reason", { reason: "cannot enter /x" }, "x: not found\n", "cannot enter /x"],

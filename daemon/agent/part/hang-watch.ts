@@ -24,7 +24,7 @@ export class HangWatch {
   readonly #hangAfterMs: number;
   readonly #gpusIdleMs: () => number;
   /** Null while the watch does not run. */
-  #stillness: IdleDetector | null = null;
+  #detector: IdleDetector | null = null;
   #failedRank: FailedRank | null = null;
   #isLooking = false;
   #areRanksTold = false;
@@ -49,7 +49,7 @@ export class HangWatch {
   get activity(): PartIdleness | null {
     if (this.#haveRanksEnded) return { text: "", stillSinceMs: 0, ranksEnded: true };
     const clockStart = Date.now() - performance.now();
-    const still = this.#stillness?.activity(clockStart) ?? null;
+    const still = this.#detector?.activity(clockStart) ?? null;
     const failed = this.#failedRank?.describe(clockStart) ?? null;
     return failed === null
       ? still
@@ -66,15 +66,15 @@ export class HangWatch {
     commands: ReadonlySet<string>,
     logOf: (command: string) => CommandLog | null,
   ): void {
-    if (this.#stillness !== null || signal.aborted || this.#hangAfterMs === Infinity) return;
-    const stillness = new IdleDetector(this.#entry, this.#hangAfterMs, performance.now());
-    this.#stillness = stillness;
+    if (this.#detector !== null || signal.aborted || this.#hangAfterMs === Infinity) return;
+    const detector = new IdleDetector(this.#entry, this.#hangAfterMs, performance.now());
+    this.#detector = detector;
     if (isUnderMpirun(this.#entry.spec)) this.#failedRank = new FailedRank(this.#hangAfterMs);
     const everyMs = Math.min(this.#hangAfterMs / 4, LOOK_EVERY_MS_MAX);
-    const timer = setInterval(() => void this.#look(stillness, commands, logOf), everyMs).unref();
+    const timer = setInterval(() => void this.#look(detector, commands, logOf), everyMs).unref();
     signal.addEventListener("abort", () => {
       clearInterval(timer);
-      this.#stillness = null;
+      this.#detector = null;
       this.#failedRank = null;
     });
   }
@@ -104,7 +104,7 @@ export class HangWatch {
 
   /** Handles one file after the other, to keep the load on the machine low. */
   async #look(
-    stillness: IdleDetector,
+    detector: IdleDetector,
     commands: ReadonlySet<string>,
     logOf: (command: string) => CommandLog | null,
   ): Promise<void> {
@@ -120,7 +120,7 @@ export class HangWatch {
     if (mpirun !== null && work !== null)
       await this.#failedRank?.look(performance.now(), work.outputBytes, mpirun);
     const now = performance.now();
-    stillness.look(now, found, now - this.#gpusIdleMs());
+    detector.look(now, found, now - this.#gpusIdleMs());
     this.#isLooking = false;
   }
 

@@ -10,10 +10,10 @@ class Scenario {
   readonly work = new Map<string, { outputBytes: number; cpuMs: number } | null>();
   gpusUsedAt = -Infinity;
   now = MINUTE;
-  readonly #stillness: IdleDetector;
+  readonly #detector: IdleDetector;
 
   constructor(spec: JobSpec, partIndex: number) {
-    this.#stillness = new IdleDetector({ spec, partIndex }, 10 * MINUTE, this.now);
+    this.#detector = new IdleDetector({ spec, partIndex }, 10 * MINUTE, this.now);
   }
 
   /** Each minute `happen` may add to the work. */
@@ -22,9 +22,9 @@ class Scenario {
       this.now += MINUTE;
       happen();
       const found = [...this.work].map(([name, work]) => [name, work && { ...work }] as const);
-      this.#stillness.look(this.now, new Map<string, Work | null>(found), this.gpusUsedAt);
+      this.#detector.look(this.now, new Map<string, Work | null>(found), this.gpusUsedAt);
     }
-    return this.#stillness.activity(0);
+    return this.#detector.activity(0);
   }
 }
 

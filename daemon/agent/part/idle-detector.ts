@@ -33,7 +33,7 @@ export interface PartIdleness {
 }
 
 /**
- * Judges from regular measurements whether the commands of one part still do something. Its instants are ms of a clock
+ * Decides from regular measurements whether the commands of one part still do something. Its instants are ms of a clock
  * that nobody can set.
  */
 export class IdleDetector {

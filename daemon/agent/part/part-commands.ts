@@ -123,7 +123,7 @@ export class PartCommands {
     return { ...this.#outputFiles(command), name, owner: this.#plan.owner, ended: hasEnded || isOver };
   }
 
-  /** The names of all commands whose output people may read: the tasks, and what users have run here. */
+  /** The names of all commands whose output can be read: the tasks, and what users have run here. */
   names(): readonly string[] {
     return [...this.#tasks.map(({ name }) => name), ...this.ofUsers()];
   }

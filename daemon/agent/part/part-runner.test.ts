@@ -53,8 +53,8 @@ describe("a part", () => {
 
   it("is prepared when the job's own preparation has ended, which runs as long as the lease is extended", async () => {
     const entry = { spec: { ...jobSpec(1), preparation: "make ready" } };
-    const lasting = { ...SUCCEEDS, runsForMs: 10_000 };
-    const node = await nodeWith({ entry, program: ({ name }) => (name === "preparation" ? lasting : RUNS) });
+    const slow = { ...SUCCEEDS, runsForMs: 10_000 };
+    const node = await nodeWith({ entry, program: ({ name }) => (name === "preparation" ? slow : RUNS) });
     void node.part.prepare();
     await vi.waitFor(async () => expect(await runningOf(node.executor)).toEqual(["preparation"]));
     await pass(node, 9_000);

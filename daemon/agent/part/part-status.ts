@@ -20,18 +20,18 @@ export function statusOf(
   return { jobId: job, attempt: number, fence, reportJson: report === null ? "" : JSON.stringify(report) };
 }
 
-/** What a hello reports: all attempts that are not over, and the newest of the others as far as there is room. */
+/** What a hello reports: all attempts that are not over, and the newest of the others as far as they fit. */
 export function statusesOf(
   entries: readonly LedgerEntry[],
   status: (entry: LedgerEntry) => SentStatus,
 ): readonly PartStatus[] {
-  let room = HELLO_STOPPED_LENGTH_MAX;
+  let budget = HELLO_STOPPED_LENGTH_MAX;
   return entries.toReversed().flatMap((entry) => {
     const isOver = entry.kind === "tombstone" || entry.kind === "stopped";
-    if (isOver && room <= 0) return [];
+    if (isOver && budget <= 0) return [];
     const sent = status(entry);
-    if (isOver) room -= sent.reportJson.length;
-    return isOver && room < 0 ? [] : sent;
+    if (isOver) budget -= sent.reportJson.length;
+    return isOver && budget < 0 ? [] : sent;
   });
 }
 

@@ -11,7 +11,7 @@ const COARSE_EVERY = 6;
 
 /**
  * Notes how much a part uses its GPUs, and what goes through its machine's network cards. The file `usage/usage.csv` is one
- * of the job's files, so people and the dashboard read it like the others. Jobs that end at once have none.
+ * of the job's files, so users and the dashboard read it like the others. Jobs that end at once have none.
  */
 export class UsageLog {
   readonly #folder: string;

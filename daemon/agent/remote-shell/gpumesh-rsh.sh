@@ -6,7 +6,7 @@
 #   request  the host, and from the second line on the command line
 #   caller   a pipe that this program holds open, and that closes when it ends; a line in it asks the command to end
 #   out err  what the command has written so far; out is made last, which says that the request is complete
-#   news     a pipe on which the daemon says "more" for new output, and "exit CODE REASON"
+#   `news`   a pipe on which the daemon says "more" for new output, and "exit CODE REASON"
 # The daemon looks for requests when it starts, and each time somebody writes to the file `bell` beside this program.
 
 main() {

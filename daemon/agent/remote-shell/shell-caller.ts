@@ -20,7 +20,7 @@ export class ShellCaller {
   readonly #base: string;
   readonly #owner: number | null;
   readonly #signal: AbortSignal;
-  readonly #news: Socket | null;
+  readonly #statusPipe: Socket | null;
   #life: Socket | null = null;
 
   /**
@@ -33,8 +33,8 @@ export class ShellCaller {
     this.#owner = owner;
     this.#signal = signal;
     const fd = openPipe(`${base}.news`, "writer", owner);
-    this.#news = fd === null ? null : new Socket({ fd, readable: false, writable: true, signal });
-    this.#news?.on("error", () => undefined);
+    this.#statusPipe = fd === null ? null : new Socket({ fd, readable: false, writable: true, signal });
+    this.#statusPipe?.on("error", () => undefined);
   }
 
   /**
@@ -112,8 +112,8 @@ export class ShellCaller {
   /** Resolves when the caller can take more, or is dead. */
   #say(line: string): Promise<void> {
     return new Promise((resolve) => {
-      if (this.#news === null) resolve();
-      else this.#news.write(`${line}\n`, () => resolve());
+      if (this.#statusPipe === null) resolve();
+      else this.#statusPipe.write(`${line}\n`, () => resolve());
     });
   }
 }

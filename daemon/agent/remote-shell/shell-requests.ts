@@ -28,7 +28,7 @@ const GOOD_END_MS = 2_000;
 
 type Target = Pick<RemoteCommandOptions, "id" | "commandLine" | "stdoutOffset" | "stderrOffset">;
 
-interface Attended {
+interface AttachedCommand {
   /** Resolves with the command's exit. */
   run(): Promise<ShellExit>;
   /** Asks the command to end. */
@@ -139,7 +139,7 @@ export class ShellRequests {
     }
   }
 
-  #commandHere(part: PartRunner, { id, ...command }: Target, caller: ShellCaller): Attended {
+  #commandHere(part: PartRunner, { id, ...command }: Target, caller: ShellCaller): AttachedCommand {
     const name = shellCommandName(id);
     return {
       // The command writes to the caller's files itself.
@@ -153,7 +153,7 @@ export class ShellRequests {
     node: string,
     target: Target,
     caller: ShellCaller,
-  ): Attended {
+  ): AttachedCommand {
     const givenUp = new AbortController();
     const { peers, self } = this.#options;
     const command = new RemoteCommand(

@@ -155,10 +155,10 @@ describe("gpumesh-rsh", () => {
     const base = join(head.requests, `rsh-${newId()}`);
     const pipes = [`${base}.caller`, `${base}.news`];
     execFileSync("mkfifo", pipes);
-    const [caller = 0, news = 0] = pipes.map((path) =>
+    const [caller = 0, statusPipe = 0] = pipes.map((path) =>
       openSync(path, constants.O_RDWR | constants.O_NONBLOCK),
     );
-    afterwards(() => [caller, news].forEach((pipe) => closeSync(pipe)));
+    afterwards(() => [caller, statusPipe].forEach((pipe) => closeSync(pipe)));
     // Another request makes the daemon look for all of them.
     const ring = (): Promise<number | null> => head.caller(["n2", "true"]).exit;
     await writeFile(`${base}.request`, "n2\nexit ");
@@ -167,7 +167,7 @@ describe("gpumesh-rsh", () => {
     await writeFile(`${base}.out`, "");
     expect(await ring()).toBe(0);
     let answer = "";
-    await until(() => (answer += textIn(news)).endsWith("\n"));
+    await until(() => (answer += textIn(statusPipe)).endsWith("\n"));
     expect(answer).toBe("exit 5 \n");
   });
 

@@ -18,7 +18,7 @@ import { linesTo, ScriptedLeader, type AgentConnection } from "./scripted-leader
 import { fullStorage } from "./job-storage.fixture.ts";
 
 /** Long enough for a busy machine, which must not fail a test. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 /**
  * A node with two GPUs, which are files, and an agent that runs real processes. A rank uses its GPU by keeping the file
@@ -109,12 +109,12 @@ export class GpuNode {
   /** Orders the start at once, and waits until the attempt's rank has the GPU. */
   async start(attempt: Attempt): Promise<void> {
     this.line.start(attempt);
-    await until(() => this.recorded().includes(String(attempt.number)), PATIENCE_MS);
+    await until(() => this.recorded().includes(String(attempt.number)), TIMEOUT_MS);
   }
 
   async stop(attempt: Attempt): Promise<void> {
     this.line.stop(attempt);
-    await until(() => this.line.kinds(attempt.number).at(-1) === "stopped", PATIENCE_MS);
+    await until(() => this.line.kinds(attempt.number).at(-1) === "stopped", TIMEOUT_MS);
   }
 
   recorded(): readonly string[] {
@@ -129,7 +129,7 @@ export class GpuNode {
 
   /** Waits until this many processes have GPU 0. */
   async isUsedBy(count: number): Promise<void> {
-    const endMs = performance.now() + PATIENCE_MS;
+    const endMs = performance.now() + TIMEOUT_MS;
     while ((await this.users(0)).length < count) {
       if (performance.now() > endMs) throw new Error(`GPU 0 is not used by ${count} processes`);
       await sleep(20);

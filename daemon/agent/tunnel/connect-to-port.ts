@@ -3,7 +3,7 @@ import { connect, type Socket } from "node:net";
 
 /**
  * Connects to a TCP port of this machine, whether the server listens on a loopback address or only on `host`. Rejects
- * with one line for people.
+ * with a one-line message for the user.
  */
 export async function connectToPort(port: number, host: string | undefined): Promise<Socket> {
   for (const candidate of ["127.0.0.1", "::1", ...(host === undefined ? [] : [host])]) {

@@ -63,7 +63,7 @@ export class ExecSession {
     this.#input = new PipeWriter(`${this.#base}.in`, place.owner, this.#ended.signal);
     this.#words = new PipeWriter(`${this.#base}.word`, place.owner, this.#ended.signal);
     this.#read = new PipeWriter(`${this.#base}.read`, place.owner, this.#ended.signal);
-    // Typed input may get lost while the daemon restarts: people see that. Data must not lose a piece unnoticed.
+    // Typed input may get lost while the daemon restarts: users see that. Data must not lose a piece unnoticed.
     if (terminal === null && inputSent !== inputTaken && place.log(this.#name)?.ended === false)
       throw new Error("the node's daemon has restarted, and input may be lost: run the command again");
     this.#received = inputSent;

@@ -23,7 +23,7 @@ export class ExecSessions {
     setTimeout(() => this.#stopForgotten(), callerAwayMsMax).unref();
   }
 
-  /** The command that the caller means, or a new one if there is none. Throws with one line for people. */
+  /** The command that the caller means, or a new one if there is none. Throws with a one-line message for the user. */
   find(place: CommandSite, wanted: UserCommand, onNew: () => void): ExecSession {
     const key = `${place.name}/${userCommandName(wanted.id)}`;
     const known = this.#known.get(key);
@@ -36,10 +36,10 @@ export class ExecSessions {
   }
 
   #stopForgotten(): void {
-    const isAttended = (place: string, name: string): boolean => this.#known.has(`${place}/${name}`);
-    this.node.removeForgotten((id) => isAttended(id, userCommandName(id))).catch(() => undefined);
+    const isAttached = (place: string, name: string): boolean => this.#known.has(`${place}/${name}`);
+    this.node.removeForgotten((id) => isAttached(id, userCommandName(id))).catch(() => undefined);
     for (const part of this.#agent.parts()) {
-      const forgotten = part.userCommands().filter((name) => !isAttended(part.name, name));
+      const forgotten = part.userCommands().filter((name) => !isAttached(part.name, name));
       // A command may have ended by itself.
       for (const name of forgotten) stopShell(part, name).catch(() => undefined);
     }

@@ -44,7 +44,7 @@ export class NodeCommands {
     if (known !== undefined) return known;
     const found = isBegun ? (await this.#executor.list()).find(({ part }) => part.id === id) : undefined;
     if (isBegun && found === undefined)
-      throw new Error("the command was ended, because nobody attended it any more");
+      throw new Error("the command was ended, because no client was attached any more");
     const part = { id, dir: join(this.#folder, "output", id), token: `node-command-${id}` };
     const hasEnded = found?.commands.every(({ state }) => state.kind === "exited") ?? false;
     const place = new NodePlace(this.#executor, part, hasEnded, () => this.#places.delete(id));
@@ -53,9 +53,9 @@ export class NodeCommands {
   }
 
   /** Ends and removes the commands that an earlier daemon has left, except those that somebody attends again. */
-  async removeForgotten(isAttended: (id: string) => boolean): Promise<void> {
+  async removeForgotten(isAttached: (id: string) => boolean): Promise<void> {
     for (const { part } of await this.#executor.list())
-      if (!isAttended(part.id)) await (await this.place(part.id, false)).remove();
+      if (!isAttached(part.id)) await (await this.place(part.id, false)).remove();
   }
 }
 

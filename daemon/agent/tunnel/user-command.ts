@@ -19,7 +19,7 @@ const userCommand = z.object({
 /** What a user wants to run in a job. */
 export type UserCommand = z.infer<typeof userCommand>;
 
-/** Throws with one line for people. */
+/** Throws with a one-line message for the user. */
 export function parseUserCommand(message: UserCommand__Output): UserCommand {
   const { data, error } = userCommand.safeParse(message);
   if (data !== undefined) return data;

@@ -69,7 +69,7 @@ function credentialsIn(entry: z.infer<typeof entrySchema>): RegistryCredentials 
   return username === "" ? undefined : { username, password: password.join(":") };
 }
 
-/** `registry.test` for `https://registry.test/v2/`, as people and older programs write an address. */
+/** `registry.test` for `https://registry.test/v2/`, as users and older programs write an address. */
 function hostOf(address: string): string | undefined {
   return address.replace(/^.*?:\/\//, "").split("/", 1)[0];
 }

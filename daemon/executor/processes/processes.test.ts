@@ -39,19 +39,19 @@ describe("processes", () => {
     expect(isAlive(process.pid, (self?.startTime ?? 0) + 1)).toBe(false);
   });
 
-  it("finds carriers by a whole entry of their environment", async () => {
+  it("finds tagged processes by a whole entry of their environment", async () => {
     const entry = `MARK=${process.pid}-of-this-test`;
     const [name, value] = entry.split("=") as [string, string];
-    const carrier = sleeperWith({ FIRST: "x", [name]: value });
+    const tagged = sleeperWith({ FIRST: "x", [name]: value });
     const others = [
       sleeperWith({ [name]: `${value}x` }),
       sleeperWith({ OTHER: entry }),
       spawn("sleep", ["100"], { env: {}, stdio: "ignore" }),
     ];
     try {
-      expect(await findTaggedProcesses(entry)).toEqual([carrier.pid]);
+      expect(await findTaggedProcesses(entry)).toEqual([tagged.pid]);
     } finally {
-      for (const child of [carrier, ...others]) child.kill("SIGKILL");
+      for (const child of [tagged, ...others]) child.kill("SIGKILL");
     }
   });
 
@@ -59,26 +59,26 @@ describe("processes", () => {
     const value = `${process.pid}-late`;
     const earlier = findTaggedProcesses(`MARK=${value}`);
     await Promise.resolve();
-    const carrier = sleeperWith({ LONG: "x".repeat(100_000), MARK: value });
+    const tagged = sleeperWith({ LONG: "x".repeat(100_000), MARK: value });
     try {
       const later = await Promise.all(
         [`MARK=${value}`, "MARK=of-nobody"].map((entry) => findTaggedProcesses(entry)),
       );
-      expect([await earlier, ...later]).toEqual([[], [carrier.pid], []]);
+      expect([await earlier, ...later]).toEqual([[], [tagged.pid], []]);
     } finally {
-      carrier.kill("SIGKILL");
+      tagged.kill("SIGKILL");
     }
   });
 
   it("leaves out processes that are older than each caller asks for", async () => {
     const value = `${process.pid}-young`;
-    const carrier = sleeperWith({ MARK: value });
+    const tagged = sleeperWith({ MARK: value });
     try {
-      const start = liveProcess(carrier.pid ?? 0)?.startTime ?? 0;
+      const start = liveProcess(tagged.pid ?? 0)?.startTime ?? 0;
       const searches = [start, start + 1].map((since) => findTaggedProcesses(`MARK=${value}`, since));
-      expect(await Promise.all(searches)).toEqual([[carrier.pid], []]);
+      expect(await Promise.all(searches)).toEqual([[tagged.pid], []]);
     } finally {
-      carrier.kill("SIGKILL");
+      tagged.kill("SIGKILL");
     }
   });
 

@@ -88,7 +88,7 @@ export function sessionMembers(session: number): readonly number[] {
   return [...members];
 }
 
-/** The command line of a process for a person to read, at most `charactersMax` long. */
+/** The command line of a process for display, at most `charactersMax` long. */
 export function commandLine(pid: number, charactersMax = 200): string {
   try {
     const words = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0").join(" ").trim();

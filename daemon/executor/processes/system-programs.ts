@@ -5,7 +5,7 @@ const SYSTEM_FOLDERS = ["/usr/bin", "/bin", "/usr/sbin", "/sbin"] as const;
 /** The search path for programs that the daemon runs for itself, whatever its own path is. */
 export const systemPath = SYSTEM_FOLDERS.join(":");
 
-/** The search path for commands that people run on the machine through the daemon. */
+/** The search path for commands that users run on the machine through the daemon. */
 export const adminPath = `/usr/local/sbin:/usr/local/bin:${systemPath}`;
 
 /** The absolute path of one of the system's programs, or null. */

@@ -213,19 +213,19 @@ kill_group() {
 }
 
 # Kills every process of the part, also in groups to which it has moved itself.
-kill_token_carriers() {
-  for carrier in $(token_carriers); do
-    carrier=${carrier#/proc/}
-    kill -s KILL "${carrier%/*}"
+kill_tagged_processes() {
+  for tagged in $(tagged_processes); do
+    tagged=${tagged#/proc/}
+    kill -s KILL "${tagged%/*}"
   done
 }
 
-has_token_carriers() {
-  [ -n "$(token_carriers)" ]
+has_tagged_processes() {
+  [ -n "$(tagged_processes)" ]
 }
 
 # Prints a file of each process with a mark from the token file: the whole entry in its environment, or the limit.
-token_carriers() {
+tagged_processes() {
   grep -lszxFf "$token_file" /proc/[0-9]*/environ
   grep -lswFf "$token_file" /proc/[0-9]*/limits
 }

@@ -10,8 +10,8 @@
 #   started  boot id, guard's pid and start time, command's pid and start time, instant: written just before exec
 #   stop     the instant by which the command must be killed on request; may be replaced by an earlier one
 #   ending   why the guard ends the group: stopped or deadline
-#   killed   the time to save is over, and the guard has killed the group
-#   returned the command has ended, and so has all that had time to save; the guard is no longer needed
+#   killed   the grace period is over, and the guard has killed the group
+#   returned the command has ended, and so has all that had a grace period; the guard is no longer needed
 #   lost     the shim has been given up: nothing may start any more
 #   exit     code, ended by, started, ended, reason: made once, when nothing of the group is left
 #
@@ -90,12 +90,12 @@ main() {
   [ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
   read_clock
   read_deadline
-  [ "$deadline" -gt "$now" ] || kill_token_carriers
+  [ "$deadline" -gt "$now" ] || kill_tagged_processes
   report "$code" "$ended_by" "$started" "$now" "$reason"
   [ -n "$cgroup" ] || outstay
 }
 
-# Puts the exit on record with record_exit, once the disk has room. Without a record the shim would count as lost. A
+# Puts the exit on record with record_exit, once the disk has space. Without a record the shim would count as lost. A
 # redirection of true may fail; that of : would end the shell.
 report() {
   until record_exit "$@" || ! [ -d "$dir" ]; do sleep 0.5; done
@@ -113,14 +113,14 @@ can_enter() {
 # Without a cgroup, processes that left the command's session outlive it. The shim keeps the deadline for them until the
 # daemon has seen that the part is gone.
 outstay() {
-  has_token_carriers || return 0
+  has_tagged_processes || return 0
   until [ "$deadline" -le "$now" ]; do
     if [ -e "$part/gone" ] || ! [ -e "$part" ]; then return 0; fi
     sleep 0.2
     read_deadline
     read_clock
   done
-  kill_token_carriers
+  kill_tagged_processes
 }
 
 # Turns into the command. A process that gives the command up writes a mark and then kills the group. This side joins
@@ -181,7 +181,7 @@ guard() {
       [ "$ending" = deadline ] && [ "$deadline" -lt "$kill_at" ] && kill_at=$deadline
       if [ "$kill_at" -le "$now" ] || [ "$deadline" -le "$now" ]; then
         kill_group
-        [ "$deadline" -gt "$now" ] || kill_token_carriers
+        [ "$deadline" -gt "$now" ] || kill_tagged_processes
         true >"$dir/killed"
       else
         ask_group

@@ -143,7 +143,7 @@ export function testExecutorContract(name: string, open: () => Promise<ExecutorH
       expect(await executor.endPart(part, 200)).toEqual({ kind: "gone" });
     });
 
-    it("gives a part that ends the time to save its work, until its time is over or cut short", async () => {
+    it("gives a part that ends a grace period, until that is over or cut short", async () => {
       for (const [name, forMs] of [
         ["task-0", 600],
         ["task-1", 30_000],

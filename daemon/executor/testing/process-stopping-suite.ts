@@ -66,7 +66,7 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "in the background", line: "SAVE & wait", code: 143 },
       { how: "in a session of its own", line: "setsid --wait SAVE", code: 143 },
       { how: "under a shell that has a trap", line: "trap 'echo cleaned; exit 7' TERM; SAVE", code: 7 },
-    ])("gets the time to save its work $how, and ends with it", async ({ line, code }) => {
+    ])("gets a grace period $how, and ends with it", async ({ line, code }) => {
       const command = await start(line.replace("SAVE", save));
       const askedAtMs = bootClockMs();
       expect(await harness.executor.endPart(part, 20_000)).toEqual({ kind: "gone" });

@@ -2,7 +2,7 @@ import type { QueryDocument } from "./query-document.ts";
 import type { Tree } from "./tree.ts";
 
 /**
- * Reads the plain text of `nvidia-smi -q`, the form that people paste and save. If there are several logs, as in loop
+ * Reads the plain text of `nvidia-smi -q`, the form that users paste and save. If there are several logs, as in loop
  * mode, the last one counts. Null if it describes no GPU.
  */
 export function readTextDocument(text: string): QueryDocument | null {

@@ -54,7 +54,7 @@ describe("withXids", () => {
   };
   const healthy = { verdict: "healthy", reasons: [] };
 
-  it("makes a GPU unhealthy if an old driver does not judge it, and leaves the others as they are", () => {
+  it("makes a GPU unhealthy if an old driver does not assess it, and leaves the others as they are", () => {
     expect(healthOf("", "NVRM: Xid (PCI:0000:5e:00): 74, NVLink: fatal error")).toEqual([
       healthy,
       {

@@ -10,7 +10,7 @@ import { send } from "./send.ts";
 export function handleAppendEntries(raft: Raft, m: Message): void {
   const { log } = raft;
   if (m.index < log.committed) {
-    // Old news: what is committed is the same everywhere.
+    // A stale message: what is committed is the same everywhere.
     send(raft, { type: "MsgAppResp", to: m.from, index: log.committed });
     return;
   }

@@ -177,7 +177,7 @@ describe("committing", () => {
     [{ term: 2, index: 3 }, true],
     [{ term: 2, index: 2 }, false],
     [{ term: 1, index: 9 }, false],
-  ])("judges a log that ends with %j as up to date: %s", (last, expected) => {
+  ])("regards a log that ends with %j as up to date: %s", (last, expected) => {
     expect(logOf([1, 2, 2]).isUpToDate(last)).toBe(expected);
   });
 });

@@ -94,10 +94,10 @@ export class RaftLog {
     const stable = this.#storage.entries(low, cut, maxBytes);
     invariant(stable !== "unavailable", () => `entries[${low}:${cut}) is unavailable from storage`);
     if (stable === "compacted" || high <= offset || stable.length < cut - low) return stable;
-    const room = maxBytes - entriesBytes(stable);
-    const rest = this.unstable.slice(offset, high, room);
-    // The unstable part gives at least one entry even when there is no room for it.
-    return entriesBytes(rest) > room ? stable : [...stable, ...rest];
+    const bytesLeft = maxBytes - entriesBytes(stable);
+    const rest = this.unstable.slice(offset, high, bytesLeft);
+    // The unstable part gives at least one entry even when it does not fit.
+    return entriesBytes(rest) > bytesLeft ? stable : [...stable, ...rest];
   }
 
   snapshot(): Snapshot | "temporarily-unavailable" {

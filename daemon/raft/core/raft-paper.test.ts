@@ -220,7 +220,7 @@ describe("5.4 safety", () => {
     [[1, 2], 1, 9, false],
     [[1, 2, 2], 2, 2, false],
   ])(
-    "5.4.1: a voter with terms %j judges a candidate whose last entry is %d/%d: %s",
+    "5.4.1: a voter with terms %j answers a candidate whose last entry is %d/%d: %s",
     (terms, logTerm, index, granted) => {
       const bench = new Bench({ terms });
       const [answer] = bench.receive({ type: "MsgVote", from: 2, term: 9, logTerm, index });

@@ -13,7 +13,7 @@ import { step } from "./step.ts";
 import { Tracker } from "./tracker/tracker.ts";
 
 /**
- * The state of one member, with the only doors through which its role and term change. What a message does to it is in
+ * The state of one member, with the only methods through which its role and term change. What a message does to it is in
  * `step.ts` and the files that it names.
  */
 export class Raft {

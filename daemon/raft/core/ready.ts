@@ -3,7 +3,7 @@ import type { Message } from "./message.ts";
 
 export type RaftState = "StateFollower" | "StatePreCandidate" | "StateCandidate" | "StateLeader";
 
-/** Volatile state that is worth telling about; not to be stored. */
+/** Volatile state that is worth reporting; not to be stored. */
 export interface SoftState {
   readonly lead: NodeNumber;
   readonly raftState: RaftState;
@@ -23,7 +23,7 @@ export interface ReadState {
  *
  * 1. make `hardState`, `entries` and `snapshot` durable (with fsync when `mustSync`), in one atomic step;
  * 2. send `messages`;
- * 3. apply `snapshot`, then `committedEntries`, telling each configuration change to `applyConfChange`;
+ * 3. apply `snapshot`, then `committedEntries`, passing each configuration change to `applyConfChange`;
  * 4. call `advance`.
  *
  * With asynchronous storage writes the steps 1, 3 and 4 are messages to `LOCAL_APPEND_THREAD` and `LOCAL_APPLY_THREAD`

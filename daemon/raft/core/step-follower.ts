@@ -34,7 +34,7 @@ export function stepFollower(raft: Raft, m: Message): void {
       logger.info(
         `${name} [term ${raft.term}] received MsgTimeoutNow from ${nodeName(m.from)} and starts an election to get leadership.`,
       );
-      // The leader has given way: no pre-vote, and voters grant the vote although they have a leader.
+      // The leader has handed over: no pre-vote, and voters grant the vote although they have a leader.
       startElection(raft, "transfer");
       return;
     case "MsgReadIndex":

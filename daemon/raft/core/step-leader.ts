@@ -107,7 +107,7 @@ function propose(raft: Raft, entries: readonly Entry[]): void {
 
 /**
  * Replaces a configuration change that does not fit by an empty entry. Only one may be unapplied at a time, for each one
- * is judged by the membership that is applied.
+ * is checked against the membership that is applied.
  */
 function admitConfChange(raft: Raft, entry: Entry, position: number): ProposedEntry {
   const change = decodeConfChange(entry);
@@ -175,7 +175,7 @@ function handleAppended(raft: Raft, m: Message, progress: Progress): void {
     // The follower has entries that were committed while it was paused or behind.
     sendAppend(raft, m.from);
   }
-  // The window has room again.
+  // The window has capacity again.
   if (m.from !== id) sendAppendsWhilePossible(raft, m.from);
   if (m.from === raft.leadTransferee && progress.match === log.lastIndex()) {
     logger.info(`${name} sent MsgTimeoutNow to ${nodeName(m.from)} after received MsgAppResp`);

@@ -52,7 +52,7 @@ function ballast(): string {
   return join(disk, "ballast");
 }
 
-/** Lets the only member of a group write until its disk has no room for the next entry. */
+/** Lets the only member of a group write until its disk has no space for the next entry. */
 async function withFullDisk(use: (full: FullDisk) => Promise<void>): Promise<void> {
   const group = new TestGroup();
   try {
@@ -91,16 +91,16 @@ async function restarted(group: TestGroup): Promise<readonly string[]> {
 }
 
 describe("a disk that is full", () => {
-  it("makes a member wait until there is room", async (context) => {
+  it("makes a member wait until there is space", async (context) => {
     if (whyNot !== null) context.skip(whyNot);
     await withFullDisk(async ({ group, acknowledged, proposing }) => {
       const { driver, fatal } = group.member(1);
       await rm(ballast());
       await proposing;
-      await driver.propose(Buffer.from("there is room again"));
+      await driver.propose(Buffer.from("there is space again"));
       expect(fatal).toEqual([]);
       await group.stop(1);
-      expect(await restarted(group)).toEqual([...acknowledged, "there is room again"]);
+      expect(await restarted(group)).toEqual([...acknowledged, "there is space again"]);
     });
   });
 

@@ -7,12 +7,12 @@ const RETRY_MS_MAX = 500;
 export class FullDiskRetry {
   #waitUntilMs: number;
 
-  /** @param waitMs how long to wait for room, from now on; after that the work fails with its last error */
+  /** @param waitMs how long to wait for space, from now on; after that the work fails with its last error */
   constructor(waitMs: number) {
     this.#waitUntilMs = performance.now() + waitMs;
   }
 
-  /** Changes how long to wait for room, from now on. This also applies to work that already waits. */
+  /** Changes how long to wait for space, from now on. This also applies to work that already waits. */
   waitFor(ms: number): void {
     this.#waitUntilMs = performance.now() + ms;
   }
@@ -23,7 +23,7 @@ export class FullDiskRetry {
       try {
         return await work();
       } catch (error) {
-        if (!isForWantOfRoom(error) || performance.now() >= this.#waitUntilMs) throw error;
+        if (!isDiskFull(error) || performance.now() >= this.#waitUntilMs) throw error;
         await sleep(waitMs);
       }
     }
@@ -34,8 +34,8 @@ export class FullDiskRetry {
  * LevelDB gives no code, only the text of strerror (util/env_posix.cc, IOError), possibly as the cause of another
  * error.
  */
-function isForWantOfRoom(error: unknown): boolean {
+function isDiskFull(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if ("code" in error && (error.code === "ENOSPC" || error.code === "EDQUOT")) return true;
-  return /No space left on device|Disk quota exceeded/.test(error.message) || isForWantOfRoom(error.cause);
+  return /No space left on device|Disk quota exceeded/.test(error.message) || isDiskFull(error.cause);
 }

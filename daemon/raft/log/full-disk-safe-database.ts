@@ -15,16 +15,16 @@ import type { FullDiskRetry } from "./full-disk-retry.ts";
 export class FullDiskSafeDatabase implements LogDatabase {
   readonly location: string;
   readonly #level: LogDatabase;
-  readonly #room: FullDiskRetry;
+  readonly #retry: FullDiskRetry;
   #last: Promise<unknown> = Promise.resolve();
   #isOpen = false;
   /** The last operation of the newest written batch. It must be found whenever the database is opened again. */
   #newest: Operation | undefined;
 
-  constructor(folder: string, room: FullDiskRetry) {
+  constructor(folder: string, retry: FullDiskRetry) {
     this.location = folder;
     this.#level = new Level<Buffer, Buffer>(folder, { keyEncoding: "buffer", valueEncoding: "buffer" });
-    this.#room = room;
+    this.#retry = retry;
   }
 
   /** Remains "open" while the database is being opened again. */
@@ -33,7 +33,7 @@ export class FullDiskSafeDatabase implements LogDatabase {
   }
 
   async open(): Promise<void> {
-    await this.#room.untilDone(() => this.#level.open());
+    await this.#retry.untilDone(() => this.#level.open());
     this.#isOpen = true;
   }
 
@@ -54,7 +54,7 @@ export class FullDiskSafeDatabase implements LogDatabase {
       }
     };
     return this.#inTurn(async () => {
-      await this.#room.untilDone(write);
+      await this.#retry.untilDone(write);
       this.#newest = operations.at(-1);
     });
   }

@@ -37,7 +37,7 @@ import { StagedGeneration } from "./staged-generation.ts";
 import { openMarkBytes, SyncedMarkFile } from "./synced-mark.ts";
 import type { RecordChange } from "../state-machine.ts";
 
-/** How long opening a log waits for room on the disk, which other processes may be freeing. */
+/** How long opening a log waits for space on the disk, which other processes may be freeing. */
 const OPENING_MS_MAX = 10_000;
 
 /** The operations of one batch, and the values that hold once it is synced. */
@@ -68,7 +68,7 @@ export class LevelLog implements RaftLog {
   readonly identity: LogIdentity;
   readonly #database: LogDatabase;
   readonly #markFile: SyncedMarkFile;
-  readonly #room: FullDiskRetry;
+  readonly #retry: FullDiskRetry;
   readonly #onFatal: (error: LogError) => void;
   /** Checksums of the entries, beginning with the first entry. */
   readonly #sums: number[];
@@ -88,7 +88,7 @@ export class LevelLog implements RaftLog {
   private constructor(
     database: LogDatabase,
     markFile: SyncedMarkFile,
-    room: FullDiskRetry,
+    retry: FullDiskRetry,
     contents: LogContents,
     identity: LogIdentity,
     onFatal: (error: LogError) => void,
@@ -96,7 +96,7 @@ export class LevelLog implements RaftLog {
     const { head, entries, sums, recordSums } = contents;
     this.#database = database;
     this.#markFile = markFile;
-    this.#room = room;
+    this.#retry = retry;
     this.identity = identity;
     // The batches found here may not be synced: the previous process may have ended in the middle of a write.
     this.#marked = head.batch;
@@ -120,8 +120,8 @@ export class LevelLog implements RaftLog {
     const { device } = options;
     // Private, because the state holds the key of the mesh's authority.
     if (device === undefined) await mkdir(folder, { recursive: true, mode: 0o700 });
-    const room = new FullDiskRetry(OPENING_MS_MAX);
-    const database: LogDatabase = device?.database ?? new FullDiskSafeDatabase(folder, room);
+    const retry = new FullDiskRetry(OPENING_MS_MAX);
+    const database: LogDatabase = device?.database ?? new FullDiskSafeDatabase(folder, retry);
     await database.open().catch((error: unknown) => {
       throw openingError(folder, error);
     });
@@ -129,7 +129,7 @@ export class LevelLog implements RaftLog {
     try {
       const opened = await SyncedMarkFile.open(
         join(folder, "last-synced"),
-        device?.openMarkBytes ?? ((path) => openMarkBytes(path, room)),
+        device?.openMarkBytes ?? ((path) => openMarkBytes(path, retry)),
       );
       ({ markFile } = opened);
       const contents = await readContents(database, folder, options.onRecord ?? (() => {}));
@@ -141,8 +141,8 @@ export class LevelLog implements RaftLog {
         randomBytes: options.randomBytes ?? randomBytes,
         fail: (error) => fail(error),
       });
-      const log = new LevelLog(database, markFile, room, contents, identity, options.onFatal);
-      room.waitFor(Infinity);
+      const log = new LevelLog(database, markFile, retry, contents, identity, options.onFatal);
+      retry.waitFor(Infinity);
       fail = (error) => log.#fail(error);
       return log;
     } catch (error) {
@@ -190,7 +190,7 @@ export class LevelLog implements RaftLog {
   }
 
   waitNoLonger(): void {
-    this.#room.waitFor(0);
+    this.#retry.waitFor(0);
   }
 
   async close(): Promise<void> {

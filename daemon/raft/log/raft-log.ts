@@ -112,7 +112,7 @@ export interface RaftLog {
   record(key: string): Promise<Uint8Array | null>;
   /** Opens a snapshot of the state that is stored now or a little later. */
   openSnapshot(): Promise<LogSnapshot>;
-  /** Call this when the member stops: writes no longer wait for room on a full disk, but fail. */
+  /** Call this when the member stops: writes no longer wait for space on a full disk, but fail. */
   waitNoLonger(): void;
   /** Waits for the write in progress, then releases the folder. */
   close(): Promise<void>;

@@ -106,8 +106,8 @@ function isBlank(bytes: Buffer): boolean {
   return bytes.every((byte) => byte === 0);
 }
 
-/** Opens or creates the file at this path. A write that needs more room on the disk waits for it. */
-export async function openMarkBytes(path: string, room: FullDiskRetry): Promise<MarkBytes> {
+/** Opens or creates the file at this path. A write that needs more space on the disk waits for it. */
+export async function openMarkBytes(path: string, retry: FullDiskRetry): Promise<MarkBytes> {
   const made = await open(path, "a+");
   await made.close();
   // With O_DSYNC a write returns when it is synced, which takes one call in the thread pool instead of two.
@@ -119,7 +119,7 @@ export async function openMarkBytes(path: string, room: FullDiskRetry): Promise<
       return bytesRead;
     },
     write: async (bytes, position) => {
-      await room.untilDone(() => file.write(bytes, 0, bytes.length, position));
+      await retry.untilDone(() => file.write(bytes, 0, bytes.length, position));
     },
     close: () => file.close(),
   };

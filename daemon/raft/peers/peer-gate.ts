@@ -40,7 +40,7 @@ export class PeerGate {
   }
 
   /**
-   * Judges a peer at the start of a stream. Resolves with null if the peer is admitted. By then its opening is on disk,
+   * Validates a peer at the start of a stream. Resolves with null if the peer is admitted. By then its opening is on disk,
    * so every older process with the same store is refused from now on, also after a restart.
    * @param caller the peer's number according to its certificate
    */
@@ -51,11 +51,11 @@ export class PeerGate {
     const { meshId, identity, counted, place } = this.#options;
     const { recoveryEpoch } = identity.store;
     const before = identity.peer(caller);
-    const judged = validatePeer({ meshId, recoveryEpoch, counted: counted(caller) }, before, hello);
-    if (!judged.ok) return judged.refusal;
+    const validated = validatePeer({ meshId, recoveryEpoch, counted: counted(caller) }, before, hello);
+    if (!validated.ok) return validated.refusal;
     if (isBlank(place())) await identity.enterEpoch(hello.recoveryEpoch);
-    if (!isNewest(before, hello) || before?.recoveryEpoch !== judged.known.recoveryEpoch)
-      await identity.meet(caller, judged.known);
+    if (!isNewest(before, hello) || before?.recoveryEpoch !== validated.known.recoveryEpoch)
+      await identity.meet(caller, validated.known);
     return null;
   }
 

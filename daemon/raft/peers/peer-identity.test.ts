@@ -5,27 +5,27 @@ import type { TestIntroduction } from "../testing/identity.fixture.ts";
 import { validatePeer, OPENINGS_KEPT_MAX } from "./peer-identity.ts";
 import type { KnownPeer, PeerHello, PeerRefusal } from "./peer-identity.ts";
 
-/** Member 1 judges member 2. */
-let judge: TestIntroduction;
-let judgesStore: TestStore;
+/** Member 1 validates member 2. */
+let local: TestIntroduction;
+let localStore: TestStore;
 let store: TestStore;
 
 beforeEach(async () => {
-  judgesStore = new TestStore();
-  judge = await introduce(1, judgesStore);
+  localStore = new TestStore();
+  local = await introduce(1, localStore);
   store = new TestStore();
 });
 
 /** Member 2 starts with its store and introduces itself. */
 async function start(): Promise<{ readonly hello: PeerHello; readonly refusal: PeerRefusal | null }> {
   const hello = (await introduce(2, store)).gate.hello();
-  return { hello, refusal: await judge.gate.admit(2, hello) };
+  return { hello, refusal: await local.gate.admit(2, hello) };
 }
 
 /** Member 2 has synced up to this batch, and a message that depends on it arrives. */
 function promise(hello: PeerHello, batch: number): PeerRefusal | null {
   store.batch = batch;
-  return judge.gate.hear(2, hello, batch);
+  return local.gate.hear(2, hello, batch);
 }
 
 describe("a member that introduces itself", () => {
@@ -42,7 +42,7 @@ describe("a member that introduces itself", () => {
   it("is admitted each time by the same process, whatever it has synced meanwhile", async () => {
     const { hello } = await start();
     promise(hello, 9);
-    expect(await judge.gate.admit(2, hello)).toBeNull();
+    expect(await local.gate.admit(2, hello)).toBeNull();
   });
 
   it("is refused with an empty store instead of its own", async () => {
@@ -53,11 +53,11 @@ describe("a member that introduces itself", () => {
 
   it("is refused if it belongs to another mesh, or uses another number", async () => {
     const stranger = await introduce(2, new TestStore(), { meshId: "other" });
-    expect(await judge.gate.admit(2, stranger.gate.hello())).toMatchObject({
+    expect(await local.gate.admit(2, stranger.gate.hello())).toMatchObject({
       reason: "mesh",
       details: "it belongs to mesh other",
     });
-    expect(await judge.gate.admit(3, (await start()).hello)).toMatchObject({ reason: "member" });
+    expect(await local.gate.admit(3, (await start()).hello)).toMatchObject({ reason: "member" });
   });
 
   it("is refused if it is from before a recovery of the mesh", async () => {
@@ -70,20 +70,20 @@ describe("a member that introduces itself", () => {
 });
 
 describe("after a recovery of the mesh", () => {
-  beforeEach(() => judge.identity.enterEpoch(1));
+  beforeEach(() => local.identity.enterEpoch(1));
 
   it("a blank store permanently joins the epoch that admits it", async () => {
     const blank = await introduce(2, store, { term: 0 });
-    expect(await judge.gate.admit(2, blank.gate.hello())).toBeNull();
-    expect(await blank.gate.admit(1, judge.gate.hello())).toBeNull();
+    expect(await local.gate.admit(2, blank.gate.hello())).toBeNull();
+    expect(await blank.gate.admit(1, local.gate.hello())).toBeNull();
     expect(blank.gate.hello().recoveryEpoch).toBe(1);
     expect((await start()).refusal).toBeNull();
   });
 
   it("any other older store is refused, and stays in its epoch", async () => {
     const old = await introduce(2, store);
-    expect(await judge.gate.admit(2, old.gate.hello())).toMatchObject({ reason: "epoch" });
-    expect(await old.gate.admit(1, judge.gate.hello())).toBeNull();
+    expect(await local.gate.admit(2, old.gate.hello())).toMatchObject({ reason: "epoch" });
+    expect(await old.gate.admit(1, local.gate.hello())).toBeNull();
     expect(old.gate.hello().recoveryEpoch).toBe(0);
   });
 });
@@ -129,18 +129,18 @@ describe("a store that is put back to an older image", () => {
     }
   });
 
-  it("is refused by a judge that has restarted since", async () => {
+  it("is refused by a member that has restarted since", async () => {
     const { hello } = await start();
     const image = store.image();
     promise(hello, 10);
-    await judge.identity.meet(9, { storeId: "", incarnation: 1, opening: "", batch: 0 });
-    judge = await introduce(1, judgesStore);
+    await local.identity.meet(9, { storeId: "", incarnation: 1, opening: "", batch: 0 });
+    local = await introduce(1, localStore);
     store.putBack(image);
     expect((await start()).refusal).toMatchObject({ reason: "regressed" });
   });
 
   it("is refused by a leader that has counted entries that it no longer has", async () => {
-    judge = await introduce(1, judgesStore, { counted: 5 });
+    local = await introduce(1, localStore, { counted: 5 });
     expect((await start()).refusal).toEqual({
       reason: "regressed",
       details: "its log ends at entry 0, but it has acknowledged entry 5",
@@ -153,12 +153,12 @@ describe("a store that two processes have open", () => {
     const original = await start();
     const clone = await start();
     expect(clone.refusal).toBeNull();
-    expect(judge.gate.hear(2, original.hello, 100)).toMatchObject({ reason: "incarnation" });
-    expect(await judge.gate.admit(2, original.hello)).toEqual({
+    expect(local.gate.hear(2, original.hello, 100)).toMatchObject({ reason: "incarnation" });
+    expect(await local.gate.admit(2, original.hello)).toEqual({
       reason: "incarnation",
       details: "this is opening 1 of its store, but opening 2 was already seen",
     });
-    expect(judge.gate.hear(2, clone.hello, 1)).toBeNull();
+    expect(local.gate.hear(2, clone.hello, 1)).toBeNull();
   });
 
   it("is refused to the second of two copies that were opened equally often", async () => {
@@ -174,7 +174,7 @@ describe("a store that two processes have open", () => {
 });
 
 it("a store is refused exactly when it lacks a known opening or batch", () => {
-  // One history of openings that branches at a random place. The judge knows a process of one branch and meets one of
+  // One history of openings that branches at a random place. The local member knows a process of one branch and meets one of
   // the other branch.
   const openings = fc.array(fc.nat(3), { minLength: 1, maxLength: 20 });
   fc.assert(
@@ -186,7 +186,7 @@ it("a store is refused exactly when it lacks a known opening or batch", () => {
       const incarnation = own.indexOf(known) + 1;
       const seen = known.foundBatch + more;
       const knownPeer: KnownPeer = { storeId: "s", incarnation, opening: known.name, batch: seen };
-      const judged = validatePeer({ meshId: "mesh", recoveryEpoch: 0, counted: 0 }, knownPeer, {
+      const validated = validatePeer({ meshId: "mesh", recoveryEpoch: 0, counted: 0 }, knownPeer, {
         meshId: "mesh",
         member: 2,
         storeId: "s",
@@ -198,7 +198,7 @@ it("a store is refused exactly when it lacks a known opening or batch", () => {
       });
       const next = other[incarnation];
       const hasOpening = other[incarnation - 1]?.name === known.name;
-      expect(judged.ok).toBe(hasOpening && (next === undefined || next.foundBatch >= seen));
+      expect(validated.ok).toBe(hasOpening && (next === undefined || next.foundBatch >= seen));
     }),
   );
 });

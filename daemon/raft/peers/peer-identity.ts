@@ -94,7 +94,7 @@ export interface PeerRefusal {
 /** These faults of a store are permanent: its member must leave the mesh and join again. */
 export const STORE_FAULTS: readonly RefusalReason[] = ["epoch", "store", "incarnation", "regressed"];
 
-/** The facts about the judging member. */
+/** The facts about the member that validates a peer. */
 export interface LocalMember {
   readonly meshId: string;
   readonly recoveryEpoch: number;
@@ -107,19 +107,19 @@ export interface LocalMember {
  * remember from now on.
  */
 export function validatePeer(
-  judge: LocalMember,
+  local: LocalMember,
   remembered: KnownPeer | null,
   hello: PeerHello,
 ): { readonly ok: true; readonly known: KnownPeer } | Refused {
   const { storeId, incarnation, recoveryEpoch, lastIndex } = hello;
-  if (hello.meshId !== judge.meshId) return refused("mesh", `it belongs to mesh ${hello.meshId}`);
-  if (recoveryEpoch < judge.recoveryEpoch && !isBlank(hello)) {
-    const text = `the mesh was recovered without it: its epoch is ${recoveryEpoch}, not ${judge.recoveryEpoch}`;
+  if (hello.meshId !== local.meshId) return refused("mesh", `it belongs to mesh ${hello.meshId}`);
+  if (recoveryEpoch < local.recoveryEpoch && !isBlank(hello)) {
+    const text = `the mesh was recovered without it: its epoch is ${recoveryEpoch}, not ${local.recoveryEpoch}`;
     return refused("epoch", text);
   }
   const own = hello.openings.at(-1);
   if (own === undefined) return refused("malformed", "it names no opening of its store");
-  const epoch = Math.max(recoveryEpoch, judge.recoveryEpoch);
+  const epoch = Math.max(recoveryEpoch, local.recoveryEpoch);
   // A recovery voids all earlier promises, so a former member may begin again with a new store.
   const beginsAgain = remembered?.storeId !== storeId && (remembered?.recoveryEpoch ?? 0) < epoch;
   const known = beginsAgain ? null : remembered;
@@ -127,8 +127,8 @@ export function validatePeer(
     const wrong = contradiction(known, hello, own);
     if (wrong !== null) return wrong;
   }
-  if (lastIndex < judge.counted) {
-    const text = `its log ends at entry ${lastIndex}, but it has acknowledged entry ${judge.counted}`;
+  if (lastIndex < local.counted) {
+    const text = `its log ends at entry ${lastIndex}, but it has acknowledged entry ${local.counted}`;
     return refused("regressed", text);
   }
   const batch = Math.max(own.foundBatch, known?.batch ?? 0);

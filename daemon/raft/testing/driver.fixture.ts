@@ -73,7 +73,7 @@ export class TestGroup {
   /** Starts a member, or restarts it with the log that it left. */
   async start(
     id: number,
-    founders: readonly number[] | null = null,
+    initialVoters: readonly number[] | null = null,
     options: Partial<Pick<DriverOptions, "openLog" | "compaction" | "timing">> = {},
   ): Promise<TestMember> {
     this.#folder ??= await mkdtemp(join(tmpdir(), "gpumesh-raft-"));
@@ -85,7 +85,7 @@ export class TestGroup {
       folder: this.folderOf(id),
       transport: this.network.join(id),
       machine: new AppliedList(applied),
-      bootstrap: founders === null ? null : { voters: founders },
+      bootstrap: initialVoters === null ? null : { voters: initialVoters },
       onFatal: (error) => void fatal.push(error),
       timing: FAST_TIMING,
       ...options,

@@ -170,7 +170,7 @@ class MemoryTransport implements RaftTransport {
   }
 
   onUnreachable(): void {
-    // This network loses messages without telling the sender.
+    // This network loses messages without notifying the sender.
   }
 
   onPeerGone(handler: (member: number) => void): void {

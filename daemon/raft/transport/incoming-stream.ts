@@ -90,8 +90,8 @@ export class IncomingStream {
     if (caller === null || !isMember(caller)) {
       throw new RefusedStream("member", "the caller is not a member of the raft group");
     }
-    const judge = gate();
-    if (judge === null) throw new RefusedStream("member", "this daemon is no raft member now");
-    return { caller, gate: judge };
+    const peerGate = gate();
+    if (peerGate === null) throw new RefusedStream("member", "this daemon is no raft member now");
+    return { caller, gate: peerGate };
   }
 }

@@ -6,7 +6,7 @@ const PART_BYTES_MAX = 3 * 1024 * 1024;
 
 /**
  * Returns the same methods, except that a handler gets a RefusedStream instead of a request that cannot be read. gRPC
- * itself would end the stream without telling the handler, which then could not count the refusal.
+ * itself would end the stream without notifying the handler, which then could not count the refusal.
  */
 export function tolerant<Definition extends grpc.ServiceDefinition>(definition: Definition): Definition {
   const methods = Object.entries(definition).map(([name, method]) => {

@@ -22,7 +22,7 @@ export interface SnapshotTransfer {
 export interface Introduction {
   /** The newest synced batch of the member's store. Everything that it sends from now on may depend on it. */
   syncedBatch(): number;
-  /** States who the member is, and judges its peers. */
+  /** States who the member is, and validates its peers. */
   readonly gate: PeerGate;
   /** A peer has admitted this member. */
   admitted(member: number): void;

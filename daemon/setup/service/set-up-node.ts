@@ -22,7 +22,7 @@ export interface NodeSetUp extends BringUpOptions {
   /** The mesh to join; null to make one. */
   readonly token: string | null;
   readonly owner: ContextOwner;
-  /** Whether the owner gets credentials when the machine joins. The founder of a mesh always gets them. */
+  /** Whether the owner gets credentials when the machine joins. The bootstrap node always gets them. */
   readonly givesCredentials: boolean;
 }
 

@@ -176,15 +176,15 @@ export class CheckpointDirectory {
         entries.set(path, old.kind === "deleted" ? old : { kind: "deleted", path, generation });
 
     const all = [...entries.values()].toSorted(byPath);
-    const news = all.filter(({ generation: changedIn, kind, path }) => {
+    const newEntries = all.filter(({ generation: changedIn, kind, path }) => {
       if (changedIn < generation || kind === "folder") return false;
       return !isKnownLog(path) && (kind !== "deleted" || request.at !== "mark");
     });
-    const newBytes = news.reduce(
+    const newBytes = newEntries.reduce(
       (sum, entry) => sum + (entry.kind === "file" && !entry.log ? entry.size : 0),
       0,
     );
-    return { id: tree.writeManifest(all), isNew: news.length > 0, newBytes, isSaving: chosen.isSaving };
+    return { id: tree.writeManifest(all), isNew: newEntries.length > 0, newBytes, isSaving: chosen.isSaving };
   }
 
   #choose(

@@ -125,13 +125,13 @@ export class CheckpointCopier {
       .filter((step) => step.writtenAt > this.#newestAt && !this.#isHeld(step))
       .slice(hasNotes ? -1 : -HELD_MAX);
     const first = Math.max(0, ...this.#held.map(({ place }) => place)) + 1;
-    const news: HeldStep[] = [];
+    const added: HeldStep[] = [];
     // The newest first, because the job removes the oldest.
     for (const [nth, step] of [...newer.entries()].toReversed())
       if (await own.hold(step, first + nth, hasNotes ? mark : null))
-        news.unshift(this.#heldAt(first + nth, step));
-    this.#held = [...this.#held, ...news];
-    this.#newestAt = news.at(-1)?.step.writtenAt ?? this.#newestAt;
+        added.unshift(this.#heldAt(first + nth, step));
+    this.#held = [...this.#held, ...added];
+    this.#newestAt = added.at(-1)?.step.writtenAt ?? this.#newestAt;
     this.#markedAt = markedAt;
   }
 
@@ -143,7 +143,7 @@ export class CheckpointCopier {
     if (step === undefined || this.#made.at(-1)?.key === step.key) return;
     this.#isCopying = true;
     // Nodes with smaller parts wait as long as they hear of this one.
-    const telling = setInterval(() => void exchange(this.#offer()).catch(() => undefined), everyMs);
+    const heartbeat = setInterval(() => void exchange(this.#offer()).catch(() => undefined), everyMs);
     try {
       const content = await store(own.pack(step.place, step.step, this.#ending.signal));
       this.#made = [...this.#made, { key: step.key, content }];
@@ -153,7 +153,7 @@ export class CheckpointCopier {
       if (error instanceof CheckpointChanged) this.#held = (this.#held ?? []).filter((one) => one !== step);
       throw error;
     } finally {
-      clearInterval(telling);
+      clearInterval(heartbeat);
       this.#isCopying = false;
       this.#movedAt = performance.now();
     }

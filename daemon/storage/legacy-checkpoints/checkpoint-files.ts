@@ -24,7 +24,7 @@ const LIST = `find "$2" -maxdepth 0 -printf "$3" 2>/dev/null
 find "$1" -mindepth 1 -printf "$3" 2>/dev/null; :`;
 
 /**
- * Links cost no room, and outlast that the job removes its old steps. Notes are copied, because programs write over them. They
+ * Links cost no space, and outlast that the job removes its old steps. Notes are copied, because programs write over them. They
  * must not be newer than the mark, or they speak of the next step.
  */
 const HOLD = `new="$2/.new"; rm -rf "$new"; mkdir -p "$new" || exit

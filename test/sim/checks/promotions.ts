@@ -15,10 +15,10 @@ export class Promotions {
   #applied = 0;
   #voters: readonly number[];
 
-  constructor(verdict: Verdict, logs: DurableLogs, founders: readonly number[]) {
+  constructor(verdict: Verdict, logs: DurableLogs, initialVoters: readonly number[]) {
     this.#verdict = verdict;
     this.#logs = logs;
-    this.#voters = founders;
+    this.#voters = initialVoters;
   }
 
   /** Call this after each event of a replica. */

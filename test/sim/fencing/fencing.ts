@@ -58,8 +58,8 @@ function loseSomeForGood(world: World, gone: Set<number>): void {
 
 /** Whether a majority of the voters and half of each set of witnesses remain. */
 function canDoWithout({ voters, majority, raft }: World, gone: ReadonlySet<number>): boolean {
-  const canJudge = raft.newest.sets.every(
+  const canDecide = raft.newest.sets.every(
     ({ members }) => 2 * members.filter((member) => !gone.has(member)).length >= members.length,
   );
-  return canJudge && voters.filter(({ id }) => !gone.has(id)).length >= majority;
+  return canDecide && voters.filter(({ id }) => !gone.has(id)).length >= majority;
 }

@@ -10,7 +10,7 @@ const BEAT_MS = 200;
 export class Leader {
   readonly term: number;
   readonly #daemon: Daemon;
-  readonly #judge: ExpiryDetector;
+  readonly #expiry: ExpiryDetector;
   /** The newest state that it knows to be committed; null until its first round has confirmed its term. */
   #state: State | null = null;
   /** The number of the newest heartbeat round to the voters. */
@@ -25,7 +25,7 @@ export class Leader {
   constructor(daemon: Daemon, term: number) {
     this.term = term;
     this.#daemon = daemon;
-    this.#judge = new ExpiryDetector(daemon, this);
+    this.#expiry = new ExpiryDetector(daemon, this);
     const { raft } = daemon.world;
     raft.elect(term);
     const opening = raft.newest;
@@ -63,14 +63,14 @@ export class Leader {
       });
     }
     if (!isOpen(state, node, session)) return reply({ kind: "session is over" });
-    this.#judge.heard(session);
+    this.#expiry.heard(session);
     this.#relied.set(session, set);
     for (const { job, attempt } of over)
       if (ordersFor(state, node).some((order) => order.job === job && order.attempt === attempt))
         this.propose({ kind: "over", job, attempt, node });
     this.afterNextRound(() => {
       const present = this.#state ?? state;
-      if (!isOpen(present, node, session) || this.#judge.isExpiring(session)) return;
+      if (!isOpen(present, node, session) || this.#expiry.isExpiring(session)) return;
       reply({ kind: "acknowledged", session, set: this.#newestSet });
       reply({ kind: "orders", session, orders: ordersFor(present, node) });
     });
@@ -97,7 +97,7 @@ export class Leader {
       );
     }
     if (this.#state === null) return;
-    this.#judge.look(this.#state);
+    this.#expiry.look(this.#state);
     const step = this.#isWorking ? null : this.#nextStep(this.#state, id);
     if (step === null) return;
     this.#isWorking = true;

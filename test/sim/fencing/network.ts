@@ -20,7 +20,7 @@ export class Network {
   readonly #delayMs: number;
   readonly #links = new Map<string, Link>();
   /** For each pair of caller and called machine. */
-  readonly #barredUntilMs = new Map<string, number>();
+  readonly #blockedUntilMs = new Map<string, number>();
 
   /** @param delayMs the mean time that a message takes */
   constructor(timeline: Timeline, random: Random, machines: readonly Machine[], delayMs: number) {
@@ -45,7 +45,7 @@ export class Network {
   cut(one: number, other: number, ways: "both" | "in" | "out" | "calls", forMs: number): void {
     if (one === other) return;
     const untilMs = this.#timeline.nowMs + Math.round(forMs);
-    if (ways === "calls") return void this.#barredUntilMs.set(`${one} ${other}`, untilMs);
+    if (ways === "calls") return void this.#blockedUntilMs.set(`${one} ${other}`, untilMs);
     const links = [...(ways === "in" ? [] : [[one, other]]), ...(ways === "out" ? [] : [[other, one]])];
     for (const [from = one, to = other] of links) {
       const link = this.#link(from, to);
@@ -58,14 +58,14 @@ export class Network {
   }
 
   mend(one: number, other: number): void {
-    this.#barredUntilMs.delete(`${one} ${other}`);
+    this.#blockedUntilMs.delete(`${one} ${other}`);
     this.#open(one, other);
     this.#open(other, one);
   }
 
   /** Whether `to` accepts calls from `from`. A call carries messages in both directions. */
   takesCalls(from: number, to: number): boolean {
-    return (this.#barredUntilMs.get(`${from} ${to}`) ?? 0) <= this.#timeline.nowMs;
+    return (this.#blockedUntilMs.get(`${from} ${to}`) ?? 0) <= this.#timeline.nowMs;
   }
 
   /** The true time since which everything on calls from `one` to `other` arrives; Infinity while it does not. */
@@ -75,7 +75,7 @@ export class Network {
       return Infinity;
     return Math.max(
       ...links.map(({ cutUntilMs }) => cutUntilMs),
-      this.#barredUntilMs.get(`${one} ${other}`) ?? 0,
+      this.#blockedUntilMs.get(`${one} ${other}`) ?? 0,
     );
   }
 

@@ -17,7 +17,7 @@ export interface Scenario {
   /** This many daemons vote, beginning with the first. */
   readonly voters: number;
   /** This many daemons are the first witnesses. The others join later. */
-  readonly founders: number;
+  readonly initialNodes: number;
   /** The number of nodes of each job. */
   readonly jobs: readonly number[];
   readonly delayMs: number;
@@ -27,12 +27,12 @@ export interface Scenario {
 export function scenarioOf(seed: number): Scenario {
   const random = new Random(`fencing ${seed}`);
   const size = random.pick([2, 3, 4, 5, 5, 6, 7]);
-  const founders = Math.max(2, size - random.below(2));
+  const initialNodes = Math.max(2, size - random.below(2));
   return {
     seed,
     rates: Array.from({ length: size }, () => random.pick([1, DRIFT])),
-    voters: random.pick([1, 3, 5].filter((count) => count <= founders)),
-    founders,
+    voters: random.pick([1, 3, 5].filter((count) => count <= initialNodes)),
+    initialNodes,
     jobs: jobsOf(random, size),
     delayMs: random.pick([1, 20, 150]),
     faults: Array.from({ length: PLOTS }, (_, nth) =>

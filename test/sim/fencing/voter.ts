@@ -3,8 +3,8 @@ import type { Daemon } from "./daemon.ts";
 const LOOK_INTERVAL_MS = 200;
 /** A voter that has heard a leader within this time votes for no other. */
 const LOYAL_MS = 500;
-const PATIENCE_MS_MIN = 600;
-const PATIENCE_MS_MAX = 1_500;
+const ELECTION_TIMEOUT_MS_MIN = 600;
+const ELECTION_TIMEOUT_MS_MAX = 1_500;
 
 /** A member of the consensus, as far as terms matter. Votes take no time. */
 export class Voter {
@@ -12,7 +12,7 @@ export class Voter {
   /** On disk: the voter confirms no leader of an earlier term. */
   #promised = 0;
   #heardAtMs = 0;
-  #patienceMs = 0;
+  #electionTimeoutMs = 0;
 
   constructor(daemon: Daemon) {
     this.#daemon = daemon;
@@ -33,7 +33,7 @@ export class Voter {
 
   /** Starts an election if this voter hears no leader and reaches a majority that hears none either. */
   #look(): void {
-    if (this.#silentMs < this.#patienceMs) return;
+    if (this.#silentMs < this.#electionTimeoutMs) return;
     this.#heard();
     const { machine, world } = this.#daemon;
     const others = world.voters.filter(({ machine: other, voter }) => {
@@ -53,6 +53,6 @@ export class Voter {
 
   #heard(): void {
     this.#heardAtMs = this.#daemon.machine.monotonicMs;
-    this.#patienceMs = this.#daemon.random.between(PATIENCE_MS_MIN, PATIENCE_MS_MAX);
+    this.#electionTimeoutMs = this.#daemon.random.between(ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX);
   }
 }

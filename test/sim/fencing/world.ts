@@ -30,7 +30,7 @@ export class World {
   readonly #print: (line: string) => void;
 
   constructor(scenario: Scenario, print: (line: string) => void) {
-    const { seed, rates, voters, founders, jobs, delayMs, faults } = scenario;
+    const { seed, rates, voters, initialNodes, jobs, delayMs, faults } = scenario;
     this.#print = print;
     this.random = new Random(`world ${seed}`);
     const { timeline, random } = this;
@@ -40,7 +40,7 @@ export class World {
       index: 0,
       nodes: new Map(),
       jobs: jobs.map((size, id) => ({ id, size, attempt: 0, parts: [] })),
-      sets: [{ number: 1, members: rates.map((_, id) => id).slice(0, founders) }],
+      sets: [{ number: 1, members: rates.map((_, id) => id).slice(0, initialNodes) }],
     };
     this.raft = new Raft(random.fork("raft"), initial, (command) => {
       this.print(`committed: ${JSON.stringify(command)}`);
@@ -54,7 +54,7 @@ export class World {
     this.voters = this.daemons.slice(0, voters);
     this.majority = Math.floor(voters / 2) + 1;
     for (const daemon of this.daemons)
-      timeline.after(daemon.id < founders ? 0 : random.next() * JOIN_MS_MAX, () => daemon.switchOn());
+      timeline.after(daemon.id < initialNodes ? 0 : random.next() * JOIN_MS_MAX, () => daemon.switchOn());
     this.#faults = new Faults(this, faults);
   }
 

@@ -26,7 +26,7 @@ export interface CloudRates {
   readonly callMs: number;
   /** When the cloud announces that it takes a machine away, in virtual ms. */
   readonly evictions: readonly number[];
-  /** Nothing else goes wrong, so every rank must have time to save its work. */
+  /** Nothing else goes wrong, so every rank must get its grace period. */
   readonly isCalm: boolean;
 }
 
@@ -83,7 +83,7 @@ export class Cloud {
   }
 
   /** How much longer than otherwise the mesh may take to finish its work, because it waits after failures. */
-  get patienceMs(): number {
+  get extraRecoveryMs(): number {
     const { cloud } = this.#mesh.scenario;
     return cloud === undefined ? 0 : (cloud.defect === undefined ? 2 : 6) * JOIN_MS_MAX;
   }
@@ -116,7 +116,7 @@ export class Cloud {
   ended(rank: Rank, by: EndedBy, code: number | null): void {
     const { scenario, verdict } = this.#mesh;
     if (scenario.cloud?.isCalm !== true) return;
-    if (code !== 0) verdict.fail("a gang has time to save its work", `${nameOf(rank)} was ended by ${by}`);
+    if (code !== 0) verdict.fail("a gang gets its grace period", `${nameOf(rank)} was ended by ${by}`);
     else if (by === "stopped") verdict.mark("gang saved on notice");
   }
 

@@ -31,7 +31,7 @@ const ELECTION_TIMEOUT_MS = 1_000;
 const DEATH_NOTICED_MS = 200;
 const RETRY_MS = 100;
 /** A leader that gets no answer from a majority for this time steps down. */
-const LEADER_PATIENCE_MS = 1_500;
+const LEADER_TIMEOUT_MS = 1_500;
 
 /**
  * A model of raft with its guarantees but without its messages. There is one order of commands, and a new leader is
@@ -50,7 +50,7 @@ export class Consensus {
   readonly #state = createState();
   /** When each voter last heard the leader. */
   readonly #heardAt = new Map<number, number>();
-  readonly #patienceMs = new Map<number, number>();
+  readonly #electionTimeoutMs = new Map<number, number>();
   readonly #answeredAt = new Map<number, number>();
   #proposals: Proposal[] = [];
   #members: Members;
@@ -265,10 +265,11 @@ export class Consensus {
     if (store !== undefined && this.#isLeading(store) && !store.process.isPaused) this.#heartbeat(store);
     for (const each of this.#stores.values()) this.#tellOfLeader(each);
     for (const voter of this.#members.voters) {
-      const patienceMs = this.#patienceMs.get(voter) ?? ELECTION_TIMEOUT_MS * this.#random.between(1, 2);
-      this.#patienceMs.set(voter, patienceMs);
-      const isImpatient = this.#clock.now - (this.#heardAt.get(voter) ?? 0) >= patienceMs;
-      if (isImpatient && this.#canBeElected(voter)) return this.#elect(voter);
+      const electionTimeoutMs =
+        this.#electionTimeoutMs.get(voter) ?? ELECTION_TIMEOUT_MS * this.#random.between(1, 2);
+      this.#electionTimeoutMs.set(voter, electionTimeoutMs);
+      const hasTimedOut = this.#clock.now - (this.#heardAt.get(voter) ?? 0) >= electionTimeoutMs;
+      if (hasTimedOut && this.#canBeElected(voter)) return this.#elect(voter);
     }
   }
 
@@ -290,7 +291,7 @@ export class Consensus {
     }
     if (!store.leads || process.isPaused) return;
     store.unansweredMs += TICK_MS;
-    if (store.unansweredMs <= LEADER_PATIENCE_MS) return;
+    if (store.unansweredMs <= LEADER_TIMEOUT_MS) return;
     store.follow(term, null);
     if (leader === member) this.#leader = null;
   }
@@ -317,7 +318,7 @@ export class Consensus {
     this.#proposals = [];
     this.#term += 1 + this.#random.below(2);
     this.#leader = leader;
-    this.#patienceMs.clear();
+    this.#electionTimeoutMs.clear();
     const { now } = this.#clock;
     for (const voter of this.#members.voters) this.#heardAt.set(voter, now);
     const store = this.#stores.get(leader);

@@ -26,7 +26,7 @@ interface Followed {
   hasSeenEnd: boolean;
 }
 
-/** People who each follow a job to its end. When a stream breaks off, they continue with another daemon. */
+/** Users who each follow a job to its end. When a stream breaks off, they continue with another daemon. */
 export class Followers {
   readonly #world: Mesh;
   readonly #random: Random;

@@ -148,9 +148,9 @@ export class ModelStore implements Store {
 
   /** Tells it, as soon as its process runs, which member leads now; null if it knows of none. */
   follow(term: number, leader: number | null): void {
-    const news = `${term} ${String(leader)}`;
-    if (this.#told === news) return;
-    this.#told = news;
+    const announcement = `${term} ${String(leader)}`;
+    if (this.#told === announcement) return;
+    this.#told = announcement;
     this.process.post(leader === null ? "timer" : "io", 0, () => {
       if (this.term > term) return;
       this.term = term;
@@ -167,8 +167,8 @@ export class ModelStore implements Store {
       const error = new StoreError("unknown-outcome", "the leadership changed", leadership.leader);
       for (const reject of this.#pending) reject(error);
     }
-    const isNews = JSON.stringify(before) !== JSON.stringify(leadership);
-    if (isNews) this.#leadershipListeners.notify(leadership);
+    const hasChanged = JSON.stringify(before) !== JSON.stringify(leadership);
+    if (hasChanged) this.#leadershipListeners.notify(leadership);
   }
 
   #checkLeads(): void {

@@ -32,7 +32,7 @@ export class Recovery {
     const missing = this.#missing();
     if (missing === null) {
       this.#isOver = true;
-    } else if (clock.now - this.#healedAt > LIVENESS_MS + this.#world.cloud.patienceMs) {
+    } else if (clock.now - this.#healedAt > LIVENESS_MS + this.#world.cloud.extraRecoveryMs) {
       verdict.fail("J13 a healthy mesh finishes its work", missing);
     } else {
       clock.after(LOOK_EVERY_MS, () => this.#look());

@@ -186,7 +186,7 @@ export function scenarioOf(seed: number): Scenario {
     const job = jobOf(random, { nodes, gpus, chaosMs, meanRunsMs, ignoringTerm });
     const relations = relationsOf(random.fork(`job ${nth}`));
     const stopping = stoppingOf(random.fork(`stopping ${nth}`));
-    // The jobs of an array run one after another if there is room for only one.
+    // The jobs of an array run one after another if only one fits.
     const runsMs = job.runsMs / (relations.array?.members ?? 1);
     const alone = relations.gpuThousandths === null ? {} : { nodes: 1, ranks: null };
     return { ...job, ...relations, ...stopping, ...alone, runsMs };

@@ -168,10 +168,10 @@ function summaryOf(command: Command): string {
 function meshBootstrap(members: readonly Member[]): readonly Command[] {
   const token = { id: "token", secretHash: "hash" };
   const authority = { certificatePem: "certificate", privateKeyPem: "key" };
-  const [founder, ...others] = members.map(({ name }) => nodeId(name));
-  if (founder === undefined) throw new Error("a mesh has a founder");
+  const [firstNode, ...others] = members.map(({ name }) => nodeId(name));
+  if (firstNode === undefined) throw new Error("a mesh has at least one node");
   return [
-    { kind: "initialiseMesh", at: 0, meshId: "mesh", authority, founder },
+    { kind: "initialiseMesh", at: 0, meshId: "mesh", authority, founder: firstNode },
     { kind: "addJoinToken", at: 0, ...token, expiresAt: Number.MAX_SAFE_INTEGER },
     ...others.map((node): Command => {
       const { id: tokenId, secretHash } = token;

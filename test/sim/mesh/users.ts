@@ -21,7 +21,7 @@ import type { PlannedJob } from "./scenario.ts";
 import type { Mesh } from "./simulation.ts";
 
 /** How long a user waits for an answer before sending the same request to another daemon. */
-const PATIENCE_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 const BACK_OFF_MS = 300;
 const WAY_MS = 1;
 const CONFIRM_AGAIN_MS = 1_000;
@@ -33,7 +33,7 @@ interface Request {
   isAnswered: boolean;
 }
 
-/** People who submit jobs and cancel some of them. They repeat each request until they have its answer. */
+/** Users who submit jobs and cancel some of them. They repeat each request until they have its answer. */
 export class Users {
   readonly #world: Mesh;
   readonly #random: Random;
@@ -167,7 +167,7 @@ export class Users {
       isOver = true;
       this.ask(command, take);
     };
-    const cancel = clock.after(PATIENCE_MS, again);
+    const cancel = clock.after(TIMEOUT_MS, again);
     process?.post("io", WAY_MS, () => {
       store?.propose(command(Date.now())).then(
         (result) => {

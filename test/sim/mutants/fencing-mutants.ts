@@ -115,7 +115,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     "",
   ]),
   rule("13", "fades", "a renewal is acknowledged after the expiry was proposed", "leader.ts", [
-    " || this.#judge.isExpiring(session)",
+    " || this.#expiry.isExpiring(session)",
     "",
   ]),
   rule("14", "moves", "the next attempt waits for one node of the old one", "state.ts", [

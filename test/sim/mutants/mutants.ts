@@ -151,7 +151,7 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
       },
       {
         file: "daemon/raft/peers/peer-identity.ts",
-        find: "  if (lastIndex < judge.counted) {",
+        find: "  if (lastIndex < local.counted) {",
         put: "  if (lastIndex < 0) {",
       },
     ],

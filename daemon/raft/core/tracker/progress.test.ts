@@ -68,7 +68,7 @@ describe("progress", () => {
     },
   );
 
-  it("takes only acknowledgements that bring news, and never lets next fall behind match", () => {
+  it("takes only acknowledgements that are not stale, and never lets next fall behind match", () => {
     const progress = progressAt(3, 5);
     expect(progress.maybeUpdate(2)).toBe(false);
     expect(progress.maybeUpdate(3)).toBe(false);
@@ -78,7 +78,7 @@ describe("progress", () => {
     expect([progress.match, progress.next]).toEqual([9, 10]);
   });
 
-  it("knows whether a commit index is news to the follower", () => {
+  it("knows whether a commit index is new to the follower", () => {
     const progress = progressAt(0, 6);
     expect(progress.canBumpCommit(3)).toBe(true);
     progress.sentCommit(3);

@@ -89,7 +89,7 @@ export class Progress {
     return commit > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
 
-  /** Takes an acknowledgement of all entries up to `index`; false when it is old news. */
+  /** Takes an acknowledgement of all entries up to `index`; false when it is stale. */
   maybeUpdate(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;

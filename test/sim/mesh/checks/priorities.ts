@@ -13,7 +13,7 @@ interface Plan {
   readonly view: StateView;
   readonly version: number;
   readonly gangs: PlaceGang[];
-  readonly rooms: Preempt[];
+  readonly preemptions: Preempt[];
 }
 
 /** Checks that no job is placed while another one with a higher place in the queue would fit. */
@@ -28,13 +28,13 @@ export class Priorities {
   /** Call this when a leader proposes, with the state that it sees. */
   proposed(view: StateView, command: PlaceGang | Preempt): void {
     if (this.#plan?.view !== view || this.#plan.version !== view.version) {
-      this.#plan = { view, version: view.version, gangs: [], rooms: [] };
+      this.#plan = { view, version: view.version, gangs: [], preemptions: [] };
     }
-    if (command.kind === "makeRoom") this.#plan.rooms.push(command);
+    if (command.kind === "makeRoom") this.#plan.preemptions.push(command);
     else this.#placed(view, command, this.#plan);
   }
 
-  #placed(view: StateView, gang: PlaceGang, { gangs, rooms }: Plan): void {
+  #placed(view: StateView, gang: PlaceGang, { gangs, preemptions }: Plan): void {
     const draft = new Draft(view);
     for (const { job: id, attempt, parts, launch } of gangs) {
       const spec = view.job(id)?.spec;
@@ -46,8 +46,8 @@ export class Priorities {
       if (job.id === gang.job) break;
       if (gangs.some((other) => other.job === job.id) || backoffUntil(job, gang.at) !== null) continue;
       if (findPlacement(draft, job).kind === "waits") {
-        // The free part of the room that others make for this job is not available to the jobs behind it.
-        const made = rooms.find((room) => room.job === job.id)?.room;
+        // The free part of this job's reservation is not available to the jobs behind it.
+        const made = preemptions.find((preemption) => preemption.job === job.id)?.room;
         const kept = made ?? (job.state.kind === "queued" ? job.state.room : undefined);
         if (kept !== undefined) keepFree(draft, job, kept);
         continue;
