@@ -3,7 +3,7 @@ export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Whether a thrown value has one of Node's error codes, such as `ENOENT`. */
-export function hasErrorCode(error: unknown, ...codes: readonly string[]): boolean {
+/** Whether a thrown value has one of these codes: Node's, such as `ENOENT`, or a numeric status. */
+export function hasErrorCode(error: unknown, ...codes: readonly (string | number)[]): boolean {
   return error instanceof Error && "code" in error && codes.some((code) => error.code === code);
 }

@@ -214,7 +214,7 @@ export class Agent {
             message.prepare,
             `this node cannot write the order to its ledger: ${String(error)}`,
           );
-        this.#options.log(`an order was not carried out and is tried again: ${String(error)}`);
+        this.#options.log(`an order was not carried out and is tried again: ${String(error)}`, "warn");
         return this.#later(() => this.#enqueue(message, session, tries + 1));
       });
   }
@@ -227,6 +227,7 @@ export class Agent {
     if (!(await this.#ledger.acceptTerm(order.term))) {
       this.#options.log(
         `refused an order of term ${order.term}: term ${this.#ledger.highestTerm()} was seen`,
+        "warn",
       );
     } else if (message.prepare) {
       await this.#assign(message.prepare);
@@ -255,7 +256,7 @@ export class Agent {
   async #assign(order: PrepareOrder__Output): Promise<void> {
     const parsed = parseAttempt(order.attemptJson);
     if (parsed.kind === "malformed") {
-      this.#options.log(`job ${order.jobId}: its attempt does not parse: ${parsed.reason}`);
+      this.#options.log(`job ${order.jobId}: its attempt does not parse: ${parsed.reason}`, "error");
       return;
     }
     const attempt = parsed.value;
@@ -301,7 +302,10 @@ export class Agent {
       if (this.#isOver(session) && !(part.isNeverFenced && part.entry.kind === "started")) continue;
       part.start().catch((error: unknown) => {
         const name = entryKey(part.entry);
-        this.#options.log(`start of ${name}: ${String(error)}; it is tried again with the next renewal`);
+        this.#options.log(
+          `start of ${name}: ${String(error)}; it is tried again with the next renewal`,
+          "warn",
+        );
         if (!part.isEnding) this.#waitingForLease.set(part, session);
       });
     }
@@ -333,7 +337,7 @@ export class Agent {
     part.stop(graceMs).then(
       () => this.#parts.delete(entryKey(part.entry)),
       (error: unknown) => {
-        this.#options.log(String(error));
+        this.#options.log(String(error), "error");
         this.#later(() => this.#endPart(part, 0));
       },
     );
@@ -393,6 +397,6 @@ export class Agent {
   }
 
   #background(work: Promise<void>): void {
-    work.catch((error: unknown) => this.#options.log(String(error)));
+    work.catch((error: unknown) => this.#options.log(String(error), "error"));
   }
 }

@@ -98,6 +98,6 @@ export class DiskReserve {
     if (end.kind === "exited" && end.exitCode === 0) return;
     this.#cannotBeMade = true;
     const why = end.kind === "exited" ? end.stderr.trim() : end.kind === "failed" ? end.reason : "no shell";
-    this.#log(`cannot reserve space for this daemon on the disk of ${this.#disk}: ${why}`);
+    this.#log(`cannot reserve space for this daemon on the disk of ${this.#disk}: ${why}`, "warn");
   }
 }

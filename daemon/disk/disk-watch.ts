@@ -72,7 +72,7 @@ export class DiskWatch {
     if (isGone || this.#isFreeingSpace) return;
     this.#isFreeingSpace = true;
     this.#makeRoom()
-      .catch((error: unknown) => this.#options.log(`cannot free space on the disk: ${String(error)}`))
+      .catch((error: unknown) => this.#options.log(`cannot free space on the disk: ${String(error)}`, "warn"))
       .finally(() => (this.#isFreeingSpace = false));
   }
 
@@ -104,7 +104,7 @@ export class DiskWatch {
     const { user, written } = found;
     const amount = `${written.mib} MiB in ${written.files} files`;
     const what = `${user.name} (${amount}, most in ${written.place})`;
-    log(`the disk of ${folder} is full: ending ${what}`);
+    log(`the disk of ${folder} is full: ending ${what}`, "error");
     onChange(what);
     this.#isExplained = true;
     await user.end(

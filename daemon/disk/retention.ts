@@ -120,7 +120,7 @@ export class Retention {
         () => later(everyMs),
         (error: unknown) => {
           const why = String(error);
-          if (why !== told) log(`the files of ended jobs cannot be looked at: ${why}`);
+          if (why !== told) log(`the files of ended jobs cannot be looked at: ${why}`, "warn");
           told = why;
           later(AGAIN_MS);
         },

@@ -1,6 +1,6 @@
 import { mkdir, readlink, rm, symlink } from "node:fs/promises";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import type { FolderMount } from "./containers/folder-mount.ts";
-import { hasCode } from "./processes/processes.ts";
 
 /** Folders of a part that its commands find at other paths, as mounts that no other part has. */
 export interface JobView {
@@ -24,7 +24,7 @@ export async function linkView({ root, mounts }: JobView): Promise<void> {
   for (const { source, target } of mounts) {
     await rm(target, { force: true });
     await symlink(source, target).catch((error: unknown) => {
-      if (!hasCode(error, "EEXIST")) throw error;
+      if (!hasErrorCode(error, "EEXIST")) throw error;
     });
   }
 }

@@ -21,6 +21,7 @@ import {
 import { link, open, rm } from "node:fs/promises";
 import { constants } from "node:os";
 import { join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import {
   checkCommandName,
   ExecutorError,
@@ -30,7 +31,7 @@ import {
   type PartSetup,
 } from "./executor.ts";
 import { limitMark } from "./processes/tagged-processes.ts";
-import { hasCode, isGone } from "./processes/processes.ts";
+import { isGone } from "./processes/processes.ts";
 
 export interface PartRecord extends PartHandle {
   readonly deadlineFile: string;
@@ -188,7 +189,7 @@ export class CommandFolder {
     try {
       await link(own, join(this.path, "exit"));
     } catch (error) {
-      if (!hasCode(error, "EEXIST")) throw error;
+      if (!hasErrorCode(error, "EEXIST")) throw error;
     }
     await rm(own, { force: true });
     return this.exit() ?? exit;

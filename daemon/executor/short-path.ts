@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasCode } from "./processes/processes.ts";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import { findTmpfs } from "./shim/deadline-file.ts";
 
 /** More daemons than one machine has. */
@@ -49,7 +49,7 @@ export function removeShortPaths(folder: string, parent = findTmpfs() ?? tmpdir(
       if (entry.isSymbolicLink() && readlinkSync(path) === folder) rmSync(path);
     } catch (error) {
       // Another node of this machine may end at the same time, and remove its link.
-      if (!hasCode(error, "ENOENT")) throw error;
+      if (!hasErrorCode(error, "ENOENT")) throw error;
     }
   }
 }

@@ -123,7 +123,7 @@ export class InventoryWatch {
     const before = this.#known;
     this.#known = withMissing(before.gpus, told);
     for (const problem of told.problems)
-      if (!before.problems.includes(problem)) this.#options.log(`GPUs: ${problem}`);
+      if (!before.problems.includes(problem)) this.#options.log(`GPUs: ${problem}`, "warn");
     if (offer(before) !== offer(this.#known)) this.#options.onChange(this.#known);
     this.#goOn();
   }

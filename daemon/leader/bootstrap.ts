@@ -23,13 +23,13 @@ export function startBootstrap({ store, commands, log }: BootstrapOptions): () =
     for (const command of commands) {
       if (stopped || isDone(store.view(), command)) continue;
       const result = await store.propose(command);
-      if (result.kind === "refused") log(`${command.kind} was refused: ${result.reason}`);
+      if (result.kind === "refused") log(`${command.kind} was refused: ${result.reason}`, "warn");
     }
   };
   const run = (): void => {
     found().catch((error: unknown) => {
       if (stopped) return;
-      log(`the mesh is not founded yet; trying again: ${String(error)}`);
+      log(`the mesh is not founded yet; trying again: ${String(error)}`, "warn");
       retry = setTimeout(run, RETRY_DELAY_MS);
     });
   };

@@ -33,7 +33,8 @@ export function startCheckpointRepair({ store, peers, now, log }: RepairOptions)
         return;
       } catch (error) {
         failedAt.set(job.id, now());
-        if (!over.signal.aborted) log(`the checkpoint of job ${job.id} was not copied: ${String(error)}`);
+        if (!over.signal.aborted)
+          log(`the checkpoint of job ${job.id} was not copied: ${String(error)}`, "warn");
       }
   };
   const timer = setInterval(() => {

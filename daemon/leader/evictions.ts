@@ -1,4 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import type { DrainNodes } from "../../scheduler/model/node/drain-command.ts";
 import { evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
@@ -20,8 +21,8 @@ export interface EvictionsOptions {
  * after all, or that comes back, takes jobs again. Returns the stop function.
  */
 export function startEvictions({ store, now, log }: EvictionsOptions): () => void {
-  let busy = false;
   const check = async (): Promise<void> => {
+    if (!store.leadership().leads) return;
     for (const node of store.view().nodes.values().filter(mayConcern).toArray()) {
       const at = now();
       const request = { at, requestId: `eviction-${node.session}-${at}`, nodes: [node.id] };
@@ -33,14 +34,9 @@ export function startEvictions({ store, now, log }: EvictionsOptions): () => voi
       }
     }
   };
-  const timer = setInterval(() => {
-    if (busy || !store.leadership().leads) return;
-    busy = true;
-    check()
-      .catch((error: unknown) => log(`jobs were not moved off an evicted node: ${String(error)}`))
-      .finally(() => (busy = false));
-  }, CHECK_INTERVAL_MS);
-  return () => clearInterval(timer);
+  return every(CHECK_INTERVAL_MS, check, {
+    onError: (error) => log(`jobs were not moved off an evicted node: ${String(error)}`, "warn"),
+  });
 }
 
 /** Most nodes of a large mesh have neither a fault nor a drain. */

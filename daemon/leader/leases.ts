@@ -194,7 +194,7 @@ export class Leases {
     log(reason === null ? `node ${id} is heard again` : `node ${id}: ${reason}`);
     store
       .propose({ kind: "noteSilence", at: now(), node: id, session, reason })
-      .catch((error: unknown) => log(`the silence of node ${id} was not noted: ${String(error)}`));
+      .catch((error: unknown) => log(`the silence of node ${id} was not noted: ${String(error)}`, "warn"));
   }
 
   async #expire({ id: node, session }: NodeRecord): Promise<void> {
@@ -206,10 +206,10 @@ export class Leases {
       if (this.#timer === null) return;
       const seconds = ((SILENCE_MS + KILL_MS) / 1_000).toFixed(1);
       const reason = `neither the leader nor half of the witnesses have heard it for ${seconds} s`;
-      log(`node ${node} is lost: ${reason}`);
+      log(`node ${node} is lost: ${reason}`, "warn");
       await store.propose({ kind: "expireNode", at: this.#options.now(), node, session, reason });
     } catch (error) {
-      log(`expiry of node ${node} was not committed: ${String(error)}`);
+      log(`expiry of node ${node} was not committed: ${String(error)}`, "warn");
       const mayYetBe = error instanceof StoreError && error.code === "unknown-outcome";
       if (!mayYetBe) this.#expiring.delete(session);
     }

@@ -102,14 +102,14 @@ class Rounds {
     this.#running = true;
     this.#round()
       .catch((error: unknown) => {
-        if (!this.#signal.aborted) this.#options.log(`provider ${this.#name}: ${String(error)}`);
+        if (!this.#signal.aborted) this.#options.log(`provider ${this.#name}: ${String(error)}`, "warn");
         return IDLE_LIST_EVERY_MS / 10;
       })
       .then((pauseMs) => {
         this.#running = false;
         if (!this.#signal.aborted) this.#timer = setTimeout(() => this.#start(), pauseMs);
       })
-      .catch((error: unknown) => this.#options.log(String(error)));
+      .catch((error: unknown) => this.#options.log(String(error), "error"));
   }
 
   /** Resolves to the pause before the next round (ms). */
@@ -146,7 +146,7 @@ class Rounds {
       .finally(() => this.#changing.delete(name))
       .then(() => this.wake())
       .catch((error: unknown) => {
-        if (!this.#signal.aborted) this.#options.log(`machine ${name}: ${String(error)}`);
+        if (!this.#signal.aborted) this.#options.log(`machine ${name}: ${String(error)}`, "warn");
       });
   }
 
@@ -176,7 +176,7 @@ class Rounds {
     if (done.kind === "done")
       return this.#propose({ kind: "noteMachine", at: now(), machine: name, is: "made" });
     const { problem } = done;
-    log(`machine ${name} was not made: ${problem.kind}: ${problem.message}`);
+    log(`machine ${name} was not made: ${problem.kind}: ${problem.message}`, "warn");
     // The provider may have made it all the same. Then the next list has it, and it is deleted.
     await this.#propose({
       kind: "giveUpMachine",
@@ -192,7 +192,10 @@ class Rounds {
     this.#options.log(`asking ${this.#name} to delete machine ${name}`);
     const done = await provider.delete(name, mesh, this.#signal);
     if (done.kind === "failed")
-      this.#options.log(`machine ${name} was not deleted: ${done.problem.kind}: ${done.problem.message}`);
+      this.#options.log(
+        `machine ${name} was not deleted: ${done.problem.kind}: ${done.problem.message}`,
+        "warn",
+      );
   }
 
   /** The provider has not answered. Resolves to the pause before it is asked again (ms). */
@@ -221,6 +224,6 @@ class Rounds {
   async #propose(command: Command): Promise<void> {
     const result = await this.#options.store.propose(command);
     if (result.kind === "refused" && result.code !== "stale")
-      this.#options.log(`machines: ${command.kind} was refused: ${result.reason}`);
+      this.#options.log(`machines: ${command.kind} was refused: ${result.reason}`, "warn");
   }
 }

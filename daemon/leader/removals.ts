@@ -1,4 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import type { Store } from "../store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 
@@ -12,8 +13,8 @@ export interface RemovalsOptions {
 
 /** Forgets the nodes that have left the mesh, while this daemon leads. Returns the stop function. */
 export function startRemovals({ store, now, log }: RemovalsOptions): () => void {
-  let busy = false;
   const check = async (): Promise<void> => {
+    if (!store.leadership().leads) return;
     const [view, members] = [store.view(), store.members()];
     const gone = [...view.nodes.values()].filter((node) => stageOfRemoval(view, members, node) === "over");
     for (const node of gone) {
@@ -21,12 +22,7 @@ export function startRemovals({ store, now, log }: RemovalsOptions): () => void 
       if (result.kind === "applied") log(`node ${node.id} has left the mesh`);
     }
   };
-  const timer = setInterval(() => {
-    if (busy || !store.leadership().leads) return;
-    busy = true;
-    check()
-      .catch((error: unknown) => log(`a removed node was not forgotten: ${String(error)}`))
-      .finally(() => (busy = false));
-  }, CHECK_INTERVAL_MS);
-  return () => clearInterval(timer);
+  return every(CHECK_INTERVAL_MS, check, {
+    onError: (error) => log(`a removed node was not forgotten: ${String(error)}`, "warn"),
+  });
 }

@@ -1,4 +1,5 @@
 import { status, type ServiceError } from "@grpc/grpc-js";
+import { backoffMs } from "../../runtime/backoff.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
 import { EVACUATED_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
@@ -13,8 +14,7 @@ import type { CopyResultsRequest } from "../../proto/gen/gpumesh/v1/CopyResultsR
 const DEBOUNCE_MS = 50;
 const COPIES_AT_ONCE = 4;
 const COPY_MS_MAX = 24 * 3_600_000;
-const BACK_OFF_MS_MIN = 1_000;
-const BACK_OFF_MS_MAX = 600_000;
+const BACKOFF = { firstMs: 1_000, maxMs: 600_000 };
 /** After so many failures, a machine that waits to be deleted moves only the logs. */
 const EVACUATION_FAILURES_MAX = 5;
 
@@ -43,7 +43,7 @@ export function startResultCopies(options: ResultCopiesOptions): () => void {
       backingOff.delete(key);
       checkSoon();
     };
-    setTimeout(retry, Math.min(BACK_OFF_MS_MIN * 2 ** failed, BACK_OFF_MS_MAX)).unref();
+    setTimeout(retry, backoffMs(BACKOFF, failed + 1)).unref();
   };
   const run = async (key: string, due: DueCopy, target: NodeId): Promise<void> => {
     running.add(key);
@@ -53,7 +53,7 @@ export function startResultCopies(options: ResultCopiesOptions): () => void {
       log(`the results ${key} are ${part.lost ? `lost: ${part.lost.reason}` : `copied to ${target}`}`);
       failures.delete(key);
     } catch (error) {
-      log(`the results ${key} were not copied to ${target}: ${String(error)}`);
+      log(`the results ${key} were not copied to ${target}: ${String(error)}`, "warn");
       backOff(key, failures.get(key) ?? 0);
     }
     running.delete(key);

@@ -41,7 +41,7 @@ export function startScheduling(options: SchedulingOptions): () => void {
   const propose = async (command: Command): Promise<boolean> => {
     const result = await store.propose(command);
     if (result.kind !== "refused") return true;
-    if (result.code !== "stale") log(`scheduling: ${command.kind} was refused: ${result.reason}`);
+    if (result.code !== "stale") log(`scheduling: ${command.kind} was refused: ${result.reason}`, "warn");
     return false;
   };
 
@@ -52,7 +52,8 @@ export function startScheduling(options: SchedulingOptions): () => void {
     const commands = cycle(store.view(), plannedAt, { token: options.token });
     const results = await Promise.allSettled(commands.map(propose));
     const failed = results.find((result) => result.status === "rejected");
-    if (failed !== undefined && !stopped) log(`scheduling: a proposal failed: ${String(failed.reason)}`);
+    if (failed !== undefined && !stopped)
+      log(`scheduling: a proposal failed: ${String(failed.reason)}`, "warn");
     return results.length === 0 || results.some((result) => result.status === "fulfilled" && result.value);
   };
 
@@ -86,7 +87,7 @@ export function startScheduling(options: SchedulingOptions): () => void {
 
   const start = (): void => {
     run().catch((error: unknown) => {
-      log(`scheduling: the cycle failed: ${String(error)}`);
+      log(`scheduling: the cycle failed: ${String(error)}`, "error");
       pause();
     });
   };

@@ -166,7 +166,7 @@ export class Sessions {
         if (line.registering === registering) line.registering = null;
       },
       (error: unknown) => {
-        this.#options.log(`node ${line.node}: its new facts were not accepted: ${String(error)}`);
+        this.#options.log(`node ${line.node}: its new facts were not accepted: ${String(error)}`, "warn");
         if (!this.#isOpen(line)) return;
         sayIfLeftBehind(line.stream, error);
         this.#close(line);
@@ -207,7 +207,10 @@ export class Sessions {
       part?.session === line.session;
     const report = status.reportJson === "" ? null : parsePartReport(status.reportJson);
     if (report?.kind === "malformed") {
-      this.#options.log(`node ${line.node}: a report on job ${job} does not parse: ${report.reason}`);
+      this.#options.log(
+        `node ${line.node}: a report on job ${job} does not parse: ${report.reason}`,
+        "error",
+      );
     } else if (!current) {
       if (report?.value.kind === "stopped") this.#settle(line, status, "stopped");
       // A fence above the index applied here means that this mesh lost data. Such an attempt is left alone until operators
@@ -215,7 +218,10 @@ export class Sessions {
       else if (fence.index <= store.view().version || fence.epoch < (store.view().mesh?.recoveryEpoch ?? 0))
         this.#sendStop(line, job, status.attempt, fence);
       else {
-        this.#options.log(`node ${line.node} runs ${job}.${status.attempt}, which this mesh does not know`);
+        this.#options.log(
+          `node ${line.node} runs ${job}.${status.attempt}, which this mesh does not know`,
+          "warn",
+        );
         if (report !== null) this.#settle(line, status, report.value.kind);
       }
     } else if (report !== null && part !== undefined) {
@@ -234,10 +240,11 @@ export class Sessions {
       store.propose(command).then(
         (result) => {
           if (result.kind === "refused" && result.code !== "stale")
-            this.#options.log(`a report of ${line.node} was refused: ${result.reason}`);
+            this.#options.log(`a report of ${line.node} was refused: ${result.reason}`, "warn");
           this.#settle(line, status, report.value.kind);
         },
-        (error: unknown) => this.#options.log(`a report of ${line.node} was not committed: ${String(error)}`),
+        (error: unknown) =>
+          this.#options.log(`a report of ${line.node} was not committed: ${String(error)}`, "warn"),
       );
     }
   }
@@ -305,7 +312,7 @@ export class Sessions {
   }
 
   #refuse(stream: SessionStream, name: string, error: unknown): void {
-    this.#options.log(`node ${name} was not registered: ${errorMessage(error)}`);
+    this.#options.log(`node ${name} was not registered: ${errorMessage(error)}`, "warn");
     sayIfLeftBehind(stream, error);
     stream.end();
   }

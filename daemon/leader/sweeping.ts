@@ -89,7 +89,7 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
       return;
     running = true;
     run().catch((error: unknown) => {
-      if (!stopped) log(`sweeps: ${String(error)}`);
+      if (!stopped) log(`sweeps: ${String(error)}`, "warn");
       timer = setTimeout(() => {
         running = false;
         wake();

@@ -1,4 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import { nextStep } from "../voters/next-step.ts";
 import type { VoterStep } from "../voters/next-step.ts";
 import { wantedVoters } from "../voters/wanted-voters.ts";
@@ -18,11 +19,10 @@ export interface VotersOptions {
  */
 export function startVoters(options: VotersOptions): () => void {
   const { store, now, log } = options;
-  let busy = false;
-  let told = "";
-  const deliver = (line: string): void => {
-    if (line !== told && line !== "") log(line);
-    told = line;
+  let logged = "";
+  const logOnce: Logger = (line, level) => {
+    if (line !== logged && line !== "") log(line, level);
+    logged = line;
   };
   const check = async (): Promise<void> => {
     const { leader, leads } = store.leadership();
@@ -30,18 +30,13 @@ export function startVoters(options: VotersOptions): () => void {
     const [view, members] = [store.view(), store.members()];
     const at = { view, members, leader, progress: store.memberProgress(), lastIndex: store.lastIndex() };
     const step = nextStep(at, wantedVoters({ view, members, leader, now: now() }));
-    deliver(describeStep(step));
+    logOnce(describeStep(step));
     if (step.kind === "change") await store.changeMembers(step.changes);
     else if (step.kind === "transferLeader") await store.transferLeader(step.to);
   };
-  const timer = setInterval(() => {
-    if (busy) return;
-    busy = true;
-    check()
-      .catch((error: unknown) => deliver(`the voters did not change: ${String(error)}`))
-      .finally(() => (busy = false));
-  }, CHECK_INTERVAL_MS);
-  return () => clearInterval(timer);
+  return every(CHECK_INTERVAL_MS, check, {
+    onError: (error) => logOnce(`the voters did not change: ${String(error)}`, "warn"),
+  });
 }
 
 function describeStep(step: VoterStep): string {

@@ -1,4 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { reliesOnWitnesses } from "../../scheduler/state/apply/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -20,20 +21,15 @@ export interface WitnessesOptions {
  * set is retired when no node relies on it. Returns the stop function.
  */
 export function startWitnesses({ store, leases, now, log }: WitnessesOptions): () => void {
-  let busy = false;
   const check = async (): Promise<void> => {
+    if (!store.leadership().leads) return;
     const command = nextCommand(store.view(), store.members().voters, leases, now());
     const result = command === null ? null : await store.propose(command);
     if (result?.kind === "refused" && result.code !== "stale") log(`witnesses: ${result.reason}`);
   };
-  const timer = setInterval(() => {
-    if (busy || !store.leadership().leads) return;
-    busy = true;
-    check()
-      .catch((error: unknown) => log(`the witnesses did not change: ${String(error)}`))
-      .finally(() => (busy = false));
-  }, CHECK_INTERVAL_MS);
-  return () => clearInterval(timer);
+  return every(CHECK_INTERVAL_MS, check, {
+    onError: (error) => log(`the witnesses did not change: ${String(error)}`, "warn"),
+  });
 }
 
 function nextCommand(

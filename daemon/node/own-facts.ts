@@ -67,7 +67,7 @@ export class OwnFacts {
       xids: () => xids.read(),
       ...(config.slots === null ? {} : { slots: config.slots }),
     });
-    for (const problem of gpus.problems) log(`GPUs: ${problem}`);
+    for (const problem of gpus.problems) log(`GPUs: ${problem}`, "warn");
     const host = parseAddress(config.advertise)?.host ?? "";
     const facts: NodeFacts = {
       id: nodeId(config.name),
@@ -121,7 +121,8 @@ export class OwnFacts {
   async followPool(settingsJson: string): Promise<void> {
     const settings = parsePoolSettings(settingsJson);
     const { dataDir, log } = this.#options;
-    if (settings.kind === "malformed") return log(`the pool's settings do not parse: ${settings.reason}`);
+    if (settings.kind === "malformed")
+      return log(`the pool's settings do not parse: ${settings.reason}`, "error");
     // This module is loaded on first use, because most pools define no such tasks.
     const { PoolTasks } = await import("../agent/pool/pool-tasks.ts");
     if (this.#stopped) return;
@@ -204,7 +205,7 @@ export class OwnFacts {
     const areSameVolumes = isDeepStrictEqual(mountableKinds(), this.#facts.volumes);
     if (areSameVolumes && faults.length === known.length && faults.every((fault) => known.includes(fault)))
       return;
-    for (const { reason } of faults) log(`this machine: ${reason}`);
+    for (const { reason } of faults) log(`this machine: ${reason}`, "warn");
     this.#machineFaults = faults;
     this.#deliver();
   }

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../runtime/backoff.ts";
 import { isLater, type MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { isAbout, type Subscription } from "../../scheduler/model/events/subscription.ts";
 
@@ -14,7 +15,7 @@ const COLLECT_MS = 2_000;
 /** The least time between two messages, so that a bad night fills no inbox. */
 const GAP_MS = 30_000;
 const EVENTS_MAX = 100;
-const PAUSE_MS = { first: 10_000, most: 3_600_000 } as const;
+const BACKOFF = { firstMs: 10_000, maxMs: 3_600_000 } as const;
 
 /**
  * The message that is due now; null for none.
@@ -29,7 +30,7 @@ export function messageFor(
 ): Message | null {
   const { told, trouble } = subscription;
   if (now < sentAt + GAP_MS) return null;
-  if (trouble !== undefined && now < trouble.at + pauseAfter(trouble.times)) return null;
+  if (trouble !== undefined && now < trouble.at + backoffMs(BACKOFF, trouble.times)) return null;
   const undelivered: MeshEvent[] = [];
   // The newest events are at the end, and usually all others were told.
   for (let at = events.length - 1; at >= 0; at--) {
@@ -41,8 +42,4 @@ export function messageFor(
   if (oldest === undefined || now < oldest.at + COLLECT_MS) return null;
   const shown = undelivered.slice(0, EVENTS_MAX).toReversed();
   return { events: shown, more: undelivered.length - shown.length };
-}
-
-function pauseAfter(times: number): number {
-  return Math.min(PAUSE_MS.most, PAUSE_MS.first * 2 ** Math.min(times - 1, 20));
 }

@@ -25,8 +25,8 @@ const CHECK_EVERY_MS = 1_000;
 const FAILURE_LENGTH_MAX = 300;
 
 /**
- * Tells users of events while this daemon leads. What was told is in the log only after the message has arrived. So each
- * event is told at least once, and after a change of leader perhaps twice. Returns the stop function.
+ * Delivers notifications at least once while this daemon leads. The cursor is committed after delivery, so a new leader
+ * may repeat one. Returns the stop function.
  */
 export function startNotifier({ store, events, deliver, now, log }: NotifierOptions): () => void {
   const busy = new Set<string>();
@@ -46,7 +46,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
     );
     const told = message.events.at(-1)?.id ?? "";
     if (failure === null) sentAt.set(name, now());
-    else log(`${name} was not told of events: ${failure}`);
+    else log(`${name} was not told of events: ${failure}`, "warn");
     const result = failure === null ? { told } : { failure: failure.slice(0, FAILURE_LENGTH_MAX) };
     await store.propose({ kind: "noteTold", at: now(), name, result });
   };
@@ -59,7 +59,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
       if (message === null) continue;
       busy.add(name);
       send(subscription, message)
-        .catch((error: unknown) => log(`events may be told twice: ${String(error)}`))
+        .catch((error: unknown) => log(`events may be told twice: ${String(error)}`, "warn"))
         .finally(() => busy.delete(name));
     }
   };

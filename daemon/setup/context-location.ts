@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { lstat, mkdtemp, readFile, rmdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { getSystemErrorMessage } from "node:util";
-import { hasErrorCode } from "../../runtime/errors.ts";
+import { ifExists } from "../../runtime/if-exists.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { spkiDigestOf } from "../security/ca.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -59,13 +59,8 @@ export function contextAddresses(first: readonly string[], directory: Directory 
 }
 
 async function authorityIn(folder: string): Promise<X509Certificate | null> {
-  let pem: string;
-  try {
-    pem = await readFile(join(folder, "ca.pem"), "utf8");
-  } catch (error) {
-    if (hasErrorCode(error, "ENOENT")) return null;
-    throw error;
-  }
+  const pem = await ifExists(readFile(join(folder, "ca.pem"), "utf8"));
+  if (pem === null) return null;
   try {
     return new X509Certificate(pem);
   } catch {

@@ -1,17 +1,8 @@
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeFileSync,
-} from "node:fs";
-import { mkdir, open, rename, rm } from "node:fs/promises";
+import { chmodSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
+import { writeDurably, writeDurablySync } from "../../runtime/durable-file.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";
@@ -326,34 +317,12 @@ export class DataFolder {
   }
 
   #writeNow(name: string, document: unknown): void {
-    const path = join(this.path, name);
-    writeFileSync(`${path}.tmp`, JSON.stringify(document), { mode: 0o600, flush: true });
-    renameSync(`${path}.tmp`, path);
-    this.#syncNames();
-  }
-
-  /** Syncs the folder, because a power failure can undo a rename that is not synced. */
-  #syncNames(): void {
-    const folder = openSync(this.path, "r");
-    try {
-      fsyncSync(folder);
-    } finally {
-      closeSync(folder);
-    }
+    writeDurablySync(join(this.path, name), JSON.stringify(document));
   }
 
   async #write(name: string, document: unknown): Promise<void> {
     await this.create();
-    const path = join(this.path, name);
-    const file = await open(`${path}.tmp`, "w", 0o600);
-    try {
-      await file.writeFile(`${JSON.stringify(document, null, 2)}\n`);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(`${path}.tmp`, path);
-    this.#syncNames();
+    await writeDurably(join(this.path, name), `${JSON.stringify(document, null, 2)}\n`);
   }
 
   #read<T>(name: string, schema: z.ZodType<T>): T | null {

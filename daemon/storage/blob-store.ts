@@ -3,11 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import { CallError } from "../api/call-error.ts";
 import type { Code } from "../../scheduler/model/job/job.ts";
 import type { Content } from "../../proto/gen/gpumesh/v1/Content.ts";
 import type { PutContentInput__Output } from "../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput } from "../../proto/gen/gpumesh/v1/PutContentOutput.ts";
+import { LeaderClient } from "../mesh/leader-client.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
@@ -177,14 +179,14 @@ export class BlobStore {
 
   /** Removes old contents from time to time, until the signal aborts. */
   cleanUntil(signal: AbortSignal): void {
-    const clean = (): void =>
-      void this.clean((ids) => this.#usedOf(ids, this.#options.self))
-        .then(() => this.#cleanResults())
-        .catch((error: unknown) =>
-          this.#options.log(`old folders of jobs were not removed: ${String(error)}`),
-        );
-    const timer = setInterval(clean, CLEAN_EVERY_MS).unref();
-    signal.addEventListener("abort", () => clearInterval(timer), { once: true });
+    const clean = async (): Promise<void> => {
+      await this.clean((ids) => this.#usedOf(ids, this.#options.self));
+      await this.#cleanResults();
+    };
+    every(CLEAN_EVERY_MS, clean, {
+      signal,
+      onError: (error) => this.#options.log(`old folders of jobs were not removed: ${String(error)}`, "warn"),
+    });
   }
 
   /**
@@ -207,15 +209,11 @@ export class BlobStore {
   /** Removes the copies of what removed jobs have written on other nodes. */
   async #cleanResults(): Promise<void> {
     const jobIds = [...(await this.results.jobs())];
-    const line = this.#options.peers.connection(this.#options.leaderName() ?? "");
-    if (jobIds.length === 0 || line === null) return;
-    const deadline = Date.now() + ASK_MS_MAX;
-    const removed = await new Promise<readonly number[]>((resolve, reject) => {
-      line.api.settledJobs({ jobIds }, { deadline }, (error, reply) => {
-        if (error === null && reply !== undefined) resolve(reply.removed);
-        else reject(error ?? new Error("the leader answered nothing"));
-      });
-    });
+    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
+    if (jobIds.length === 0 || leader.name() === null) return;
+    const { removed } = await leader.call<{ removed: number[] }>(ASK_MS_MAX, ({ api }, options, done) =>
+      api.settledJobs({ jobIds }, options, done),
+    );
     await this.results.remove(new Set(removed));
   }
 
@@ -225,16 +223,12 @@ export class BlobStore {
   }
 
   /** @param keeper the data sets that this node keeps count too */
-  #usedOf(ids: readonly string[], keeper: string): Promise<readonly string[]> {
-    const line = this.#options.peers.connection(this.#options.leaderName() ?? "");
-    if (line === null) return Promise.reject(new Error("no leader is known"));
-    const deadline = Date.now() + ASK_MS_MAX;
-    return new Promise((resolve, reject) => {
-      line.api.usedContents({ ids: [...ids], keeper }, { deadline }, (error, reply) => {
-        if (error === null && reply !== undefined) resolve(reply.ids);
-        else reject(error ?? new Error("the leader answered nothing"));
-      });
-    });
+  async #usedOf(ids: readonly string[], keeper: string): Promise<readonly string[]> {
+    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
+    const used = await leader.call<{ ids: string[] }>(ASK_MS_MAX, ({ api }, options, done) =>
+      api.usedContents({ ids: [...ids], keeper }, options, done),
+    );
+    return used.ids;
   }
 
   async #stored(digests: readonly Buffer[]): Promise<StoredContent> {

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { hasErrorCode } from "../../runtime/errors.ts";
+import { syncToDisk } from "../../runtime/durable-file.ts";
+import { ifExists } from "../../runtime/if-exists.ts";
 
 export const DIGEST_BYTES = 32;
 const FLUSHED_AT_ONCE = 8;
@@ -86,14 +87,7 @@ export class ContentStore {
       ...((await this.digests(id)) ?? []).map((digest) => this.#chunk(digest)),
     ];
     const flushNext = async (): Promise<void> => {
-      for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
-        const file = await open(path, "r");
-        try {
-          await file.sync();
-        } finally {
-          await file.close();
-        }
-      }
+      for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) await syncToDisk(path);
     };
     await Promise.all(Array.from({ length: FLUSHED_AT_ONCE }, flushNext));
   }
@@ -101,7 +95,7 @@ export class ContentStore {
   /** Notes that somebody uses the content now. */
   async touch(id: string): Promise<void> {
     const now = new Date();
-    await utimes(this.#list(id), now, now).catch(nullIfAbsent);
+    await ifExists(utimes(this.#list(id), now, now));
   }
 
   /** The ids of the contents that nobody has asked for since this time (Unix ms). */
@@ -109,7 +103,7 @@ export class ContentStore {
     const ids = await namesIn(join(this.#folder, "lists"));
     const unused: string[] = [];
     for (const id of ids) {
-      const found = await stat(join(this.#folder, "lists", id)).catch(nullIfAbsent);
+      const found = await ifExists(stat(join(this.#folder, "lists", id)));
       if (found !== null && found.mtimeMs < time) unused.push(id);
     }
     return unused;
@@ -134,7 +128,7 @@ export class ContentStore {
       for (const name of await namesIn(join(this.#folder, "chunks", folder))) {
         if (needed.has(name)) continue;
         const path = join(this.#folder, "chunks", folder, name);
-        const found = await stat(path).catch(nullIfAbsent);
+        const found = await ifExists(stat(path));
         if (found !== null && found.mtimeMs < time) await rm(path, { force: true });
       }
   }
@@ -223,14 +217,9 @@ async function write(path: string, data: Uint8Array): Promise<boolean> {
 let drafts = 0;
 
 async function fileSizeOrNull(path: string): Promise<number | null> {
-  return stat(path).then(({ size }) => size, nullIfAbsent);
+  return ifExists(stat(path).then(({ size }) => size));
 }
 
 async function readOr(path: string): Promise<Buffer | null> {
-  return readFile(path).catch(nullIfAbsent);
-}
-
-function nullIfAbsent(error: unknown): null {
-  if (hasErrorCode(error, "ENOENT")) return null;
-  throw error;
+  return ifExists(readFile(path));
 }

@@ -3,6 +3,7 @@ import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import { PRIVATE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import type { WantedData } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
@@ -73,12 +74,10 @@ export class DataSets {
 
   /** Removes from time to time what no job has used for a week, until the signal aborts. */
   cleanUntil(signal: AbortSignal, log: Logger): void {
-    const clean = (): void =>
-      void this.clean((ids) => this.#contents.usedByJobs(ids)).catch((error: unknown) =>
-        log(`old data sets were not removed: ${String(error)}`),
-      );
-    const timer = setInterval(clean, CLEAN_EVERY_MS).unref();
-    signal.addEventListener("abort", () => clearInterval(timer), { once: true });
+    every(CLEAN_EVERY_MS, () => this.clean((ids) => this.#contents.usedByJobs(ids)), {
+      signal,
+      onError: (error) => log(`old data sets were not removed: ${String(error)}`, "warn"),
+    });
   }
 
   /** @param usedOf says which of these versions belong to a job that has not ended */

@@ -245,7 +245,7 @@ export class Link {
   #lost(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
     if (stream !== this.#stream) return;
     const leader = this.#leader;
-    if (leader !== null) this.#options.log(`the connection to ${leader.name} is lost`);
+    if (leader !== null) this.#options.log(`the connection to ${leader.name} is lost`, "warn");
     this.#hangUp();
     this.#redial(leader === null ? 0 : spreadMs(this.#options.directory));
   }

@@ -49,7 +49,7 @@ export async function findNetwork(
       ...(interfaces === null || areOwn(attempt, interfaces) ? {} : { interfaces }),
     };
   } catch (error) {
-    log(`the search for a network of ${job}.${attempt.number} failed: ${String(error)}`);
+    log(`the search for a network of ${job}.${attempt.number} failed: ${String(error)}`, "warn");
     return READY;
   } finally {
     over.abort();

@@ -5,10 +5,10 @@ import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { send } from "../../../runtime/streams.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { Agent } from "../agent.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { writeAtPace } from "../remote-shell/run-shell.ts";
 import { listJobFiles, readJobFile, writtenFolders, type JobPlaces } from "./job-files.ts";
 
 /** Gives another daemon the files that an attempt has written on this node. */
@@ -57,11 +57,11 @@ function answer<Request, Reply>(
 ): void {
   const gone = new AbortController();
   call.on("cancelled", () => gone.abort());
-  const send = async (): Promise<void> => {
-    for await (const reply of replies) await writeAtPace(call, reply, gone.signal);
+  const sendAll = async (): Promise<void> => {
+    for await (const reply of replies) await send(call, reply, gone.signal);
     call.end();
   };
-  send().catch((error: unknown) => {
+  sendAll().catch((error: unknown) => {
     const details = errorMessage(error);
     if (!gone.signal.aborted) call.emit("error", { code: status.FAILED_PRECONDITION, details });
   });

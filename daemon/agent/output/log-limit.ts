@@ -62,7 +62,10 @@ export class LogLimit {
             (error: unknown) => {
               if (error instanceof FileSystemHangs) return;
               hopeless.add(path);
-              log(`${path} has more than ${bytesMax} bytes and cannot be shortened: ${String(error)}`);
+              log(
+                `${path} has more than ${bytesMax} bytes and cannot be shortened: ${String(error)}`,
+                "warn",
+              );
             },
           );
       }

@@ -18,5 +18,5 @@ export async function clearOrphan(
   log(`ending attempt ${part.id}, which the ledger does not hold as started`);
   const end = await executor.endPart(part, ORPHAN_GRACE_MS);
   if (end.kind === "left" || !(await forget()))
-    log(`attempt ${part.id} has processes that do not end; look for them with ps`);
+    log(`attempt ${part.id} has processes that do not end; look for them with ps`, "error");
 }

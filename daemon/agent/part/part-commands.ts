@@ -85,7 +85,7 @@ export class PartCommands {
       async (exit) => this.#onExit(await this.#reported(name, exit)),
       (error: unknown) => {
         if (signal.aborted) return;
-        this.#context.log(`command ${name} of ${this.#handle.id} is watched again: ${String(error)}`);
+        this.#context.log(`command ${name} of ${this.#handle.id} is watched again: ${String(error)}`, "warn");
         setTimeout(() => {
           if (!signal.aborted) this.watch(name);
         }, WATCH_RETRY_MS).unref();

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
 import type { Session } from "../../../scheduler/model/ids.ts";
@@ -55,7 +56,7 @@ export class PartRunner implements GpuHolder {
   #entry: AssignedEntry;
   #state: PartState;
   readonly #ending = new AbortController();
-  #last: Promise<void> = Promise.resolve();
+  readonly #operations = new SerialQueue();
 
   constructor(context: PartContext, entry: AssignedEntry) {
     this.#context = context;
@@ -128,14 +129,14 @@ export class PartRunner implements GpuHolder {
 
   /** Makes the part ready for its start. Safe to repeat. If it throws, call it again with the next lease. */
   prepare(): Promise<void> {
-    return this.#next(async () => {
+    return this.#operations.run(async () => {
       await this.#makeReady();
     });
   }
 
   /** Sets the interfaces over which the ranks talk, one for each part. To be called before the start. */
   useInterfaces(interfaces: readonly GangInterface[]): Promise<void> {
-    return this.#next(async () => {
+    return this.#operations.run(async () => {
       if (this.#entry.kind !== "assigned") return;
       this.#entry = { ...this.#entry, attempt: { ...this.#entry.attempt, interfaces } };
       this.#commands.launch = planPart(this.#context, this.#entry).jobLaunch;
@@ -148,7 +149,7 @@ export class PartRunner implements GpuHolder {
    * cannot be started counts as ended with 125. Throws if the ledger or the deadline cannot be written: call again.
    */
   start(): Promise<void> {
-    return this.#next(async () => {
+    return this.#operations.run(async () => {
       if (this.#entry.kind === "assigned") {
         if (!(await this.#makeReady())) return;
         await this.#write({ ...this.#entry, kind: "started" });
@@ -181,7 +182,7 @@ export class PartRunner implements GpuHolder {
 
   /** Runs a command line that is not in the launch, as a part of the job. A second call with the same name attaches to it. */
   runRemote(name: string, commandLine: string, { task = "", environment }: Surroundings = {}): Promise<void> {
-    return this.#next(async () => {
+    return this.#operations.run(async () => {
       const { launch, started } = this.#commands;
       if (this.#entry.kind !== "started" || this.isEnding || launch.kind === "refused")
         throw new Error(`attempt ${this.#handle.id} does not run on this node now`);
@@ -195,7 +196,7 @@ export class PartRunner implements GpuHolder {
 
   /** Ends a remote command, after a start that may still be under way. */
   async stopRemote(name: string, graceMs: number): Promise<void> {
-    await this.#last;
+    await this.#operations.settled();
     await this.#context.executor.stop(this.#handle, name, graceMs);
   }
 
@@ -233,7 +234,7 @@ export class PartRunner implements GpuHolder {
     if (this.isEnding) executor.endPart(this.#handle, graceMs).catch(() => undefined);
     this.#move({ kind: "stopping" });
     this.#ending.abort();
-    return this.#next(async () => {
+    return this.#operations.run(async () => {
       if (this.#entry.kind === "stopped") return;
       await told;
       const end = await executor.endPart(this.#handle, graceMs);
@@ -256,7 +257,7 @@ export class PartRunner implements GpuHolder {
       this.#move(stoppedReport(this.#entry));
       await this.#preparation.end();
       // The watcher reads all records each second. What is left of these is removed when the daemon starts again.
-      await executor.forgetPart(this.#handle).catch((error: unknown) => log(String(error)));
+      await executor.forgetPart(this.#handle).catch((error: unknown) => log(String(error), "error"));
     });
   }
 
@@ -344,12 +345,5 @@ export class PartRunner implements GpuHolder {
   async #write(entry: AssignedEntry): Promise<void> {
     await this.#context.ledger.write(entry);
     this.#entry = entry;
-  }
-
-  /** Runs `operation` after all earlier ones of this part; a failed one does not hold up the next. */
-  #next(operation: () => Promise<void>): Promise<void> {
-    const result = this.#last.then(operation);
-    this.#last = result.catch(() => undefined);
-    return result;
   }
 }

@@ -1,5 +1,6 @@
 import { appendFile, lchown, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import { USAGE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { networkTraffic, type Traffic } from "../../hardware/network-traffic.ts";
 import type { GpuUse } from "../gpus/gpu-watch.ts";
@@ -20,7 +21,7 @@ export class UsageLog {
   readonly #everyMs: number;
   #begun = false;
   #lines = 0;
-  #written: Promise<void> = Promise.resolve();
+  readonly #writes = new SerialQueue();
 
   /**
    * @param attemptDir the attempt's folder, which belongs to the daemon
@@ -49,7 +50,7 @@ export class UsageLog {
       };
       before = now;
       // A full disk is told elsewhere, and the job can do without.
-      this.#written = this.#written.then(() => this.#write(rates)).catch(() => undefined);
+      this.#writes.run(() => this.#write(rates)).catch(() => undefined);
     }, this.#everyMs).unref();
     signal.addEventListener("abort", () => clearInterval(timer));
   }

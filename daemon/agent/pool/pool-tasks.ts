@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
+import { backoffMs } from "../../../runtime/backoff.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
 import type { HealthCheck, PoolSettings, SetupTask } from "../../../scheduler/model/pool/pool.ts";
@@ -71,11 +72,9 @@ export class PoolTasks {
   }
 
   async #keepSettingUp(task: SetupTask, signal: AbortSignal): Promise<void> {
-    for (
-      let waitMs = SETUP_RETRY_MS.min;
-      !signal.aborted;
-      waitMs = Math.min(2 * waitMs, SETUP_RETRY_MS.max)
-    ) {
+    const backoff = { firstMs: SETUP_RETRY_MS.min, maxMs: SETUP_RETRY_MS.max };
+    for (let tries = 1; !signal.aborted; tries++) {
+      const waitMs = backoffMs(backoff, tries);
       const failure = await setUp(this.#options.folder, this.#options.bootId, task, this.#env);
       if (signal.aborted) return;
       if (failure === null) {
@@ -109,7 +108,7 @@ export class PoolTasks {
       const kind = key === "setup" ? "setup" : "check";
       this.#faults.set(key, { kind, reason, since: this.#options.now(), stopsJobs: true });
     }
-    this.#options.log(reason ?? `this machine: ${key} is well again`);
+    this.#options.log(reason ?? `this machine: ${key} is well again`, reason === null ? "info" : "warn");
     this.#options.onChange();
   }
 }

@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync } from "node:fs";
-import { hasCode } from "../../executor/processes/processes.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 
 /**
  * Opens one end of a command's named pipe without waiting. Null if there is no pipe, or if a writer finds no reader.
@@ -15,7 +15,7 @@ export function openPipe(path: string, end: "reader" | "writer", owner: number |
     if (found.isFIFO() && (owner === null || found.uid === owner)) return fd;
     closeSync(fd);
   } catch (error) {
-    if (hasCode(error, "ENOENT", "ENXIO")) return null;
+    if (hasErrorCode(error, "ENOENT", "ENXIO")) return null;
     throw error;
   }
   throw new Error(`${path} is not a pipe of the command's user`);

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as grpc from "@grpc/grpc-js";
 import type { ShellInput } from "../../../proto/gen/gpumesh/v1/ShellInput.ts";
 import type { ShellOutput__Output } from "../../../proto/gen/gpumesh/v1/ShellOutput.ts";
-import { hasCode } from "../../executor/processes/processes.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import type { OwnedConnection, Peers } from "../../mesh/peers.ts";
 import type { ShellExit, ShellSink } from "./run-shell.ts";
 import { EXIT_NOT_PERMITTED } from "./run-shell.ts";
@@ -113,7 +113,7 @@ export class RemoteCommand {
       }
     } catch (error) {
       if (exit === null && isRefusal(error)) return { code: EXIT_NOT_PERMITTED, reason: error.details };
-      if (hasCode(error, grpc.status.UNAVAILABLE)) this.#vainCalls += 1;
+      if (hasErrorCode(error, grpc.status.UNAVAILABLE)) this.#vainCalls += 1;
     } finally {
       this.#call = null;
       line.close();
@@ -143,5 +143,5 @@ export class RemoteCommand {
 }
 
 function isRefusal(error: unknown): error is grpc.ServiceError {
-  return hasCode(error, ...REFUSALS);
+  return hasErrorCode(error, ...REFUSALS);
 }

@@ -1,5 +1,3 @@
-import { once } from "node:events";
-import type { EventEmitter } from "node:events";
 import type { Surroundings } from "../part/part-plan.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import { readHeldLog } from "../output/held-log.ts";
@@ -70,13 +68,4 @@ export async function runShell(
 
 export function stopShell(part: CommandSite, name: string): Promise<void> {
   return part.stopRemote(name, STOP_GRACE_MS);
-}
-
-/** Writes one message, and waits while the stream is full. Rejects when the signal says that its reader is gone. */
-export async function writeAtPace<T>(
-  stream: EventEmitter & { write(message: T): boolean },
-  message: T,
-  signal: AbortSignal,
-): Promise<void> {
-  if (!stream.write(message)) await once(stream, "drain", { signal });
 }

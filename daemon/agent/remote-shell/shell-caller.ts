@@ -2,7 +2,7 @@ import { constants, readSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Socket } from "node:net";
 import { z } from "zod";
-import { hasCode } from "../../executor/processes/processes.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { openPipe } from "./named-pipe.ts";
 import { openOutput, fileSize } from "../output/output-file.ts";
 import type { ShellExit } from "./run-shell.ts";
@@ -123,7 +123,7 @@ function isAtEnd(fd: number): boolean {
   try {
     return readSync(fd, Buffer.alloc(1)) === 0;
   } catch (error) {
-    if (hasCode(error, "EAGAIN")) return false;
+    if (hasErrorCode(error, "EAGAIN")) return false;
     throw error;
   }
 }

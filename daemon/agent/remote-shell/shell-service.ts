@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { send } from "../../../runtime/streams.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { ShellInput__Output } from "../../../proto/gen/gpumesh/v1/ShellInput.ts";
 import type { ShellOpen__Output } from "../../../proto/gen/gpumesh/v1/ShellOpen.ts";
@@ -6,7 +7,7 @@ import type { ShellOutput } from "../../../proto/gen/gpumesh/v1/ShellOutput.ts";
 import type { Agent } from "../agent.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import type { ShellSink } from "./run-shell.ts";
-import { runShell, shellCommandName, stopShell, writeAtPace } from "./run-shell.ts";
+import { runShell, shellCommandName, stopShell } from "./run-shell.ts";
 
 type ShellCall = grpc.ServerDuplexStream<ShellInput__Output, ShellOutput>;
 
@@ -59,7 +60,7 @@ function open(agent: Agent, call: ShellCall, request: ShellOpen__Output, signal:
     stdoutOffset: request.stdoutOffset,
     stderrOffset: request.stderrOffset,
   };
-  const sink: ShellSink = (stream, data) => writeAtPace<ShellOutput>(call, { [stream]: data }, signal);
+  const sink: ShellSink = (stream, data) => send<ShellOutput>(call, { [stream]: data }, signal);
   runShell(part, command, sink, signal).then(
     (exit) => {
       call.write({ exit });

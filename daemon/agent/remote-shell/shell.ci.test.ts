@@ -4,8 +4,8 @@ import { closeSync, constants, existsSync, openSync, readdirSync, readSync } fro
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { until } from "../../executor/testing/process-executor-harness.ts";
-import { hasCode } from "../../executor/processes/processes.ts";
 import { findProgram } from "../../executor/processes/system-programs.ts";
 import {
   afterwards,
@@ -56,7 +56,7 @@ function textIn(pipe: number): string {
   try {
     return bytes.toString("utf8", 0, readSync(pipe, bytes));
   } catch (error) {
-    if (hasCode(error, "EAGAIN")) return "";
+    if (hasErrorCode(error, "EAGAIN")) return "";
     throw error;
   }
 }

@@ -5,8 +5,9 @@ import type { CommandInput__Output } from "../../../proto/gen/gpumesh/v1/Command
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { send } from "../../../runtime/streams.ts";
 import { userCommandName } from "../part/part-plan.ts";
-import { runShell, stopShell, writeAtPace, type CommandSite } from "../remote-shell/run-shell.ts";
+import { runShell, stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
 import { PipeWriter } from "./pipe-writer.ts";
 import { userCommandLine, type UserCommand } from "./user-command.ts";
 
@@ -100,7 +101,7 @@ export class ExecSession {
           stderrOffset,
         },
         async (stream, data) => {
-          await writeAtPace(call, stream === "stdout" ? { data } : { stderr: data }, gone);
+          await send(call, stream === "stdout" ? { data } : { stderr: data }, gone);
           if (stream === "stdout") this.#tellRead((read += data.length));
         },
         gone,

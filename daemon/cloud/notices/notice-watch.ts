@@ -127,7 +127,7 @@ class Topic {
     const { about } = this.#source;
     const why = error instanceof Error ? error.message.split("\n", 1)[0] : String(error);
     const reason = `${this.#service} says nothing about ${about} (${why?.slice(0, 200)}): jobs may get no warning`;
-    this.#options.log(reason);
+    this.#options.log(reason, "warn");
     this.#silence = { kind: `no notices: ${about}`, reason, since: Date.now(), stopsJobs: false };
   }
 

@@ -6,8 +6,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { readIfThere } from "../part-folder.ts";
-import { hasCode, isGone, killAll } from "./processes.ts";
+import { isGone, killAll } from "./processes.ts";
 
 export type CgroupSupport =
   | { readonly kind: "cgroup2" | "cgroup1"; readonly base: string }
@@ -117,7 +118,7 @@ export function cgroupMembers(path: string): readonly number[] {
     // Processes outside this pid namespace read as 0.
     return [...own.filter((pid) => pid > 0), ...childGroups(path).flatMap((child) => cgroupMembers(child))];
   } catch (error) {
-    if (isGone(error) || hasCode(error, "ENODEV")) return [];
+    if (isGone(error) || hasErrorCode(error, "ENODEV")) return [];
     throw error;
   }
 }
@@ -129,7 +130,7 @@ export function cgroupIsEmpty(path: string): boolean {
   } catch (error) {
     // Version 1 has no such file, and lists no zombies.
     if (existsSync(path)) return cgroupMembers(path).length === 0;
-    if (isGone(error) || hasCode(error, "ENODEV")) return true;
+    if (isGone(error) || hasErrorCode(error, "ENODEV")) return true;
     throw error;
   }
 }
@@ -148,7 +149,7 @@ export async function killCgroup(path: string): Promise<void> {
     try {
       writeFileSync(file, "1");
     } catch (error) {
-      if (!isGone(error) && !hasCode(error, "ENODEV")) throw error;
+      if (!isGone(error) && !hasErrorCode(error, "ENODEV")) throw error;
     }
   } else {
     await killAll(() => cgroupMembers(path));
@@ -165,7 +166,7 @@ export async function removeCgroup(path: string, triesMax = 50): Promise<void> {
       removeGroups(path);
       return;
     } catch (error) {
-      if (!hasCode(error, "EBUSY")) throw error;
+      if (!hasErrorCode(error, "EBUSY")) throw error;
       await sleep(10);
     }
   }

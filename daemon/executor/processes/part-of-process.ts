@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { PartFolder, readIfThere, tokenEntry } from "../part-folder.ts";
 import { limitMark } from "./tagged-processes.ts";
-import { hasCode, isGone } from "./processes.ts";
+import { isGone } from "./processes.ts";
 
 /**
  * The id of the part to which a process belongs: by its cgroup, which it cannot leave by itself, or by the marks of the
@@ -28,7 +29,7 @@ function environmentOf(pid: number): ReadonlySet<string> {
   try {
     return new Set(readFileSync(`/proc/${pid}/environ`, "utf8").split("\0"));
   } catch (error) {
-    if (isGone(error) || hasCode(error, "EACCES", "EPERM")) return new Set();
+    if (isGone(error) || hasErrorCode(error, "EACCES", "EPERM")) return new Set();
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 /** What `/proc` says about processes. Each read expects that the process may be gone by then. */
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { findUser } from "../run-as.ts";
 
 export interface ProcessStat {
@@ -148,14 +149,9 @@ export function allPids(): readonly number[] {
 
 /** Whether a file or process was not there (any more). */
 export function isGone(error: unknown): boolean {
-  return hasCode(error, "ENOENT", "ESRCH", "ENOTDIR");
+  return hasErrorCode(error, "ENOENT", "ESRCH", "ENOTDIR");
 }
 
 export function isForbidden(error: unknown): boolean {
-  return hasCode(error, "EACCES", "EPERM");
-}
-
-/** Whether an error has one of these codes. Codes of the system are words, those of gRPC are numbers. */
-export function hasCode(error: unknown, ...codes: readonly (string | number)[]): boolean {
-  return error instanceof Error && "code" in error && codes.some((code) => error.code === code);
+  return hasErrorCode(error, "EACCES", "EPERM");
 }

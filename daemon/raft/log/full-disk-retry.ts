@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { backoffMs } from "../../../runtime/backoff.ts";
 
-const RETRY_MS_MIN = 50;
-const RETRY_MS_MAX = 500;
+const BACKOFF = { firstMs: 50, maxMs: 500 };
 
 /** Repeats work that fails because the disk is full, until it succeeds. */
 export class FullDiskRetry {
@@ -19,12 +19,12 @@ export class FullDiskRetry {
 
   /** @param work must be safe to repeat after a failure */
   async untilDone<T>(work: () => Promise<T>): Promise<T> {
-    for (let waitMs = RETRY_MS_MIN; ; waitMs = Math.min(2 * waitMs, RETRY_MS_MAX)) {
+    for (let failures = 1; ; failures++) {
       try {
         return await work();
       } catch (error) {
         if (!isDiskFull(error) || performance.now() >= this.#waitUntilMs) throw error;
-        await sleep(waitMs);
+        await sleep(backoffMs(BACKOFF, failures));
       }
     }
   }

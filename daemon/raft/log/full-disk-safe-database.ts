@@ -1,4 +1,5 @@
 import { Level } from "level";
+import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { DatabaseIterator, DatabaseSnapshot, KeyRange, LogDatabase, Operation } from "./log-device.ts";
 import { damage } from "./raft-log.ts";
 import type { FullDiskRetry } from "./full-disk-retry.ts";
@@ -16,7 +17,7 @@ export class FullDiskSafeDatabase implements LogDatabase {
   readonly location: string;
   readonly #level: LogDatabase;
   readonly #retry: FullDiskRetry;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #isOpen = false;
   /** The last operation of the newest written batch. It must be found whenever the database is opened again. */
   #newest: Operation | undefined;
@@ -53,7 +54,7 @@ export class FullDiskSafeDatabase implements LogDatabase {
         throw error;
       }
     };
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       await this.#retry.untilDone(write);
       this.#newest = operations.at(-1);
     });
@@ -64,7 +65,7 @@ export class FullDiskSafeDatabase implements LogDatabase {
   }
 
   keys(range: KeyRange & { readonly limit: number }): { all(): Promise<Buffer[]> } {
-    return { all: () => this.#inTurn(() => this.#level.keys(range).all()) };
+    return { all: () => this.#queue.run(() => this.#level.keys(range).all()) };
   }
 
   snapshot(): DatabaseSnapshot {
@@ -73,7 +74,7 @@ export class FullDiskSafeDatabase implements LogDatabase {
 
   async close(): Promise<void> {
     this.#isOpen = false;
-    await this.#last;
+    await this.#queue.settled();
     await this.#level.close();
   }
 
@@ -85,12 +86,6 @@ export class FullDiskSafeDatabase implements LogDatabase {
     const mayBe = [newest, ...toBeWritten.filter(({ key }) => key.equals(newest.key))];
     if (mayBe.some((operation) => isFoundAs(operation, found))) return;
     throw damage(this.location, "the last batch written before the disk was full is missing");
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(work);
-    this.#last = result.catch(() => undefined);
-    return result;
   }
 }
 

@@ -1,6 +1,7 @@
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
+import { syncToDisk } from "../../../runtime/durable-file.ts";
 import { crc32c } from "./crc32c.ts";
 import type { MarkBytes } from "./log-device.ts";
 import { FullDiskRetry } from "./full-disk-retry.ts";
@@ -115,7 +116,8 @@ export async function openMarkBytes(path: string, retry: FullDiskRetry): Promise
   return {
     read: async (into) => {
       const { bytesRead } = await file.read(into, 0, into.length, 0);
-      if (bytesRead === 0) await syncFolder(dirname(path));
+      // A new file is durable only after its folder is synced.
+      if (bytesRead === 0) await syncToDisk(dirname(path));
       return bytesRead;
     },
     write: async (bytes, position) => {
@@ -123,14 +125,4 @@ export async function openMarkBytes(path: string, retry: FullDiskRetry): Promise
     },
     close: () => file.close(),
   };
-}
-
-/** A new file is durable only after its folder is synced. */
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
 }

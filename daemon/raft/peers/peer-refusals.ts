@@ -44,7 +44,7 @@ export class PeerRefusals {
     if (quiet !== undefined) {
       quiet.unsaid++;
     } else if (this.#quiet.size < KINDS_MAX) {
-      this.#log(`refused ${what}: ${details}`);
+      this.#log(`refused ${what}: ${details}`, "warn");
       this.#keepQuiet(kind, `refused ${what}: ${details}`);
     }
   }
@@ -59,7 +59,7 @@ export class PeerRefusals {
       const unsaid = this.#quiet.get(kind)?.unsaid ?? 0;
       this.#quiet.delete(kind);
       if (unsaid === 0) return;
-      this.#log(`${line} (${unsaid} more in the last ${QUIET_MS / 1000} s)`);
+      this.#log(`${line} (${unsaid} more in the last ${QUIET_MS / 1000} s)`, "warn");
       this.#keepQuiet(kind, line);
     });
     this.#quiet.set(kind, { unsaid: 0, cancel });

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../../runtime/backoff.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { EMPTY_BYTES } from "../core/core.ts";
 import type { Message } from "../core/core.ts";
@@ -68,7 +69,7 @@ export class SnapshotSender {
 
   #waitMs(failures: number): number {
     const { retry, environment } = this.#options;
-    const waitMs = Math.min(retry.waitMsMin * 2 ** (failures - 1), retry.waitMsMax);
+    const waitMs = backoffMs({ firstMs: retry.waitMsMin, maxMs: retry.waitMsMax }, failures);
     return waitMs * (1 - environment.random() / 2);
   }
 

@@ -2,6 +2,7 @@ import type * as grpc from "@grpc/grpc-js";
 import type { RaftBatch } from "../../../proto/gen/gpumesh/v1/RaftBatch.ts";
 import type { RaftReceipt__Output } from "../../../proto/gen/gpumesh/v1/RaftReceipt.ts";
 import { loadMesh } from "../../../proto/load.ts";
+import { backoffMs } from "../../../runtime/backoff.ts";
 import { channelErrorOf, unusedCredentials } from "../../mesh/tls/channels.ts";
 import type { RaftHello__Output } from "../../../proto/gen/gpumesh/v1/RaftHello.ts";
 import { helloFromWire, helloToWire } from "./hello-wire.ts";
@@ -227,7 +228,8 @@ export class PeerLink {
 
   #dialLater(waitMsMin: number): NodeJS.Timeout {
     const { redialMsMin, redialMsMax } = this.#options.limits;
-    const ceiling = Math.max(waitMsMin, Math.min(redialMsMax, redialMsMin * 2 ** this.#failures++));
+    const backoff = { firstMs: redialMsMin, maxMs: redialMsMax };
+    const ceiling = Math.max(waitMsMin, backoffMs(backoff, ++this.#failures));
     const waitMs = ceiling * (0.5 + 0.5 * this.#options.random());
     return setTimeout(() => (this.#state = { kind: "dialing", line: this.#dial() }), waitMs);
   }

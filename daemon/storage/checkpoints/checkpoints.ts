@@ -4,6 +4,7 @@ import type { SnapshotStatus__Output } from "../../../proto/gen/gpumesh/v1/Snaps
 import type { UsedContentsReply__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
+import { every } from "../../../runtime/periodic.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
@@ -54,13 +55,11 @@ export class Checkpoints implements JobCheckpoints {
   constructor(options: CheckpointsOptions) {
     this.#shared = new SharedDirectories(options, options.ending);
     this.#options = options;
-    const collect = (): void =>
-      void this.collectGarbage().catch((error: unknown) =>
-        options.log(`old checkpoints were not deleted: ${errorMessage(error)}`),
-      );
-    const timer = setInterval(collect, COLLECT_EVERY_MS).unref();
+    every(COLLECT_EVERY_MS, () => this.collectGarbage(), {
+      signal: options.ending,
+      onError: (error) => options.log(`old checkpoints were not deleted: ${errorMessage(error)}`, "warn"),
+    });
     options.ending.addEventListener("abort", () => {
-      clearInterval(timer);
       for (const attempt of this.#watches.keys()) this.#close(attempt);
     });
   }
@@ -142,7 +141,7 @@ export class Checkpoints implements JobCheckpoints {
       await transfers.remove(trees.filter((name) => name.startsWith(`${attempt}.`)));
     } catch (error) {
       this.#close(attempt);
-      log(`the checkpoint directory of attempt ${attempt}: ${errorMessage(error)}`);
+      log(`the checkpoint directory of attempt ${attempt}: ${errorMessage(error)}`, "warn");
     }
     // The next daemon takes the last snapshot.
     this.#options.ending.throwIfAborted();

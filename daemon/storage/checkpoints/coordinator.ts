@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { backoffMs } from "../../../runtime/backoff.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { CaptureRequest } from "./checkpoint-directory.ts";
 import { decideSnapshot, type NodeObservation } from "./snapshot-policy.ts";
@@ -57,7 +58,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       if (endsAt !== null || performance.now() >= retryAt) if (!(await look()) || isLast) return;
     } catch (error) {
       failures += 1;
-      retryAt = performance.now() + Math.min(RETRY_MS_MAX, options.everyMs * 2 ** (failures - 1));
+      retryAt = performance.now() + backoffMs({ firstMs: options.everyMs, maxMs: RETRY_MS_MAX }, failures);
       if (failures > FAILURES_UNREPORTED && !signal.aborted) {
         if (!(error instanceof NodeSilent)) await report(errorMessage(error));
         if (options.endsAt() !== null && (endsAt !== null || error instanceof NodeSilent)) return;

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
+import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { files } from "../../files/files.ts";
 import type { FinishedCheckpoint } from "./finished-checkpoints.ts";
@@ -65,7 +66,7 @@ export class CheckpointCopier {
   /** When something was last copied or chosen, or another node was busy. */
   #movedAt = 0;
   #said = "";
-  #lastLook: Promise<unknown> = Promise.resolve();
+  readonly #scans = new SerialQueue();
 
   constructor(options: CheckpointCopierOptions) {
     this.#options = options;
@@ -105,9 +106,7 @@ export class CheckpointCopier {
 
   /** Holds the steps that have been finished since the last call. Calls take turns, because they use the same draft folder. */
   look(): Promise<void> {
-    const look = this.#lastLook.then(() => this.#holdNewSteps());
-    this.#lastLook = look.catch(() => undefined);
-    return look;
+    return this.#scans.run(() => this.#holdNewSteps());
   }
 
   async #holdNewSteps(): Promise<void> {

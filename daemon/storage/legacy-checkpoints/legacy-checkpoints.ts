@@ -10,6 +10,7 @@ import type { LegacyCheckpointFolder, WantedCheckpoint } from "../../agent/part/
 import { READY, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";
 import { runAs } from "../../executor/run-as.ts";
+import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { BlobStore } from "../blob-store.ts";
 import {
@@ -85,7 +86,7 @@ export class LegacyCheckpoints {
       forget: (old) => blobStore.forget(old),
       exchange: (offer) => (partIndex === 0 ? this.#lead(entry, offer) : this.#ask(entry, offer)),
       everyMs: Math.max(LOOK_EVERY_MS, saving * LOOK_EVERY_MS_A_NODE),
-      log: (line) => log(`the steps of job ${job} are not copied: ${line}`),
+      log: (line) => log(`the steps of job ${job} are not copied: ${line}`, "warn"),
     });
     this.#copiers.set(key, copier);
     copier.start();
@@ -144,15 +145,10 @@ export class LegacyCheckpoints {
     });
   }
 
-  #report(jobId: number, step: CheckpointRecord): Promise<void> {
-    const line = this.#options.peers.connection(this.#options.leaderName() ?? "");
-    if (line === null) return Promise.reject(new Error("no leader is known"));
+  async #report(jobId: number, step: CheckpointRecord): Promise<void> {
+    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
     const request = { jobId, stepJson: JSON.stringify(step) };
-    return new Promise((resolve, reject) => {
-      line.api.noteCheckpoint(request, { deadline: Date.now() + CALL_MS_MAX }, (error) =>
-        error === null ? resolve() : reject(error),
-      );
-    });
+    await leader.call(CALL_MS_MAX, ({ api }, options, done) => api.noteCheckpoint(request, options, done));
   }
 }
 

@@ -1,10 +1,10 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import * as fs from "node:fs";
-import { open } from "node:fs/promises";
 import { join } from "node:path";
+import { syncToDisk } from "../../../runtime/durable-file.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { takeBuffer } from "../../../transfer/buffers.ts";
 import { readStart, readStartSync, writeAt, writeAtSync } from "../../../transfer/direct-io.ts";
-import { hasCode } from "../../executor/processes/processes.ts";
 import {
   digestBlock,
   type Root,
@@ -138,10 +138,7 @@ export class StoredTree {
       ...fs.readdirSync(this.#folder).filter((name) => !name.startsWith(DRAFT)),
     ].values();
     const syncNext = async (): Promise<void> => {
-      for (const name of names) {
-        await using file = await open(join(this.#folder, name), "r");
-        await file.sync();
-      }
+      for (const name of names) await syncToDisk(join(this.#folder, name));
     };
     await Promise.all(Array.from({ length: SYNCS_AT_ONCE }, syncNext));
   }
@@ -201,7 +198,7 @@ function tryLink(from: string, to: string): boolean {
     fs.linkSync(from, to);
     return true;
   } catch (error) {
-    if (hasCode(error, "ENOENT", "EEXIST", "EMLINK")) return false;
+    if (hasErrorCode(error, "ENOENT", "EEXIST", "EMLINK")) return false;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { lstatSync, readdirSync, readlinkSync } from "node:fs";
-import { hasCode } from "../../executor/processes/processes.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { pathOnDisk, TREE_FILES_MAX, type Entry } from "../../../transfer/manifest.ts";
 
 /** An entry of a folder, as lstat(2) gives it. */
@@ -61,7 +61,7 @@ export function unlessGone<T>(look: () => T): T | null {
   try {
     return look();
   } catch (error) {
-    if (hasCode(error, "ENOENT", "ENOTDIR", "EINVAL", "ELOOP")) return null;
+    if (hasErrorCode(error, "ENOENT", "ENOTDIR", "EINVAL", "ELOOP")) return null;
     throw error;
   }
 }

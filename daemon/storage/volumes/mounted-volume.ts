@@ -213,7 +213,7 @@ export class MountedVolume {
     if (exit === null || signal.aborted || exit.endedBy === "deadline" || exit.endedBy === "stopped") return;
     const why = (await this.#lastError()) ?? `it exited with ${exit.code}`;
     this.#trouble = `mounts volume ${this.volume.path} again, which has ended: ${why}`;
-    log(`${part.id} ${this.#trouble}`);
+    log(`${part.id} ${this.#trouble}`, "warn");
     for (let fault: string | null = ""; fault !== null && !signal.aborted;) {
       fault = await this.#mount().catch(String);
       if (fault === null) break;

@@ -35,7 +35,7 @@ done
 export function cleanSetupsUntil(signal: AbortSignal, dataDir: string, log: Logger): void {
   const clean = (): void =>
     void cleanSetups(dataDir).catch((error: unknown) =>
-      log(`old set-ups of jobs were not removed: ${String(error)}`),
+      log(`old set-ups of jobs were not removed: ${String(error)}`, "warn"),
     );
   const timer = setInterval(clean, CLEAN_EVERY_MS).unref();
   signal.addEventListener("abort", () => clearInterval(timer), { once: true });
