@@ -50,7 +50,7 @@ async function attempt(job: number, daysAgo: number): Promise<string> {
   return path;
 }
 
-describe("the retention of ended jobs' files", () => {
+describe("the folder of ended jobs", () => {
   it("loses old output, and keeps what may be the only copy", async () => {
     const [old, young] = [await attempt(1, 40), await attempt(2, 1)];
     const open = await attempt(3, 40);
