@@ -80,7 +80,6 @@ export function contentPeerCalls(
     ...resultCalls(blobStore.results),
     ReadContent: (call) => {
       answer(call, async () => {
-        if (!isDaemon(call)) throw onlyDaemons();
         const { id, digests } = call.request;
         for await (const data of blobStore.read(id, digestsIn(digests), abortedBy(call))) {
           if (!call.write({ data })) await waitForDrain(call);
@@ -90,10 +89,6 @@ export function contentPeerCalls(
       });
     },
     KeepContent: (call, callback) => {
-      if (!isDaemon(call)) {
-        callback(onlyDaemons());
-        return;
-      }
       const gone = new AbortController();
       call.on("cancelled", () => gone.abort());
       const { id, from, isOver } = call.request;
@@ -102,15 +97,8 @@ export function contentPeerCalls(
         (error: unknown) => callback(faultOf(error)),
       );
     },
-    ShareStep: (call, callback) => {
-      if (isDaemon(call)) callback(null, steps.answer(call.request));
-      else callback(onlyDaemons());
-    },
+    ShareStep: (call, callback) => callback(null, steps.answer(call.request)),
     LookForFolder: (call, callback) => {
-      if (!isDaemon(call)) {
-        callback(onlyDaemons());
-        return;
-      }
       const { path, runAs: named, confined } = call.request;
       const user = userOfJob({ ...(named !== "" && { runAs: named }), confined }, runAs);
       void mayEnter(path, user).then((found) => callback(null, { found }));
@@ -128,14 +116,6 @@ function isThere(peers: Peers, name: string, request: LookForFolderRequest): Pro
       resolve(error?.code === status.UNIMPLEMENTED || reply?.found === true);
     });
   });
-}
-
-function isDaemon(call: Parameters<typeof peerIdentity>[0]): boolean {
-  return peerIdentity(call)?.role === "daemon";
-}
-
-function onlyDaemons(): CallError {
-  return new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may make this call");
 }
 
 function answer(call: { emit(event: "error", error: CallError): boolean }, work: () => Promise<void>): void {

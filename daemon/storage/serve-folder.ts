@@ -9,7 +9,6 @@ import type { SharedFolder__Output } from "../../proto/gen/gpumesh/v1/SharedFold
 import { CallError } from "../api/call-error.ts";
 import { systemPath } from "../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../executor/run-as.ts";
-import { peerIdentity } from "../mesh/tls/channels.ts";
 import { joinStream } from "../mesh/relay.ts";
 
 /** Where distributions put it: Debian, Fedora, Arch, Alpine. */
@@ -32,8 +31,6 @@ export function serveFolder(
   byDefault: string | undefined,
 ): void {
   const refuse = (code: grpc.status, why: string): void => void call.emit("error", new CallError(code, why));
-  if (peerIdentity(call)?.role !== "daemon")
-    return refuse(grpc.status.PERMISSION_DENIED, "only daemons of this mesh may make this call");
   const program = SERVERS.find((path) => existsSync(path));
   if (program === undefined)
     return refuse(

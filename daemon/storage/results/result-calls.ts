@@ -1,15 +1,16 @@
-import { status, type sendUnaryData, type ServerWritableStream } from "@grpc/grpc-js";
+import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import type { ApiContext } from "../../api/api-context.ts";
-import { CallError, callErrorOf } from "../../api/call-error.ts";
+import { CallError } from "../../api/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { abortedBy, waitForDrain } from "../../api/jobs/read-log.ts";
 import { files as fileSystems } from "../../files/files.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Checkpoints } from "../checkpoints/checkpoints.ts";
+import { unary, storageCallError } from "../peer-handlers.ts";
 import type { Transfers } from "../transfer/transfers.ts";
 import type { KeptResults, PartOfJob } from "./kept-results.ts";
 import { sendPart, spaceNeeded } from "./send-results.ts";
@@ -19,11 +20,7 @@ export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
 /** The calls between daemons about copies of what jobs have written. */
 export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall> {
   return {
-    KeepResults: (call, callback) => {
-      const gone = new AbortController();
-      call.on("cancelled", () => gone.abort());
-      answer(call, callback, () => results.take(call, gone.signal).then(() => ({})));
-    },
+    KeepResults: unary((call, signal) => results.take(call, signal).then(() => ({}))),
     ListKeptFiles: (call) =>
       stream(call, async function* () {
         const pages = await results.list(call.request);
@@ -74,8 +71,7 @@ export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, t
           yield piece;
         }
       }),
-    LocateFiles: (call, callback) =>
-      answer(call, callback, () => locateOnLeader(context, call.request.jobId)),
+    LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
     GrantFiles: (call) =>
       stream(call, async function* () {
         const { checkpoint, names, publicKey } = call.request;
@@ -101,54 +97,31 @@ export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, t
         await blobStore.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
         yield { bytes: 0 };
       }),
-    CopyResults: (call, callback) =>
-      answer(call, callback, async () => {
-        const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
-        const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
-        if (to === self) return {};
-        const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
-        const freeBytesMin = maxBytes === 0 ? 0 : await spaceNeeded(made, maxBytes);
-        await sendPart(context.peers.connection(to), node, { ...made, folders }, freeBytesMin);
-        return {};
-      }),
+    CopyResults: unary(async (call) => {
+      const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
+      const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
+      if (to === self) return {};
+      const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
+      const freeBytesMin = maxBytes === 0 ? 0 : await spaceNeeded(made, maxBytes);
+      await sendPart(context.peers.connection(to), node, { ...made, folders }, freeBytesMin);
+      return {};
+    }),
   } satisfies Partial<PeerHandlers>;
-}
-
-type Call = Parameters<typeof peerIdentity>[0];
-
-function answer<Reply>(call: Call, callback: sendUnaryData<Reply>, work: () => Promise<Reply>): void {
-  forDaemons(call, work).then(
-    (reply) => callback(null, reply),
-    (error: unknown) => callback(failed(error)),
-  );
 }
 
 function stream<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   replies: () => AsyncIterable<Reply>,
 ): void {
-  forDaemons(call, async () => {
+  Promise.try(async () => {
     for await (const reply of replies()) {
       if (call.cancelled) return;
       if (!call.write(reply)) await waitForDrain(call);
     }
     call.end();
-  }).catch((error: unknown) => call.emit("error", failed(error)));
-}
-
-async function forDaemons<Result>(call: Call, work: () => Promise<Result>): Promise<Result> {
-  if (peerIdentity(call)?.role === "daemon") return work();
-  throw new CallError(status.PERMISSION_DENIED, "only daemons of this mesh may make this call");
+  }).catch((error: unknown) => call.emit("error", storageCallError(error)));
 }
 
 function noCopy(): CallError {
   return new CallError(status.NOT_FOUND, "this node has no copy");
-}
-
-function failed(error: unknown): CallError {
-  if (error instanceof CallError || !(error instanceof Error)) return callErrorOf(error);
-  return new CallError(
-    error.name === "UnreadableResults" ? status.DATA_LOSS : status.FAILED_PRECONDITION,
-    error.message,
-  );
 }
