@@ -73,7 +73,7 @@ function addGlobalOptions(command: Command): Command {
     .addOption(
       new Option(
         "-o, --output <form>",
-        "the form of the output; json has the field names of api.proto (default: table)",
+        "the output format; json has the field names of api.proto (default: table)",
       ).choices(["table", "json"]),
     )
     .addOption(

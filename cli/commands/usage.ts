@@ -15,7 +15,7 @@ interface UsageFlags {
 export function addUsageCommand(program: Command, bind: Bind): void {
   const command = program
     .command("usage")
-    .description("the GPU-hours that jobs have used, also those that were removed since")
+    .description("the GPU-hours that jobs have used, including removed jobs")
     .option("--by <words>", "add up by user, workspace, pool, name, day, week or month", "user,pool,week")
     .option("--since <time>", "only jobs that ended since then, e.g. 30d or 2026-05-01T00:00:00Z", "90d")
     .option("--csv", "print a file for a spreadsheet");

@@ -44,7 +44,7 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
 export function addLaunchersCommand(program: Command, bind: Bind): void {
   const command = program
     .command("launchers")
-    .description("the ways to start a job's processes, and what each gets; needs no mesh");
+    .description("list the launchers, and what each passes to a job's processes; needs no mesh");
   bind(command, async (cli, options) => {
     const { describeLauncher, launchers } = await import("../submit/launchers.ts");
     const known = launchers();

@@ -164,7 +164,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
   const command = group
     .command("cancel")
     .description(
-      `end jobs, or all tasks of an array; each has ${span(NOTICE_MS)} to save its work, or its stopGrace`,
+      `end jobs, or all tasks of an array; the grace period is ${span(NOTICE_MS)}, or stopGrace in the job file`,
     )
     .option("--now", "end them at once, even while they save their work");
   bind<ChoiceFlags & { readonly now?: true }>(addChoice(command), (cli, options, words) =>

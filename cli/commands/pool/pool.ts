@@ -9,7 +9,7 @@ import { noteOddLetter, printFaults, readJobFile } from "../submit/job-file.ts";
 
 /** `gpumesh pool set|list`, and the commands about machines that the mesh makes */
 export function addPoolCommands(program: Command, bind: Bind): void {
-  const group = program.command("pool").description("machines for jobs: make them, and make them ready");
+  const group = program.command("pool").description("create and set up pools of nodes");
   const set = group
     .command("set")
     .description("replace the pool's set-up task, health checks and volumes by those of a file")

@@ -52,7 +52,7 @@ export function addResumeOptions(command: Command): Command {
 export function addCommonOptions(command: Command): Command {
   return command
     .option("--name <name>", "the job's name")
-    .option("--workspace <name>", "the workspace whose quota counts")
+    .option("--workspace <name>", "charge the job to this workspace's quota")
     .addOption(
       new Option("--priority <priority>", "jobs with a higher priority start first").choices(PRIORITIES),
     )
@@ -66,7 +66,7 @@ export function addCommonOptions(command: Command): Command {
     )
     .option(
       "--after <job>",
-      "begin once this job has succeeded, or with after:12 has ended; may be repeated",
+      "wait for this job to succeed; after:12 only waits for job 12 to end; may be repeated",
       another,
     );
 }

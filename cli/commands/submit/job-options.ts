@@ -47,7 +47,10 @@ export function addJobOptions(command: Command): Command {
     .option("--image <name>", "run in a container of this image")
     .option("--workdir <folder>", "start in this folder")
     .option("--upload", "give its nodes a copy of the folder, in which the command starts")
-    .option("--no-upload", "never do that (default: when the job needs a folder that a node may lack)")
+    .option(
+      "--no-upload",
+      "never upload the folder (default: upload it if the job needs it and a node may lack it)",
+    )
     .option("--follow-links", FOLLOW_LINKS_HELP)
     .option("--setup <command>", "first install what the code needs: 'pip install -r requirements.txt'")
     .option("--time <span>", "end the job after this time, e.g. 2h; a job with a limit often starts sooner")

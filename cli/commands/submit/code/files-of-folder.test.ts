@@ -34,7 +34,7 @@ function git(...words: readonly string[]): void {
   });
 }
 
-describe("the files of a folder that travel with a job", () => {
+describe("the files of a folder that are uploaded with a job", () => {
   it("are all files outside a git checkout, except those in .gpumeshignore", () => {
     for (const path of ["train.py", "data/big.bin", "data/small.csv", "runs/1/log"]) put(path);
     put(".gpumeshignore", "runs/\n*.bin\n");
@@ -56,8 +56,8 @@ describe("the files of a folder that travel with a job", () => {
   });
 
   it.each([
-    ["/etc", "link cannot travel with the job: it leads to /etc, outside the folder"],
-    ["../x", "link cannot travel with the job: it leads to ../x, outside the folder"],
+    ["/etc", "link cannot be uploaded: it leads to /etc, outside the folder"],
+    ["../x", "link cannot be uploaded: it leads to ../x, outside the folder"],
   ])("cannot hold a link to %s", (target, message) => {
     symlinkSync(target, join(folder, "link"));
     expect(names).toThrow(message);
@@ -67,7 +67,7 @@ describe("the files of a folder that travel with a job", () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(join(folder, "ipc"), resolve));
     try {
-      expect(names).toThrow(/^ipc cannot travel with the job: it is neither/);
+      expect(names).toThrow(/^ipc cannot be uploaded: it is neither/);
     } finally {
       server.close();
     }

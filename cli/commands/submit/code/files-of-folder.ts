@@ -140,7 +140,7 @@ class FolderWalk {
       this.#files.push({ type: "file", path: this.#shown(path), size: found.size, mode: found.mode });
       this.#bytes += found.size;
     }
-    // Git passes over sockets and pipes.
+    // Git skips sockets and pipes.
     else if (rules.checkout === null) throw this.#refusal(path, "is neither a file nor a folder");
   }
 
@@ -193,10 +193,10 @@ class FolderWalk {
     const exclusion = findExclusion(rules, isFolder ? `${path}/` : path);
     if (exclusion === null) return null;
     const pattern = `!/${this.#shown(path).replaceAll(/[\\*?[]| $/g, String.raw`\$&`)}`;
-    const cure = exclusion.byGit
+    const remedy = exclusion.byGit
       ? `add the line ${pattern} to ${this.#root}${IGNORE_FILE}`
       : "change that rule";
-    return `is excluded by the rule ${exclusion.rule}; to include it, ${cure}`;
+    return `is excluded by the rule ${exclusion.rule}; to include it, ${remedy}`;
   }
 
   #rulesIn(folder: string): Rules {
@@ -209,13 +209,13 @@ class FolderWalk {
     return relative(this.#root, path) || ".";
   }
 
-  #refusal(path: string, why: string, cure = ""): CliError {
+  #refusal(path: string, why: string, remedy = ""): CliError {
     const [cannot, otherwise] =
       this.#options.isDataSet === true
         ? ["cannot be in a data set", ""]
-        : ["cannot travel with the job", ", or give --no-upload if the nodes have the folder"];
+        : ["cannot be uploaded", ", or give --no-upload if the nodes have the folder"];
     return new CliError(
-      `${this.#shown(path)} ${cannot}: it ${why}; ${cure}put its name into ${IGNORE_FILE}${otherwise}`,
+      `${this.#shown(path)} ${cannot}: it ${why}; ${remedy}put its name into ${IGNORE_FILE}${otherwise}`,
       EXIT.failed,
     );
   }
