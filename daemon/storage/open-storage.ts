@@ -22,10 +22,11 @@ interface StorageOptions
   };
   /** Names the control groups of this daemon. */
   readonly cgroupBaseName: string;
+  /** Aborted when the daemon shuts down. */
   readonly ending: AbortSignal;
 }
 
-/** What this node keeps for jobs, and what its parts use of that. It removes what is old until the daemon ends. */
+/** Opens this node's storage for jobs, and keeps deleting old files until the daemon shuts down. */
 export function openStorage({ folders, cgroupBaseName, ending, ...options }: StorageOptions): {
   readonly blobStore: BlobStore;
   readonly steps: LegacyCheckpoints;

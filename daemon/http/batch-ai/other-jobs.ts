@@ -7,7 +7,7 @@ import type { AuthorizedRequest } from "./route.ts";
 type StateView = ReturnType<Store["view"]>;
 type RouteParams = Pick<AuthorizedRequest, "params">;
 
-/** The ids of the requests that this API makes begin so. */
+/** The prefix of the request ids that this API generates. */
 export const REQUEST_PREFIX = "batchai-";
 
 /** A job that was submitted elsewhere has no resource. Its name here is NAME-NUMBER. Undefined if there is none. */
@@ -18,16 +18,16 @@ export function otherJob(view: StateView, { params }: RouteParams, id: string): 
   return job !== undefined && isMeant && isOther(job, { params }) ? resourceFor(job, id) : undefined;
 }
 
-/** Those of the experiment that the path names, after this number. */
+/** The experiment's jobs that were submitted outside this API, with ids greater than `after`. */
 export function* otherJobs(
   view: StateView,
-  asked: RouteParams,
-  holder: string,
+  route: RouteParams,
+  experimentId: string,
   after: number,
 ): Generator<Resource> {
   for (const job of view.jobs.values())
-    if (job.id > after && isOther(job, asked))
-      yield resourceFor(job, `${holder}/jobs/${job.spec.name}-${job.id}`);
+    if (job.id > after && isOther(job, route))
+      yield resourceFor(job, `${experimentId}/jobs/${job.spec.name}-${job.id}`);
 }
 
 function isOther({ requestId, removed, spec }: JobRecord, { params }: RouteParams): boolean {
@@ -37,7 +37,7 @@ function isOther({ requestId, removed, spec }: JobRecord, { params }: RouteParam
   );
 }
 
-/** With what a voter remembers of ended jobs too. */
+/** Uses only fields that a voter also keeps for ended jobs. */
 function resourceFor({ id: job, requestId: uid, spec, submittedAt }: JobRecord, id: string): Resource {
   const { pool, nodeCount, priority: schedulingPriority } = spec;
   const cluster = { id: id.replace(/\/experiments\/.*$/, `/clusters/${pool}`) };

@@ -61,6 +61,7 @@ export class GrpcTransport implements RaftTransport {
     return this.#stopped ? null : (this.#introduction?.gate ?? null);
   }
 
+  /** Tells all peers the newest synced batch. */
   remind(): void {
     for (const { link } of this.#links.values()) link.remind();
   }

@@ -1,7 +1,7 @@
 import { definedMounting, obscure, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
-/** `SERVER:PORT/SHARE/FOLDER`; without a port it is SMB's own. */
+/** `SERVER:PORT/SHARE/FOLDER`; the default port is 445. */
 const SOURCE_PATTERN = /^(?<host>\[[^\]]+\]|[^/:]+)(?::(?<port>\d+))?\/(?<path>.+)$/;
 
 export function smbServerOf(source: string): { readonly host: string; readonly port: number } {
@@ -16,14 +16,14 @@ export const smbByKernel: Tool = {
   packages: "cifs-utils",
   mounting: async ({ source, user, readOnly, options }, password, { target, user: { uid, gid } }) => {
     const { host = "", port = "445", path = "" } = SOURCE_PATTERN.exec(source)?.groups ?? {};
-    const words = [
+    const mountOptions = [
       "file_mode=0777,dir_mode=0777,serverino,nosharesock,actimeo=30,mfsymlinks",
       ...(options === undefined ? [] : [options]),
       user === undefined ? "guest" : `username=${user}`,
       `port=${port},uid=${uid},gid=${gid},nosuid,nodev`,
       ...(readOnly === true ? ["ro"] : []),
     ];
-    const argv = ["mount.cifs", `//${host}/${path}`, target, "-o", words.join(",")];
+    const argv = ["mount.cifs", `//${host}/${path}`, target, "-o", mountOptions.join(",")];
     // mount.cifs(8) reads the password from this variable.
     return { argv, secrets: { PASSWD: password }, serves: false };
   },

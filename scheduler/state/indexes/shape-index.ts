@@ -4,10 +4,10 @@ import type { PoolId } from "../../model/ids.ts";
 import { isTerminal, type JobRecord, type JobSpec, type NodeShape } from "../../model/job/job.ts";
 import { hasKind } from "../nodes/node-kind.ts";
 
-/** Shapes that come later do not count, because a plan looks at each of them for many nodes. */
+/** Further shapes are ignored, because placement checks each shape against many nodes. */
 const SHAPES_PER_POOL_MAX = 500;
 
-/** What jobs ask of each of their nodes, memory aside. */
+/** A resource request per node, without memory. */
 export class RequestedShape {
   readonly shape: NodeShape;
   /** How many nodes the jobs of this shape have asked for. Only the index changes it. */
@@ -30,7 +30,7 @@ export class RequestedShape {
   }
 }
 
-/** What the jobs of one pool have asked for. */
+/** The resource requests of one pool's jobs. */
 export interface RequestedShapes {
   /** Each keeps its place in the list. */
   readonly shapes: readonly RequestedShape[];
@@ -42,7 +42,7 @@ export interface RequestedShapes {
 
 /**
  * Counts what jobs ask for, pool by pool. A job counts from its first placement on, or once it has ended without one.
- * So its own submission does not change where it goes, and a plan made before comes true. Jobs without GPUs and those
+ * So its own submission does not change where it goes, and an earlier plan stays valid. Jobs without GPUs and those
  * with MIG devices do not count.
  */
 export class ShapeIndex {

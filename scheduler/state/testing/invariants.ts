@@ -71,15 +71,15 @@ function checkArray(view: StateView, array: JobArray): void {
     const member = view.job(id);
     const isMember = member?.spec.member?.array === array.id && member.spec.member.index === index;
     if (!isMember) throw broken("J15 every array task is there", `${where}, index ${index}`);
-    ensure(view.jobs.has(id) !== contains(array.together, index), "J15 a member is there once", where);
+    ensure(view.jobs.has(id) !== contains(array.together, index), "J15 an array task is stored once", where);
     counts.set(member.state.kind, (counts.get(member.state.kind) ?? 0) + 1);
     if (view.jobs.has(id) && !isTerminal(member.state)) begun++;
   }
   const known = view.memberCounts(array);
   const isSame =
     known.size === counts.size && [...counts].every(([kind, count]) => known.get(kind) === count);
-  ensure(isSame, "J15 the counts of an array equal its members", where);
-  ensure(begun <= (array.atOnce ?? Infinity), "J15 no more members run than may", where);
+  ensure(isSame, "J15 the counts of an array equal its tasks", where);
+  ensure(begun <= (array.atOnce ?? Infinity), "J15 an array stays within its concurrency limit", where);
 }
 
 function checkNodes(view: StateView): void {
@@ -156,7 +156,7 @@ function checkParts(view: StateView, job: JobRecord, { parts }: Attempt): void {
   for (const part of parts.filter((candidate) => !isGone(candidate))) {
     const node = view.nodes.get(part.node);
     const there = node?.session === part.session && (node.state.kind === "ready" || neverFenced);
-    ensure(there, "J4 a part that may run is on its node's session of now", `${where} on ${part.node}`);
+    ensure(there, "J4 a part that may run is on its node's current session", `${where} on ${part.node}`);
   }
 }
 
@@ -231,7 +231,7 @@ function checkIndexes(view: StateView): void {
     ["prepared", view.preparedJobs(), isPrepared],
     ["ending", view.endingJobs(), ({ state }) => state.kind === "terminating"],
     [
-      "staked",
+      "preemption-cost",
       [...view.preemptionCosts.values()].map(({ job }) => job),
       (job) => preemptionCostOf(job) !== null,
     ],
@@ -318,20 +318,20 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
 }
 
 function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
-  for (const line of view.jobClasses()) checkLine(line);
+  for (const jobClass of view.jobClasses()) checkJobClass(jobClass);
   const queued = [...view.queuedJobs()];
   for (const { id, spec, state } of queued) {
-    const isPromised = state.kind === "queued" && state.room !== undefined;
+    const hasReservation = state.kind === "queued" && state.room !== undefined;
     ensure(
-      isPromised || (spec.alternative ?? 0) === preferredWay(spec),
-      "a job without a place goes as it prefers",
+      hasReservation || (spec.alternative ?? 0) === preferredWay(spec),
+      "a job without a reservation uses its preferred alternative",
       `job ${id}`,
     );
   }
-  const apart = queued.filter(({ id }) => view.jobs.has(id));
+  const withOwnRecord = queued.filter(({ id }) => view.jobs.has(id));
   ensure(
     same(
-      apart,
+      withOwnRecord,
       jobs.filter(({ state }) => state.kind === "queued" && state.waitsFor === undefined),
     ),
     "the queue has every queued job",
@@ -344,15 +344,15 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
   });
   const expected = places.reduce((sum, count) => sum + count, 0);
   ensure(
-    queued.length - apart.length === expected,
-    "the queue has those of an array that may begin",
+    queued.length - withOwnRecord.length === expected,
+    "the queue has the array tasks that may start",
     `${expected}`,
   );
 }
 
-/** The first job of a line stands for all of them, so all must ask for the same. */
-function checkLine(line: JobClass): void {
-  const requests = [...line.jobs()].map(({ spec }) => {
+/** The first job of a class stands for all of them, so all must ask for the same. */
+function checkJobClass(jobClass: JobClass): void {
+  const requests = [...jobClass.jobs()].map(({ spec }) => {
     const places = [spec, ...(spec.alternatives ?? [])].map(
       ({ pool, nodeCount, shape, gpu, spot, nodeLabels, sameLabel }) => {
         return [pool, nodeCount, shape, gpu, spot, nodeLabels, sameLabel];
@@ -360,7 +360,7 @@ function checkLine(line: JobClass): void {
     );
     return JSON.stringify([spec.priority, places]);
   });
-  ensure(new Set(requests).size === 1, "the jobs of a line ask for the same", line.request);
+  ensure(new Set(requests).size === 1, "the jobs of a class have equal requests", jobClass.request);
 }
 
 function checkFreeCapacities(view: StateView): void {
@@ -375,7 +375,7 @@ function checkFreeCapacities(view: StateView): void {
     const now = freeCapacityOf(record, view.allocationsOf(record.id));
     ensure(
       group === now.group && holders.length === now.holders.length,
-      "a node is listed with what it has to give",
+      "a node is listed with its free capacity",
       `node ${record.id}`,
     );
   }

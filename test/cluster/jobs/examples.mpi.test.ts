@@ -50,9 +50,9 @@ describe("the examples", () => {
     const withoutJobs = new Set(["demo.sh", "monitoring", "providers"]);
     const names = readdirSync(folder).filter((name) => !withoutJobs.has(name));
     expect(names.toSorted()).toEqual([...Object.keys(examples), ...elsewhere].toSorted());
-    const shown = names.map((name) => wayOf(parseJobFile(textOf(name))));
+    const shown = names.map((name) => launcherOf(parseJobFile(textOf(name))));
     for (const { name, jobFile } of launchers())
-      expect(shown, name).toContain(wayOf(parseJobDocument({ nodeCount: 2, ...jobFile })));
+      expect(shown, name).toContain(launcherOf(parseJobDocument({ nodeCount: 2, ...jobFile })));
   });
 
   it.each(Object.entries(examples))("%s", async (name, [count, lacks]) => {
@@ -74,7 +74,7 @@ function textOf(name: string): string {
 }
 
 /** The part of a job that identifies its launcher. */
-function wayOf(parsed: ReturnType<typeof parseJobFile>): string {
+function launcherOf(parsed: ReturnType<typeof parseJobFile>): string {
   if (parsed.kind === "faults") throw new Error(JSON.stringify(parsed.faults));
   const toolkit: Toolkit = toJobSpec(parsed.job).toolkit;
   return toolkit.kind === "tensorFlow" && toolkit.serverCount > 0 ? "parameter servers" : toolkit.kind;
