@@ -32,7 +32,7 @@ describe("the gpumesh program", () => {
     expect(ran).toMatchObject({ code: 2, stdout: "" });
     expect(ran.stderr).toMatch(/^nodeCount: found 0; allowed: .*$/m);
     expect(ran.stderr).toMatch(/^name: found "a b"; allowed: .*$/m);
-    expect(ran.stderr).toMatch(/^custommpiSettings: found an unknown property; did you mean customMpi/m);
+    expect(ran.stderr).toMatch(/^unknown field custommpiSettings; did you mean customMpi/m);
     expect(ran.stderr.trimEnd().split("\n")).toHaveLength(4);
   });
 

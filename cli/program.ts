@@ -72,7 +72,7 @@ function addGlobalOptions(command: Command): Command {
     )
     .addOption(
       new Option(
-        "-o, --output <form>",
+        "-o, --output <format>",
         "the output format; json has the field names of api.proto (default: table)",
       ).choices(["table", "json"]),
     )

@@ -69,7 +69,7 @@ describe("a gang", () => {
     expect(step(cluster)).toEqual(["n1 n2"]);
   });
 
-  it("stays within the nearest level that has capacity, and takes any nodes rather than wait", () => {
+  it("stays within the smallest topology domain that has capacity, and takes any nodes rather than wait", () => {
     const cluster = labelled(
       "rack=r1 zone=a",
       "rack=r1 zone=b",

@@ -24,7 +24,7 @@ export function addApiTokenCommands(program: Command, bind: Bind): void {
     .argument("<name>", "the script's name, by which its jobs go: small letters, digits and -")
     .requiredOption("--role <role>", ROLES)
     .option("--workspace <name>", WORKSPACE)
-    .option("--expires <span>", "how long the token is valid, e.g. 12h; at most 366d", "90d")
+    .option("--expires <duration>", "how long the token is valid, e.g. 12h; at most 366d", "90d")
     .option("--link", "print a link that logs one browser in to the dashboard, once and within a day");
   bind<TokenFlags>(create, async (cli, options, [name = ""]) => {
     const validMs = spanOf("--expires", options.expires);

@@ -23,12 +23,12 @@ export function addJoinTokenCommand(program: Command, bind: Bind): void {
   const command = program
     .command("join-token")
     .description("make a token with which other machines can join the mesh")
-    .option("--expires <span>", "how long the token is valid, e.g. 30m, 12h; at most 7d (default: 1h)")
+    .option("--expires <duration>", "how long the token is valid, e.g. 30m, 12h; at most 7d (default: 1h)")
     .option("--uses <number>", "how many machines may join with it (default: any number)")
     .option("--pool <pool>", "the pool of these machines, unless they name their own")
     .option("--spot", "these machines are spot VMs")
     .option("--name <node>", "the only node that may join with it");
-  command.addOption(command.createOption("--valid <span>", "as --expires").hideHelp());
+  command.addOption(command.createOption("--valid <duration>", "as --expires").hideHelp());
   bind<TokenOptions>(command, async (cli, options) => {
     const { pool, spot, name: node } = options;
     const uses = usesOf(options.uses);

@@ -118,7 +118,7 @@ function addSetCommand(group: Command, bind: Bind): void {
     .command("set")
     .description("change the mesh's settings")
     .option(
-      "--voter-replace-after <span>",
+      "--voter-replace-after <duration>",
       "replace a voter that has been lost for this time, e.g. 30s, 5m, 1h",
     )
     .option("--voters-max <number>", "the largest number of voters: 3 or 5");

@@ -33,7 +33,7 @@ export function addUserCommands(program: Command, bind: Bind): void {
     .argument("<name>", "the user's name: small letters, digits and -")
     .option("--role <role>", `${ROLES} (default: contributor)`)
     .option("--workspace <name>", WORKSPACE)
-    .option("--expires <span>", "how long the line is valid, e.g. 2h; at most 7d", "1d");
+    .option("--expires <duration>", "how long the line is valid, e.g. 2h; at most 7d", "1d");
   bind<UserFlags>(create, async (cli, options, [name = ""]) => {
     const validMs = spanOf("--expires", options.expires ?? "1d");
     return withMesh(cli, options, async (mesh) => {

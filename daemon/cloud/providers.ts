@@ -4,8 +4,8 @@ import { CommandProvider } from "./providers/command-provider.ts";
 import { LocalProvider } from "./providers/local-provider.ts";
 import { failed, type Provider } from "./providers/provider.ts";
 
-export interface ProviderPlaces {
-  /** Where programs of providers stand while they run. */
+export interface ProviderPaths {
+  /** The folder that holds a provider's scripts while they run. */
   readonly folder: string;
   /** Where daemons on this machine get their data folders; null if this daemon may not start any. */
   readonly machines: string | null;
@@ -20,7 +20,7 @@ export class Providers {
   /** By name. Each keeps its token as long as its settings stay. */
   readonly #azure = new Map<string, { readonly settings: string; readonly provider: Provider }>();
 
-  constructor({ folder, machines, program }: ProviderPlaces) {
+  constructor({ folder, machines, program }: ProviderPaths) {
     this.#folder = folder;
     this.#local = machines === null ? null : new LocalProvider(machines, program);
   }
@@ -46,16 +46,16 @@ export class Providers {
   }
 }
 
-/** Archives have the parts of Azure's SDK that are used. npm does not install it by itself, because it is large. */
+/** Release archives bundle the used modules of Azure's SDK. npm does not install it by default, because it is large. */
 async function openAzure(account: AzureAccount, secret: string): Promise<Provider> {
   try {
     const { AzureProvider } = await import("./providers/azure/azure-provider.ts");
     return new AzureProvider(account, secret);
   } catch (error) {
     if (!(error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND")) throw error;
-    const cure =
+    const remedy =
       "run npm install @azure/arm-compute@25.3.0 beside gpumesh on each voter, and restart its daemon";
-    const refuse = () => Promise.resolve(failed("invalid", `the leader lacks Azure's SDK: ${cure}`));
+    const refuse = () => Promise.resolve(failed("invalid", `the leader lacks Azure's SDK: ${remedy}`));
     return { listEveryMs: 60_000, settleMs: 0, create: refuse, delete: refuse, list: refuse };
   }
 }

@@ -10,6 +10,7 @@ import { parseJoinToken } from "../security/join-token.ts";
 import { askMesh } from "../setup/ask-mesh.ts";
 import { mustBeWritable, wantsContext } from "../setup/context-location.ts";
 import { SetupError } from "../setup/data-folder.ts";
+import { formatExamples } from "./examples.ts";
 import { contextOption, defaultContextDir } from "./node-options.ts";
 
 /** `gpumesh login`: a user's first command on a machine that is no part of the mesh. */
@@ -18,6 +19,7 @@ export function loginCommand(): Command {
     .description("get your credentials for a mesh, on any machine that reaches it")
     .argument("<token>", "from gpumesh user create")
     .addOption(contextOption())
+    .addHelpText("after", formatExamples("login TOKEN"))
     .action(async (token: string, { contextDir }: { readonly contextDir: string }) => {
       const name = await logIn(token, contextDir);
       const where = contextDir === defaultContextDir() ? "" : ` --context ${shellWord(contextDir)}`;

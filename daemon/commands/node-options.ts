@@ -85,12 +85,12 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
     .option("--run-as <user>", "the user for jobs that name none (default: the daemon's own)")
     .option(
       "--keep-output <time>",
-      "how long the output texts of ended jobs stay on this node (default: 30d)",
+      "how long the logs of ended jobs stay on this node (default: 30d)",
       spanMs,
     )
     .option(
       "--output-share <percent>",
-      "the share of the disk that these texts may take; the oldest go first (default: 10)",
+      "the share of the disk that these logs may take; the oldest go first (default: 10)",
       percentage,
     )
     .option(
@@ -109,9 +109,13 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       wholeNumber,
       httpPort,
     )
-    .option("--http-cert <file>", "your own certificate, which that port shows under its names", absolute)
+    .option(
+      "--http-cert <file>",
+      "your own TLS certificate for that port, used for the host names in it",
+      absolute,
+    )
     .option("--http-key <file>", "its key, if that is in another file", absolute)
-    .option("--cloud <name>", `move jobs away when this cloud takes the VM: ${CLOUDS.join(", ")}`)
+    .option("--cloud <name>", `move jobs away when this cloud evicts the VM: ${CLOUDS.join(", ")}`)
     .option("--metadata-url <url>", "the address of the cloud's metadata service, if it is not the usual one")
     .addOption(contextOption(contextDir));
 }

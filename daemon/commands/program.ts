@@ -6,6 +6,7 @@ import { createLogger } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError } from "../mesh/tls/channels.ts";
+import { formatExamples } from "./examples.ts";
 import { setExitDeadline } from "./exit-deadline.ts";
 import { holdOn } from "../node/hold-on.ts";
 import { loadLateModules } from "./late-modules.ts";
@@ -152,6 +153,7 @@ program.addCommand(
   nodeCommand("init")
     .option(...NO_START)
     .description("make a new mesh")
+    .addHelpText("after", formatExamples("init --advertise 10.0.0.4"))
     .action(init),
 );
 program.addCommand(
@@ -159,6 +161,7 @@ program.addCommand(
     .option(...NO_START)
     .description("join a mesh")
     .argument("<token>", "from gpumesh init or join-token")
+    .addHelpText("after", formatExamples("join TOKEN --advertise 10.0.0.5"))
     .action(joinExisting),
 );
 program
@@ -174,6 +177,7 @@ for (const name of ["up", "dev"])
     .option("--data <dir>", "folder of the development mesh", ".gpumesh-dev")
     .option("--slots <number>", "CPU slots of each daemon", wholeNumber)
     .option("--stop", "stop the daemons of that folder", false)
+    .addHelpText("after", formatExamples("up --dev 3", "up --stop"))
     .action(dev);
 program.addCommand(probeCommand());
 if (process.argv[2] === "doctor") program.addCommand((await import("./doctor-command.ts")).doctorCommand());

@@ -216,7 +216,7 @@ export class Leases {
   }
 }
 
-/** Why a silent node is not given up, and what would change that. */
+/** Why a silent node is not declared lost, and what would change that. */
 function whyNotLost({ id }: NodeRecord, { agree, needed, absent, alone }: Verdict): string {
   if (!alone && agree + absent.length < needed) {
     return "the leader does not hear it, but other nodes do: its jobs go on, and it takes no new ones";

@@ -213,7 +213,7 @@ export class DataFolder {
   get executor(): string {
     return join(this.path, "executor");
   }
-  /** Folders that travel with jobs, in chunks. */
+  /** Uploaded code, in chunks. */
   get contents(): string {
     return join(this.path, "contents");
   }

@@ -41,7 +41,7 @@ type StoredContent = Code & { readonly nodes: string[] } & Content;
 /** An answer that the sender has to correct. */
 export class WrongContent extends Error {}
 
-/** The folders that travel with jobs: takes them in, hands them on, and gets those that this node needs. */
+/** Stores uploaded code, serves it to other nodes, and fetches the code that this node needs. */
 export class BlobStore {
   readonly #options: BlobStoreOptions;
   readonly #store: ContentStore;

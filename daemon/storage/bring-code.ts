@@ -4,7 +4,7 @@ import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
 import type { BlobStore } from "./blob-store.ts";
 import { unpackCode } from "./unpack-code.ts";
 
-/** Gets the folder that travels with a job, and unpacks it for the job's user. */
+/** Gets the job's uploaded code, and unpacks it for the job's user. */
 export async function bringCode(
   contents: BlobStore,
   { code, gang, folder, user, onBytes }: WantedCode,

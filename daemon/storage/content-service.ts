@@ -21,7 +21,7 @@ const LOOK_MS_MAX = 5_000;
 const LACKING_NAMED_MAX = 8;
 const NODES_ASKED_MAX = 64;
 
-/** The users' calls about folders that travel with jobs. Any daemon carries them out. */
+/** The users' calls about uploaded code. Any daemon carries them out. */
 export function contentCalls(
   {
     blobStore,

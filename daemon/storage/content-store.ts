@@ -11,7 +11,7 @@ const CHUNKS_MAX = 2_097_152;
 /** Names take memory. Further chunks are checked each time. */
 const SOUND_MAX = 100_000;
 
-/** Folders that travel with jobs, as chunks on this node's disk. A file appears under its final name only when it is complete. */
+/** Uploaded code, as chunks on this node's disk. A file appears under its final name only when it is complete. */
 export class ContentStore {
   readonly #folder: string;
   /** The names of chunks that this process has written or checked. No crash of the machine can have come between. */

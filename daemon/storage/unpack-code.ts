@@ -8,7 +8,7 @@ import { untar } from "./untar.ts";
 const SCRIPT = `rm -rf "$1.new" && mkdir "$1.new" && tar -x --no-same-owner -f - -C "$1.new" && mv -T "$1.new" "$1" && : >"$2"`;
 
 /**
- * Unpacks a folder that travels with a job, as the job's user. So the files belong to that user, and no link that the user
+ * Unpacks a job's uploaded code, as the job's user. So the files belong to that user, and no link that the user
  * has made can lead the daemon elsewhere. Does nothing if the folder is there already.
  */
 export async function unpackCode(

@@ -8,7 +8,7 @@ import { isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import type { StateView } from "../state/state-view.ts";
 import { count } from "./demand.ts";
 
-/** From when on other machines will do, and what the mesh does to get machines for the job's pool. Each follows a `; `. */
+/** Says when the job falls back to dedicated machines, and how its pool is scaling up. Each clause follows a `; `. */
 export function describeSupply(view: StateView, job: JobRecord, now: number): string {
   const until = waitsForSpotUntil(view, job);
   const parts = [
@@ -26,7 +26,7 @@ function partsOf(view: StateView, pool: PoolId, now: number): readonly string[] 
   );
   const number = coming.length;
   const way = `${count(number, "machine")} ${number === 1 ? "is on its" : "are on their"} way`;
-  const parts = number === 0 ? [] : [way + describePace(plan, coming, now)];
+  const parts = number === 0 ? [] : [way + describeEta(plan, coming, now)];
   const trouble = describeTrouble(plan, now);
   const { dedicated, spot } = machineHeadroom(plan, view);
   if (trouble !== "") parts.push(trouble);
@@ -45,7 +45,7 @@ const WORDS = {
 } as const;
 
 /** When all of these machines are there if they take as long as the last ones; empty if nobody knows. */
-function describePace(plan: PoolPlan, coming: readonly Machine[], now: number): string {
+function describeEta(plan: PoolPlan, coming: readonly Machine[], now: number): string {
   const usualMs = usualJoinMs(plan);
   if (usualMs === null) return "";
   const leftMs = Math.max(...coming.map(({ askedAt = now }) => askedAt + usualMs - now));

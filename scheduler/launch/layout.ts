@@ -10,7 +10,7 @@ export interface Layout {
    * enough for sockets.
    */
   readonly tmp: string;
-  /** This node's copy of the folder that travels with the job. */
+  /** This node's copy of the job's uploaded code. */
   readonly code: string;
   readonly mounts: string;
   /** A link to what the set-up of the job's code has made. */

@@ -6,9 +6,21 @@ export interface Fault {
   readonly allowed: string;
 }
 
+/** The start of `found` for a field that the schema lacks. Clients read it in JSON. */
+export const UNKNOWN_PROPERTY = "an unknown property";
+
 /** `path: found X; allowed: Y` on one line, or `path: found X; did you mean Y?` if `allowed` is a question. */
 export function describeFault(fault: Fault): string {
   const where = fault.path === "" ? "job file" : fault.path;
-  const answer = fault.allowed.endsWith("?") ? fault.allowed : `allowed: ${fault.allowed}`;
-  return `${where}: found ${fault.found}; ${answer}`;
+  return `${where}: found ${fault.found}; ${describeAllowed(fault)}`;
+}
+
+/** As `describeFault`, whose text is also sent and stored, but says `unknown field X` for an unknown property. */
+export function describeFaultForTerminal(fault: Fault): string {
+  if (!fault.found.startsWith(UNKNOWN_PROPERTY)) return describeFault(fault);
+  return `unknown field ${fault.path}${fault.found.slice(UNKNOWN_PROPERTY.length)}; ${describeAllowed(fault)}`;
+}
+
+function describeAllowed({ allowed }: Fault): string {
+  return allowed.endsWith("?") ? allowed : `allowed: ${allowed}`;
 }

@@ -8,7 +8,7 @@ import { bootSeconds, overlaps, rankLives, writeRecorder } from "../harness/rank
 import type { TestDaemon } from "../harness/test-daemon.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 
-/** This is longer than the mesh takes to give up a node. */
+/** This is longer than the mesh takes to declare a node lost. */
 const UNTOUCHED_MS = 12_000;
 
 /** A job with one rank on a whole node, which runs until the test ends it. */
@@ -103,7 +103,7 @@ describe("nine dedicated machines, of which three vote", () => {
     await mesh.client.confirmDead(first?.name ?? "");
     const isLost = async (): Promise<boolean> =>
       (await mesh.client.nodes()).filter(({ state }) => state === "lost").length === lost.length;
-    await mesh.until(isLost, "the other silent nodes to be given up with its testimony");
+    await mesh.until(isLost, "the other silent nodes to be declared lost with its testimony");
     await Promise.all(lost.map((daemon) => daemon.start()));
     await mesh.until(() => runners.every(({ lives }) => lives().some(isAlive)), "every job to run again");
     await finishAll(finish, mesh, runners);

@@ -101,7 +101,7 @@ it("what cannot be had is named, and the rest comes", async () => {
   await serve(held, new Map([["work/gone", 4]]));
   const { exitCode, stderr } = await get();
   expect(exitCode).toBe(1);
-  expect(stderr).toContain("1 files");
+  expect(stderr).toContain("1 file (");
   expect(stderr).toContain("3 files were not fetched:");
   expect(stderr).toContain("work/gone on n1: the disk broke");
   expect(stderr).toContain("its name is not valid UTF-8");

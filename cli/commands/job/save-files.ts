@@ -56,7 +56,7 @@ export async function saveFiles(
   if (different.length > 0 && !force)
     throw new CliError(
       listed(
-        `${different.length} files are here in another version:`,
+        `${different.length} ${different.length === 1 ? "file is" : "files are"} here in another version:`,
         different.map(({ path }) => path),
         "To replace them: --force",
       ),
@@ -94,12 +94,17 @@ export async function saveFiles(
     progress.end();
   }
   const present = placed.length - wanted.length;
-  const rest = present === 0 ? "" : `; ${present} were there already`;
+  const rest = present === 0 ? "" : `; ${present} ${present === 1 ? "was" : "were"} there already`;
   const count = wanted.length + files.length - named.length - missed.length;
-  note(cli, `${count} files (${formatBytes(bytes)}) are now in ${to}${rest}`);
+  const [noun, verb] = count === 1 ? ["file", "is"] : ["files", "are"];
+  note(cli, `${count} ${noun} (${formatBytes(bytes)}) ${verb} now in ${to}${rest}`);
   for (const conflict of conflicts) note(cli, `conflict: ${conflict}`);
   if (conflicts.length > 0) note(cli, "To fetch every version, leave out --merge");
-  if (missed.length > 0) note(cli, listed(`${missed.length} files were not fetched:`, missed));
+  if (missed.length > 0)
+    note(
+      cli,
+      listed(`${missed.length} ${missed.length === 1 ? "file was" : "files were"} not fetched:`, missed),
+    );
   return { paths: placed.map(({ path }) => path), missed };
 }
 

@@ -30,7 +30,7 @@ export function addShellCommand(program: Command, bind: Bind): void {
   const command = program
     .command("shell")
     .description("open a shell with GPUs of its own; they are free again when you leave it")
-    .option("--idle <span>", "end it when nothing was typed or printed for this time (default: 30m)");
+    .option("--idle <duration>", "end it when nothing was typed or printed for this time (default: 30m)");
   bind<ShellFlags>(addJobOptions(command), async (cli, options) => {
     const { idle = "30m" } = options;
     const idleMs = spanOf("--idle", idle);

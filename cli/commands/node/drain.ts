@@ -16,7 +16,7 @@ export interface DrainFlags {
 export function addDrainCommands(group: Command, bind: Bind): void {
   const drain = group
     .command("drain")
-    .description("let nodes take no new jobs; the jobs that run there finish, unless you say otherwise")
+    .description("stop scheduling jobs on nodes; running jobs finish, unless you give --move or --deadline")
     .argument("<names...>", "the nodes; all are drained at the same moment");
   bind<DrainFlags>(addDrainFlags(drain), async (cli, options, names) => {
     const asked = drainOptions(options);
@@ -42,9 +42,7 @@ export function addDrainCommands(group: Command, bind: Bind): void {
   );
   const clear = group
     .command("clear")
-    .description(
-      "say that nodes were repaired or checked: failed jobs and lost GPUs no longer count against them",
-    )
+    .description("mark nodes as repaired or checked: failed jobs and lost GPUs no longer count against them")
     .argument("<names...>", "the nodes")
     .requiredOption("--reason <text>", "what was done, shown to everybody");
   bind<{ readonly reason: string }>(clear, (cli, options, names) =>

@@ -34,7 +34,7 @@ import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
 import { ACCOUNT_PLACEHOLDER } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
 import { oddLetter } from "../../../scheduler/jobfile/text/odd-character.ts";
 import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
-import { describeFault, type Fault } from "../../../scheduler/model/fault.ts";
+import { describeFaultForTerminal, type Fault } from "../../../scheduler/model/fault.ts";
 
 /** `gpumesh job validate` and `gpumesh job submit` */
 export function addJobFileCommands(group: Command, bind: Bind): void {
@@ -138,7 +138,7 @@ async function submitSeveral(
         for (const fault of faults)
           note(
             cli,
-            `${file}: ${describeFault({ ...fault, path: placeOfFault(fault.path, options) })}`.replaceAll(
+            `${file}: ${describeFaultForTerminal({ ...fault, path: placeOfFault(fault.path, options) })}`.replaceAll(
               "\n",
               " ",
             ),
@@ -167,7 +167,10 @@ export async function printFaults(
   if (options.output === "json") await print(cli, jsonDocument(document));
   else
     for (const fault of document.faults)
-      note(cli, describeFault({ ...fault, path: placeOfFault(fault.path, options) }).replaceAll("\n", " "));
+      note(
+        cli,
+        describeFaultForTerminal({ ...fault, path: placeOfFault(fault.path, options) }).replaceAll("\n", " "),
+      );
   return EXIT.usage;
 }
 

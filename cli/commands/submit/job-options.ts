@@ -53,7 +53,10 @@ export function addJobOptions(command: Command): Command {
     )
     .option("--follow-links", FOLLOW_LINKS_HELP)
     .option("--setup <command>", "first install what the code needs: 'pip install -r requirements.txt'")
-    .option("--time <span>", "end the job after this time, e.g. 2h; a job with a limit often starts sooner")
+    .option(
+      "--time <duration>",
+      "end the job after this time, e.g. 2h; a job with a limit often starts sooner",
+    )
     .option(
       "--secret <NAME>",
       "an environment variable with a hidden value, from your environment or the mesh's secrets; may be repeated",

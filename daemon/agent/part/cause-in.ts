@@ -14,7 +14,7 @@ const FIRST_RANK = [/(?:Process name: \[\[\d+,\d+\],|MPI_ABORT was invoked on ra
 /** torchrun's last message about the rank that failed first. A code below 0 is the number of a signal. */
 const FIRST_OF_TORCHRUN = [/Root Cause/, /\srank\s+: (\d+)/, /\sexitcode\s+: (-?\d+)/];
 /** How Python says that a script does not exist, and how scripts say that their arguments are wrong. */
-const WRONG_CALL = /can't open file .*: \[Errno|^[\w.-]+: error: \S/;
+const USAGE_ERROR = /can't open file .*: \[Errno|^[\w.-]+: error: \S/;
 
 /** Open MPI's message about a job that it cannot start, between two lines of dashes. */
 const OPEN_MPI = /^-{74}\n+(\S[^]*?)\n-{74}$/gm;
@@ -29,28 +29,28 @@ export function causeIn(text: string, signal: NodeJS.Signals | null = null): str
   const stderr = text.replaceAll(NO_CAUSE, "").replaceAll(OWN_WARNING, "");
   const lines = stderr.split(/[\r\n]+/).map((line) => line.trim());
   const exceptions = lines.filter((line) => EXCEPTION.test(line) && !CONSEQUENCE.test(line));
-  const first = inTurn(stderr, FIRST_RANK);
+  const first = matchInOrder(stderr, FIRST_RANK);
   // A rank that has lost another one may exit before it. So the rank that exited first is not always to blame.
   const rank = first === null || exceptions.some(saysPeerIsLost) ? "" : `rank ${first[0]}: `;
   const exception = exceptions.findLast((line) => !saysPeerIsLost(line)) ?? exceptions.at(-1);
   if (exception !== undefined) return rank + exception;
-  const wrongCall = lines.find((line) => WRONG_CALL.test(line));
+  const usageError = lines.find((line) => USAGE_ERROR.test(line));
   if (first !== null)
-    return wrongCall === undefined ? `rank ${first[0]} exited with code ${first[1]}` : rank + wrongCall;
-  const [failed, code = ""] = inTurn(stderr, FIRST_OF_TORCHRUN) ?? [];
+    return usageError === undefined ? `rank ${first[0]} exited with code ${first[1]}` : rank + usageError;
+  const [failed, code = ""] = matchInOrder(stderr, FIRST_OF_TORCHRUN) ?? [];
   if (failed !== undefined) {
     const end = code.startsWith("-") ? `was ended by signal ${code.slice(1)}` : `exited with code ${code}`;
-    return wrongCall ?? `rank ${failed} ${end}`;
+    return usageError ?? `rank ${failed} ${end}`;
   }
   const paragraphs = [...stderr.matchAll(OPEN_MPI)]
     .at(-1)?.[1]
     ?.trimEnd()
     .split(/\n\s*\n/);
   if (paragraphs !== undefined) {
-    const ownShell = lines.find((line) => line.startsWith("gpumesh-rsh: "));
-    const [said = "", next = ""] = paragraphs;
+    const rshError = lines.find((line) => line.startsWith("gpumesh-rsh: "));
+    const [message = "", next = ""] = paragraphs;
     const [detail = ""] = next.trim().split("\n");
-    return ownShell ?? (said.endsWith(":") ? `${said} ${detail}` : said).replaceAll(/\s+/g, " ");
+    return rshError ?? (message.endsWith(":") ? `${message} ${detail}` : message).replaceAll(/\s+/g, " ");
   }
   // pip ends with hints.
   const lastLine =
@@ -72,10 +72,10 @@ export function saysPeerIsLost(cause: string): boolean {
 }
 
 /**
- * What the patterns capture, each searched behind the match of the one before; null if one is missing. One combined
+ * Returns the captures of the patterns, each searched after the previous match; null if one is missing. One combined
  * expression would try all combinations, which takes hours for some texts.
  */
-function inTurn(text: string, patterns: readonly RegExp[]): readonly string[] | null {
+function matchInOrder(text: string, patterns: readonly RegExp[]): readonly string[] | null {
   const captured: string[] = [];
   let rest = text;
   for (const pattern of patterns) {

@@ -69,7 +69,7 @@ export interface WantedCheckpoint extends Wanted, LegacyCheckpointFolder {
 
 /** What the mesh keeps for jobs and what their nodes mount, as a part uses it. */
 export interface JobStorage {
-  /** Puts a copy of the folder that travels with the job on this node. Safe to repeat. */
+  /** Puts a copy of the job's uploaded code on this node. Safe to repeat. */
   readonly bringCode: (wanted: WantedCode, signal: AbortSignal) => Promise<Readiness>;
   /** Lays the results of another job over that copy. Safe to repeat. */
   readonly bringInput: (wanted: WantedInput, signal: AbortSignal) => Promise<Readiness>;

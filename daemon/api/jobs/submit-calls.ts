@@ -195,7 +195,7 @@ async function parse(
   return { kind: "faults", faults: parsed.notSupportedYet.map(faultOfUnsupported) };
 }
 
-/** The folder that travels with the job. */
+/** The job's uploaded code. */
 function codeOf(context: ApiContext, { code }: SubmitJobRequest__Output): Pick<JobSpec, "code"> {
   if (!code) return {};
   const parsed = jobSpec.shape.code.safeParse(code);

@@ -24,7 +24,7 @@ const nodeSchema = z.object({ data: z.string(), contextDir: z.string() });
 const COMMANDS = ["gpumesh", "gpumeshd"];
 const CURRENT = "current";
 
-/** The places of the installed programs. Each version has a folder, and the link `current` names the one in use. */
+/** The paths of the installed programs. Each version has a folder, and the link `current` names the one in use. */
 export class Installation {
   readonly #folder: string;
   readonly #commands: string;
@@ -49,7 +49,7 @@ export class Installation {
     return join(this.#folder, "cache");
   }
 
-  /** For the state of a service that has no place of its own. */
+  /** For the state of a service that has no folder of its own. */
   get serviceFolder(): string {
     return join(this.#folder, "service");
   }
@@ -78,7 +78,7 @@ export class Installation {
   removeOtherVersions(): void {
     const names = readdirSync(this.#folder).filter((name) => ![CURRENT, this.version()].includes(name));
     for (const path of names.map((name) => join(this.#folder, name)))
-      if (existsSync(join(path, "build")) && !isRun(path)) rmSync(path, { recursive: true });
+      if (existsSync(join(path, "build")) && !isInUse(path)) rmSync(path, { recursive: true });
   }
 
   writeNode(node: InstalledNode): void {
@@ -116,7 +116,7 @@ function link(target: string, path: string): void {
 }
 
 /** Whether a process runs a program or script from this folder. */
-function isRun(folder: string): boolean {
+function isInUse(folder: string): boolean {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .some((pid) => {

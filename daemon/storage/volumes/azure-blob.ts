@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import { definedMounting, RCLONE_NEEDS } from "./rclone.ts";
+import { remoteMountCommand, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
 /** A job of Batch AI runs for a week at most. */
@@ -13,7 +13,7 @@ export const azureBlobByRclone: Tool = {
       endpoint === undefined
         ? { account: user, key: password }
         : { sas_url: `${endpoint}?${accountSignature(user, password, Date.now() + SIGNED_MS)}` };
-    return definedMounting({ type: "azureblob", ...account }, source, readOnly, place);
+    return remoteMountCommand({ type: "azureblob", ...account }, source, readOnly, place);
   },
 };
 

@@ -7,6 +7,6 @@ export const ownCommand: Tool = {
   packages: "mount",
   mounting: async ({ source }, _password, { target }) => ({
     argv: ["/bin/sh", "-c", `${source} "$0"`, target],
-    serves: false,
+    keepsRunning: false,
   }),
 };

@@ -7,6 +7,9 @@ export const folderOfNode: Tool = {
   packages: "mount",
   mounting: async ({ source, readOnly }, _password, { target }) => {
     const script = 'mount --bind -- "$0" "$1" && { [ -z "$2" ] || mount -o remount,bind,ro -- "$1"; }';
-    return { argv: ["/bin/sh", "-c", script, source, target, readOnly === true ? "ro" : ""], serves: false };
+    return {
+      argv: ["/bin/sh", "-c", script, source, target, readOnly === true ? "ro" : ""],
+      keepsRunning: false,
+    };
   },
 };

@@ -163,7 +163,7 @@ export class MountedVolume {
     const { bavail, bsize } = statfsSync(place.cache);
     const cacheMiB = Math.max(64, Math.floor((bavail * bsize * CACHE_PART) / 2 ** 20));
     const mounting = await tool.mounting(this.volume, this.#password, { ...place, cacheMiB });
-    if (mounting.serves) return this.#serve(mounting);
+    if (mounting.keepsRunning) return this.#serve(mounting);
     const done = await attempt(mounting.argv, MOUNT_MS_MAX, mounting.secrets);
     if (done === null) return `${mounting.argv[0]} does not end within ${MOUNT_MS_MAX / 1_000} s`;
     if (done.code !== 0) return done.said || `${mounting.argv[0]} exited with ${done.code}`;

@@ -13,6 +13,6 @@ export const nfsByKernel: Tool = {
       "nosuid,nodev",
       ...(readOnly === true ? ["ro"] : []),
     ];
-    return { argv: ["mount.nfs", source, target, "-o", words.join(",")], serves: false };
+    return { argv: ["mount.nfs", source, target, "-o", words.join(",")], keepsRunning: false };
   },
 };

@@ -7,6 +7,9 @@ export const folderOfOtherNode: Tool = {
   packages: "sshfs",
   mounting: async ({ source, readOnly }, _password, { target, otherNodes, userName = "" }) => {
     const words = ["--source", source, "--target", target, "--user", userName];
-    return { argv: [...otherNodes, ...words, ...(readOnly === true ? ["--read-only"] : [])], serves: true };
+    return {
+      argv: [...otherNodes, ...words, ...(readOnly === true ? ["--read-only"] : [])],
+      keepsRunning: true,
+    };
   },
 };

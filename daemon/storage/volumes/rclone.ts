@@ -26,7 +26,7 @@ export const rcloneRemote: Tool = {
  * Mounts a remote of the type that the options describe. rclone shows a bucket that does not exist as an empty folder. They go through the environment, where every value stands as it
  * is (rclone.org/docs/#config-file).
  */
-export function definedMounting(
+export function remoteMountCommand(
   options: Readonly<Record<string, string>>,
   path: string,
   readOnly: boolean | undefined,
@@ -73,7 +73,7 @@ function rcloneMounting(
   argv.push("--contimeout", "15s", "--timeout", "1m");
   if (isRoot) argv.push("--allow-other");
   if (readOnly === true) argv.push("--read-only");
-  return { argv, serves: true };
+  return { argv, keepsRunning: true };
 }
 
 /** The form in which rclone expects passwords in its configuration. */

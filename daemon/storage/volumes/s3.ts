@@ -1,4 +1,4 @@
-import { definedMounting, RCLONE_NEEDS } from "./rclone.ts";
+import { remoteMountCommand, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
 /**
@@ -13,6 +13,6 @@ export const s3ByRclone: Tool = {
         ? { provider: "AWS" }
         : { provider: "Other", endpoint, force_path_style: "true" };
     const options = { type: "s3", ...server, access_key_id: user, secret_access_key: password };
-    return definedMounting(options, source, readOnly, place);
+    return remoteMountCommand(options, source, readOnly, place);
   },
 };

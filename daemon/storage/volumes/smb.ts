@@ -1,4 +1,4 @@
-import { definedMounting, obscure, RCLONE_NEEDS } from "./rclone.ts";
+import { remoteMountCommand, obscure, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
 /** `SERVER:PORT/SHARE/FOLDER`; the default port is 445. */
@@ -25,7 +25,7 @@ export const smbByKernel: Tool = {
     ];
     const argv = ["mount.cifs", `//${host}/${path}`, target, "-o", mountOptions.join(",")];
     // mount.cifs(8) reads the password from this variable.
-    return { argv, secrets: { PASSWD: password }, serves: false };
+    return { argv, secrets: { PASSWD: password }, keepsRunning: false };
   },
 };
 
@@ -34,6 +34,6 @@ export const smbByRclone: Tool = {
   mounting: async ({ source, user = "guest", readOnly }, password, place) => {
     const { host = "", port = "445", path = "" } = SOURCE_PATTERN.exec(source)?.groups ?? {};
     const options = { type: "smb", host, port, user, pass: password && (await obscure(password)) };
-    return definedMounting(options, path, readOnly, place);
+    return remoteMountCommand(options, path, readOnly, place);
   },
 };

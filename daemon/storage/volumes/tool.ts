@@ -39,5 +39,5 @@ export interface Mounting {
   /** A command that fails if what is mounted does not exist. Asked about an empty volume, which may be a wrong name. */
   readonly existence?: readonly string[];
   /** The program runs as long as the volume is mounted. Else the kernel serves the volume, and the program ends at once. */
-  readonly serves: boolean;
+  readonly keepsRunning: boolean;
 }

@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import type { Fault } from "../../model/fault.ts";
+import { UNKNOWN_PROPERTY, type Fault } from "../../model/fault.ts";
 import { pathText } from "../text/document-path.ts";
 import type { Path } from "../text/document-path.ts";
 import { familiarName } from "../familiar-names.ts";
@@ -77,7 +77,7 @@ function faultsOfUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path, document
 function unknownProperty(name: string, path: Path, known: string): Fault {
   const names = known.split(", ");
   const nearest = familiarName(name, names) ?? nearestName(name, names);
-  const found = `an unknown property${oddIn(name)}`;
+  const found = UNKNOWN_PROPERTY + oddIn(name);
   const place = pathText([...path, name]);
   if (/^\/[/*]/.test(name))
     return { path: place, found: "a comment of JSON in YAML", allowed: "# before a comment" };

@@ -156,7 +156,7 @@ const jobData: z.ZodType<JobData> = z.object({
   content: stored.extend({ tree: z.literal(true).exactOptional() }).exactOptional(),
 });
 
-/** The copy of a Python environment that travels with a job. */
+/** A job's uploaded Python environment. */
 export const uploadedEnvironment = z.object({
   /** The user who submitted the job. Nodes refuse folders that another user has uploaded. */
   owner: name,
@@ -244,7 +244,7 @@ export const jobSpec = z.object({
   stdOutErrPathPrefix: text.nullable(),
   /** Absolute folder in which every command starts; null is the copy of `code`, else the attempt's own folder. */
   workingDirectory: text.nullable(),
-  /** The folder that travels with the job; absent if the job uses only what its nodes have. */
+  /** The job's uploaded code; absent if the job uses only what its nodes have. */
   code: code.exactOptional(),
   /** The data sets that the job reads. */
   data: listOf(jobData).exactOptional(),

@@ -8,7 +8,7 @@ export const FAULT_MS_MAX = 20_000;
 /** The moments at which faults may strike. */
 export type Moment =
   /**
-   * A leader asks about a node that it does not hear, or is about to give the node up; or the node got something to
+   * A leader asks about a node that it does not hear, or is about to declare it lost; or the node got something to
    * run.
    */
   | { readonly kind: "question" | "expiry" | "placed"; readonly node: number }

@@ -164,7 +164,7 @@ const LEASE_LOST_MS = [8_000, 20_000] as const;
 
 /** The longest job. A run waits for all its jobs. */
 const RUN_MS_MAX = 40_000;
-/** A leader needs about ten seconds to give a node up. */
+/** A leader needs about ten seconds to declare a node lost. */
 const PLOT_MS = 18_000;
 const REBOOT_MS_MIN = 2_000;
 

@@ -8,7 +8,7 @@ import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 
 const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
 
-/** Brings the folder that travels with the job, or makes an empty one for a job that needs a folder of its own. */
+/** Brings the job's uploaded code, or makes an empty folder for a job that needs one of its own. */
 export function codeOf(
   { storage }: Pick<PartContext, "storage">,
   { handle, setup }: PartPlan,

@@ -16,8 +16,8 @@ export async function runScript(
   const argv = ["/bin/sh", "-c", script, "sh", ...args];
   const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
   return new Promise((resolve) => {
-    execFile(program, words, { env: { PATH: systemPath, LC_ALL: "C" }, signal }, (error, _, said) =>
-      resolve(error && (said.split("\n", 1)[0] || error.message)),
+    execFile(program, words, { env: { PATH: systemPath, LC_ALL: "C" }, signal }, (error, _, stderr) =>
+      resolve(error && (stderr.split("\n", 1)[0] || error.message)),
     );
   });
 }
