@@ -234,7 +234,6 @@ const RANK_SCRIPT = `echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}" || ex
 cd "$GPUMESH_WORKING_DIRECTORY" || exit
 [ -z "$${OWN_INTERFACE}" ] || export OMPI_MCA_btl_tcp_if_include="$${OWN_INTERFACE}"
 [ -z "$PMI_RANK" ] || [ -z "$HYDRA_IFACE" ] || export MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE="$HYDRA_IFACE"
-[ -z "$PMI_RANK" ] || export PYTHONUNBUFFERED="\${PYTHONUNBUFFERED-1}"
 trap : TERM
 /bin/sh -c "$1"
 code=$?

@@ -13,8 +13,8 @@ export function pythonSettings({ spec, attempt, paths }: LaunchInput): Variables
 }
 
 /**
- * Open MPI gives each rank a terminal, to which Python writes whole lines at once. Without a buffer it would write
- * them in pieces, and mpirun would mix the pieces of all ranks.
+ * Without a buffer Python writes a line in pieces, and mpirun would mix the pieces of all ranks. Open MPI gives each rank
+ * a terminal, to which Python writes whole lines at once anyway.
  */
 function usesMpirun(spec: JobSpec): boolean {
   const line = "commandLine" in spec.toolkit ? spec.toolkit.commandLine : "";
