@@ -3,18 +3,15 @@ import type { PeerConnection, Peers } from "./peers.ts";
 
 /**
  * Makes one unary call to a daemon, and cancels it when the signal aborts. The message of an error names the node.
- *
- * @param node null for a leader that is not known
  */
 export function callPeer<Reply>(
   peers: Pick<Peers, "connection">,
-  node: string | null,
+  node: string,
   signal: AbortSignal,
   begin: (clients: PeerConnection, done: requestCallback<Reply>) => ClientUnaryCall,
 ): Promise<Reply> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    if (node === null) throw new Error("no leader is known");
     const clients = peers.connection(node);
     if (clients === null) throw new Error(`the address of node ${node} is not known`);
     const cancel = (): void => call.cancel();

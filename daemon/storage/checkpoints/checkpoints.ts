@@ -10,6 +10,7 @@ import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
+import { LeaderClient } from "../../mesh/leader-client.ts";
 import { CheckpointDownloads } from "../results/checkpoint-downloads.ts";
 import type { LegacyCheckpoints } from "../legacy-checkpoints/legacy-checkpoints.ts";
 import { fetchAndUse, isDamage, isDiskFull, type Transfers } from "../transfer/transfers.ts";
@@ -203,11 +204,9 @@ export class Checkpoints implements JobCheckpoints {
       );
     const ids = trees.filter(isFree);
     if (ids.length === 0) return;
-    const used = await callPeer<UsedContentsReply__Output>(
-      peers,
-      leaderName(),
-      AbortSignal.timeout(ASK_MS_MAX),
-      ({ api }, done) => api.usedContents({ ids, keeper }, done),
+    const used = await new LeaderClient(peers, leaderName).call<UsedContentsReply__Output>(
+      ASK_MS_MAX,
+      ({ api }, options, done) => api.usedContents({ ids, keeper }, options, done),
     );
     await transfers.remove([...new Set(ids).difference(new Set(used.ids))].filter(isFree));
   }
