@@ -133,7 +133,9 @@ it("a mesh that was told its account asks Azure for the machines of a pool", asy
       "--ssh-key",
       join(folder, "key.pub"),
     ];
-    await expect(gpumesh(...command, "--subnet", "default")).rejects.toThrow("subnet: must be the whole id");
+    await expect(gpumesh(...command, "--subnet", "default")).rejects.toThrow(
+      '--subnet "default": must be the whole id',
+    );
     await gpumesh(...command);
     await mesh.client.createPool("gpus", {
       provider: "west",

@@ -5,6 +5,7 @@ import type { CheckpointLocation } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook } from "./hook.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 /** The attempt's checkpoint directory on this node; null for a job without one. */
 export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): CheckpointLocation | null {
@@ -36,7 +37,7 @@ export function checkpointOf(
         let bytes = 0;
         return (more) => {
           bytes += more;
-          activity = `${verb} the checkpoint: ${Math.round(bytes / 1e6)} of ${Math.round(all / 1e6)} MB`;
+          activity = `${verb} the checkpoint: ${formatBytes(bytes)} of ${formatBytes(all)}`;
         };
       };
       const progress = { signal, onFetched: counter("fetches"), onWritten: counter("restores") };

@@ -5,6 +5,7 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
 
@@ -31,6 +32,6 @@ export function codeOf(
         bytes = null;
       }
     },
-    activity: () => (bytes === null ? null : `gets the job's code: ${Math.round(bytes / 1e6)} MB so far`),
+    activity: () => (bytes === null ? null : `gets the job's code: ${formatBytes(bytes)} so far`),
   };
 }

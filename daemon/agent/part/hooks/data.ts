@@ -8,6 +8,7 @@ import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../files/files.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 const LOOK_MS_MAX = 5_000;
 
@@ -26,8 +27,7 @@ export function dataOf({ storage }: Pick<PartContext, "storage">): PreparationHo
           let bytes = 0;
           const onBytes = (more: number): void => {
             bytes += more;
-            const [come, all] = [bytes, content.bytes].map((size) => Math.round(size / 1e6));
-            activity = `gets data set ${name}: ${come} of ${all} MB`;
+            activity = `gets data set ${name}: ${formatBytes(bytes)} of ${formatBytes(content.bytes)}`;
           };
           const result = await storage.bringData({ name, content, gang, onBytes }, signal);
           if (result.kind === "refused") return result;

@@ -2,6 +2,7 @@ import { whyNotInEnvironment } from "../../../../scheduler/model/job/uploaded-en
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 /** Brings the folders of an uploaded environment into the node's cache. */
 export function bringEnvironment({ storage }: Pick<PartContext, "storage">): PreparationHook {
@@ -27,7 +28,6 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
         bytes = null;
       }
     },
-    activity: () =>
-      bytes === null ? null : `gets the job's environment: ${Math.round(bytes / 1e6)} MB so far`,
+    activity: () => (bytes === null ? null : `gets the job's environment: ${formatBytes(bytes)} so far`),
   };
 }

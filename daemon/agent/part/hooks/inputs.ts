@@ -6,6 +6,7 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 const IN_PLACE =
   "inputs are only laid over a copy, and the job runs in place: submit it without a working directory";
@@ -25,7 +26,7 @@ export function inputsOf(
         let bytes = 0;
         const onBytes = (more: number): void => {
           bytes += more;
-          activity = `gets its inputs from job ${input.job}: ${Math.round(bytes / 1e6)} MB so far`;
+          activity = `gets its inputs from job ${input.job}: ${formatBytes(bytes)} so far`;
         };
         const brought = await storage
           .bringInput({ input, folder, user, onBytes }, signal)

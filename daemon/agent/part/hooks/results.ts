@@ -1,6 +1,7 @@
 import { writtenFolders } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, type PreparationHook } from "./hook.ts";
+import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 /** Copies what the job has written to other nodes, if its file asks for that. */
 export function resultsOf(
@@ -23,8 +24,6 @@ export function resultsOf(
       return context.storage.keepResults(made).finally(() => (bytes = null));
     },
     activity: () =>
-      bytes === null
-        ? null
-        : `copies its results to other nodes: ${Math.round(bytes / 1e6)} MB so far${problem}`,
+      bytes === null ? null : `copies its results to other nodes: ${formatBytes(bytes)} so far${problem}`,
   };
 }
