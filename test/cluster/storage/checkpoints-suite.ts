@@ -40,7 +40,7 @@ export function itResumesFromCheckpoints(kills: number): void {
       let replicatedAt = 0;
       for (let kill = 0; kill < kills; kill++) {
         const job = await mesh.inState(id, "running");
-        const { startedAtMs = 0, parts = [] } = job.attempts.at(-1) ?? {};
+        const { number, startedAtMs = 0, parts = [] } = job.attempts.at(-1) ?? {};
         await mesh.until(async () => {
           replicatedAt = (await mesh.client.job(id)).checkpoint?.savedAtMs ?? 0;
           return replicatedAt > startedAtMs;
@@ -50,6 +50,10 @@ export function itResumesFromCheckpoints(kills: number): void {
         const daemon = mesh.daemon(parts[kill % 2]?.node ?? "");
         await daemon.killNode();
         await daemon.start();
+        await mesh.until(
+          async () => (await mesh.client.job(id)).attempts.at(-1)?.number !== number,
+          "the next attempt",
+        );
       }
       writeFileSync(fast, "");
       const { attempts } = await mesh.succeeded(id);
