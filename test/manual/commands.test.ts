@@ -48,7 +48,13 @@ const names: readonly (readonly [RegExp, (page: string) => string | Promise<stri
   [/(?<!--name )\b(?:gpu-12|gpu-1|gpu-7|n4)\b/, () => "dev3"],
   [/\b(?:gpu-13|gpu-2)\b/, () => "dev2"],
   [/gpu-3/, () => "dev1"],
-  [/python(?= eval)/, () => "python3"],
+  [/(?<=-- )python(?= )/, () => "python3"],
+  // After the first page no whole node is free, and the running job has moved and written its files again.
+  [
+    /run(?= .*--(?:checkpoint|inputs-from|upload) )/,
+    (page) => (page === "README.md" ? "run" : "run --slots 1"),
+  ],
+  [/files get/, () => "files get --force"],
   [/torchrun/, () => join(dir, "bin/torchrun")],
   [/(?<=tar c )(?:results|\/var\/log)/, () => `-C ${env.HOME} mnist`],
   [/10\.0\.7\.4 .*/, () => addresses().join(" ")],
@@ -71,6 +77,7 @@ const goOn: readonly (readonly [RegExp, RegExp])[] = [
 
 /** Commands for a situation that this mesh is not in, and how it says so. */
 const refusals: readonly (readonly [RegExp, RegExp])[] = [
+  [/files get .*--checkpoint/, /has no replicated checkpoint/],
   [/shell --gpus/, /no node of pool default has any/],
   [/shell --gpu /, /pool research has no node yet/],
   [/simulate queue/, /has no job that ran on GPUs/],
@@ -90,7 +97,9 @@ const files: Readonly<Record<string, string>> = {
   "home/job.yaml": JSON.stringify(small),
   "home/sweep.json": JSON.stringify({ name: "search", parameters: { LR: { values: [1, 2] } }, job: small }),
   "home/pool.yaml": "{}",
-  "home/train.py": "",
+  "home/.gpumeshignore": ".*\nerrors\n",
+  "home/.cache/huggingface/hub/models--gpt2/snapshots/607a30d/config.json": "{}",
+  "home/train.py": "open('model.pt', 'w')",
   "home/eval.py": "",
   "home/key.txt": "key",
   "home/id_ed25519.pub": "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",
