@@ -51,7 +51,7 @@ type NameOf<R> = R extends readonly [
 /** One of Batch AI's 26 actions, without the provider. */
 export type ActionName = NameOf<Row>;
 
-/** What each action needs. The same act needs the same role here as over gRPC, see `NEEDED_ROLE`. */
+/** The role for each action. It is the same as over gRPC: see proto/api-calls.ts. */
 export function needFor(action: ActionName): Need {
   const row = ROWS.find(([resource, , verb]) => `${resource}/${verb}` === action);
   if (row === undefined) throw new Error(`there is no action ${action}`);
