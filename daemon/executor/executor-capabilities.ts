@@ -7,6 +7,6 @@ export interface ExecutorCapabilities {
   /** The kernel kills a command whose shim dies; otherwise its guard or the watcher does, up to a second later. */
   readonly parentDeathSignal: boolean;
   readonly deadlineOnTmpfs: boolean;
-  /** What can be limited for a part. Without `pids` there is one limit for all processes of a user who is not root. */
+  /** The resources that can be limited for a part. Without `pids` there is one limit for all processes of a user who is not root. */
   readonly limits: readonly string[];
 }

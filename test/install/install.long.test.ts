@@ -37,7 +37,7 @@ describe("on three new machines", () => {
     const filesBefore = all.machines.map((machine) => machine.changes());
     const tracesBefore = await Promise.all(all.machines.map((machine) => machine.traces()));
     const begun = performance.now();
-    // What README says is what users type.
+    // Users type README's lines as they stand.
     const [makeMesh = "", joinIt = "", look = ""] = readmeBlocks("Install");
     const line = joinLineIn(await first.does(`cd /srv/gpumesh && ${makeMesh}`));
     expect(line).toMatch(asPattern(joinIt));

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Installed } from "./installed.ts";
 import type { Vm } from "./vm.ts";
 
-/** What needs a kernel of its own. test/install/systemd.long.test.ts has the rest, because nothing is emulated there. */
+/** These tests need a kernel of their own. test/install/systemd.long.test.ts has the rest, because nothing is emulated there. */
 describe("a machine with systemd", () => {
   let machine: Installed;
   let vm: Vm;

@@ -20,7 +20,7 @@ export function statusOf(
   return { jobId: job, attempt: number, fence, reportJson: report === null ? "" : JSON.stringify(report) };
 }
 
-/** What a hello reports: all attempts that are not over, and the newest of the others as far as they fit. */
+/** A hello reports all attempts that are not over, and the newest of the others as far as they fit. */
 export function statusesOf(
   entries: readonly LedgerEntry[],
   status: (entry: LedgerEntry) => SentStatus,

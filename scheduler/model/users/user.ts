@@ -14,7 +14,7 @@ export interface UserRecord {
   /** The only workspace that the role is for; absent for all. */
   readonly workspace?: string;
   readonly at: number;
-  /** Who gave the access. */
+  /** The user who granted the access. */
   readonly by: string;
   /** Set once the access has ended. The name stays, because credentials without a number may have it. */
   readonly removed?: { readonly at: number; readonly by: string };
