@@ -5,7 +5,7 @@ set -eu
 mkdir -p "$GPUMESH_CHECKPOINT_DIR"
 cd "$GPUMESH_CHECKPOINT_DIR"
 for newest in step-*; do :; done
-echo "attempt $GPUMESH_ATTEMPT reads $(cat "$GPUMESH_DATA_words/word") and $(cat "$newest"/* 2>/dev/null | xargs)"
+echo "attempt $GPUMESH_ATTEMPT reads $(cat "${GPUMESH_DATA_words:?}/word") and $(cat "$newest"/* 2>/dev/null | xargs)"
 
 while sleep 0.2; do
   order=$(cat "$1" 2>/dev/null) || continue

@@ -77,6 +77,7 @@ cover() {
   mount --move "$1" "$stand_in/$rest"
   if user_may_enter; then mirror "$stand_in"; fi
   # New entries would be lost, so only folders in which programs keep caches take any.
+  # shellcheck disable=SC3065 # dash, bash and busybox all have -k.
   if [ "$PWD" = "$home" ]; then
     echo "gpumesh: warning: new files and folders directly in $home are temporary, because the uploaded environment is mounted there" >&2
   elif [ ! -k . ]; then

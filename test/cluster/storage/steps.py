@@ -3,7 +3,13 @@
 Usage: steps.py COUNT FAST. It takes its time until the file FAST exists, and makes the file FAST.wrong if it finds half a step.
 """
 
-import hashlib, os, pathlib, shutil, socket, sys, time
+import hashlib
+import os
+import pathlib
+import shutil
+import socket
+import sys
+import time
 
 count, fast = int(sys.argv[1]), sys.argv[2]
 folder = pathlib.Path(os.environ["GPUMESH_CHECKPOINT_DIR"])

@@ -5,7 +5,14 @@ import sys
 import time
 
 import torch
-from transformers import BertConfig, BertForSequenceClassification, Trainer, TrainerCallback, TrainingArguments, set_seed
+from transformers import (
+    BertConfig,
+    BertForSequenceClassification,
+    Trainer,
+    TrainerCallback,
+    TrainingArguments,
+    set_seed,
+)
 
 
 class Progress(TrainerCallback):
@@ -13,7 +20,7 @@ class Progress(TrainerCallback):
         print(f"starts at step {state.global_step}")
 
     def on_step_begin(self, args, state, control, **kwargs):
-        time.sleep(float(os.environ.get("STEP_SECONDS", 1)))
+        time.sleep(float(os.environ.get("STEP_SECONDS", "1")))
 
     def on_save(self, args, state, control, **kwargs):
         print(f"saved step {state.global_step}")

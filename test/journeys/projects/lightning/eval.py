@@ -3,7 +3,6 @@
 import hashlib
 
 import torch
-
 from model import network, samples
 
 weights = torch.load("out/last.ckpt")["state_dict"]

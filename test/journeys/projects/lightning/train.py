@@ -6,9 +6,8 @@ import time
 import lightning as L
 import torch
 from lightning.pytorch.callbacks import ModelCheckpoint
-from torch.utils.data import DataLoader, TensorDataset
-
 from model import network, samples
+from torch.utils.data import DataLoader, TensorDataset
 
 
 class Regression(L.LightningModule):
@@ -20,7 +19,7 @@ class Regression(L.LightningModule):
         self.print(f"starts at step {self.global_step}")
 
     def training_step(self, batch):
-        time.sleep(float(os.environ.get("STEP_SECONDS", 1)))
+        time.sleep(float(os.environ.get("STEP_SECONDS", "1")))
         inputs, targets = batch
         loss = torch.nn.functional.mse_loss(self.network(inputs), targets)
         self.log("loss", loss)

@@ -30,7 +30,7 @@ report(f"starts at step {state['step']}")
 
 target = sharded(torch.linspace(0, 1, size))
 while state["step"] < 88:
-    time.sleep(float(os.environ.get("STEP_SECONDS", 1)))
+    time.sleep(float(os.environ.get("STEP_SECONDS", "1")))
     state["weights"] += 0.02 * (target - state["weights"])
     state["step"] += 1
     if state["step"] % 8 == 0:
