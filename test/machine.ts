@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { Need } from "./runner/suite.ts";
 
 export const repositoryRoot = join(import.meta.dirname, "..");
@@ -50,13 +50,14 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
   frameworks: () => {
     if (!works("micromamba", ["--version"]))
       return "no micromamba to install the training frameworks with (install micromamba)";
-    const files = [join(repositoryRoot, "test/journeys"), FRAMEWORKS_PREFIX].map((folder) =>
-      join(folder, "environment.yml"),
-    );
-    return works("cmp", files)
+    return isInstalled("test/journeys", FRAMEWORKS_PREFIX)
       ? undefined
       : "the training frameworks are missing or outdated (test/set-up.sh all installs them)";
   },
+  linters: () =>
+    isInstalled("test/scripts", "node_modules/.linters")
+      ? undefined
+      : "the linters are missing or outdated (test/set-up.sh all installs them with micromamba)",
   strace: () => (works("strace", ["-V"]) ? undefined : "no strace command (install strace)"),
   prometheus: () =>
     works("prometheus", ["--version"]) && works("promtool", ["--version"])
@@ -72,8 +73,7 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : "nothing to mount volumes with (install rclone fuse3)";
   },
-  faketime: () =>
-    works("faketime", ["-f", "+0", "true"]) ? undefined : "no faketime command (install faketime)",
+  gcc: () => (works("gcc", ["--version"]) ? undefined : "no gcc command (install gcc)"),
   docker: () => {
     if (!works("dockerd", ["--version"])) return "no dockerd (install docker.io)";
     if (!works("debootstrap", ["--version"])) return "nothing to make an image with (install debootstrap)";
@@ -88,7 +88,8 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     if (!works("qemu-system-x86_64", ["--version"])) return "no qemu-system-x86_64 (install qemu-system-x86)";
     return whyNoBusybox();
   },
-  "shared data": () => (existsSync(sharedData) ? undefined : "no folder ../shared/data beside the checkout"),
+  "shared data": () =>
+    existsSync(sharedData) ? undefined : "no public test data in ../shared/data (see CONTRIBUTING.md)",
   release: () =>
     Object.values(RELEASED_COMMITS).every((commit) =>
       works("git", ["-C", repositoryRoot, "cat-file", "-e", `${commit}^{commit}`]),
@@ -96,6 +97,12 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : "a released commit is not in this clone (git fetch --unshallow)",
 };
+
+/** Whether test/set-up.sh has made the conda environment at `prefix` from the current list in the folder `source`. */
+function isInstalled(source: string, prefix: string): boolean {
+  const lists = [source, prefix].map((folder) => resolve(repositoryRoot, folder, "environment.yml"));
+  return works("cmp", lists);
+}
 
 function whyNoBusybox(): string | undefined {
   const isThere = works("/usr/bin/busybox", ["true"]) && !works("ldd", ["/usr/bin/busybox"]);

@@ -1,11 +1,13 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { parseArgs } from "node:util";
-import { z } from "zod";
 import { repositoryRoot, whyNot } from "./machine.ts";
+import { EMPTY_OUTCOME } from "./runner/outcome.ts";
 import { packPrograms } from "./runner/pack-programs.ts";
+import { VERBOSE_VARIABLE } from "./runner/reports.ts";
 import { runSuite } from "./runner/run-suite.ts";
-import type { Stage, Suite, TestSuite } from "./runner/suite.ts";
+import type { Suite, TestSuite } from "./runner/suite.ts";
+import { formatCounts, summarize, Tally } from "./runner/summary.ts";
 import { suites } from "./suites.ts";
 
 /**
@@ -15,7 +17,9 @@ import { suites } from "./suites.ts";
  *   --stage S       test (the default), ci or long: see test/suites.ts
  *   --only A,B      these suites, of any stage
  *   --must-run A,B  these suites too, of any stage; a failure where one of them cannot run here
- *   --tally FILE    add the counts and notes that FILE holds, and write the sums back, so that two runs count as one
+ *   --tally FILE    add to the outcomes that FILE holds, so that two runs count as one
+ *   --no-summary    leave the summary to the next run with that file
+ *   --verbose       print all output as it comes
  */
 const { values: options } = parseArgs({
   options: {
@@ -23,22 +27,19 @@ const { values: options } = parseArgs({
     only: { type: "string" },
     "must-run": { type: "string" },
     tally: { type: "string" },
+    "no-summary": { type: "boolean", default: false },
+    verbose: { type: "boolean", default: false },
   },
 });
-
-const Tally = z.object({ passed: z.number(), failed: z.number(), notes: z.array(z.string()) });
+if (options.verbose) process.env[VERBOSE_VARIABLE] = "1";
 
 const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => stop.abort());
 
 const tally = readTally(options.tally);
-const times: string[] = [];
 const mustRun = named(options["must-run"]) ?? [];
 const chosen = chosenSuites();
-// This run decides anew about a suite that the earlier one had to skip.
-const notes = tally.notes.filter(
-  (note) => !chosen.some(({ name }) => note.startsWith(`${name} could not run:`)),
-);
+console.log(`Running ${chosen.map(({ name }) => name).join(", ")}`);
 if (chosen.some(({ kind }) => kind === "tests")) await packPrograms();
 for (const suite of chosen) {
   if (chosen.some(({ name }) => name === suite.beside)) continue;
@@ -47,45 +48,39 @@ for (const suite of chosen) {
   };
   await Promise.all([runOne(suite), runCompany()]);
 }
-if (stop.signal.aborted) {
-  tally.failed += 1;
-  notes.push("stopped by a signal before the end");
-}
+if (stop.signal.aborted) fail("the run", ["stopped by a signal before the end"]);
 
-console.log(`\nTimes: ${times.join(", ")}`);
-if (options.only === undefined && options.stage === "test") {
-  const others = (stage: Stage): string =>
-    suites
-      .filter((suite) => suite.stage === stage)
-      .map(({ name }) => name)
-      .join(", ");
-  console.log(`Left out: ${others("ci")} (.ci/run runs them too); ${others("long")} (npm run test:long)`);
+if (options.tally !== undefined) writeFileSync(options.tally, JSON.stringify(tally));
+if (!options["no-summary"]) {
+  if (options.only === undefined && options.stage === "test") {
+    console.log("Left out: the stages ci (.ci/run) and long (npm run test:long)");
+  }
+  console.log(`\n${summarize(tally)}`);
 }
-console.log(`${notes.map((note) => `${note}\n`).join("")}${tally.passed} passed, ${tally.failed} failed`);
-if (options.tally !== undefined) writeFileSync(options.tally, JSON.stringify({ ...tally, notes }));
-process.exitCode = tally.failed === 0 ? 0 : 1;
+process.exitCode = Object.values(tally).some(({ failed }) => failed > 0) ? 1 : 0;
 
 async function runOne(suite: Suite): Promise<void> {
-  if (stop.signal.aborted) return;
-  const reasons = whyNotRun(suite);
-  if (reasons.length > 0) {
-    notes.push(`${suite.name} could not run: ${reasons.join("; ")}`);
-    if (mustRun.includes(suite.name)) tally.failed += 1;
+  // A second run neither repeats a suite nor forgets its failure, but it may run one that the first had to skip.
+  const earlier = tally[suite.name];
+  if (stop.signal.aborted || (earlier !== undefined && earlier.unmetNeeds === undefined)) return;
+  const unmetNeeds = whyNotRun(suite);
+  if (unmetNeeds.length > 0) {
+    if (mustRun.includes(suite.name)) fail(suite.name, unmetNeeds);
+    else tally[suite.name] = { ...EMPTY_OUTCOME, unmetNeeds };
     return;
   }
   const begun = performance.now();
   const idleMs = idleTime();
-  console.log(
-    `\nSuite ${suite.name}${suite.kind === "program" ? `: npm run ${[suite.script, "--", ...suite.args].join(" ")}` : ""}`,
-  );
   const outcome = await runSuite(suite, stop.signal);
   const tookMs = performance.now() - begun;
   const busy = 1 - (idleTime() - idleMs) / (tookMs * cpus().length);
-  times.push(`${suite.name} ${Math.round(tookMs / 1_000)} s (${Math.round(busy * 100)} % busy)`);
-  tally.passed += outcome.passed;
-  tally.failed += outcome.failed;
-  for (const fault of outcome.faults) notes.push(`${suite.name} failed: ${fault}`);
-  for (const test of outcome.skipped) notes.push(`${suite.name} skipped: ${test}`);
+  tally[suite.name] = outcome;
+  const time = `${Math.round(tookMs / 1_000)} s (${Math.round(busy * 100)} % busy)`;
+  console.log(`${outcome.failed === 0 ? "ok  " : "FAIL"} ${suite.name}: ${formatCounts(outcome)} in ${time}`);
+}
+
+function fail(name: string, faults: readonly string[]): void {
+  tally[name] = { ...EMPTY_OUTCOME, failed: 1, faults: [...faults] };
 }
 
 function chosenSuites(): readonly Suite[] {
@@ -121,7 +116,7 @@ function holdsTests({ include, exclude = [] }: TestSuite): boolean {
   return files.length > 0;
 }
 
-function readTally(file: string | undefined): { passed: number; failed: number; readonly notes: string[] } {
+function readTally(file: string | undefined): Tally {
   const text = file !== undefined && existsSync(file) ? readFileSync(file, "utf8") : "";
-  return text === "" ? { passed: 0, failed: 0, notes: [] } : Tally.parse(JSON.parse(text));
+  return text === "" ? {} : Tally.parse(JSON.parse(text));
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
-# Docker, tools for networks and processes, and with micromamba the frameworks of test/journeys.
+# Docker, tools for networks and processes, and with micromamba the linters and the frameworks of test/journeys.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
@@ -69,7 +69,6 @@ if [ "${1:-}" = all ]; then
   want iptables command -v iptables
   want openssl command -v openssl
   want strace command -v strace
-  want faketime command -v faketime
   want gdb command -v gdb
   want util-linux command -v unshare
   want rclone command -v rclone
@@ -86,14 +85,17 @@ if [ "${1:-}" = all ] && ! [ -e "$servers/node_modules/azurite" ]; then
   npm install --prefix "$servers" --ignore-scripts --no-audit --no-fund --loglevel=error azurite@3.35.0 s3rver@3.7.1 >&2 ||
     say "npm could not install the servers for tests of volumes"
 fi
-# Outside the checkout, so that all clones share its 2 GB. The copy of the list marks a finished installation.
-frameworks=/var/cache/gpumesh-tests/frameworks
-list=test/journeys/environment.yml
-if [ "${1:-}" = all ] && [ "$(id -u)" -eq 0 ] && command -v micromamba >/dev/null && ! cmp -s "$list" "$frameworks/environment.yml"; then
-  say "installing $list"
-  rm -rf "$frameworks"
-  { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$frameworks" --file "$list" >&2 && cp "$list" "$frameworks"; } ||
-    say "micromamba could not install $list"
+conda_environment() { # LIST PREFIX: the copy of the list marks a finished installation
+  if cmp -s "$1" "$2/environment.yml"; then return; fi
+  say "installing $1"
+  rm -rf "$2"
+  { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$2" --file "$1" >&2 && cp "$1" "$2"; } ||
+    say "micromamba could not install $1"
+}
+if [ "${1:-}" = all ] && command -v micromamba >/dev/null; then
+  conda_environment test/scripts/environment.yml "$PWD/node_modules/.linters"
+  # Outside the checkout, so that all clones share its 2 GB.
+  [ "$(id -u)" -ne 0 ] || conda_environment test/journeys/environment.yml /var/cache/gpumesh-tests/frameworks
 fi
 [ -n "$missing" ] || exit 0
 
@@ -105,6 +107,9 @@ say "installing$missing"
 install_missing() {
   # A new machine may be installing its updates.
   # shellcheck disable=SC2086 # One word a package.
-  DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y -q --no-install-recommends $missing >&2
+  DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y -q --no-install-recommends $missing 2>&1
 }
-install_missing || { apt-get update -q >&2 && install_missing; } || say "apt-get could not install:$missing"
+output=$(install_missing || { apt-get update -q 2>&1 && install_missing; }) || {
+  printf '%s\n' "$output" >&2
+  say "apt-get could not install:$missing"
+}

@@ -82,7 +82,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "sim",
     stage: "test",
-    include: ["test/{contract,sim}/**/*.test.ts", HISTORY_FILES],
+    include: ["test/sim/**/*.test.ts", HISTORY_FILES],
     needs: [],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -122,7 +122,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "clocks",
     stage: "long",
     include: ["test/clocks/**/*.test.ts"],
-    needs: ["faketime"],
+    needs: ["gcc"],
     workers: 1,
     testTimeoutMs: 180_000,
     limitMinutes: 10,
@@ -151,7 +151,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     stage: "ci",
     include: ["test/install/**/*.test.ts"],
     exclude: [VARIANT_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "faketime"],
+    needs: ["root", "network namespaces", "debootstrap", "gcc"],
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 20,
@@ -361,22 +361,30 @@ const today = Math.floor(Date.now() / 86_400_000) * 10_000;
 /** All suites, in the order in which they run. A limit ends what hangs: on a busy machine a suite may take several times as long as on a quiet one. */
 export const suites: readonly Suite[] = [
   program("checks", "test", "check:static", [], 6),
+  program("scripts", "ci", "check:scripts", [], 3, ["linters"]),
   ...testSuites,
-  ...SIMULATORS.map(([name, script]) => program(name, "test", script, ["--seeds", "200", "--from", "1"], 10)),
+  ...SIMULATORS.map(([name, script]) =>
+    seeded(program(name, "test", script, ["--seeds", "200", "--from", "1"], 10)),
+  ),
   program("conformance", "ci", "conformance:raft", ["../shared/data/etcd-raft"], 3, ["shared data"]),
   {
     ...program("nvidia-smi", "ci", "fuzz:nvidia-smi", ["--runs", "100000", "--from", "1"], 8, [
       "shared data",
     ]),
+    sampleUnit: "fuzz inputs",
     beside: "containers",
   },
   ...SIMULATORS.map(([name, script, seeds]) =>
-    program(`long ${name}`, "long", script, ["--seeds", String(seeds), "--from", String(today)], 90),
+    seeded(program(`long ${name}`, "long", script, ["--seeds", String(seeds), "--from", String(today)], 90)),
   ),
   program("commands through the agent", "long", "test:agent", [], 10),
   program("plans", "long", "test:plans", [], 30),
   program("planted bugs", "long", "sim:mutants", [], 90),
 ];
+
+function seeded(simulator: Program): Program {
+  return { ...simulator, sampleUnit: "seeds" };
+}
 
 function program(
   name: string,

@@ -95,19 +95,22 @@ describe("the folder of ended jobs", () => {
     expect(existsSync(other)).toBe(true);
   });
 
-  it.skipIf(process.getuid?.() !== 0)("never empties what is mounted in a job's folder", async () => {
-    const path = await attempt(1, 1);
-    const [mount, data] = [join(path, "work/data"), join(folder, "data")];
-    for (const made of [mount, data]) mkdirSync(made);
-    writeFileSync(join(data, "precious"), "");
-    execFileSync("mount", ["--bind", data, mount]);
-    try {
-      await expect(retentionWith().remove(new Set([jobId(1)]), 5)).rejects.toThrow(
-        `still mounted on ${mount}`,
-      );
-    } finally {
-      execFileSync("umount", [mount]);
-    }
-    expect(existsSync(join(data, "precious"))).toBe(true);
-  });
+  it.skipIf(process.getuid?.() !== 0)(
+    "never empties what is mounted in a job's folder (as root)",
+    async () => {
+      const path = await attempt(1, 1);
+      const [mount, data] = [join(path, "work/data"), join(folder, "data")];
+      for (const made of [mount, data]) mkdirSync(made);
+      writeFileSync(join(data, "precious"), "");
+      execFileSync("mount", ["--bind", data, mount]);
+      try {
+        await expect(retentionWith().remove(new Set([jobId(1)]), 5)).rejects.toThrow(
+          `still mounted on ${mount}`,
+        );
+      } finally {
+        execFileSync("umount", [mount]);
+      }
+      expect(existsSync(join(data, "precious"))).toBe(true);
+    },
+  );
 });

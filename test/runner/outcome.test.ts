@@ -6,14 +6,13 @@ const ended = { code: 1, timedOut: false };
 const stopped = { code: null, timedOut: true };
 
 describe("outcomeOfTests", () => {
-  it("counts passed, failed and skipped tests, and says why a test failed", () => {
+  it("counts passed and failed tests, and says why a test failed", () => {
     const report = reportOf([
       { status: "failed", tests: { "a works": "passed", "b works": "failed", c: "skipped" } },
     ]);
-    expect(outcomeOfTests(report, ended)).toEqual({
+    expect(outcomeOfTests(report, ended)).toMatchObject({
       passed: 1,
       failed: 1,
-      skipped: ["c"],
       faults: ["file-0.test.ts: b works\nError: it does not"],
     });
   });
@@ -62,6 +61,13 @@ describe("outcomeOfProgram", () => {
       failed: 1,
       faults: ["ended with 1"],
     });
+  });
+
+  it("counts a simulator as one test, and its seeds apart", () => {
+    const samples = { unit: "seeds", count: 12 };
+    expect(outcomeOfProgram(good, done, "seeds")).toMatchObject({ passed: 1, failed: 0, samples });
+    const bad = '{"passed":12,"failed":3}';
+    expect(outcomeOfProgram(bad, done, "seeds")).toMatchObject({ passed: 0, failed: 1, samples });
   });
 
   it("does not trust good counts of a program that failed or was stopped", () => {

@@ -1,12 +1,22 @@
 import { z } from "zod";
 
-/** How a suite ended. `skipped` and `faults` are for users. `faults` names each failure with its reason. */
-export type Outcome = {
-  readonly passed: number;
-  readonly failed: number;
-  readonly skipped: readonly string[];
-  readonly faults: readonly string[];
-};
+/** How a suite ended. */
+export const Outcome = z.object({
+  passed: z.number(),
+  failed: z.number(),
+  /** Each failure in short. */
+  faults: z.array(z.string()),
+  /** One for each skipped test. */
+  skipReasons: z.array(z.string()),
+  /** Why the whole suite was skipped. */
+  unmetNeeds: z.array(z.string()).readonly().optional(),
+  /** The seeds or fuzz inputs that passed. */
+  samples: z.object({ unit: z.string(), count: z.number() }).optional(),
+  output: z.string().optional(),
+});
+export type Outcome = Readonly<z.infer<typeof Outcome>>;
+
+export const EMPTY_OUTCOME: Outcome = { passed: 0, failed: 0, faults: [], skipReasons: [] };
 
 /** How the process of a suite ended. */
 export type Exit = { readonly code: number | null; readonly timedOut: boolean };
@@ -45,7 +55,7 @@ export function outcomeOfTests(
   if (timedOut) faults.push("took longer than its limit and was stopped");
   if (report === undefined) {
     if (!timedOut) faults.push(`vitest ended with ${String(code)} and without a report`);
-    return { passed: 0, failed: faults.length, skipped: [], faults };
+    return { ...EMPTY_OUTCOME, failed: faults.length, faults };
   }
   const { numPassedTests, numFailedTests, testResults } = Report.parse(JSON.parse(report));
   for (const { name, status, message, assertionResults } of testResults) {
@@ -57,9 +67,6 @@ export function outcomeOfTests(
   if (code !== 0 && !timedOut && numFailedTests === 0 && faults.length === 0) {
     faults.push(`vitest ended with ${String(code)}`);
   }
-  const skipped = testResults.flatMap(({ assertionResults }) =>
-    assertionResults.filter(({ status }) => !RAN_STATUSES.has(status)).map(({ fullName }) => fullName),
-  );
   const failedTests = testResults.flatMap(({ name, assertionResults }) =>
     assertionResults
       .filter(({ status }) => status === "failed")
@@ -68,30 +75,27 @@ export function outcomeOfTests(
       ),
   );
   return {
+    ...EMPTY_OUTCOME,
     passed: numPassedTests,
     failed: numFailedTests + faults.length,
-    skipped,
     faults: [...failedTests, ...faults],
   };
 }
 
-/** Uses the counts in a program's last line. Without them, the program itself counts as one test. */
-export function outcomeOfProgram(lastLine: string, { code, timedOut }: Exit): Outcome {
+/**
+ * Uses the counts in a program's last line. Without them, or if they count samples in `unit`, the program itself is one
+ * test.
+ */
+export function outcomeOfProgram(lastLine: string, { code, timedOut }: Exit, unit?: string): Outcome {
   const counts = readCounts(lastLine);
-  const { passed, failed } = counts ?? { passed: 0, failed: 0 };
-  if (timedOut) {
-    return {
-      passed,
-      failed: failed + 1,
-      skipped: [],
-      faults: ["took longer than its limit and was stopped"],
-    };
-  }
-  if (code !== 0 && failed === 0) {
-    return { passed, failed: 1, skipped: [], faults: [`ended with ${String(code)}`] };
-  }
-  const faults = failed === 0 ? [] : [beginningOf(lastLine)];
-  return { passed: counts ? passed : 1, failed, skipped: [], faults };
+  const faults: string[] = [];
+  if (timedOut) faults.push("took longer than its limit and was stopped");
+  else if (counts !== undefined && counts.failed > 0) faults.push(beginningOf(lastLine));
+  else if (code !== 0) faults.push(`ended with ${String(code)}`);
+  const oneTest = { ...EMPTY_OUTCOME, passed: 1 - faults.length, failed: faults.length, faults };
+  if (counts === undefined) return oneTest;
+  if (unit !== undefined) return { ...oneTest, samples: { unit, count: counts.passed } };
+  return { ...oneTest, passed: counts.passed, failed: Math.max(counts.failed, faults.length) };
 }
 
 /** Enough to see what failed and where, even if only the end of a long output is kept. */
@@ -108,5 +112,3 @@ function readCounts(line: string): z.infer<typeof Counts> | undefined {
     return undefined;
   }
 }
-
-const RAN_STATUSES = new Set(["passed", "failed"]);

@@ -5,14 +5,15 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { stripVTControlCharacters } from "node:util";
 import { repositoryRoot } from "../machine.ts";
 import type { Program, Suite, TestSuite } from "./suite.ts";
 import { endLeftBehind } from "./left-behind.ts";
-import { outcomeOfProgram, outcomeOfTests, type Exit, type Outcome } from "./outcome.ts";
-import { reportFiles, REPORTS_VARIABLE } from "./reports.ts";
+import { Outcome, outcomeOfProgram, outcomeOfTests, type Exit } from "./outcome.ts";
+import { reportFiles, REPORTS_VARIABLE, VERBOSE_VARIABLE } from "./reports.ts";
 
 /**
- * Runs one suite until it ends or reaches its time limit, and passes its output on. Then ends all processes that the
+ * Runs one suite until it ends or reaches its time limit, and collects its output. Then ends all processes that the
  * suite has left, which count as one failure. Aborting `signal` stops the suite.
  */
 export async function runSuite(suite: Suite, signal: AbortSignal): Promise<Outcome> {
@@ -30,7 +31,8 @@ export async function runSuite(suite: Suite, signal: AbortSignal): Promise<Outco
 }
 
 const MARK_NAME = "GPUMESH_TEST_SUITE";
-const LAST_LINE_CHARACTERS_MAX = 4_096;
+/** Of a longer output, only the end is kept. */
+const OUTPUT_CHARACTERS_MAX = 1_000_000;
 
 /**
  * How long output may still arrive after the end. The limit is necessary because a process that was left may keep the
@@ -43,9 +45,13 @@ async function runTests(suite: TestSuite, mark: string, signal: AbortSignal): Pr
   try {
     const args = [join(repositoryRoot, "node_modules/vitest/vitest.mjs"), "run", "--project", suite.name];
     const variables = { [MARK_NAME]: mark, [REPORTS_VARIABLE]: folder };
-    const exit = await runToEnd(process.execPath, args, suite, variables, signal);
-    const { tests, strayErrors } = reportFiles(folder);
-    return outcomeOfTests(textOf(tests), exit, textOf(strayErrors));
+    const { exit, output } = await runToEnd(process.execPath, args, suite, variables, signal);
+    const { tests, strayErrors, skipReasons } = reportFiles(folder);
+    return {
+      ...outcomeOfTests(textOf(tests), exit, textOf(strayErrors)),
+      skipReasons: Outcome.shape.skipReasons.parse(JSON.parse(textOf(skipReasons) ?? "[]")),
+      output,
+    };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -56,17 +62,17 @@ function textOf(file: string): string | undefined {
 }
 
 async function runProgram(program: Program, mark: string, signal: AbortSignal): Promise<Outcome> {
-  let tail = "";
   const args = ["run", "--silent", program.script, "--", ...program.args];
-  const exit = await runToEnd("npm", args, program, { [MARK_NAME]: mark }, signal, (text) => {
-    tail = (tail + text).slice(-LAST_LINE_CHARACTERS_MAX);
-  });
-  return outcomeOfProgram(tail.trimEnd().split("\n").at(-1) ?? "", exit);
+  const { exit, output, lastLine } = await runToEnd("npm", args, program, { [MARK_NAME]: mark }, signal);
+  return {
+    ...outcomeOfProgram(lastLine, exit, program.sampleUnit),
+    output: `$ npm ${args.join(" ")}\n${output}`,
+  };
 }
 
 /**
- * Starts the command in its own process group, so that the time limit ends all of it. With `onOutput`, standard
- * output goes there too.
+ * Starts the command in its own process group, so that the time limit ends all of it. `output` has both streams, and
+ * `lastLine` is that of standard output.
  */
 async function runToEnd(
   command: string,
@@ -74,20 +80,25 @@ async function runToEnd(
   { limitMinutes }: Suite,
   variables: Readonly<Record<string, string>>,
   signal: AbortSignal,
-  onOutput?: (text: string) => void,
-): Promise<Exit> {
+): Promise<{ readonly exit: Exit; readonly output: string; readonly lastLine: string }> {
   const child = spawn(command, args, {
     cwd: repositoryRoot,
     detached: true,
     env: { ...process.env, ...variables },
-    stdio: ["ignore", onOutput ? "pipe" : "inherit", "inherit"],
+    stdio: ["ignore", "pipe", "pipe"],
   });
-  child.stdout?.setEncoding("utf8").on("data", (text: string) => {
-    process.stdout.write(text);
-    onOutput?.(text);
-  });
+  let output = "";
+  let stdout = "";
+  const streams = [child.stdout, child.stderr];
+  for (const stream of streams) {
+    stream.setEncoding("utf8").on("data", (text: string) => {
+      if (process.env[VERBOSE_VARIABLE]) process.stdout.write(text);
+      output = (output + text).slice(-OUTPUT_CHARACTERS_MAX);
+      if (stream === child.stdout) stdout = (stdout + text).slice(-OUTPUT_CHARACTERS_MAX);
+    });
+  }
   const exited = once(child, "exit");
-  const closed = child.stdout ? once(child.stdout, "close") : Promise.resolve();
+  const closed = once(child, "close");
   const end = (): void => {
     const isRunning = child.exitCode === null && child.signalCode === null;
     if (child.pid !== undefined && isRunning) process.kill(-child.pid, "SIGKILL");
@@ -99,5 +110,10 @@ async function runToEnd(
   await exited;
   stop.removeEventListener("abort", end);
   await Promise.race([closed, delay(LAST_OUTPUT_MS, undefined, { ref: false })]);
-  return { code: child.exitCode, timedOut: limit.aborted };
+  for (const stream of streams) stream.destroy();
+  return {
+    exit: { code: child.exitCode, timedOut: limit.aborted },
+    output: stripVTControlCharacters(output).trim(),
+    lastLine: stdout.trimEnd().split("\n").at(-1) ?? "",
+  };
 }

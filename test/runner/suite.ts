@@ -1,16 +1,17 @@
-/** What a machine must have before a suite can run there; test/machine.ts knows how to find out. */
+/** Something that a machine must have before a suite can run there; test/machine.ts knows how to find out. */
 export type Need =
   | "root"
   | "network namespaces"
   | "mpi"
   | "torch"
   | "frameworks"
+  | "linters"
   | "strace"
   | "prometheus"
   | "chromium"
   | "tmux"
   | "storage servers"
-  | "faketime"
+  | "gcc"
   | "docker"
   | "debootstrap"
   | "qemu"
@@ -59,6 +60,8 @@ export type Program = Company & {
   readonly kind: "program";
   readonly name: string;
   readonly stage: Stage;
+  /** The counts are of these, and the script stays one test. */
+  readonly sampleUnit?: "seeds" | "fuzz inputs";
   readonly script: string;
   readonly args: readonly string[];
   readonly needs: readonly Need[];

@@ -6,7 +6,6 @@ import { whyNot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 const asRoot = whyNot("root");
-if (asRoot !== undefined) console.warn(`skipped: a user who does not exist: ${asRoot}`);
 
 describe("a command that cannot run", () => {
   let mesh: TestMesh;
@@ -47,7 +46,7 @@ describe("a command that cannot run", () => {
     expect(firstLine).toMatch(/ failed with exit code 126: .*cannot enter .*\/mising$/);
   });
 
-  it.skipIf(asRoot !== undefined)("has a user that does not exist on the node", async () => {
+  it.skipIf(asRoot !== undefined)("has a user that does not exist on the node (as root)", async () => {
     const { firstLine } = await failed("true", { runAs: "nobody-here" });
     expect(firstLine).toMatch(/ failed with exit code 126: .*nobody-here/);
   });

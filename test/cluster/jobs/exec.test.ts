@@ -93,7 +93,7 @@ describe("a user's command", () => {
     expect((await command.exit).reason).toBe(`attempt ${ends}.1 is over`);
   });
 
-  it.skipIf(process.getuid?.() !== 0)("runs as the job's user", async () => {
+  it.skipIf(process.getuid?.() !== 0)("runs as the job's user (as root)", async () => {
     chmodSync(mesh.dir, 0o755);
     const others = await startJob({ runAs: "nobody" });
     const { command, written } = start("id -un; cat", {}, mesh.client, others);

@@ -43,7 +43,7 @@ describe("the stacks of a job that hangs", () => {
   });
 
   it.skipIf(spawnSync("gdb", ["--version"]).status !== 0)(
-    "come from gdb if the program is not Python",
+    "come from gdb if the program is not Python (skipped without gdb)",
     async () => {
       const { stdout } = await gpumesh("job", "stacks", id, "--rank", "0");
       expect(stdout).toMatch(/^node n\d:\nrank 0, .*\n {2}Thread 1 .*\n {2}#0 .*nanosleep/);

@@ -94,13 +94,16 @@ describe("Batch AI's job files, run for real", () => {
     expect(left.filter((command) => command.includes("parameter_server.py"))).toEqual([]);
   });
 
-  it.skipIf(process.getuid?.() !== 0)("ranks under mpirun run as the job's user, on every node", async () => {
-    chmodSync(mesh.dir, 0o755);
-    const customMpiSettings = { commandLine: "id -un", processCount: 2 };
-    const gang = { nodeCount: 2, slotsPerNode: 1, runAs: "nobody" };
-    const job = await mesh.succeeded(await mesh.submit({ name: "whoami", ...gang, customMpiSettings }));
-    expect(await mesh.log(job.id)).toBe("nobody\nnobody\n");
-  });
+  it.skipIf(process.getuid?.() !== 0)(
+    "ranks under mpirun run as the job's user, on every node (as root)",
+    async () => {
+      chmodSync(mesh.dir, 0o755);
+      const customMpiSettings = { commandLine: "id -un", processCount: 2 };
+      const gang = { nodeCount: 2, slotsPerNode: 1, runAs: "nobody" };
+      const job = await mesh.succeeded(await mesh.submit({ name: "whoami", ...gang, customMpiSettings }));
+      expect(await mesh.log(job.id)).toBe("nobody\nnobody\n");
+    },
+  );
 
   it("ranks under mpirun have the job's secrets, on every node", async () => {
     const customMpiSettings = { commandLine: 'echo "$KEY"', processCount: 2 };
