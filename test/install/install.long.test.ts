@@ -38,11 +38,10 @@ describe("on three new machines", () => {
     const tracesBefore = await Promise.all(all.machines.map((machine) => machine.traces()));
     const begun = performance.now();
     // Users type README's lines as they stand.
-    const [makeMesh = "", joinIt = "", look = ""] = readmeBlocks("Install");
+    const [makeMesh = "", joinIt = ""] = readmeBlocks("Install on VMs");
     const line = joinLineIn(await first.does(`cd /srv/gpumesh && ${makeMesh}`));
     expect(line).toMatch(asPattern(joinIt));
     await Promise.all(others.map((machine) => machine.does(line)));
-    await first.does(look);
     const output = await first.does("gpumesh run --nodes 3 --every-node -- hostname");
     const seconds = Math.round((performance.now() - begun) / 1_000);
     process.stdout.write(`From the first command to the end of a job on three machines: ${seconds} s\n`);
