@@ -1,6 +1,8 @@
-import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { MovedClock } from "../clocks/clock.ts";
 import { copyBuild, joinLineIn, makeArchive } from "./archive.ts";
 import { CleanMachines, type CleanMachine } from "./clean-machines.ts";
 
@@ -77,14 +79,20 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
   });
 
   it("for a clock that is off", async () => {
-    const [clock = ""] = globSync("/usr/lib/*/faketime/libfaketime.so.1");
-    second.copyIn(clock, "/srv/clock.so");
-    before = second.changes();
-    const at = (days: string): string =>
-      `sudo env LD_PRELOAD=/srv/clock.so FAKETIME=${days}d FAKETIME_DONT_FAKE_MONOTONIC=1 sh /srv/gpumesh/install.sh join ${token}`;
-    await refused(at("-20000"), /The clock says 19\d\d-.* What to do: apt-get install chrony/);
-    await refused(at("-40"), /clock/);
-    await refused(at("+400"), /clock/);
+    const folder = mkdtempSync(join(tmpdir(), "gm-clock-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const clock = new MovedClock(folder);
+    const moved = "LD_PRELOAD=/srv/clock/clock.so WALL_CLOCK_OFFSET=/srv/clock/clock";
+    for (const [days, told] of [
+      [-20_000, /The clock says 19\d\d-.* What to do: apt-get install chrony/],
+      [-40, /clock/],
+      [400, /clock/],
+    ] as const) {
+      clock.set(days);
+      second.copyIn(folder, "/srv/clock");
+      before = second.changes();
+      await refused(`sudo env ${moved} sh /srv/gpumesh/install.sh join ${token}`, told);
+    }
   });
 
   it("for a user who is not root, and for a verb that does not exist", async () => {
