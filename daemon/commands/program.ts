@@ -19,6 +19,7 @@ import { LogError } from "../raft/log/raft-log.ts";
 import { parseJoinToken } from "../security/join-token.ts";
 import { DataFolder, SetupError } from "../setup/data-folder.ts";
 import { startDevMesh, stopDevMesh } from "../setup/dev-mesh.ts";
+import { useFakeGpus } from "../setup/fake-gpus.ts";
 import { checkAddress } from "../setup/free-address.ts";
 import { initMesh } from "../setup/init.ts";
 import { adviceToJoin } from "../setup/installer-endpoint.ts";
@@ -102,6 +103,7 @@ async function run(options: { readonly data: string }): Promise<void> {
   const folder = new DataFolder(options.data);
   keepLogShort(folder.logFile);
   leaveSurroundings();
+  useFakeGpus(folder, process.env);
   const lease = new Lease();
   const letGo = await holdOn(folder, lease);
   const { Daemon } = await import("../main/daemon.ts");
@@ -122,6 +124,7 @@ interface DevOptions {
   readonly dev: number;
   readonly data: string;
   readonly slots?: number;
+  readonly fakeGpus?: number;
   readonly stop: boolean;
 }
 
@@ -133,13 +136,15 @@ async function dev(options: DevOptions): Promise<void> {
     );
     return;
   }
-  const { dev: daemons, data: dir, slots = null } = options;
-  const mesh = await startDevMesh({ daemons, dir, program: PROGRAM, slots });
+  const { dev: daemons, data: dir, slots = null, fakeGpus = null } = options;
+  const mesh = await startDevMesh({ daemons, dir, program: PROGRAM, slots, fakeGpus });
   const lines = mesh.daemons.map(({ name, address, pid }) => `  ${name}  ${address}  pid ${pid}`);
+  const fakeNote = `The GPUs (${mesh.fakeGpus} per node) are not real: jobs are scheduled on them, but CUDA finds none.`;
   process.stdout.write(
     [
       lines.length === 1 ? "1 daemon runs:" : `${lines.length} daemons run:`,
       ...lines,
+      ...(mesh.fakeGpus > 0 ? [fakeNote] : []),
       "",
       `  export GPUMESH_CONTEXT=${shellWord(mesh.contextDir)}`,
       "",
@@ -176,8 +181,9 @@ for (const name of ["up", "dev"])
     .option("--dev <number>", "daemons", wholeNumber, 3)
     .option("--data <dir>", "folder of the development mesh", ".gpumesh-dev")
     .option("--slots <number>", "CPU slots of each daemon", wholeNumber)
+    .option("--fake-gpus <number>", "give each daemon GPUs that are not real, to try scheduling", wholeNumber)
     .option("--stop", "stop the daemons of that folder", false)
-    .addHelpText("after", formatExamples("up --dev 3", "up --stop"))
+    .addHelpText("after", formatExamples("up --dev 3", "up --dev 3 --fake-gpus 8", "up --stop"))
     .action(dev);
 program.addCommand(probeCommand());
 if (process.argv[2] === "doctor") program.addCommand((await import("./doctor-command.ts")).doctorCommand());

@@ -13,6 +13,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { DataFolder, SetupError } from "./data-folder.ts";
+import { countFakeGpus, writeFakeGpus } from "./fake-gpus.ts";
 import { checkAddress, freeAddress } from "./free-address.ts";
 import { initMesh } from "./init.ts";
 import { joinMesh } from "./join.ts";
@@ -22,6 +23,7 @@ import { startInBackground } from "./start.ts";
 import { stopDaemon } from "./stop-daemon.ts";
 
 const DAEMONS_MAX = 50;
+const FAKE_GPUS_MAX = 16;
 const WELCOME_TIMEOUT_MS = 30_000;
 const LOOK_INTERVAL_MS = 50;
 
@@ -32,6 +34,8 @@ export interface DevMeshOptions {
   readonly program: string;
   /** CPU slots of each daemon; null for the number of CPUs. */
   readonly slots: number | null;
+  /** Fake GPUs of each daemon; null for as many as the mesh was made with. */
+  readonly fakeGpus: number | null;
 }
 
 export interface DevDaemon {
@@ -44,6 +48,7 @@ export interface DevDaemon {
 export interface DevMesh {
   readonly contextDir: string;
   readonly daemons: readonly DevDaemon[];
+  readonly fakeGpus: number;
 }
 
 /**
@@ -55,6 +60,7 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
   if (options.daemons < 1 || options.daemons > DAEMONS_MAX)
     throw new SetupError(`a development mesh has 1 to ${DAEMONS_MAX} daemons, not ${options.daemons}`);
   const dir = resolve(options.dir);
+  const fakeGpus = chooseFakeGpus(dir, options.fakeGpus);
   mkdirSync(dir, { recursive: true });
   // Daemons of root run jobs of other users. Those must pass this folder to reach their own.
   if (process.getuid?.() === 0) chmodSync(dir, statSync(dir).mode | 0o011);
@@ -83,6 +89,7 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
     }
     if (daemonOf(folder) === null)
       await checkAddress(settings.advertise, "stop that program, or make another mesh with --data");
+    if (countFakeGpus(folder) < fakeGpus) writeFakeGpus(folder, fakeGpus);
     await complete(folder, machinesOf(dir));
     const pid = await startInBackground(options.program, folder);
     daemons.push({ name, address: settings.advertise, folder: folder.path, pid });
@@ -90,7 +97,21 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
   }
   writeAllAddresses(contextDir, daemons);
   await untilWelcomed(daemons);
-  return { contextDir, daemons };
+  return { contextDir, daemons, fakeGpus };
+}
+
+/** The number is fixed when the mesh is made, because a node reports a GPU that has gone as a fault. */
+function chooseFakeGpus(dir: string, wanted: number | null): number {
+  if (wanted !== null && wanted > FAKE_GPUS_MAX)
+    throw new SetupError(`--fake-gpus takes 1 to ${FAKE_GPUS_MAX} GPUs for each daemon, not ${wanted}`);
+  const first = new DataFolder(join(dir, nameOf(1)));
+  if (first.readConfig() === null) return wanted ?? 0;
+  const count = countFakeGpus(first);
+  if (wanted === null || wanted === count) return count;
+  const how = count === 0 ? "without --fake-gpus" : `with --fake-gpus ${count}`;
+  throw new SetupError(
+    `the mesh in ${dir} was made ${how}; leave the option out, or make another mesh with --data`,
+  );
 }
 
 /**
