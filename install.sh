@@ -5,7 +5,7 @@
 #   sh install.sh init --ssh hosts.txt         sets up all machines of a list, with your own ssh and without sudo
 #   sudo sh install.sh upgrade                 puts this version in; jobs run on
 #   sudo sh install.sh uninstall [--purge]     --purge also removes the node's data
-#   ./install.sh demo                          three daemons and a training job here, from a checkout
+#   ./install.sh demo                          three daemons and a training job on this machine
 # init and join --help name the options.
 set -eu
 
@@ -92,7 +92,8 @@ put_in_place() {
     fetch "$from/archive?arch=$arch" | tar -xz --no-same-owner --strip-components=1 -C "$new" ||
       fail "the archive did not arrive whole from $from. Type the same line again"
   elif [ -n "$build" ]; then
-    cp -R "$here/." "$new"
+    # An archive has no hidden files. One such as .gpumesh-dev holds keys, and the daemon serves this copy to others.
+    cp -R "$here"/* "$new"
   else
     pack "$new"
   fi

@@ -51,7 +51,8 @@ export class ArchiveSender {
 
   async #pack(response: ServerResponse): Promise<void> {
     // The shell ends with a signal if tar fails. Otherwise gzip would end well, and half an archive would look whole.
-    const script = '{ nice tar -C "$1" -cf - "$2" || kill $$; } | nice gzip -1';
+    // A development mesh that was started inside the folder has its keys there.
+    const script = '{ nice tar --exclude "*/.gpumesh-*" -C "$1" -cf - "$2" || kill $$; } | nice gzip -1';
     const folder = [dirname(this.#folder), basename(this.#folder)];
     const packing = spawn("sh", ["-c", script, "sh", ...folder], { stdio: ["ignore", "pipe", "pipe"] });
     let said = "";

@@ -111,6 +111,13 @@ describe("the HTTPS port", () => {
     expect(readFileSync(join(dir, "copy-1.2.3/bin/gpumesh"), "utf8")).toBe("program");
   });
 
+  it("leaves a development mesh in that folder out of the archive", async () => {
+    mkdirSync(join(installed, ".gpumesh-dev"));
+    const { url } = await served();
+    await curl(`${url}/archive`, "-o", join(dir, "archive"));
+    expect((await run("tar", ["-tzf", join(dir, "archive")])).stdout).not.toContain(".gpumesh-dev");
+  });
+
   it("breaks off an archive that cannot be packed whole", async () => {
     const { url } = await served();
     rmSync(installed, { recursive: true });
