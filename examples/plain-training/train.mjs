@@ -1,15 +1,28 @@
 /**
  * Data-parallel training with nothing but Node: ranks fit a line to noisy points. Rank 0 listens on the rendezvous
  * address that gpumesh gives every rank, adds the others' gradients to its own and sends the sum back.
+ *
+ * With `--out DIR` it saves the model there every ten epochs, and resumes from it. `--epoch-seconds` slows it down.
  */
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
 
-const EPOCHS = 20;
+const { values: options } = parseArgs({
+  options: {
+    epochs: { type: "string", default: "20" },
+    "epoch-seconds": { type: "string", default: "0" },
+    out: { type: "string" },
+  },
+});
+const EPOCHS = Number(options.epochs);
+const EPOCHS_PER_SAVE = 10;
 const POINTS = 3_000;
 const RECONNECT_DELAY_MS = 50;
-const rank = Number(process.env.RANK);
-const size = Number(process.env.WORLD_SIZE);
+const rank = Number(process.env.RANK ?? process.env.NODE_RANK);
+const size = Number(process.env.WORLD_SIZE ?? process.env.GPUMESH_NODE_COUNT);
 const address = { host: process.env.MASTER_ADDR, port: Number(process.env.MASTER_PORT) };
 
 /** y = 3 x - 2 with a fixed, noise-like disturbance; every rank computes the same points and keeps its share. */
@@ -67,10 +80,23 @@ function others() {
   });
 }
 
+function load(folder) {
+  const file = `${folder}/model.json`;
+  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : null;
+}
+
+function save(folder, state) {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(`${folder}/model.tmp`, `${JSON.stringify(state)}\n`);
+  renameSync(`${folder}/model.tmp`, `${folder}/model.json`);
+}
+
 const peers = rank === 0 ? await others() : [await dial()];
-const model = { slope: 0, offset: 0 };
-if (rank === 0) console.log(`training on ${size} ranks, ${share.length} of ${POINTS} points each`);
-for (let epoch = 1; epoch <= EPOCHS; epoch += 1) {
+const saved = options.out ? load(options.out) : null;
+const model = saved ?? { epoch: 0, slope: 0, offset: 0 };
+if (rank === 0 && saved) console.log(`resuming after epoch ${saved.epoch}`);
+if (rank === 0) console.log(`world size ${size}, ${share.length} of ${POINTS} points per rank`);
+for (let epoch = model.epoch + 1; epoch <= EPOCHS; epoch += 1) {
   let total = gradient(model);
   if (rank === 0) {
     total = sum([total, ...(await Promise.all(peers.map((peer) => peer.read())))]);
@@ -82,6 +108,10 @@ for (let epoch = 1; epoch <= EPOCHS; epoch += 1) {
   }
   model.slope -= (0.5 * total[1]) / POINTS;
   model.offset -= (0.5 * total[2]) / POINTS;
+  model.epoch = epoch;
+  if (rank === 0 && options.out && (epoch % EPOCHS_PER_SAVE === 0 || epoch === EPOCHS))
+    save(options.out, model);
+  await sleep(Number(options["epoch-seconds"]) * 1_000);
 }
 for (const peer of peers) peer.end();
 const right = Math.abs(model.slope - 3) < 0.05 && Math.abs(model.offset + 2) < 0.05;
