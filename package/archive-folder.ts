@@ -2,6 +2,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bundle } from "./bundle.ts";
 import { digestOfFolder } from "./digest.ts";
+import { copyManual } from "./manual.ts";
 import { nodePackage, type Arch } from "./node-package.ts";
 import { noticesOf } from "./notices.ts";
 
@@ -21,6 +22,7 @@ export function writeArchiveFolder(folder: string, arch: Arch, bundle: Bundle, w
   for (const program of ["gpumesh", "gpumeshd"])
     cpSync(join(root, "package/start.sh"), join(folder, "bin", program));
   for (const file of ["install.sh", "LICENSE"]) cpSync(join(root, file), join(folder, file));
+  copyManual(root, folder);
   writeFileSync(join(folder, "NOTICES"), noticesOf([...bundle.packages, node]));
   writeFileSync(join(folder, "build"), `${bundle.version} ${digestOfFolder(folder).slice(0, 12)}\n`);
 }

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { repositoryRoot } from "../../machine.ts";
@@ -32,14 +32,34 @@ describe("the unpacked archive", () => {
     };
     expect(await gpumesh("--version")).toBe(`${version}\n`);
     expect(readFileSync(join(archive, "build"), "utf8")).toMatch(new RegExp(`^${version} [0-9a-f]{12}\n$`));
-    const started = await gpumesh("up", "--dev", "1", "--data", data);
+    const started = await gpumesh("up", "--dev", "1", "--fake-gpus", "8", "--data", data);
     try {
       const pid = Number(/ pid (\d+)/.exec(started)?.[1]);
       expect(commandOf(pid)).toContain(join(archive, "bin/node"));
       expect(await gpumesh("run", "--", "echo", "hello")).toBe("hello\n");
+
+      expect(started).toContain("are not real");
+      const devices = await gpumesh("run", "--gpu", "A100:2", "--", "printenv", "CUDA_VISIBLE_DEVICES");
+      expect(devices).toMatch(/^GPU-[\w-]+,GPU-[\w-]+\n$/);
+      const refusals = { 0: "above 0", 17: "1 to 16", 4: "was made with --fake-gpus 8" };
+      for (const [count, refusal] of Object.entries(refusals))
+        await expect(gpumesh("up", "--dev", "1", "--fake-gpus", count, "--data", data)).rejects.toThrow(
+          refusal,
+        );
     } finally {
       await gpumesh("up", "--stop", "--data", data);
     }
+  });
+
+  it("has the manual, and every file that it links to", () => {
+    const targets = globSync("{*,docs/**/*,examples/**/*}.md", { cwd: archive }).flatMap((page) => {
+      const prose = readFileSync(join(archive, page), "utf8").replaceAll(/(`+)[^]*?\1/g, "");
+      return [...prose.matchAll(/\]\(([^\s#:)]+)[#)]/g)].map(([, path = ""]) => join(dirname(page), path));
+    });
+    expect(targets).toEqual(
+      expect.arrayContaining(["docs/benchmarks.md", "examples/plain-training/train.mjs"]),
+    );
+    expect(targets.filter((path) => !existsSync(join(archive, path)))).toEqual([]);
   });
 
   it("takes over the jobs of a checkout, which may then be removed", async () => {
