@@ -20,7 +20,7 @@ it(
     await copyArchiveTo(first);
     const page = readFileSync(join(repositoryRoot, "docs/quickstart.md"), "utf8");
     const blocks = [...page.matchAll(/^```sh\n([^]*?)^```$/gm)].map(([, block = ""]) => block);
-    const [demo, stopDemo, fakeGpus, init, train, show, follow, fetchModel, ...untested] = blocks;
+    const [demo, stopDemo, fakeGpus, init, train, show, list, resume, fetchModel, ...untested] = blocks;
     expect(untested).toEqual([]);
     // Each block gets a new shell, in the working directory in which the last one ended.
     const type = (block = "false\n"): Promise<string> =>
@@ -39,9 +39,8 @@ it(
     await type(train);
     await expect.poll(() => type(show), POLL).toMatch(/replicated on host-\d, host-\d/);
     await second.off();
-    const followed = await type(follow);
-    expect(followed).toMatch(/resuming after epoch \d+0\n.*world size 1,/);
-    expect(followed).toMatch(/^host-2 .*lost/m);
+    await expect.poll(() => type(list), POLL).toMatch(/^host-2 +lost/m);
+    expect(await type(resume)).toMatch(/resuming after epoch \d+0\n.*world size 1,/);
 
     const model: unknown = JSON.parse((await type(fetchModel)).trimEnd().split("\n").at(-1) ?? "");
     expect(model).toHaveProperty("epoch", 120);
