@@ -98,7 +98,7 @@ interface Explanation__Output {
    */
   'outcome': (string);
   /**
-   * What the job waits for or does, in one line.
+   * The job's activity or its reason to wait, in one line.
    */
   'summary': (string);
   /**
@@ -426,7 +426,7 @@ interface Job__Output {
   '_lostFiles'?: "lostFiles";
 }
 /**
- * What ended jobs take on the disk of a node.
+ * The disk space that ended jobs take on a node.
  */
 interface Leftovers__Output {
   'jobs': (number);
@@ -543,7 +543,7 @@ interface Mesh__Output {
    */
   'idleJobs': (IdleJob__Output)[];
   /**
-   * What the caller may do: reader, contributor, operator or owner.
+   * The caller's role: reader, contributor, operator or owner.
    */
   'role': (string);
   /**
@@ -606,7 +606,7 @@ interface Drain__Output {
   'deadlineMs': (number);
 }
 /**
- * What one job uses on one node.
+ * The resources that one job uses on one node.
  */
 interface HeldShare__Output {
   'jobId': (number);
@@ -657,7 +657,7 @@ interface Clearing__Output {
 }
 interface VolumeSupport__Output {
   /**
-   * Such as s3, as in the table of docs/job-file.md.
+   * Such as s3, as in the table of docs/jobs/volumes.md.
    */
   'kind': (string);
   /**
@@ -700,7 +700,7 @@ interface Node__Output {
    */
   'silentMs': (number);
   /**
-   * What each job uses on this node, in the order of `jobs`.
+   * The resources that each job uses on this node, in the order of `jobs`.
    */
   'shares': (HeldShare__Output)[];
   /**
@@ -712,7 +712,7 @@ interface Node__Output {
    */
   'reservation': (Reservation__Output | null);
   /**
-   * Who last confirmed that the node was checked, see ClearNodes.
+   * The last confirmation that the node was checked, see ClearNodes.
    */
   'cleared': (Clearing__Output | null);
   /**
@@ -800,7 +800,7 @@ interface Sweep__Output {
   'sweepFile': (string);
 }
 /**
- * What jobs have used, those included that were removed since. A job counts on the day on which it ended, and today until then.
+ * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
  */
 interface UsageLine__Output {
   /**
@@ -867,7 +867,7 @@ interface TreeFile {
 }
 interface PoolPlan {
   /**
-   * Who makes the machines. By default the only provider that the mesh has.
+   * The provider that makes the machines. By default the only provider that the mesh has.
    */
   'provider'?: (string);
   /**
@@ -913,7 +913,7 @@ interface PoolPlan {
 }
 interface PoolPlan__Output {
   /**
-   * Who makes the machines. By default the only provider that the mesh has.
+   * The provider that makes the machines. By default the only provider that the mesh has.
    */
   'provider'?: (string);
   /**
@@ -977,7 +977,7 @@ interface ApiToken__Output {
 interface CreateApiTokenReply__Output {
   'kept': (ApiToken__Output | null);
   /**
-   * What the script shows: `Authorization: Bearer TOKEN`.
+   * The script sends it as `Authorization: Bearer TOKEN`.
    */
   'token': (string);
   /**
@@ -1028,7 +1028,7 @@ interface AuditEntry__Output {
    */
   'call': (string);
   /**
-   * What it was about, such as `job 12`.
+   * The object of the call, such as `job 12`.
    */
   'subject': (string);
   /**
@@ -1101,7 +1101,7 @@ interface Person__Output {
   'role': (string);
   'sinceMs': (number);
   /**
-   * Who gave the access.
+   * The user who gave the access.
    */
   'addedBy': (string);
   /**
@@ -1168,7 +1168,7 @@ interface Pool__Output {
   'order': (string);
 }
 /**
- * See `gpumesh provider azure --help`. What is left empty has its default.
+ * See `gpumesh provider azure --help`. Empty fields have their defaults.
  */
 interface AzureAccount {
   'subnet'?: (string);
@@ -1183,7 +1183,7 @@ interface AzureAccount {
   'authority'?: (string);
 }
 /**
- * See `gpumesh provider azure --help`. What is left empty has its default.
+ * See `gpumesh provider azure --help`. Empty fields have their defaults.
  */
 interface AzureAccount__Output {
   'subnet': (string);
@@ -1198,7 +1198,7 @@ interface AzureAccount__Output {
   'authority': (string);
 }
 /**
- * Programs that make, delete and list machines, as described in docs/pools.md.
+ * Programs that make, delete and list machines, as described in docs/operating/providers.md.
  */
 interface Provider {
   'name'?: (string);
@@ -1217,7 +1217,7 @@ interface Provider {
   'azure'?: (AzureAccount | null);
 }
 /**
- * Programs that make, delete and list machines, as described in docs/pools.md.
+ * Programs that make, delete and list machines, as described in docs/operating/providers.md.
  */
 interface Provider__Output {
   'name': (string);

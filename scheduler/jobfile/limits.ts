@@ -1,4 +1,4 @@
-/** The limits of one job file. `docs/job-file.md` also states these numbers. */
+/** The limits of one job file. */
 export const JOB_FILE_BYTES_MAX = 1_048_576;
 /** Levels of nested lists and maps; a Batch AI job needs 7. */
 export const JOB_FILE_DEPTH_MAX = 32;

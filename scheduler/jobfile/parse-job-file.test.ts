@@ -213,13 +213,19 @@ describe("faults", () => {
     ["nodeCount: 1", "job file: found no toolkit"],
     ["{properties: 4}", "properties: found 4"],
     ["properties: {nodeCount: 1}", "properties: found no toolkit"],
-    ["[1]", "job file: found a list of 1; allowed: an object with the properties in docs/job-file.md"],
+    [
+      "[1]",
+      "job file: found a list of 1; allowed: an object with the properties in docs/reference/job-file.md",
+    ],
     [
       "#!/bin/bash\n#SBATCH --nodes=2\nsrun hostname",
       "job file: found a script; allowed: YAML or JSON; gpumesh run",
     ],
     ["#!/bin/sh\nfor a in 1: do\n\t- b: [", "job file: found a script"],
-    ["colour: red", "colour: found an unknown property; allowed: one of the properties in docs/job-file.md"],
+    [
+      "colour: red",
+      "colour: found an unknown property; allowed: one of the properties in docs/reference/job-file.md",
+    ],
     [
       "deepspeed: {script: a}",
       "deepspeed: found an unknown property; did you mean launch: { deepspeed: ... }?",

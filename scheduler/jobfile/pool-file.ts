@@ -19,23 +19,42 @@ const SETUP_TIMEOUT_DEFAULT = 3_600;
 const CHECK_INTERVAL_DEFAULT = 300;
 const CHECK_TIMEOUT_DEFAULT = 30;
 
-const poolFile = record({
-  order: z.enum(QUEUE_ORDERS, QUEUE_ORDERS.join(" or ")).optional(),
+export const poolFile = record({
+  order: z
+    .enum(QUEUE_ORDERS, QUEUE_ORDERS.join(" or "))
+    .describe(
+      "The order of queued jobs that are otherwise equal: small jobs first (need), or as submitted (arrival). Default: the pool keeps its order. See docs/operating/scheduling.md.",
+    )
+    .optional(),
   setupTask: record({
-    commandLine: filledText("a command line to run on each node at each boot"),
+    commandLine: filledText("a command line to run on each node at each boot").describe(
+      "Runs in bash as the daemon's user. It must be safe to repeat.",
+    ),
     environmentVariables: z
       .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
       .optional(),
-    secrets: nativeSecrets.optional(),
-    timeoutSeconds: wholeNumber(1, SECONDS_MAX).optional(),
-  }).optional(),
+    secrets: nativeSecrets
+      .describe("Variables whose values are secrets of the mesh. Values in the file are refused.")
+      .optional(),
+    timeoutSeconds: wholeNumber(1, SECONDS_MAX).describe(`Default: ${SETUP_TIMEOUT_DEFAULT}.`).optional(),
+  })
+    .describe(
+      "A command that each node runs when it joins, at each boot, and when the task changes. The node takes no new jobs until it has succeeded.",
+    )
+    .optional(),
   healthChecks: z
     .array(
       record({
         name: resourceName("the check's name"),
-        commandLine: filledText("a command line that ends with 0 on a healthy node"),
-        intervalSeconds: wholeNumber(1, SECONDS_MAX).optional(),
-        timeoutSeconds: wholeNumber(1, SECONDS_MAX).optional(),
+        commandLine: filledText("a command line that ends with 0 on a healthy node").describe(
+          "Exits with 0 on a healthy node.",
+        ),
+        intervalSeconds: wholeNumber(1, SECONDS_MAX)
+          .describe(`Default: ${CHECK_INTERVAL_DEFAULT}.`)
+          .optional(),
+        timeoutSeconds: wholeNumber(1, SECONDS_MAX)
+          .describe(`A check that takes longer has failed. Default: ${CHECK_TIMEOUT_DEFAULT}.`)
+          .optional(),
       }),
       `a list of at most ${HEALTH_CHECKS_MAX} checks`,
     )
@@ -44,8 +63,15 @@ const poolFile = record({
       (checks) => new Set(checks.map(({ name }) => name)).size === checks.length,
       "checks with different names",
     )
+    .describe(
+      `Up to ${HEALTH_CHECKS_MAX} checks with different names. A node takes no new jobs while one of them fails.`,
+    )
     .optional(),
-  volumes: volumes.optional(),
+  volumes: volumes
+    .describe(
+      "Storage that is mounted for every job of the pool. Each key is a folder below $GPUMESH_MOUNT_ROOT. Passwords must be secrets of the mesh. See docs/jobs/volumes.md.",
+    )
+    .optional(),
   mountVolumes: mountVolumes.optional(),
 });
 

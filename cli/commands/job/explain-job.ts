@@ -42,7 +42,7 @@ export function addWhyCommand(group: Command, bind: Bind): void {
 function addPlanCommand(group: Command, bind: Bind): void {
   const plan = group
     .command("plan")
-    .description("what would happen to a job if you submitted it now; queues nothing")
+    .description("show what would happen to a job if you submitted it now; queues nothing")
     .option("--array <indexes>", ARRAY_HELP);
   bind<FileOption & { readonly array?: string }>(addFile(plan, FILE_HELP), async (cli, options, words) => {
     const text = await readJobFile(cli, fileOf(options, words));

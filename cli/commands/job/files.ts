@@ -34,7 +34,7 @@ const LINES_DEFAULT = 10;
 export function addFilesCommand(group: Command, bind: Bind): void {
   const files = group
     .command("files")
-    .description("what a job has written into its folders on its nodes; get, cat and tail fetch it")
+    .description("show what a job has written into its folders on its nodes; get, cat and tail fetch it")
     .argument("<id>", "the job's number or name");
   bind<FilesFlags>(withChoice(files), async (cli, options, [word]) =>
     withMesh(cli, options, async (mesh) => {

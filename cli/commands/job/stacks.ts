@@ -16,7 +16,7 @@ const NODES_AT_ONCE = 32;
 export function addStacksCommand(group: Command, bind: Bind): void {
   const command = group
     .command("stacks")
-    .description("what each process of a running job does now: its state, CPU time and stack")
+    .description("show what each process of a running job does now: its state, CPU time and stack")
     .addHelpText(
       "after",
       "\nReading a stack pauses the process, for at most 5 s each. Other ranks may wait for it meanwhile.",

@@ -194,7 +194,7 @@ function providerOf({ ownProviders }: ApiContext, store: Store, named: string | 
   if (only === undefined)
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "nobody makes machines for this mesh yet: gpumesh provider set NAME FOLDER, see docs/pools.md",
+      "nobody makes machines for this mesh yet: gpumesh provider set NAME FOLDER, see docs/operating/providers.md",
     );
   if (named === undefined && known.length > 1)
     throw invalid(`say who makes the machines: --provider ${known.join(" or ")}`);

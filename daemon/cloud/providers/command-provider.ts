@@ -38,7 +38,7 @@ export interface CommandProviderOptions {
 
 /**
  * Runs the three programs of a provider, each with one JSON document on its standard input and one on its output;
- * docs/pools.md describes them. Output that is no such document is a passing failure, never an empty list.
+ * docs/operating/providers.md describes them. Output that is no such document is a passing failure, never an empty list.
  */
 export class CommandProvider implements Provider {
   readonly listEveryMs: number;

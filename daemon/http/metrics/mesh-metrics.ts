@@ -14,11 +14,13 @@ type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
 /** Waits are averaged over the jobs that got their first nodes in this time. */
 const RECENT_MS = 3_600_000;
 
-/** The metrics of docs/monitoring.md. They follow from the replicated state, so a change of leader breaks no curve. */
+/** The metrics of docs/reference/metrics.md. They follow from the replicated state, so a change of leader breaks no curve. */
 export function meshMetrics(view: StateView, consensus: Consensus, sources: Sources): readonly Metric[] {
   const { leader: node } = consensus;
   return [
-    gauge("build_info", "The version of the leader's daemon.", [one({ version: sources.version, node })]),
+    gauge("build_info", "Always 1. The labels have the leader's name and version.", [
+      one({ version: sources.version, node }),
+    ]),
     ...nodeMetrics(view, consensus),
     ...jobMetrics(view),
     ...holderMetrics(view, sources),
@@ -47,8 +49,12 @@ function nodeMetrics(view: StateView, { silentMs }: Consensus): readonly Metric[
   }
   return [
     gauge("nodes", "Nodes by their state, as gpumesh node list shows it.", nodes.series()),
-    gauge("gpus", "GPUs and MIG devices: used by jobs, free, or unavailable.", gpus.series()),
-    gauge("lease_age_seconds", "Time since the newest renewal of the most silent node.", seconds(ages)),
+    gauge(
+      "gpus",
+      "GPUs and MIG devices: used, free, or unavailable (they or their node take no jobs).",
+      gpus.series(),
+    ),
+    gauge("lease_age_seconds", "The longest time since a node renewed its lease.", seconds(ages)),
   ];
 }
 
@@ -74,11 +80,7 @@ function jobMetrics(view: StateView): readonly Metric[] {
   return [
     gauge("jobs", "Jobs that have not ended.", present.series()),
     counter("jobs_ended_total", "Jobs that have ended.", ended.series()),
-    counter(
-      "placements_total",
-      "How often a job got its nodes; again after a lost node.",
-      placements.series(),
-    ),
+    counter("placements_total", "Placements of jobs on nodes. Each attempt counts.", placements.series()),
   ];
 }
 
@@ -94,8 +96,8 @@ function holderMetrics(view: StateView, { activityOf }: Sources): readonly Metri
   }
   for (const { job, gpus } of idleJobs(active, activityOf)) idle.add(holderOf(job), gpus);
   return [
-    gauge("user_gpus", "GPUs that the jobs of a user hold.", held.series()),
-    gauge("user_idle_gpus", "Those of them whose jobs have done nothing for long.", idle.series()),
+    gauge("user_gpus", "GPUs that the jobs of a user hold. Half a GPU counts as 0.5.", held.series()),
+    gauge("user_idle_gpus", "GPUs that the idle jobs of a user hold.", idle.series()),
     gauge("job_gpus", "GPUs that a job holds.", byJob.series()),
   ];
 }
@@ -120,10 +122,14 @@ function queueMetrics(view: StateView, now: number): readonly Metric[] {
   }
   const means = [...waits].map(([pool, { sum, count }]) => [pool, sum / count] as const);
   return [
-    gauge("queue_oldest_seconds", "How long the first of the waiting jobs has waited.", seconds(oldest)),
+    gauge(
+      "queue_oldest_seconds",
+      "The longest wait of a queued job. Jobs that wait for other jobs do not count.",
+      seconds(oldest),
+    ),
     gauge(
       "queue_wait_seconds",
-      "From submit to the first nodes: the average of the jobs that got them in the past hour.",
+      "The mean time from submission to first placement, of the jobs placed in the past hour.",
       seconds(means),
     ),
   ];
@@ -137,7 +143,7 @@ function raftMetrics(view: StateView, { term, members }: Consensus): readonly Me
   return [
     gauge("raft_term", "The leader's term. It rises with each election.", [one({}, term)]),
     counter("raft_applied_total", "Changes of the mesh's state.", [one({}, view.version)]),
-    gauge("raft_voters", "Voters that answer the leader, and those that do not.", voters.series()),
+    gauge("raft_voters", "Voters by their state: answering the leader, or silent.", voters.series()),
   ];
 }
 

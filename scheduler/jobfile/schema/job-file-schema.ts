@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { NAME_ALLOWED } from "../../model/text/resource-name.ts";
 import { SLOT_STEP } from "../../model/schema-words.ts";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
 import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
@@ -55,7 +56,9 @@ import { launch, TOOLKIT_NAMES, toolkitShape } from "./toolkit-schema.ts";
  */
 
 const nodeCount = wholeNumber(1, NODE_COUNT_MAX).describe("Nodes that the job runs on, all at once.");
-const stdOutErrPathPrefix = absolutePath("where the folder of the job's output files is made");
+const stdOutErrPathPrefix = absolutePath("where the folder of the job's output files is made").describe(
+  "An absolute path. Logs go to PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/stdouterr. Default: the attempt's own folder on each node.",
+);
 
 const exitCodes = list(wholeNumber(1, EXIT_CODE_MAX));
 const MEMORY = "a size with its unit, such as 512 MiB or 64 GiB";
@@ -63,9 +66,16 @@ const SLOT_AMOUNT = `a number from 0 to ${SLOTS_PER_NODE_MAX} in steps of ${SLOT
 const CPU_COUNT = `a number of CPUs above 0, such as 0.5 or 8, at most ${SLOTS_PER_NODE_MAX}`;
 const resources = record({
   memory: readable(memoryMiB, () => MEMORY)
-    .describe("Memory kept for the job. The job ends if it uses more.")
+    .describe(
+      "Memory that is reserved for the job, such as 64GiB. The kernel kills processes that take more. Default: no reservation and no limit.",
+    )
     .optional(),
-  cpus: z.number(CPU_COUNT).positive(CPU_COUNT).max(SLOTS_PER_NODE_MAX, CPU_COUNT).optional(),
+  cpus: z
+    .number(CPU_COUNT)
+    .positive(CPU_COUNT)
+    .max(SLOTS_PER_NODE_MAX, CPU_COUNT)
+    .describe("The CPU limit, such as 0.5 or 8. Processes that use more are throttled.")
+    .optional(),
   processes: wholeNumber(1, PROCESSES_MAX).describe("Processes and threads at one time.").optional(),
 });
 
@@ -79,19 +89,37 @@ const userName = z.string(USER).regex(/^[\w.@][-\w.@]{0,63}$/, USER);
 const commonShape = {
   schedulingPriority: z
     .enum(PRIORITIES, PRIORITIES.join(", "))
-    .describe("Who goes first in the queue. Default: normal.")
+    .describe("Jobs of higher priority go first in the queue. Default: normal.")
     .optional(),
-  cluster: cluster.describe("The pool; Batch AI's name for it. The last part of the id counts.").optional(),
+  cluster: cluster
+    .describe("Batch AI's name for pool. The id is the pool's name, or a path that ends with it.")
+    .optional(),
   mountVolumes: mountVolumes.optional(),
   containerSettings: containerSettings.optional(),
   ...toolkitShape,
-  jobPreparation: record({ commandLine: filledText("a command line to run on each node first") }).optional(),
-  inputDirectories: inputDirectories.optional(),
-  outputDirectories: outputDirectories.optional(),
+  jobPreparation: record({ commandLine: filledText("a command line to run on each node first") })
+    .describe(
+      "A command that runs on each node before any rank starts, in the job's container if it has one.",
+    )
+    .optional(),
+  inputDirectories: inputDirectories
+    .describe("Folders that the job reads. $GPUMESH_INPUT_ID has the absolute path of each.")
+    .optional(),
+  outputDirectories: outputDirectories
+    .describe(
+      "Folders that are created for the job on each node. $GPUMESH_OUTPUT_ID has the path of each: PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/SUFFIX.",
+    )
+    .optional(),
   secrets: secretList.optional(),
   constraints: record({
-    maxWallClockTime: duration.optional(),
-  }).optional(),
+    maxWallClockTime: duration
+      .describe(
+        "The time limit, such as 12h: at most 3,650 days, or 7 in Batch AI's form. A job that exceeds it is stopped and fails with exit code 124. Default: 7 days if constraints is present but empty.",
+      )
+      .optional(),
+  })
+    .describe("Limits of each attempt. Default: none.")
+    .optional(),
 };
 
 /**
@@ -124,16 +152,24 @@ const GPU_AMOUNT = `a whole number from 0 to ${GPUS_PER_NODE_MAX}, or a part of 
 
 /** Properties of gpumesh's own, which only the native form has. */
 const nativeOnlyShape = {
-  name: resourceName("the job's name").describe("Default: job.").optional(),
-  workspace: resourceName("a workspace").describe("Default: default.").optional(),
-  experiment: resourceName("an experiment").describe("Default: default.").optional(),
+  name: resourceName("the job's name").describe(`The job's name: ${NAME_ALLOWED}. Default: job.`).optional(),
+  workspace: resourceName("a workspace")
+    .describe(
+      "The workspace that the job belongs to, for roles, quotas and fair share. Default: the workspace that your role is limited to, or else `default`.",
+    )
+    .optional(),
+  experiment: resourceName("an experiment")
+    .describe("A name that groups related jobs. Default: `default`.")
+    .optional(),
   priority: wholeNumber(-PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX)
     .describe("In place of schedulingPriority: low is -1000, normal 0 and high 1000.")
     .optional(),
-  pool: resourceName("a pool").describe("Where the job runs. Default: default.").optional(),
+  pool: resourceName("a pool").describe("The pool whose nodes run the job. Default: `default`.").optional(),
   wholeNodes: z
     .boolean("true or false")
-    .describe("Take whole nodes. Default: true unless gpusPerNode or slotsPerNode is given.")
+    .describe(
+      "No other job runs on the job's nodes. Default: true, unless the job asks for a number of GPUs or CPU slots.",
+    )
     .optional(),
   gpusPerNode: z
     .number(GPU_AMOUNT)
@@ -141,19 +177,25 @@ const nativeOnlyShape = {
     .max(GPUS_PER_NODE_MAX, GPU_AMOUNT)
     .multipleOf(0.001, GPU_AMOUNT)
     .refine((amount) => amount < 1 || Number.isInteger(amount), GPU_AMOUNT)
-    .describe("GPUs of each node, or 0.5 for half of one; with wholeNodes, the least that a node must have.")
+    .describe(
+      "GPUs on each node, or 0.5 for half of one. With wholeNodes, the fewest that a node must have. Default: 0.",
+    )
     .optional(),
   slotsPerNode: z
     .number(SLOT_AMOUNT)
     .min(0, SLOT_AMOUNT)
     .max(SLOTS_PER_NODE_MAX, SLOT_AMOUNT)
     .multipleOf(SLOT_STEP, SLOT_AMOUNT)
-    .describe("CPU slots of each node, or 0.5 for half of one.")
+    .describe(
+      `CPU slots on each node, in steps of ${SLOT_STEP}. Not with wholeNodes. Default: 0, or 1 if gpusPerNode is 0.`,
+    )
     .optional(),
   gpu: z
     .string(GPU_ALLOWED)
     .regex(gpuPattern, GPU_ALLOWED)
-    .describe("The GPUs of each node, by name or memory. Default: any.")
+    .describe(
+      "The kind of GPU, by name or memory, and optionally how many on each node: `A100`, `A100|H100`, `24GB..80GB`, `A100:4`. Default: any. See docs/jobs/resources.md.",
+    )
     .optional(),
   gpuIds: z
     .enum(["uuid", "index"], "uuid or index")
@@ -163,15 +205,20 @@ const nativeOnlyShape = {
     .optional(),
   nodeLabels: z
     .record(labelWord, labelWord, "a map of labels that each node has, such as {zone: a}")
+    .describe("Labels that each of the job's nodes must have, such as `{zone: a, disk: nvme}`.")
     .optional(),
   sameLabel: z
     .string(LABEL_KEY)
     .regex(LABEL_PATTERN, LABEL_KEY)
-    .describe("All of the job's nodes have the same value of this label, such as rack.")
+    .describe(
+      "All of the job's nodes have the same value of this label, such as rack. Default: they are as close together as capacity allows.",
+    )
     .optional(),
   spot: z
     .enum(["only", "prefer", "never"], "only, prefer or never")
-    .describe("Whether the job runs on spot machines. Default: it runs on any machine.")
+    .describe(
+      "Whether the job runs on spot machines. Default: it runs on any machine. See docs/operating/spot.md.",
+    )
     .optional(),
   spread: z
     .boolean("true or false")
@@ -181,85 +228,107 @@ const nativeOnlyShape = {
     .array(alternative, ALTERNATIVES)
     .max(ALTERNATIVES_MAX, ALTERNATIVES)
     .describe(
-      "Changes to this file, by preference. If the file itself does not fit, the first alternative that does is used.",
+      `Up to ${ALTERNATIVES_MAX} sets of changes to this file, by preference. If the file itself does not fit, the first alternative that does is used.`,
     )
     .optional(),
   minNodeCount: wholeNumber(1, NODE_COUNT_MAX)
-    .describe("If nodeCount nodes are not free, the job may run on fewer, but at least on this many.")
+    .describe(
+      `If nodeCount nodes are not free, the job may run on fewer, but on at least this many. At most ${ALTERNATIVES_MAX} below nodeCount. Not with alternatives.`,
+    )
     .optional(),
   moveUpAfter: duration
-    .describe("After this time, an attempt by a later alternative starts again by an earlier one that fits.")
+    .describe(
+      "After this time, such as 1h, a job that runs with a later alternative restarts with an earlier one that fits. Default: it stays.",
+    )
     .optional(),
   totalGpus: wholeNumber(1, NODE_COUNT_MAX)
-    .describe("GPUs of all nodes together, on as few equal nodes as possible.")
+    .describe(
+      "GPUs of all nodes together, on as few equal nodes as possible. Not with nodeCount, minNodeCount, gpusPerNode or alternatives.",
+    )
     .optional(),
   resources: resources.describe("Limits on what the job uses of each node.").optional(),
   runAs: userName
-    .describe("The user of the nodes that the job's commands run as. Default: each node decides.")
+    .describe("The Unix user that runs the job's commands. Default: each node decides.")
     .optional(),
   launch: launch.optional(),
-  volumes: volumes.describe("What each node mounts, by the folder below $GPUMESH_JOB_MOUNT_ROOT.").optional(),
-  workingDirectory: absolutePath("the folder in which commands start").optional(),
-  data: dataSets.describe("Data sets that the job reads, from gpumesh data put.").optional(),
+  volumes: volumes
+    .describe(
+      "Storage that each node mounts. Each key is a folder below $GPUMESH_JOB_MOUNT_ROOT, and each value a URL or an object. See docs/jobs/volumes.md.",
+    )
+    .optional(),
+  workingDirectory: absolutePath("the folder in which commands start")
+    .describe("The absolute path of the folder in which commands start. Default: the attempt's own folder.")
+    .optional(),
+  data: dataSets
+    .describe("Data sets that the job reads, from `gpumesh data put`. See docs/jobs/data.md.")
+    .optional(),
   setup: filledText("a command line that installs what the code needs")
     .describe(
-      "Installs what the code needs, such as pip install -r requirements.txt. Each node keeps the result for later jobs.",
+      "A command that installs dependencies, such as `pip install -r requirements.txt`. Each node caches the result for later jobs. See docs/jobs/setup.md.",
     )
     .optional(),
   outputs: record({
     keep: wholeNumber(1, RESULT_COPIES_MAX).describe(
-      "On how many nodes the results are when the job has ended.",
+      "The number of nodes that keep the files when the job has ended.",
     ),
   })
-    .describe("What becomes of the files that the job writes. Default: they stay on the node that made them.")
+    .describe(
+      "Replication of the files that the job writes. Default: they stay on the node that made them. See docs/jobs/results.md.",
+    )
     .optional(),
   after: list(z.string(DEPENDENCY_ALLOWED).regex(DEPENDENCY_PATTERN, DEPENDENCY_ALLOWED))
     .describe(
-      "Jobs that must end first: after (in any way), afterok or afternotok, and the job's number. 12 means afterok:12.",
+      "Jobs that must end first: `afterok:12` (or just `12`) with success, `afternotok:12` without, `after:13_7` in any way.",
     )
     .optional(),
   array: text('indexes such as "0-999%50"', ARRAY_TEXT_LENGTH_MAX)
-    .describe("One job for each of these indexes; after % how many of them run at the same time.")
+    .describe(
+      "One job for each index. With `0-999%50`, at most 50 of them run at the same time. See docs/jobs/arrays.md.",
+    )
     .optional(),
   deadline: readable(parseInstant, instantAllowed)
     .describe(
-      "When the job must have ended. It is stopped in time, and does not begin if it could not end in time.",
+      "The time by which the job must have ended, such as 2026-12-24T18:00:00Z. It is stopped in time, and does not start if it could not end in time.",
     )
     .optional(),
   maxRetries: wholeNumber(0, RETRIES_MAX)
     .describe(
-      "How often a failed attempt is tried again; an attempt lost with its node does not count. Default: 0.",
+      "How often a failed attempt is retried. An attempt that is lost with its node does not count. Default: 0. See docs/jobs/retries.md.",
     )
     .optional(),
   retryOnExitCodes: exitCodes
-    .describe("With maxRetries: only a failure with one of these exit codes is tried again.")
+    .describe(
+      "With maxRetries: only these exit codes are retried. Not with failOnExitCodes. Default: all are.",
+    )
     .optional(),
   failOnExitCodes: exitCodes
-    .describe("With maxRetries: a failure with one of these exit codes is not tried again.")
+    .describe("With maxRetries: these exit codes are not retried. Not with retryOnExitCodes.")
     .optional(),
   hangAfter: readable(
     (text) => (text === "never" ? 0 : durationSeconds(text)),
     (text) => `${durationAllowed(text)}, or never`,
   )
-    .describe("job show reports a rank that has done nothing for this long. Default: PT10M.")
+    .describe(
+      "After this time without output, CPU use or GPU use, `gpumesh job show` reports the job as idle. A duration, or `never`. Default: 10m.",
+    )
     .optional(),
   ...resumeShape,
   savesOnNotice: z
     .boolean("true or false")
     .describe(
-      "The job saves its work within 30 s of SIGTERM, so it is preempted before others. Default: false.",
+      "The job saves its work within its grace period, so it is preempted before others. Default: false. See docs/jobs/preemption.md.",
     )
     .optional(),
   stopGrace: readable(
     (text) => (Number(durationSeconds(text)) <= STOP_GRACE_SECONDS_MAX ? durationSeconds(text) : null),
     (text) => (durationSeconds(text) === null ? durationAllowed(text) : "at most 10m"),
   )
-    .describe("How long the job has to save its work, from SIGTERM to SIGKILL. Default: 30s.")
+    .describe("The grace period between SIGTERM and SIGKILL, at most 10m. Default: 30s.")
     .optional(),
   onNodeLost: z
     .enum(NODE_LOSS_RULES, NODE_LOSS_RULES.join(", "))
     .describe(
-      "What happens to a running job that loses a node. Default: restart; wait in a mesh of two nodes.",
+      "The rule for a running job that loses a node. Default: restart; wait in a mesh of two nodes. See docs/jobs/retries.md.",
     )
     .optional(),
 };
@@ -271,7 +340,7 @@ export const shorthandShape = {
   command: z
     .union([filledText("a command line"), list(text("a word")).min(1, COMMAND)], COMMAND)
     .describe(
-      "As after gpumesh run --: a launcher such as torchrun starts on each node, any other command on the first.",
+      "A command line or a list of its words, as after `gpumesh run --`. A launcher such as torchrun starts on each node, any other command on the first. See docs/jobs/launchers.md.",
     )
     .optional(),
   nodes: z
@@ -282,7 +351,9 @@ export const shorthandShape = {
     .describe("Short for nodeCount; 2:4 also sets minNodeCount.")
     .optional(),
   gpus: nativeOnlyShape.gpusPerNode.describe("Short for gpusPerNode."),
-  time: duration.describe("The time limit. Short for constraints.maxWallClockTime.").optional(),
+  time: duration
+    .describe("The time limit, such as 12h. Short for constraints.maxWallClockTime. Default: none.")
+    .optional(),
   image: filledText("a container image")
     .describe("Short for containerSettings.imageSourceRegistry.image.")
     .optional(),
@@ -328,11 +399,12 @@ export const nativeJobFile = record({
   stdOutErrPathPrefix: stdOutErrPathPrefix.optional(),
   environmentVariables: z
     .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
+    .describe("Variables of the job's commands. See docs/jobs/environment.md.")
     .optional(),
   containerSettings: nativeContainerSettings.optional(),
   secrets: nativeSecrets
     .describe(
-      "Variables whose values are never shown. One without a value takes it from your environment, or else from the mesh.",
+      "Variables whose values are never shown. One without a value takes it from your environment, or else from the mesh. See docs/jobs/secrets.md.",
     )
     .optional(),
 });

@@ -142,7 +142,7 @@ export const mountVolumes = record({
   azureBlobFileSystems: list(azureBlobFileSystem).optional(),
   fileServers: list(fileServer).optional(),
   unmanagedFileSystems: list(unmanagedFileSystem).optional(),
-});
+}).describe("Volumes as Batch AI writes them. See docs/jobs/volumes.md.");
 
 const registryCredentials = {
   username: filledText("the registry's user"),
@@ -160,12 +160,16 @@ function shmBytesOf(text: string): number | null {
 function containerSettingsWith<Credentials extends z.ZodType>(credentials: Credentials) {
   return record({
     imageSourceRegistry: record({
-      serverUrl: text("the registry's URL").optional(),
+      serverUrl: text("the registry's URL")
+        .describe("The registry, if the image does not name it.")
+        .optional(),
       image: filledText("a container image"),
       credentials: credentials.optional(),
     }),
-    shmSize: readable(shmBytesOf, () => SHM_SIZE).optional(),
-  });
+    shmSize: readable(shmBytesOf, () => SHM_SIZE)
+      .describe("The size of /dev/shm, such as 16GB. Default: half of the node's memory.")
+      .optional(),
+  }).describe("The container in which the job runs. Default: none. See docs/jobs/containers.md.");
 }
 
 export const containerSettings = containerSettingsWith(record(registryCredentials));

@@ -23,17 +23,21 @@ export const resumeShape = {
       "a directory such as out, or {path, savedBy}",
     )
     .describe(
-      "The directory in which the job saves checkpoints. It is replicated, and restored for the next attempt.",
+      "The directory in which the job saves checkpoints, such as `out` or `.`. It is replicated, and restored for the next attempt. See docs/jobs/checkpoints.md.",
     )
     .optional(),
   resumeArgs: filledText("arguments such as --resume last")
-    .describe("Appended to the command when a checkpoint was restored.")
+    .describe(
+      "Arguments such as `--ckpt last`, which are appended to the command when a checkpoint was restored.",
+    )
     .optional(),
   onTimeLimit: z
     .enum(["fail", "requeue"], "fail or requeue")
     .describe("With requeue, a job that reaches its time limit continues from its checkpoint. Default: fail.")
     .optional(),
   inputsFrom: list(z.string(JOB_ALLOWED).regex(JOB_PATTERN, JOB_ALLOWED))
-    .describe("Jobs that must succeed first. Their output files are laid over the working directory.")
+    .describe(
+      "Names or numbers of jobs that must succeed first. Their output files are laid over the working directory. See docs/jobs/results.md.",
+    )
     .optional(),
 };

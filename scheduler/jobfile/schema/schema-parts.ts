@@ -92,7 +92,7 @@ export function record<Shape extends z.ZodRawShape>(shape: Shape) {
 
 /** Property names for users. The long list of a whole job file would hide the other faults. */
 export function listedNames(names: readonly string[]): string {
-  return names.length > NAMES_LISTED_MAX ? "the properties in docs/job-file.md" : names.join(", ");
+  return names.length > NAMES_LISTED_MAX ? "the properties in docs/reference/job-file.md" : names.join(", ");
 }
 
 const NAMES_LISTED_MAX = 30;

@@ -18,7 +18,7 @@ const interpreterPath = anyPath("path of the Python interpreter").describe(
   "Default: python3, and python in a container.",
 );
 const commandLineArgs = text("arguments in shell words").describe(
-  "Shell words, expanded on the node: $AZ_BATCHAI_OUTPUT_MODEL and the like may stand in them.",
+  "Shell words. Variables in them are expanded on the node.",
 );
 
 const script = {
@@ -102,7 +102,7 @@ export const launch = record({
   everyNode: record({
     commandLine: filledText("a command line to run on each node"),
     processesPerNode: processesPerNode.describe(
-      "What PET_NPROC_PER_NODE tells it. Default: one for each GPU.",
+      "The value of $PET_NPROC_PER_NODE. Default: one for each GPU.",
     ),
   }).optional(),
 }).describe("How the job starts, in place of a toolkit of Batch AI: exactly one launcher.");

@@ -40,33 +40,63 @@ const parameterName = z.string(NAME).regex(/^[A-Z_][A-Z0-9_]*$/, NAME);
 const finite = z.number("a number");
 
 const parameter = record({
-  values: z.array(value, "a list of values").min(1, "one value or more").optional(),
-  files: text("a pattern of paths").optional(),
+  values: z
+    .array(value, "a list of values")
+    .min(1, "one value or more")
+    .describe("The values, one by one.")
+    .optional(),
+  files: text("a pattern of paths")
+    .describe("A glob pattern. The absolute path of each matching file is a value.")
+    .optional(),
   sets: z
     .array(z.record(parameterName, value, "a map of names to values"), "a list of maps")
     .min(1, "one map or more")
     .max(LIST_ENTRIES_MAX)
+    .describe("Values that belong together. The key DEPTH of the parameter NET becomes `NET__DEPTH`.")
     .optional(),
-  start: finite.optional(),
-  end: finite.optional(),
-  step: finite.positive("a number above 0").optional(),
-  count: wholeNumber(1, 100_000).optional(),
-  scale: z.enum(["linear", "log"], "linear or log").optional(),
-  type: z.enum(["integer", "real"], "integer or real").optional(),
+  start: finite.describe("The lower end of a range.").optional(),
+  end: finite.describe("The upper end of a range.").optional(),
+  step: finite
+    .positive("a number above 0")
+    .describe("The distance between the values of a linear range. A grid needs step or count.")
+    .optional(),
+  count: wholeNumber(1, 100_000).describe("The number of values in a range.").optional(),
+  scale: z.enum(["linear", "log"], "linear or log").describe("Default: linear.").optional(),
+  type: z
+    .enum(["integer", "real"], "integer or real")
+    .describe("With integer, the values of a range are rounded. Default: real.")
+    .optional(),
 });
 
-const sweepFile = record({
-  name: resourceName("the sweep's name").max(
-    NAME_LENGTH_MAX - HASH_LENGTH - 1,
-    `at most ${NAME_LENGTH_MAX - HASH_LENGTH - 1} characters`,
-  ),
-  parameters: z.record(parameterName, parameter, "a map of names to parameters"),
-  search: z.enum(["grid", "random"], "grid or random").optional(),
-  trials: wholeNumber(1, TRIALS_EVER).optional(),
-  seed: wholeNumber(0, 2 ** 31).optional(),
-  atOnce: wholeNumber(1, 100_000).optional(),
-  allowManyTrials: z.boolean("true or false").optional(),
-  job: z.record(z.string(), z.unknown(), "a job file's properties"),
+export const sweepFile = record({
+  name: resourceName("the sweep's name")
+    .max(NAME_LENGTH_MAX - HASH_LENGTH - 1, `at most ${NAME_LENGTH_MAX - HASH_LENGTH - 1} characters`)
+    .describe("The sweep's name. Trials are named after it and their parameters."),
+  parameters: z
+    .record(parameterName, parameter, "a map of names to parameters")
+    .describe("The parameters, by names in upper case. Each has values, files, sets, or start and end."),
+  search: z
+    .enum(["grid", "random"], "grid or random")
+    .describe("Try every combination, or draw trials at random. Default: grid.")
+    .optional(),
+  trials: wholeNumber(1, TRIALS_EVER)
+    .describe("The number of trials to draw. Required for a random search, and refused for a grid.")
+    .optional(),
+  seed: wholeNumber(0, 2 ** 31)
+    .describe("The same seed draws the same trials. Default: 1.")
+    .optional(),
+  atOnce: wholeNumber(1, 100_000)
+    .describe(`At most this many trials are queued or running at the same time. Default: ${AT_ONCE_DEFAULT}.`)
+    .optional(),
+  allowManyTrials: z
+    .boolean("true or false")
+    .describe(`Allows more than ${TRIALS_MAX} trials, up to ${TRIALS_EVER}. Default: false.`)
+    .optional(),
+  job: z
+    .record(z.string(), z.unknown(), "a job file's properties")
+    .describe(
+      "A job file without name, array, after and inputsFrom. In any property, `parameters['LR']` stands for the trial's value, which the job also gets as $PARAM_LR.",
+    ),
 });
 type SweepFile = z.infer<typeof sweepFile>;
 

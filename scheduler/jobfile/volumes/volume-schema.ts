@@ -15,9 +15,15 @@ const SECRET_NAME = "the name of a secret: 1 to 127 letters, digits, - and _";
 const ONE_LINE = "text of one line";
 
 export const volume = record({
-  url: url.optional(),
-  rclone: filledText("a remote of rclone with its path, such as drive:datasets").optional(),
-  command: filledText("a mount command without its mount path").optional(),
+  url: url
+    .describe("Such as `s3://BUCKET/FOLDER` or `nfs://SERVER/EXPORT`, or an absolute path on the node.")
+    .optional(),
+  rclone: filledText("a remote of rclone with its path, such as drive:datasets")
+    .describe("In place of url: a remote of rclone with its path, such as `drive:datasets`.")
+    .optional(),
+  command: filledText("a mount command without its mount path")
+    .describe("In place of url: a mount command, to which the mount point is appended.")
+    .optional(),
   endpoint: z
     .string("the URL of the server")
     .regex(/^https?:\/\/[^\s?#]+$/, "the URL of the server, such as https://minio.example:9000")
@@ -26,8 +32,11 @@ export const volume = record({
   user: z
     .string(ONE_LINE)
     .regex(/^[^\0\r\n,]+$/, "a user, storage account or access key, in one line and without a comma")
+    .describe("The user, storage account or access key.")
     .optional(),
-  password: text("a password").describe("It is taken out of the file and kept encrypted.").optional(),
+  password: text("a password")
+    .describe("Only in job files. It is taken out of the file and stored encrypted.")
+    .optional(),
   secret: z
     .string(SECRET_NAME)
     .regex(SECRET_NAME_PATTERN, SECRET_NAME)
@@ -35,11 +44,16 @@ export const volume = record({
       "The secret that has the password, from the job file, your environment or the mesh. Default: VOLUME_PASSWORD.",
     )
     .optional(),
-  readOnly: z.boolean("true or false").optional(),
+  readOnly: z
+    .boolean("true or false")
+    .describe("The job cannot write to the volume. Default: false.")
+    .optional(),
   options: readable(
     (text) => areMountOptions(text) || null,
     () => MOUNT_OPTIONS_ALLOWED,
-  ).optional(),
+  )
+    .describe("Mount options of NFS or SMB, such as `vers=4.2,nconnect=8`.")
+    .optional(),
 });
 
 /** The volumes of gpumesh's own form, by the paths on which they are mounted. */

@@ -14,7 +14,7 @@ import { World } from "./world.ts";
 const RECOVERY_MS = DRIFT * (LEASE_MS + KILL_MS) + SLACK_MS + 8_000;
 const LOOK_MS = 2_500;
 
-/** The rule of docs/fencing.md by itself: a mesh with many faults, and then the loss of some machines for good. */
+/** The rule of docs/internals/fencing.md by itself: a mesh with many faults, and then the loss of some machines for good. */
 export const simulator = simulatorOf({
   script: "sim:fencing",
   scenarioOf,

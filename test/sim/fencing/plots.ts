@@ -22,7 +22,7 @@ export function plotOf(random: Random, size: number, startsAtMs: number): readon
   const members = ids.filter(() => random.chance(0.6));
   const otherWitnesses = { kind: "witnesses", members: members.length === 0 ? [0] : members } as const;
 
-  /** Each of these leads to some counterexamples in docs/fencing.md. */
+  /** Each of these leads to some counterexamples in docs/internals/fencing.md. */
   const plots = {
     /** The victim moves from some witnesses to others, and one that holds it fails while the leader asks. */
     moves: () => {

@@ -23,7 +23,7 @@ const RESTART_MS = 50;
 
 /**
  * Faults timed so that a worker relies on something that the leader does not count. A worker is a node that has ranks
- * and does not lead. Each plot leads to counterexamples in docs/fencing.md.
+ * and does not lead. Each plot leads to counterexamples in docs/internals/fencing.md.
  */
 export class Plots {
   readonly #world: World;

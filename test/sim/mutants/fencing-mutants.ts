@@ -2,7 +2,7 @@ import type { Mutant } from "./mutant.ts";
 
 const MODEL = "test/sim/fencing";
 
-/** Each sentence of docs/fencing.md, got wrong in the model. The number is that of the statement. */
+/** Each sentence of docs/internals/fencing.md, got wrong in the model. The number is that of the statement. */
 export const FENCING_MUTANTS: readonly Mutant[] = [
   rule("1a", "lateAnswers", "a hold counts from its receipt", "node.ts", [
     "() => this.lease.held(witness, sentMs)",

@@ -29,7 +29,8 @@ const chosen = (["replicas", "mesh", "fencing"] as const).flatMap((simulator) =>
     .filter(({ bug }) => only?.some((name) => name === bug || name === simulator) ?? true)
     .map((mutant) => ({ simulator, mutant })),
 );
-if (chosen.length === 0) throw new Error(`no planted bug is called ${options.only}; see docs/reliability.md`);
+if (chosen.length === 0)
+  throw new Error(`no planted bug is called ${options.only}; see docs/internals/testing.md`);
 const STARTS = [1, 100_001, 200_001];
 const root = join(import.meta.dirname, "../../..");
 

@@ -1,4 +1,4 @@
-# Runs a job's setup, or takes its result from the user's cache on this node. See docs/setup.md.
+# Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
 #     setup.sh RESULTS IMAGE TEXT OPAQUE VARIABLES COMMAND...
 #

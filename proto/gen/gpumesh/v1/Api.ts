@@ -156,10 +156,16 @@ export interface ApiClient extends grpc.Client {
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Changes a pool whose machines the mesh makes. Absent fields stay as they are.
+   */
   ChangePool(argument: _gpumesh_v1_ChangePoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   ChangePool(argument: _gpumesh_v1_ChangePoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   ChangePool(argument: _gpumesh_v1_ChangePoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   ChangePool(argument: _gpumesh_v1_ChangePoolRequest, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Changes a pool whose machines the mesh makes. Absent fields stay as they are.
+   */
   changePool(argument: _gpumesh_v1_ChangePoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   changePool(argument: _gpumesh_v1_ChangePoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   changePool(argument: _gpumesh_v1_ChangePoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
@@ -280,10 +286,16 @@ export interface ApiClient extends grpc.Client {
   createSweep(argument: _gpumesh_v1_CreateSweepRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   createSweep(argument: _gpumesh_v1_CreateSweepRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Deletes a pool and the machines that the mesh made for it.
+   */
   DeletePool(argument: _gpumesh_v1_DeletePoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
   DeletePool(argument: _gpumesh_v1_DeletePoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
   DeletePool(argument: _gpumesh_v1_DeletePoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
   DeletePool(argument: _gpumesh_v1_DeletePoolRequest, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Deletes a pool and the machines that the mesh made for it.
+   */
   deletePool(argument: _gpumesh_v1_DeletePoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
   deletePool(argument: _gpumesh_v1_DeletePoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
   deletePool(argument: _gpumesh_v1_DeletePoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DeletePoolReply__Output>): grpc.ClientUnaryCall;
@@ -323,10 +335,16 @@ export interface ApiClient extends grpc.Client {
   explainJob(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   explainJob(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Finds the ended jobs that match a filter and have not been removed.
+   */
   FindEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
   FindEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
   FindEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
   FindEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Finds the ended jobs that match a filter and have not been removed.
+   */
   findEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
   findEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
   findEndedJobs(argument: _gpumesh_v1_FindEndedJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_FindEndedJobsReply__Output>): grpc.ClientUnaryCall;
@@ -347,10 +365,16 @@ export interface ApiClient extends grpc.Client {
   findFolder(argument: _gpumesh_v1_FindFolderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_FindFolderReply__Output>): grpc.ClientUnaryCall;
   findFolder(argument: _gpumesh_v1_FindFolderRequest, callback: grpc.requestCallback<_gpumesh_v1_FindFolderReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * One job, with its state and attempts.
+   */
   GetJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   GetJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   GetJob(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   GetJob(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  /**
+   * One job, with its state and attempts.
+   */
   getJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   getJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   getJob(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
@@ -371,105 +395,147 @@ export interface ApiClient extends grpc.Client {
   getJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
   getJobSchema(argument: _gpumesh_v1_GetJobSchemaRequest, callback: grpc.requestCallback<_gpumesh_v1_JobSchema__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * The disk space that ended jobs take on the nodes.
+   */
   GetLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   GetLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   GetLeftovers(argument: _gpumesh_v1_LeftoversRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   GetLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
+  /**
+   * The disk space that ended jobs take on the nodes.
+   */
   getLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   getLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   getLeftovers(argument: _gpumesh_v1_LeftoversRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   getLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * An overview of the mesh.
+   */
   GetMesh(argument: _gpumesh_v1_GetMeshRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   GetMesh(argument: _gpumesh_v1_GetMeshRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   GetMesh(argument: _gpumesh_v1_GetMeshRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   GetMesh(argument: _gpumesh_v1_GetMeshRequest, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
+  /**
+   * An overview of the mesh.
+   */
   getMesh(argument: _gpumesh_v1_GetMeshRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * One sweep and its progress.
+   */
   GetSweep(argument: _gpumesh_v1_GetSweepRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   GetSweep(argument: _gpumesh_v1_GetSweepRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   GetSweep(argument: _gpumesh_v1_GetSweepRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   GetSweep(argument: _gpumesh_v1_GetSweepRequest, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
+  /**
+   * One sweep and its progress.
+   */
   getSweep(argument: _gpumesh_v1_GetSweepRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   getSweep(argument: _gpumesh_v1_GetSweepRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   getSweep(argument: _gpumesh_v1_GetSweepRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   getSweep(argument: _gpumesh_v1_GetSweepRequest, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * The resources that jobs have used, summed by user, workspace, pool, name or period.
+   */
   GetUsage(argument: _gpumesh_v1_GetUsageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   GetUsage(argument: _gpumesh_v1_GetUsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   GetUsage(argument: _gpumesh_v1_GetUsageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   GetUsage(argument: _gpumesh_v1_GetUsageRequest, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The resources that jobs have used, summed by user, workspace, pool, name or period.
+   */
   getUsage(argument: _gpumesh_v1_GetUsageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   getUsage(argument: _gpumesh_v1_GetUsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   getUsage(argument: _gpumesh_v1_GetUsageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   getUsage(argument: _gpumesh_v1_GetUsageRequest, callback: grpc.requestCallback<_gpumesh_v1_GetUsageReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * One grant to read all files of that node or checkpoint straight from their holder. `path` and `offset` do not count.
+   * One grant to read all files of a node or checkpoint straight from their holder. `path` and `offset` do not count.
    */
   GrantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
   GrantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
   /**
-   * One grant to read all files of that node or checkpoint straight from their holder. `path` and `offset` do not count.
+   * One grant to read all files of a node or checkpoint straight from their holder. `path` and `offset` do not count.
    */
   grantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
   grantJobFiles(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferGrant__Output>;
   
+  /**
+   * Lists the API tokens.
+   */
   ListApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   ListApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   ListApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   ListApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the API tokens.
+   */
   listApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   listApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   listApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   listApiTokens(argument: _gpumesh_v1_ListApiTokensRequest, callback: grpc.requestCallback<_gpumesh_v1_ListApiTokensReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Who changed what, and who was refused.
+   * Reads the audit trail of changes and refused calls.
    */
   ListAudit(argument: _gpumesh_v1_ListAuditRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   ListAudit(argument: _gpumesh_v1_ListAuditRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   ListAudit(argument: _gpumesh_v1_ListAuditRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   ListAudit(argument: _gpumesh_v1_ListAuditRequest, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Who changed what, and who was refused.
+   * Reads the audit trail of changes and refused calls.
    */
   listAudit(argument: _gpumesh_v1_ListAuditRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   listAudit(argument: _gpumesh_v1_ListAuditRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   listAudit(argument: _gpumesh_v1_ListAuditRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   listAudit(argument: _gpumesh_v1_ListAuditRequest, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the data sets.
+   */
   ListDataSets(argument: _gpumesh_v1_ListDataSetsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   ListDataSets(argument: _gpumesh_v1_ListDataSetsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   ListDataSets(argument: _gpumesh_v1_ListDataSetsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   ListDataSets(argument: _gpumesh_v1_ListDataSetsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the data sets.
+   */
   listDataSets(argument: _gpumesh_v1_ListDataSetsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   listDataSets(argument: _gpumesh_v1_ListDataSetsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   listDataSets(argument: _gpumesh_v1_ListDataSetsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   listDataSets(argument: _gpumesh_v1_ListDataSetsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListDataSetsReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * What has happened to jobs, nodes, pools and the lead: the newest 10000 events.
+   * Lists events of jobs, nodes, pools and leadership. The mesh keeps the newest 10000.
    */
   ListEvents(argument: _gpumesh_v1_ListEventsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   ListEvents(argument: _gpumesh_v1_ListEventsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   ListEvents(argument: _gpumesh_v1_ListEventsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   ListEvents(argument: _gpumesh_v1_ListEventsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   /**
-   * What has happened to jobs, nodes, pools and the lead: the newest 10000 events.
+   * Lists events of jobs, nodes, pools and leadership. The mesh keeps the newest 10000.
    */
   listEvents(argument: _gpumesh_v1_ListEventsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   listEvents(argument: _gpumesh_v1_ListEventsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   listEvents(argument: _gpumesh_v1_ListEventsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   listEvents(argument: _gpumesh_v1_ListEventsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListEventsReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the file servers.
+   */
   ListFileServers(argument: _gpumesh_v1_ListFileServersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   ListFileServers(argument: _gpumesh_v1_ListFileServersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   ListFileServers(argument: _gpumesh_v1_ListFileServersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   ListFileServers(argument: _gpumesh_v1_ListFileServersRequest, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the file servers.
+   */
   listFileServers(argument: _gpumesh_v1_ListFileServersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   listFileServers(argument: _gpumesh_v1_ListFileServersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   listFileServers(argument: _gpumesh_v1_ListFileServersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
@@ -486,73 +552,121 @@ export interface ApiClient extends grpc.Client {
   listJobFiles(argument: _gpumesh_v1_ListJobFilesRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
   listJobFiles(argument: _gpumesh_v1_ListJobFilesRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_JobFiles__Output>;
   
+  /**
+   * Lists jobs, in pages.
+   */
   ListJobs(argument: _gpumesh_v1_ListJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   ListJobs(argument: _gpumesh_v1_ListJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   ListJobs(argument: _gpumesh_v1_ListJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   ListJobs(argument: _gpumesh_v1_ListJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists jobs, in pages.
+   */
   listJobs(argument: _gpumesh_v1_ListJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _gpumesh_v1_ListJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _gpumesh_v1_ListJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _gpumesh_v1_ListJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListJobsReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the join tokens.
+   */
   ListJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   ListJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   ListJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   ListJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the join tokens.
+   */
   listJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   listJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   listJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   listJoinTokens(argument: _gpumesh_v1_ListJoinTokensRequest, callback: grpc.requestCallback<_gpumesh_v1_ListJoinTokensReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the nodes, with their state and hardware.
+   */
   ListNodes(argument: _gpumesh_v1_ListNodesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   ListNodes(argument: _gpumesh_v1_ListNodesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   ListNodes(argument: _gpumesh_v1_ListNodesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   ListNodes(argument: _gpumesh_v1_ListNodesRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the nodes, with their state and hardware.
+   */
   listNodes(argument: _gpumesh_v1_ListNodesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   listNodes(argument: _gpumesh_v1_ListNodesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   listNodes(argument: _gpumesh_v1_ListNodesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   listNodes(argument: _gpumesh_v1_ListNodesRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the users and their roles.
+   */
   ListPeople(argument: _gpumesh_v1_ListPeopleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   ListPeople(argument: _gpumesh_v1_ListPeopleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   ListPeople(argument: _gpumesh_v1_ListPeopleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   ListPeople(argument: _gpumesh_v1_ListPeopleRequest, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the users and their roles.
+   */
   listPeople(argument: _gpumesh_v1_ListPeopleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   listPeople(argument: _gpumesh_v1_ListPeopleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   listPeople(argument: _gpumesh_v1_ListPeopleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   listPeople(argument: _gpumesh_v1_ListPeopleRequest, callback: grpc.requestCallback<_gpumesh_v1_ListPeopleReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the pools and their settings.
+   */
   ListPools(argument: _gpumesh_v1_ListPoolsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   ListPools(argument: _gpumesh_v1_ListPoolsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   ListPools(argument: _gpumesh_v1_ListPoolsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   ListPools(argument: _gpumesh_v1_ListPoolsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the pools and their settings.
+   */
   listPools(argument: _gpumesh_v1_ListPoolsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   listPools(argument: _gpumesh_v1_ListPoolsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   listPools(argument: _gpumesh_v1_ListPoolsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   listPools(argument: _gpumesh_v1_ListPoolsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListPoolsReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the providers of machines.
+   */
   ListProviders(argument: _gpumesh_v1_ListProvidersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   ListProviders(argument: _gpumesh_v1_ListProvidersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   ListProviders(argument: _gpumesh_v1_ListProvidersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   ListProviders(argument: _gpumesh_v1_ListProvidersRequest, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the providers of machines.
+   */
   listProviders(argument: _gpumesh_v1_ListProvidersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   listProviders(argument: _gpumesh_v1_ListProvidersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   listProviders(argument: _gpumesh_v1_ListProvidersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   listProviders(argument: _gpumesh_v1_ListProvidersRequest, callback: grpc.requestCallback<_gpumesh_v1_ListProvidersReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the quotas.
+   */
   ListQuotas(argument: _gpumesh_v1_ListQuotasRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   ListQuotas(argument: _gpumesh_v1_ListQuotasRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   ListQuotas(argument: _gpumesh_v1_ListQuotasRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   ListQuotas(argument: _gpumesh_v1_ListQuotasRequest, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the quotas.
+   */
   listQuotas(argument: _gpumesh_v1_ListQuotasRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   listQuotas(argument: _gpumesh_v1_ListQuotasRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   listQuotas(argument: _gpumesh_v1_ListQuotasRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   listQuotas(argument: _gpumesh_v1_ListQuotasRequest, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the secrets, without their values.
+   */
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the secrets, without their values.
+   */
   listSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   listSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   listSecrets(argument: _gpumesh_v1_ListSecretsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
@@ -573,24 +687,30 @@ export interface ApiClient extends grpc.Client {
   listShares(argument: _gpumesh_v1_ListSharesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSharesReply__Output>): grpc.ClientUnaryCall;
   listShares(argument: _gpumesh_v1_ListSharesRequest, callback: grpc.requestCallback<_gpumesh_v1_ListSharesReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Lists the subscriptions to events.
+   */
   ListSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   ListSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   ListSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   ListSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Lists the subscriptions to events.
+   */
   listSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   listSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   listSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   listSubscriptions(argument: _gpumesh_v1_ListSubscriptionsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListSubscriptionsReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Newest first, in pages.
+   * Lists sweeps, newest first, in pages.
    */
   ListSweeps(argument: _gpumesh_v1_ListSweepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSweepsReply__Output>): grpc.ClientUnaryCall;
   ListSweeps(argument: _gpumesh_v1_ListSweepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSweepsReply__Output>): grpc.ClientUnaryCall;
   ListSweeps(argument: _gpumesh_v1_ListSweepsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSweepsReply__Output>): grpc.ClientUnaryCall;
   ListSweeps(argument: _gpumesh_v1_ListSweepsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListSweepsReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Newest first, in pages.
+   * Lists sweeps, newest first, in pages.
    */
   listSweeps(argument: _gpumesh_v1_ListSweepsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSweepsReply__Output>): grpc.ClientUnaryCall;
   listSweeps(argument: _gpumesh_v1_ListSweepsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSweepsReply__Output>): grpc.ClientUnaryCall;
@@ -643,14 +763,14 @@ export interface ApiClient extends grpc.Client {
   openLink(argument: _gpumesh_v1_OpenLinkRequest, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * What would happen to a job if it were submitted now. Nothing is queued.
+   * Explains what would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob(argument: _gpumesh_v1_SubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   PlanJob(argument: _gpumesh_v1_SubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   PlanJob(argument: _gpumesh_v1_SubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   PlanJob(argument: _gpumesh_v1_SubmitJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   /**
-   * What would happen to a job if it were submitted now. Nothing is queued.
+   * Explains what would happen to a job if it were submitted now. Nothing is queued.
    */
   planJob(argument: _gpumesh_v1_SubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   planJob(argument: _gpumesh_v1_SubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
@@ -658,14 +778,14 @@ export interface ApiClient extends grpc.Client {
   planJob(argument: _gpumesh_v1_SubmitJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   
   /**
-   * What the mesh would do for such a pool now, and why. Nothing changes.
+   * Explains how the mesh would scale a pool now. Nothing changes.
    */
   PlanPool(argument: _gpumesh_v1_PlanPoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
   PlanPool(argument: _gpumesh_v1_PlanPoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
   PlanPool(argument: _gpumesh_v1_PlanPoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
   PlanPool(argument: _gpumesh_v1_PlanPoolRequest, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
   /**
-   * What the mesh would do for such a pool now, and why. Nothing changes.
+   * Explains how the mesh would scale a pool now. Nothing changes.
    */
   planPool(argument: _gpumesh_v1_PlanPoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
   planPool(argument: _gpumesh_v1_PlanPoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
@@ -695,12 +815,12 @@ export interface ApiClient extends grpc.Client {
   putTree(argument: _gpumesh_v1_PutTreeRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PutTreeOutput__Output>;
   
   /**
-   * One of these files, from an offset to its present end.
+   * Reads a file that ListJobFiles names, from an offset to its present end.
    */
   ReadJobFile(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   ReadJobFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   /**
-   * One of these files, from an offset to its present end.
+   * Reads a file that ListJobFiles names, from an offset to its present end.
    */
   readJobFile(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   readJobFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
@@ -832,14 +952,14 @@ export interface ApiClient extends grpc.Client {
   resubmitSweep(argument: _gpumesh_v1_ChangeSweepRequest, callback: grpc.requestCallback<_gpumesh_v1_Sweep__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The same, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
+   * Like ResubmitJob, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
    */
   ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   ResumeJob(argument: _gpumesh_v1_ResumeJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   /**
-   * The same, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
+   * Like ResubmitJob, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
    */
   resumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
   resumeJob(argument: _gpumesh_v1_ResumeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
@@ -1028,10 +1148,16 @@ export interface ApiClient extends grpc.Client {
   setVote(argument: _gpumesh_v1_SetVoteRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetVoteReply__Output>): grpc.ClientUnaryCall;
   setVote(argument: _gpumesh_v1_SetVoteRequest, callback: grpc.requestCallback<_gpumesh_v1_SetVoteReply__Output>): grpc.ClientUnaryCall;
   
+  /**
+   * Tells a node which of the jobs that have files on it have ended or were removed.
+   */
   SettledJobs(argument: _gpumesh_v1_SettledJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
   SettledJobs(argument: _gpumesh_v1_SettledJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
   SettledJobs(argument: _gpumesh_v1_SettledJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
   SettledJobs(argument: _gpumesh_v1_SettledJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Tells a node which of the jobs that have files on it have ended or were removed.
+   */
   settledJobs(argument: _gpumesh_v1_SettledJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
   settledJobs(argument: _gpumesh_v1_SettledJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
   settledJobs(argument: _gpumesh_v1_SettledJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SettledJobsReply__Output>): grpc.ClientUnaryCall;
@@ -1112,10 +1238,16 @@ export interface ApiClient extends grpc.Client {
   tunnel(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput__Output>;
   tunnel(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput__Output>;
   
+  /**
+   * Tells a node which of its stored folders are still in use.
+   */
   UsedContents(argument: _gpumesh_v1_UsedContentsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
   UsedContents(argument: _gpumesh_v1_UsedContentsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
   UsedContents(argument: _gpumesh_v1_UsedContentsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
   UsedContents(argument: _gpumesh_v1_UsedContentsRequest, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Tells a node which of its stored folders are still in use.
+   */
   usedContents(argument: _gpumesh_v1_UsedContentsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
   usedContents(argument: _gpumesh_v1_UsedContentsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
   usedContents(argument: _gpumesh_v1_UsedContentsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_UsedContentsReply__Output>): grpc.ClientUnaryCall;
@@ -1154,6 +1286,9 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   CancelJob: grpc.handleUnaryCall<_gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply>;
   
+  /**
+   * Changes a pool whose machines the mesh makes. Absent fields stay as they are.
+   */
   ChangePool: grpc.handleUnaryCall<_gpumesh_v1_ChangePoolRequest__Output, _gpumesh_v1_ChangePoolReply>;
   
   /**
@@ -1196,6 +1331,9 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   CreateSweep: grpc.handleUnaryCall<_gpumesh_v1_CreateSweepRequest__Output, _gpumesh_v1_SubmitJobReply>;
   
+  /**
+   * Deletes a pool and the machines that the mesh made for it.
+   */
   DeletePool: grpc.handleUnaryCall<_gpumesh_v1_DeletePoolRequest__Output, _gpumesh_v1_DeletePoolReply>;
   
   /**
@@ -1210,6 +1348,9 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   ExplainJob: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Explanation>;
   
+  /**
+   * Finds the ended jobs that match a filter and have not been removed.
+   */
   FindEndedJobs: grpc.handleUnaryCall<_gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply>;
   
   /**
@@ -1217,6 +1358,9 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   FindFolder: grpc.handleUnaryCall<_gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply>;
   
+  /**
+   * One job, with its state and attempts.
+   */
   GetJob: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job>;
   
   /**
@@ -1224,33 +1368,54 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   GetJobSchema: grpc.handleUnaryCall<_gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema>;
   
+  /**
+   * The disk space that ended jobs take on the nodes.
+   */
   GetLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
+  /**
+   * An overview of the mesh.
+   */
   GetMesh: grpc.handleUnaryCall<_gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh>;
   
+  /**
+   * One sweep and its progress.
+   */
   GetSweep: grpc.handleUnaryCall<_gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep>;
   
+  /**
+   * The resources that jobs have used, summed by user, workspace, pool, name or period.
+   */
   GetUsage: grpc.handleUnaryCall<_gpumesh_v1_GetUsageRequest__Output, _gpumesh_v1_GetUsageReply>;
   
   /**
-   * One grant to read all files of that node or checkpoint straight from their holder. `path` and `offset` do not count.
+   * One grant to read all files of a node or checkpoint straight from their holder. `path` and `offset` do not count.
    */
   GrantJobFiles: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_TransferGrant>;
   
+  /**
+   * Lists the API tokens.
+   */
   ListApiTokens: grpc.handleUnaryCall<_gpumesh_v1_ListApiTokensRequest__Output, _gpumesh_v1_ListApiTokensReply>;
   
   /**
-   * Who changed what, and who was refused.
+   * Reads the audit trail of changes and refused calls.
    */
   ListAudit: grpc.handleUnaryCall<_gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply>;
   
+  /**
+   * Lists the data sets.
+   */
   ListDataSets: grpc.handleUnaryCall<_gpumesh_v1_ListDataSetsRequest__Output, _gpumesh_v1_ListDataSetsReply>;
   
   /**
-   * What has happened to jobs, nodes, pools and the lead: the newest 10000 events.
+   * Lists events of jobs, nodes, pools and leadership. The mesh keeps the newest 10000.
    */
   ListEvents: grpc.handleUnaryCall<_gpumesh_v1_ListEventsRequest__Output, _gpumesh_v1_ListEventsReply>;
   
+  /**
+   * Lists the file servers.
+   */
   ListFileServers: grpc.handleUnaryCall<_gpumesh_v1_ListFileServersRequest__Output, _gpumesh_v1_ListFileServersReply>;
   
   /**
@@ -1258,20 +1423,44 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   ListJobFiles: grpc.handleServerStreamingCall<_gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles>;
   
+  /**
+   * Lists jobs, in pages.
+   */
   ListJobs: grpc.handleUnaryCall<_gpumesh_v1_ListJobsRequest__Output, _gpumesh_v1_ListJobsReply>;
   
+  /**
+   * Lists the join tokens.
+   */
   ListJoinTokens: grpc.handleUnaryCall<_gpumesh_v1_ListJoinTokensRequest__Output, _gpumesh_v1_ListJoinTokensReply>;
   
+  /**
+   * Lists the nodes, with their state and hardware.
+   */
   ListNodes: grpc.handleUnaryCall<_gpumesh_v1_ListNodesRequest__Output, _gpumesh_v1_ListNodesReply>;
   
+  /**
+   * Lists the users and their roles.
+   */
   ListPeople: grpc.handleUnaryCall<_gpumesh_v1_ListPeopleRequest__Output, _gpumesh_v1_ListPeopleReply>;
   
+  /**
+   * Lists the pools and their settings.
+   */
   ListPools: grpc.handleUnaryCall<_gpumesh_v1_ListPoolsRequest__Output, _gpumesh_v1_ListPoolsReply>;
   
+  /**
+   * Lists the providers of machines.
+   */
   ListProviders: grpc.handleUnaryCall<_gpumesh_v1_ListProvidersRequest__Output, _gpumesh_v1_ListProvidersReply>;
   
+  /**
+   * Lists the quotas.
+   */
   ListQuotas: grpc.handleUnaryCall<_gpumesh_v1_ListQuotasRequest__Output, _gpumesh_v1_ListQuotasReply>;
   
+  /**
+   * Lists the secrets, without their values.
+   */
   ListSecrets: grpc.handleUnaryCall<_gpumesh_v1_ListSecretsRequest__Output, _gpumesh_v1_ListSecretsReply>;
   
   /**
@@ -1279,10 +1468,13 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   ListShares: grpc.handleUnaryCall<_gpumesh_v1_ListSharesRequest__Output, _gpumesh_v1_ListSharesReply>;
   
+  /**
+   * Lists the subscriptions to events.
+   */
   ListSubscriptions: grpc.handleUnaryCall<_gpumesh_v1_ListSubscriptionsRequest__Output, _gpumesh_v1_ListSubscriptionsReply>;
   
   /**
-   * Newest first, in pages.
+   * Lists sweeps, newest first, in pages.
    */
   ListSweeps: grpc.handleUnaryCall<_gpumesh_v1_ListSweepsRequest__Output, _gpumesh_v1_ListSweepsReply>;
   
@@ -1302,12 +1494,12 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   OpenLink: grpc.handleUnaryCall<_gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply>;
   
   /**
-   * What would happen to a job if it were submitted now. Nothing is queued.
+   * Explains what would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob: grpc.handleUnaryCall<_gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation>;
   
   /**
-   * What the mesh would do for such a pool now, and why. Nothing changes.
+   * Explains how the mesh would scale a pool now. Nothing changes.
    */
   PlanPool: grpc.handleUnaryCall<_gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply>;
   
@@ -1322,7 +1514,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   PutTree: grpc.handleServerStreamingCall<_gpumesh_v1_PutTreeRequest__Output, _gpumesh_v1_PutTreeOutput>;
   
   /**
-   * One of these files, from an offset to its present end.
+   * Reads a file that ListJobFiles names, from an offset to its present end.
    */
   ReadJobFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
   
@@ -1372,7 +1564,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ResubmitSweep: grpc.handleUnaryCall<_gpumesh_v1_ChangeSweepRequest__Output, _gpumesh_v1_Sweep>;
   
   /**
-   * The same, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
+   * Like ResubmitJob, but the new job starts from the last checkpoint of the earlier one, which has ended, and has its paths.
    */
   ResumeJob: grpc.handleUnaryCall<_gpumesh_v1_ResumeJobRequest__Output, _gpumesh_v1_SubmitJobReply>;
   
@@ -1437,6 +1629,9 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   SetVote: grpc.handleUnaryCall<_gpumesh_v1_SetVoteRequest__Output, _gpumesh_v1_SetVoteReply>;
   
+  /**
+   * Tells a node which of the jobs that have files on it have ended or were removed.
+   */
   SettledJobs: grpc.handleUnaryCall<_gpumesh_v1_SettledJobsRequest__Output, _gpumesh_v1_SettledJobsReply>;
   
   /**
@@ -1466,6 +1661,9 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    */
   Tunnel: grpc.handleBidiStreamingCall<_gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput>;
   
+  /**
+   * Tells a node which of its stored folders are still in use.
+   */
   UsedContents: grpc.handleUnaryCall<_gpumesh_v1_UsedContentsRequest__Output, _gpumesh_v1_UsedContentsReply>;
   
   /**

@@ -17,7 +17,7 @@ export interface AuditEntry {
    */
   'call'?: (string);
   /**
-   * What it was about, such as `job 12`.
+   * The object of the call, such as `job 12`.
    */
   'subject'?: (string);
   /**
@@ -45,7 +45,7 @@ export interface AuditEntry__Output {
    */
   'call': (string);
   /**
-   * What it was about, such as `job 12`.
+   * The object of the call, such as `job 12`.
    */
   'subject': (string);
   /**

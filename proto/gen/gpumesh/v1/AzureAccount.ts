@@ -2,7 +2,7 @@
 
 
 /**
- * See `gpumesh provider azure --help`. What is left empty has its default.
+ * See `gpumesh provider azure --help`. Empty fields have their defaults.
  */
 export interface AzureAccount {
   'subnet'?: (string);
@@ -18,7 +18,7 @@ export interface AzureAccount {
 }
 
 /**
- * See `gpumesh provider azure --help`. What is left empty has its default.
+ * See `gpumesh provider azure --help`. Empty fields have their defaults.
  */
 export interface AzureAccount__Output {
   'subnet': (string);

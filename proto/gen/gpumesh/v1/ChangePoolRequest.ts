@@ -9,7 +9,7 @@ export interface ChangePoolRequest {
   'requestId'?: (string);
   'pool'?: (string);
   /**
-   * What is absent stays as it is.
+   * Absent fields stay as they are.
    */
   'change'?: (_gpumesh_v1_PoolPlan | null);
 }
@@ -21,7 +21,7 @@ export interface ChangePoolRequest__Output {
   'requestId': (string);
   'pool': (string);
   /**
-   * What is absent stays as it is.
+   * Absent fields stay as they are.
    */
   'change': (_gpumesh_v1_PoolPlan__Output | null);
 }

@@ -8,7 +8,7 @@ export interface ClearNodesRequest {
   'requestId'?: (string);
   'nodes'?: (string)[];
   /**
-   * What was done to the nodes, or why nothing needed to be done: 1 to 500 characters.
+   * The repair, or why none was needed: 1 to 500 characters.
    */
   'reason'?: (string);
 }
@@ -20,7 +20,7 @@ export interface ClearNodesRequest__Output {
   'requestId': (string);
   'nodes': (string)[];
   /**
-   * What was done to the nodes, or why nothing needed to be done: 1 to 500 characters.
+   * The repair, or why none was needed: 1 to 500 characters.
    */
   'reason': (string);
 }

@@ -5,7 +5,7 @@ import type { ApiToken as _gpumesh_v1_ApiToken, ApiToken__Output as _gpumesh_v1_
 export interface CreateApiTokenReply {
   'kept'?: (_gpumesh_v1_ApiToken | null);
   /**
-   * What the script shows: `Authorization: Bearer TOKEN`.
+   * The script sends it as `Authorization: Bearer TOKEN`.
    */
   'token'?: (string);
   /**
@@ -17,7 +17,7 @@ export interface CreateApiTokenReply {
 export interface CreateApiTokenReply__Output {
   'kept': (_gpumesh_v1_ApiToken__Output | null);
   /**
-   * What the script shows: `Authorization: Bearer TOKEN`.
+   * The script sends it as `Authorization: Bearer TOKEN`.
    */
   'token': (string);
   /**

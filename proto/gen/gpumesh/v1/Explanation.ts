@@ -17,7 +17,7 @@ export interface Explanation {
    */
   'outcome'?: (string);
   /**
-   * What the job waits for or does, in one line.
+   * The job's activity or its reason to wait, in one line.
    */
   'summary'?: (string);
   /**
@@ -54,7 +54,7 @@ export interface Explanation__Output {
    */
   'outcome': (string);
   /**
-   * What the job waits for or does, in one line.
+   * The job's activity or its reason to wait, in one line.
    */
   'summary': (string);
   /**

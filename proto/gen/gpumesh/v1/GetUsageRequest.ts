@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface GetUsageRequest {
   /**
-   * What to add up by, in this order: user, workspace, pool, name, day, week or month. Empty for one sum.
+   * The keys to group by, in this order: user, workspace, pool, name, day, week or month. Empty for one sum.
    */
   'by'?: (string)[];
   /**
@@ -15,7 +15,7 @@ export interface GetUsageRequest {
 
 export interface GetUsageRequest__Output {
   /**
-   * What to add up by, in this order: user, workspace, pool, name, day, week or month. Empty for one sum.
+   * The keys to group by, in this order: user, workspace, pool, name, day, week or month. Empty for one sum.
    */
   'by': (string)[];
   /**

@@ -3,7 +3,7 @@
 import type { Long } from '@grpc/proto-loader';
 
 /**
- * What one job uses on one node.
+ * The resources that one job uses on one node.
  */
 export interface HeldShare {
   'jobId'?: (number | string | Long);
@@ -39,7 +39,7 @@ export interface HeldShare {
 }
 
 /**
- * What one job uses on one node.
+ * The resources that one job uses on one node.
  */
 export interface HeldShare__Output {
   'jobId': (number);

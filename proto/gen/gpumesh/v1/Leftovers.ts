@@ -3,7 +3,7 @@
 import type { Long } from '@grpc/proto-loader';
 
 /**
- * What ended jobs take on the disk of a node.
+ * The disk space that ended jobs take on a node.
  */
 export interface Leftovers {
   'jobs'?: (number);
@@ -15,7 +15,7 @@ export interface Leftovers {
 }
 
 /**
- * What ended jobs take on the disk of a node.
+ * The disk space that ended jobs take on a node.
  */
 export interface Leftovers__Output {
   'jobs': (number);

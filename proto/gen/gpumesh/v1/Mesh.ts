@@ -28,7 +28,7 @@ export interface Mesh {
    */
   'idleJobs'?: (_gpumesh_v1_IdleJob)[];
   /**
-   * What the caller may do: reader, contributor, operator or owner.
+   * The caller's role: reader, contributor, operator or owner.
    */
   'role'?: (string);
   /**
@@ -67,7 +67,7 @@ export interface Mesh__Output {
    */
   'idleJobs': (_gpumesh_v1_IdleJob__Output)[];
   /**
-   * What the caller may do: reader, contributor, operator or owner.
+   * The caller's role: reader, contributor, operator or owner.
    */
   'role': (string);
   /**

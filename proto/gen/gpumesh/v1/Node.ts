@@ -44,7 +44,7 @@ export interface Node {
    */
   'silentMs'?: (number | string | Long);
   /**
-   * What each job uses on this node, in the order of `jobs`.
+   * The resources that each job uses on this node, in the order of `jobs`.
    */
   'shares'?: (_gpumesh_v1_HeldShare)[];
   /**
@@ -56,7 +56,7 @@ export interface Node {
    */
   'reservation'?: (_gpumesh_v1_Reservation | null);
   /**
-   * Who last confirmed that the node was checked, see ClearNodes.
+   * The last confirmation that the node was checked, see ClearNodes.
    */
   'cleared'?: (_gpumesh_v1_Clearing | null);
   /**
@@ -114,7 +114,7 @@ export interface Node__Output {
    */
   'silentMs': (number);
   /**
-   * What each job uses on this node, in the order of `jobs`.
+   * The resources that each job uses on this node, in the order of `jobs`.
    */
   'shares': (_gpumesh_v1_HeldShare__Output)[];
   /**
@@ -126,7 +126,7 @@ export interface Node__Output {
    */
   'reservation': (_gpumesh_v1_Reservation__Output | null);
   /**
-   * Who last confirmed that the node was checked, see ClearNodes.
+   * The last confirmation that the node was checked, see ClearNodes.
    */
   'cleared': (_gpumesh_v1_Clearing__Output | null);
   /**

@@ -13,7 +13,7 @@ export interface Person {
   'role'?: (string);
   'sinceMs'?: (number | string | Long);
   /**
-   * Who gave the access.
+   * The user who gave the access.
    */
   'addedBy'?: (string);
   /**
@@ -33,7 +33,7 @@ export interface Person__Output {
   'role': (string);
   'sinceMs': (number);
   /**
-   * Who gave the access.
+   * The user who gave the access.
    */
   'addedBy': (string);
   /**

@@ -3,7 +3,7 @@
 
 export interface PoolPlan {
   /**
-   * Who makes the machines. By default the only provider that the mesh has.
+   * The provider that makes the machines. By default the only provider that the mesh has.
    */
   'provider'?: (string);
   /**
@@ -50,7 +50,7 @@ export interface PoolPlan {
 
 export interface PoolPlan__Output {
   /**
-   * Who makes the machines. By default the only provider that the mesh has.
+   * The provider that makes the machines. By default the only provider that the mesh has.
    */
   'provider'?: (string);
   /**

@@ -3,7 +3,7 @@
 import type { AzureAccount as _gpumesh_v1_AzureAccount, AzureAccount__Output as _gpumesh_v1_AzureAccount__Output } from '../../gpumesh/v1/AzureAccount.ts';
 
 /**
- * Programs that make, delete and list machines, as described in docs/pools.md.
+ * Programs that make, delete and list machines, as described in docs/operating/providers.md.
  */
 export interface Provider {
   'name'?: (string);
@@ -21,7 +21,7 @@ export interface Provider {
 }
 
 /**
- * Programs that make, delete and list machines, as described in docs/pools.md.
+ * Programs that make, delete and list machines, as described in docs/operating/providers.md.
  */
 export interface Provider__Output {
   'name': (string);

@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface RemoveJobsReply {
   /**
-   * What the files of these jobs take on the disks of the nodes that answered.
+   * The size of these jobs' files on the nodes that answered.
    */
   'bytes'?: (number | string | Long);
   /**
@@ -15,7 +15,7 @@ export interface RemoveJobsReply {
 
 export interface RemoveJobsReply__Output {
   /**
-   * What the files of these jobs take on the disks of the nodes that answered.
+   * The size of these jobs' files on the nodes that answered.
    */
   'bytes': (number);
   /**

@@ -7,7 +7,7 @@ export interface RemoveNodeReply {
    */
   'done'?: (boolean);
   /**
-   * What the removal waits for, in one line; empty once it is done.
+   * The reason why the removal waits, in one line; empty once it is done.
    */
   'doing'?: (string);
   /**
@@ -22,7 +22,7 @@ export interface RemoveNodeReply__Output {
    */
   'done': (boolean);
   /**
-   * What the removal waits for, in one line; empty once it is done.
+   * The reason why the removal waits, in one line; empty once it is done.
    */
   'doing': (string);
   /**

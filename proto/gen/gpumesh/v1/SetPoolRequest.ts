@@ -8,7 +8,7 @@ export interface SetPoolRequest {
   'requestId'?: (string);
   'pool'?: (string);
   /**
-   * YAML or JSON, as described in docs/operations.md. It replaces the previous file.
+   * YAML or JSON, as described in docs/reference/pool-file.md. It replaces the previous file.
    */
   'poolFile'?: (string);
 }
@@ -20,7 +20,7 @@ export interface SetPoolRequest__Output {
   'requestId': (string);
   'pool': (string);
   /**
-   * YAML or JSON, as described in docs/operations.md. It replaces the previous file.
+   * YAML or JSON, as described in docs/reference/pool-file.md. It replaces the previous file.
    */
   'poolFile': (string);
 }

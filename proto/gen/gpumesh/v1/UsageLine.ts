@@ -2,7 +2,7 @@
 
 
 /**
- * What jobs have used, those included that were removed since. A job counts on the day on which it ended, and today until then.
+ * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
  */
 export interface UsageLine {
   /**
@@ -17,7 +17,7 @@ export interface UsageLine {
 }
 
 /**
- * What jobs have used, those included that were removed since. A job counts on the day on which it ended, and today until then.
+ * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
  */
 export interface UsageLine__Output {
   /**

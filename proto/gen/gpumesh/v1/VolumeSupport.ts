@@ -3,7 +3,7 @@
 
 export interface VolumeSupport {
   /**
-   * Such as s3, as in the table of docs/job-file.md.
+   * Such as s3, as in the table of docs/jobs/volumes.md.
    */
   'kind'?: (string);
   /**
@@ -14,7 +14,7 @@ export interface VolumeSupport {
 
 export interface VolumeSupport__Output {
   /**
-   * Such as s3, as in the table of docs/job-file.md.
+   * Such as s3, as in the table of docs/jobs/volumes.md.
    */
   'kind': (string);
   /**
