@@ -1,9 +1,9 @@
 import { FROZEN, RETIRED_WORDS } from "./retired-words.ts";
 import { isGenerated, type Complaint, type SourceFile } from "./source-file.ts";
 
-/** These quote retired words on purpose, or others wrote them. */
+/** These quote retired words on purpose or as names of the wire, or others wrote them. */
 const EXEMPT_FILES =
-  /^(CHANGELOG\.md|LICENSE|package-lock\.json|test\/tidy\/(retired-words|words\.test)\.ts)$/;
+  /^(CHANGELOG\.md|LICENSE|docs\/reference\/api\.md|package-lock\.json|test\/tidy\/(retired-words|words\.test)\.ts)$/;
 
 const frozen = new RegExp(FROZEN.map(({ source }) => source).join("|"), "g");
 const anyRetired = new RegExp(`\\b(${RETIRED_WORDS.map(({ words }) => words).join("|")})\\b`, "g");

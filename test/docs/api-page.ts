@@ -1,0 +1,102 @@
+import { join } from "node:path";
+import protobuf from "protobufjs";
+import { declarationOf, isCallName } from "../../proto/api-calls.ts";
+import { code, headingLink, page, prose, table } from "./markdown.ts";
+
+type Definition = protobuf.Type | protobuf.Enum;
+
+const INTRODUCTION = `Every daemon serves \`gpumesh.v1.Api\` over gRPC, to clients with a certificate of the mesh. With an API token, its
+HTTPS port takes the same calls as JSON at \`/gpumesh.v1.Api/CALL\`. [Scripting](../jobs/scripting.md) has examples.
+
+Fields are listed by their JSON names. Times are Unix milliseconds. 0 or \`""\` means "not set" unless a field says
+otherwise.`;
+
+const ROLES = `Each [role](../operating/users.md) includes those before it: reader, contributor, operator, owner. The table has the
+least role for each call. "Whole mesh" means that a role for one workspace is not enough.`;
+
+const ERRORS = [
+  ["`INVALID_ARGUMENT`", "The request is wrong. Do not retry."],
+  ["`NOT_FOUND`", "The request names something that does not exist."],
+  ["`FAILED_PRECONDITION`", "The current state forbids the request."],
+  ["`PERMISSION_DENIED`", "The caller may not do this."],
+  ["`RESOURCE_EXHAUSTED`", "A limit of the service is reached."],
+  ["`UNAVAILABLE`", "There is no leader, or it changed. Retry on any daemon, with the same `requestId`."],
+];
+
+export function renderApiPage(): string {
+  const root = new protobuf.Root();
+  root
+    .loadSync(join(import.meta.dirname, "../../proto/gpumesh/v1/api.proto"), { alternateCommentMode: true })
+    .resolveAll();
+  const calls = root.lookupService("Api").methodsArray.toSorted(byName);
+  return page("API reference", "proto/gpumesh/v1/ and proto/api-calls.ts", [
+    INTRODUCTION,
+    "## Errors",
+    table(["Status", "Meaning"], ERRORS),
+    "## Roles",
+    ROLES,
+    table(["Call", "Role", "With an API token"], calls.map(accessRow)),
+    "## Calls",
+    ...calls.flatMap(callSection),
+    "## Messages",
+    ...usedDefinitions(calls).toSorted(byName).flatMap(definitionSection),
+  ]);
+}
+
+function accessRow({ name, requestStream }: protobuf.Method): readonly string[] {
+  if (!isCallName(name)) throw new Error(`${name} is missing in proto/api-calls.ts`);
+  const { role, scope, tokens } = declarationOf(name);
+  return [
+    headingLink(name),
+    scope === "mesh" ? `${role}, whole mesh` : role,
+    tokens === false || requestStream === true ? "no" : "yes",
+  ];
+}
+
+function callSection(call: protobuf.Method): readonly string[] {
+  if (call.comment === null) throw new Error(`${call.name} needs a comment in api.proto`);
+  const message = (name: string, isStream = false): string =>
+    (isStream ? "a stream of " : "") + headingLink(name);
+  return [
+    `### ${call.name}`,
+    prose(call.comment),
+    `Takes ${message(call.requestType, call.requestStream)} and returns ${message(call.responseType, call.responseStream)}.`,
+  ];
+}
+
+function usedDefinitions(calls: readonly protobuf.Method[]): readonly Definition[] {
+  const used = new Set<Definition | null>(
+    calls.flatMap((call) => [call.resolvedRequestType, call.resolvedResponseType]),
+  );
+  // The loop also visits the entries that it adds.
+  for (const definition of used)
+    if (definition instanceof protobuf.Type)
+      for (const field of definition.fieldsArray) used.add(field.resolvedType);
+  return [...used].filter((definition) => definition !== null);
+}
+
+function definitionSection(definition: Definition): readonly string[] {
+  const items =
+    definition instanceof protobuf.Type
+      ? definition.fieldsArray.map((field) =>
+          listItem(`${code(field.name)} (${fieldType(field)})`, field.comment),
+        )
+      : Object.keys(definition.values).map((name) => listItem(code(name), definition.comments[name] ?? null));
+  return [`### ${definition.name}`, prose(definition.comment ?? ""), items.join("\n") || "No fields."];
+}
+
+function fieldType({ type, resolvedType, repeated, map, partOf }: protobuf.Field): string {
+  const name = resolvedType === null ? type : headingLink(resolvedType.name);
+  if (repeated) return `list of ${name}`;
+  if (map) return `map to ${name}`;
+  if (partOf === null) return name;
+  return partOf.oneof.length === 1 ? `${name}, optional` : `${name}, oneof ${code(partOf.name)}`;
+}
+
+function listItem(term: string, comment: string | null): string {
+  return comment === null ? `- ${term}` : `- ${term}: ${prose(comment)}`;
+}
+
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return a.name < b.name ? -1 : 1;
+}

@@ -1,0 +1,70 @@
+import {
+  JOB_FILE_BYTES_MAX,
+  JOB_FILE_DEPTH_MAX,
+  JOB_FILE_TOKENS_MAX,
+  JOB_FILE_VALUES_MAX,
+  LIST_ENTRIES_MAX,
+  PATH_LENGTH_MAX,
+  PROCESS_COUNT_MAX,
+  TEXT_LENGTH_MAX,
+} from "../../scheduler/jobfile/limits.ts";
+import { poolFile } from "../../scheduler/jobfile/pool-file.ts";
+import { batchAiProperties, nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
+import { toolkitShape } from "../../scheduler/jobfile/schema/toolkit-schema.ts";
+import { sweepFile } from "../../scheduler/jobfile/sweep/sweep-file.ts";
+import { code, codeBlock, headingLink, page, table } from "./markdown.ts";
+import { fileProperties, propertySection, type Property } from "./schema-text.ts";
+
+const LIMITS = {
+  "Bytes of a file": JOB_FILE_BYTES_MAX,
+  "Tokens of a file": JOB_FILE_TOKENS_MAX,
+  "Levels of nesting": JOB_FILE_DEPTH_MAX,
+  "Values after YAML aliases are expanded": JOB_FILE_VALUES_MAX,
+  "Characters of a string": TEXT_LENGTH_MAX,
+  "Characters of a path": PATH_LENGTH_MAX,
+  "Entries of a list, except the `values` of a sweep": LIST_ENTRIES_MAX,
+  "Ranks of a job": PROCESS_COUNT_MAX,
+};
+
+export function renderJobFilePage(): string {
+  const all = fileProperties(nativeJobFile);
+  const general = all.filter((property) => !isToolkit(property));
+  const batchAi = fileProperties(batchAiProperties).filter((property) => !isToolkit(property));
+  return page("Job file reference", "the schemas in scheduler/jobfile/", [
+    "A job file is YAML or JSON. It needs one of `command`, `launch` and the [toolkit blocks](#toolkit-blocks). All other\nproperties are optional.",
+    codeBlock(
+      "yaml",
+      "name: train\nnodes: 2\ngpus: 8\ntime: 12h\ncheckpoint: out\ncommand: torchrun train.py",
+    ),
+    "[Submitting jobs](../jobs/submitting.md) is the introduction, and `gpumesh job schema` prints the JSON Schema for\neditors. This page also covers [Batch AI's form](#batch-ais-form), the [sweep file](#sweep-file) and the [limits](#limits).",
+    "## Properties",
+    general.map(({ name }) => headingLink(name)).join(",\n"),
+    ...general.flatMap(propertySection),
+    "## Toolkit blocks",
+    "These come from Batch AI. A job has at most one, in place of `command`.",
+    ...all.filter(isToolkit).flatMap(propertySection),
+    "## Batch AI's form",
+    "In a [file of Batch AI](../from-batch-ai.md), `name` is at the top level and the job is in `properties`, which takes\na toolkit block and only these:",
+    batchAi.map(({ name, isRequired }) => `- ${code(name)}${isRequired ? " (required)" : ""}`).join("\n"),
+    "## Sweep file",
+    "`gpumesh sweep create FILE` takes this file. [Sweeps](../jobs/sweeps.md) has an example.",
+    ...fileProperties(sweepFile).flatMap(propertySection),
+    "## Limits",
+    table(
+      ["Quantity", "Maximum"],
+      Object.entries(LIMITS).map(([name, most]) => [name, most.toLocaleString("en-US")]),
+    ),
+  ]);
+}
+
+export function renderPoolFilePage(): string {
+  return page("Pool file reference", "scheduler/jobfile/pool-file.ts", [
+    "A pool file is YAML or JSON. `gpumesh pool set POOL -f FILE` replaces the pool's previous file, so `{}` removes the\nsetup task, all checks and all volumes. [Node setup](../operating/node-setup.md) has an example.",
+    "## Properties",
+    ...fileProperties(poolFile).flatMap(propertySection),
+  ]);
+}
+
+function isToolkit({ name }: Property): boolean {
+  return name in toolkitShape;
+}
