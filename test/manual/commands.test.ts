@@ -3,11 +3,15 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { isReference, readManual } from "../docs/page.ts";
 import { commandLines } from "./command-lines.ts";
 import { environmentFor } from "./shell.ts";
 
 // Each command of the manual runs against one development mesh and has to succeed, unless it is named below.
+// A page finds the mesh idle and must not rely on other pages. To run one page:
+//
+//     npx vitest run --project manual commands -t docs/jobs/results.md
 
 const dir = mkdtempSync(join(tmpdir(), "gm-"));
 const data = join(dir, "home/.gpumesh-dev");
@@ -17,20 +21,21 @@ const nowhere = "https://127.0.0.1:1";
 
 const writes =
   "cd $AZ_BATCHAI_JOB_TEMP; mkdir runs; echo accuracy=0.9 | tee model.pt runs/1 metrics.csv config.json";
-/** Jobs are submitted when a command first needs them: the first commands ask for whole nodes. */
-const running = lazily(async () => {
+/** Jobs are submitted when a command of the page first needs them. */
+const jobsOfPage = new Map<() => Promise<string>, string>();
+const running = oncePerPage(async () => {
   const id = await typed(`gpumesh run -d --slots 4 -- sh -c '${writes}; exec sleep 900'`);
   await run(`gpumesh job logs -f ${id}`, /accuracy/);
   return id;
 });
-const sweep = lazily(async () => {
+const sweep = oncePerPage(async () => {
   const id = await typed("gpumesh sweep create sweep.json");
   await expect.poll(() => typed(`gpumesh sweep show ${id}`)).toContain("2 succeeded");
   return id;
 });
 
 /** The manual's names and numbers, and what they are in this mesh. */
-const names: readonly (readonly [RegExp, (page: string) => string | Promise<string>])[] = [
+const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=job (?!rerun).*)\b(?:12|1|2)(?= [^1]|$)/, running],
   [/12 13 14_7|(?<=job rerun )12/, ended],
   [/(?<=job wait )12/, () => typed("gpumesh job submit --array 0-9 job.json")],
@@ -43,23 +48,16 @@ const names: readonly (readonly [RegExp, (page: string) => string | Promise<stri
     async () => /gpumesh1\/\S+/.exec(await typed("gpumesh join-token"))?.[0] ?? "",
   ],
   [/(?<=json api-token create )nightly(?= --role contributor)/, () => "weekly"],
-  [/nightly(?= --role owner)/, () => "hourly"],
   [/(?<=remove )gpu-7(?= --now)/, () => "dev2"],
   [/(?<!--name )\b(?:gpu-12|gpu-1|gpu-7|n4)\b/, () => "dev3"],
   [/\b(?:gpu-13|gpu-2)\b/, () => "dev2"],
   [/gpu-3/, () => "dev1"],
   [/(?<=-- )python(?= )/, () => "python3"],
-  // After the first page no whole node is free, and the running job has moved and written its files again.
-  [
-    /run(?= .*--(?:checkpoint|inputs-from|upload) )/,
-    (page) => (page === "README.md" ? "run" : "run --slots 1"),
-  ],
   [/files get/, () => "files get --force"],
   [/torchrun/, () => join(dir, "bin/torchrun")],
   [/(?<=tar c )(?:results|\/var\/log)/, () => `-C ${env.HOME} mnist`],
   [/10\.0\.7\.4 .*/, () => addresses().join(" ")],
   [/\/var\/lib\/gpumesh/, () => typed("gpumesh up --stop").then(() => join(data, "dev1"))],
-  [/\bcloud\b/, (page) => (page === "README.md" ? "first" : "cloud")],
   [/https:\/\/hooks.*/, () => nowhere],
   [/\/usr\/local\/bin\/page-me/, () => "/bin/true"],
   [/--mail .*/, () => "--mail root@localhost"],
@@ -87,8 +85,19 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/mesh upgrade/, /Upgrade one machine first/],
 ];
 
-/** These take nodes away or need the daemons stopped, so they come last. */
-const last = /node remove|mesh recover|mesh record|simulate replay/;
+/** Changes that another page would notice, and the commands that undo them when the page ends. */
+const undos: readonly (readonly [RegExp, string])[] = [
+  [/node drain (dev\d(?: dev\d)*)/, "node resume"],
+  [/node reserve (dev\d(?: dev\d)*)/, "node release"],
+  [/user create (\S+)/, "user remove"],
+  [/api-token create (\S+)/, "api-token revoke"],
+  [/notify add (\S+)/, "notify remove"],
+  [/pool create (\S+)/, "pool delete --now"],
+  [/provider (?:set|azure) (\S+)/, "provider remove"],
+];
+
+/** These cannot be undone, so they run after all pages: first those that take nodes away, then those that stop the daemons. */
+const lastRounds = [/node remove/, /mesh recover|mesh record|simulate replay/];
 
 const subnet = "/subscriptions/s/resourceGroups/g/providers/Microsoft.Network/virtualNetworks/v/subnets/n";
 const small = { slotsPerNode: 1, customToolkitSettings: { commandLine: "echo accuracy=0.9" } };
@@ -111,7 +120,7 @@ const files: Readonly<Record<string, string>> = {
   "bin/sendmail": "#!/bin/sh",
   "home/examples/providers/aws/create": "#!/bin/sh\nexit 1",
   "home/examples/providers/aws/delete": "#!/bin/sh\nexit 1",
-  "home/examples/providers/aws/list": "#!/bin/sh\necho []",
+  "home/examples/providers/aws/list": "#!/bin/sh\necho '{\"vms\": []}'",
 };
 
 beforeAll(async () => {
@@ -126,21 +135,48 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, maxRetries: 10 });
 });
 
-const lines = commandLines();
-it.each([...lines.filter(([, line]) => !last.test(line)), ...lines.filter(([, line]) => last.test(line))])(
-  "%s: %s",
-  async (page, line) => {
-    let local = line;
-    for (const [name, here] of names) if (name.test(local)) local = local.replace(name, await here(page));
-    const [until, refusal] = [goOn, refusals].map((table) => table.find(([which]) => which.test(line))?.[1]);
-    const { code, output } = await run(local, until);
-    const expected = until ?? refusal;
-    if (expected !== undefined) expect(output).toMatch(expected);
-    // `doctor` exits with 4 after a warning, and on a machine that others use too the default port may be taken.
-    const isGood = code === 0 || (code === 4 && line.includes("doctor --machine"));
-    if (until === undefined) expect(isGood, `${local}\n${output}`).toBe(refusal === undefined);
-  },
-);
+// The reference has only synopses in its code blocks, and test/install runs the quickstart on clean machines.
+const pages = readManual().filter((page) => !isReference(page) && page.path !== "docs/quickstart.md");
+
+for (const round of [undefined, ...lastRounds])
+  for (const page of pages) {
+    const lines = commandLines(page).filter((line) => lastRounds.find((which) => which.test(line)) === round);
+    if (lines.length === 0) continue;
+    describe(`${page.path}:`, () => {
+      const done: string[] = [];
+      afterAll(() => restoreMesh(done));
+
+      it.each(lines)("%s", async (line) => {
+        let local = line;
+        for (const [name, here] of names) if (name.test(local)) local = local.replace(name, await here());
+        const [until, refusal] = [goOn, refusals].map(
+          (table) => table.find(([which]) => which.test(line))?.[1],
+        );
+        const { code, output } = await run(local, until);
+        if (code === 0) done.push(local);
+        const expected = until ?? refusal;
+        if (expected !== undefined) expect(output).toMatch(expected);
+        // `doctor` exits with 4 after a warning, and on a machine that others use too the default port may be taken.
+        const isGood = code === 0 || (code === 4 && line.includes("doctor --machine"));
+        if (until === undefined) expect(isGood, `${local}\n${output}`).toBe(refusal === undefined);
+      });
+    });
+  }
+
+/** Ends the jobs of a page, and undoes those of its commands that the page has not undone itself. */
+async function restoreMesh(done: readonly string[]): Promise<void> {
+  if (jobsOfPage.size > 0) await typed("gpumesh job cancel --now --user me");
+  jobsOfPage.clear();
+  const pending = new Set<string>();
+  for (const line of done) {
+    pending.delete(line);
+    for (const [change, undo] of undos) {
+      const subject = change.exec(line)?.[1];
+      if (subject !== undefined) pending.add(`gpumesh ${undo} ${subject}`);
+    }
+  }
+  for (const line of [...pending].toReversed()) await typed(line);
+}
 
 async function run(line: string, until?: RegExp): Promise<{ code: number | null; output: string }> {
   const shell = spawn("bash", ["-o", "pipefail", "-c", line], { env, cwd: env.HOME, timeout: 60_000 });
@@ -168,9 +204,12 @@ async function ended(): Promise<string> {
   return id;
 }
 
-function lazily(make: () => Promise<string>): () => Promise<string> {
-  let made: Promise<string> | undefined;
-  return () => (made ??= make());
+function oncePerPage(submit: () => Promise<string>): () => Promise<string> {
+  return async () => {
+    const id = jobsOfPage.get(submit) ?? (await submit());
+    jobsOfPage.set(submit, id);
+    return id;
+  };
 }
 
 function addresses(): readonly string[] {

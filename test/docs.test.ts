@@ -1,0 +1,108 @@
+import { describe, expect, it } from "vitest";
+import { exampleFaults } from "./docs/example-files.ts";
+import { readHelp } from "./docs/help.ts";
+import { findLinks, findPagePaths, linkTargets } from "./docs/links.ts";
+import { findMentions, unknownWords } from "./docs/mentions.ts";
+import { countWords, isReference, parsePage, readManual, type Page } from "./docs/page.ts";
+import { REFERENCE_PAGES } from "./docs/reference.ts";
+import { repositoryRoot } from "./machine.ts";
+import { readProject, type SourceFile } from "./tidy/source-file.ts";
+
+// Checks of the documentation that need no daemon. test/manual runs its commands.
+
+const files = readProject(repositoryRoot);
+const pages = files.filter(({ path }) => path.endsWith(".md")).map(parsePage);
+const targets = linkTargets(files);
+const isMissing = (target: string): boolean => !targets.has(target);
+
+describe("the documentation", () => {
+  it.each(Object.entries(REFERENCE_PAGES))("has an up-to-date %s", async (path, render) => {
+    expect(pageAt(path).text, "run npm run docs").toBe(await render());
+  });
+
+  it("links only to files, images and headings that exist", () => {
+    expect(collect(pages, (page) => findLinks(page).filter(isMissing))).toEqual([]);
+  });
+
+  it("has each page that a message or a comment names", () => {
+    // The tests in test/tidy make up projects.
+    const sources = files.filter(({ path }) => !/^test\/tidy\/.*\.test\.ts$/.test(path));
+    expect(collect(sources, (file) => findPagePaths(file).filter(isMissing))).toEqual([]);
+  });
+
+  it("lists each page in its contents", () => {
+    const contents = pageAt("docs/README.md");
+    const listed = new Set([contents.path, ...findLinks(contents).map((link) => link.replace(/#.*/, ""))]);
+    expect(
+      pages.map(({ path }) => path).filter((path) => path.startsWith("docs/") && !listed.has(path)),
+    ).toEqual([]);
+  });
+
+  it("has at most 900 words in README, and 3,000 on a page outside the reference", () => {
+    for (const page of pages.filter((each) => !isReference(each)))
+      expect.soft(countWords(page), page.path).toBeLessThanOrEqual(page.path === "README.md" ? 900 : 3_000);
+  });
+
+  it("shows only valid job, sweep and pool files", () => {
+    const faults = collect(pages, ({ blocks }) =>
+      blocks.filter(({ language }) => language === "yaml").flatMap(({ code }) => exampleFaults(code)),
+    );
+    expect(faults).toEqual([]);
+  });
+
+  it("names only commands and options that exist", async () => {
+    const [help, manual] = [await readHelp(), readManual()];
+    expect(manual.flatMap((page) => findMentions(page, help)).length).toBeGreaterThan(100);
+    const unknown = collect(manual, (page) =>
+      findMentions(page, help).flatMap((code) =>
+        unknownWords(code, help).map((word) => `${word} in ${code}`),
+      ),
+    );
+    expect(unknown).toEqual([]);
+  });
+});
+
+describe("the checks notice", () => {
+  it("a broken link, anchor or image, but none in code", () => {
+    const page = parsePage({
+      path: "a/b.md",
+      text: [
+        "# The `job`'s end\n## Again\n## Again",
+        "[1](#the-jobs-end) [2](../a/b.md#again-1) [3](../a/) [4](https://example.com) `[5](code.md)`",
+        "```sh\n# comment\n[6](block.md)\n```",
+        "[7](#comment) [8](../c.md) ![9](d.png)",
+      ].join("\n"),
+    });
+    const known = linkTargets([page]);
+    expect(findLinks(page).filter((link) => !known.has(link))).toEqual(["a/b.md#comment", "c.md", "a/d.png"]);
+  });
+
+  it.each([
+    "gpus: 1\nnodse: 2",
+    "command: x\ntime: soon",
+    "order: size",
+    "name: s\nparameters: {A: {values: [1]}}\njob: {}",
+    "a: [",
+  ])("the fault of %j", (text) => {
+    expect(exampleFaults(text)).not.toEqual([]);
+  });
+
+  it("a wrong command or option", async () => {
+    const help = await readHelp();
+    expect(unknownWords("gpumesh job cancle 12", help)).toEqual(["cancle"]);
+    expect(unknownWords("job cancel 12 --no", help)).toEqual(["--no"]);
+  });
+});
+
+function pageAt(path: string): Page {
+  const page = pages.find((each) => each.path === path);
+  if (page === undefined) throw new Error(`${path} is missing`);
+  return page;
+}
+
+function collect<File extends SourceFile>(
+  all: readonly File[],
+  find: (file: File) => readonly string[],
+): readonly string[] {
+  return all.flatMap((file) => find(file).map((finding) => `${file.path}: ${finding}`));
+}
