@@ -40,6 +40,8 @@ const PROGRAM = fileURLToPath(new URL("../main.js", import.meta.url));
 const EXIT_FATAL = 70;
 /** A daemon is killed this long after it began to stop. Its data survives that like any crash. */
 const EXIT_SECONDS_MAX = 10;
+/** A failed command exits after this time even if it has left a connection open. */
+const EXIT_DELAY_MS = 100;
 
 interface Started extends NodeOptions {
   readonly start: boolean;
@@ -228,5 +230,7 @@ program.parseAsync().catch((error: unknown) => {
   process.stderr.write(
     `${NAME.split(" ", 1)[0]}: ${expected ? error.message : String(error instanceof Error ? error.stack : error)}\n`,
   );
-  process.exit(isRefusal(error) ? EXIT_REFUSED : 1);
+  process.exitCode = isRefusal(error) ? EXIT_REFUSED : 1;
+  // `process.exit` can hang while V8 compiles in the background (nodejs/node#54918), so it is the last resort.
+  setTimeout(() => process.exit(), EXIT_DELAY_MS).unref();
 });
