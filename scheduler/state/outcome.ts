@@ -35,8 +35,7 @@ export function classifyExits(
   if (failure !== null) return { kind: "bad", outcome: failure };
   const cut = exits.find((exit) => exit.endedBy !== "itself");
   if (cut === undefined) return { kind: "good" };
-  const reason = `${cut.command} on node ${node} ${endedFromOutside(cut)}`;
-  return { kind: "bad", outcome: interrupted(job, at, reason) };
+  return { kind: "bad", outcome: interrupted(job, at, endedFromOutside(node, cut)) };
 }
 
 /** What follows the attempt if one of its commands failed by itself; null if none did. */
@@ -76,6 +75,21 @@ export function partToBlame(job: JobRecord, { parts }: Attempt, outcome: Outcome
     const failure = "exits" in progress ? ownFailure(job, node, progress.exits) : null;
     return failure !== null && "reason" in outcome && failure.reason === outcome.reason;
   });
+}
+
+/**
+ * Excuses the failure of one part if a command of another part was fenced or lost its shim. Ranks crash when a peer is
+ * killed, and their report often arrives first.
+ */
+export function unlessPeerKilled(job: JobRecord, at: number, attempt: Attempt, outcome: Outcome): Outcome {
+  const blamed = partToBlame(job, attempt, outcome);
+  if (blamed === undefined) return outcome;
+  for (const { node, progress } of attempt.parts) {
+    if (node === blamed.node || !("exits" in progress)) continue;
+    const killed = progress.exits.find(({ endedBy }) => endedBy === "deadline" || endedBy === "shim-lost");
+    if (killed !== undefined) return interrupted(job, at, endedFromOutside(node, killed));
+  }
+  return outcome;
 }
 
 /**
@@ -139,15 +153,16 @@ export function refusedPreparation(job: JobRecord, at: number, node: NodeId, rea
   return outcome.kind === "retry" ? { ...outcome, node } : outcome;
 }
 
-function endedFromOutside(exit: ReportedExit): string {
+function endedFromOutside(node: NodeId, exit: ReportedExit): string {
+  const subject = `${exit.command} on node ${node}`;
   const detail = exit.reason === null ? "" : `: ${exit.reason}`;
   switch (exit.endedBy) {
     case "deadline":
-      return `was ended because its node's lease ran out${detail}`;
+      return `${subject} was ended because its node's lease ran out${detail}`;
     case "shim-lost":
-      return `was ended by the loss of its shim${detail}`;
+      return `${subject} was ended by the loss of its shim${detail}`;
     case "stopped":
     case "itself":
-      return `was stopped though nobody had ordered it${detail}`;
+      return `${subject} was stopped though nobody had ordered it${detail}`;
   }
 }

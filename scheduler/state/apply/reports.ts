@@ -8,7 +8,7 @@ import { isGone, settle, terminating, withAttempt, withProgress, type ActiveStat
 import { formatOf } from "../format.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
-import { classifyExits, ownFailure, partToBlame, refusedPreparation } from "../outcome.ts";
+import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import { isProgress, withChange, withCheckpoint } from "../checkpoints.ts";
 import type { State } from "../state.ts";
@@ -219,15 +219,16 @@ function takeStopped(context: Context, report: Report<"stopped">): ApplyResult {
 
 /**
  * A terminating job usually keeps its outcome. But a command that failed by itself turns success into failure, and a
- * failed GPU, which may be noticed later, excuses such a failure.
+ * failed GPU or a killed peer, which may be noticed later, excuses such a failure.
  */
 function endingStill(context: Context, attempt: Attempt, exits: readonly ReportedExit[]): ActiveState {
-  const { job, current, part } = context;
+  const { state, job, current, part, at } = context;
   const next = withAttempt(current, attempt);
   if (next.kind !== "terminating") return next;
   const { outcome } = next;
   const classified = outcome.kind === "succeed" ? (ownFailure(job, part.node, exits) ?? outcome) : outcome;
-  return { ...next, outcome: unlessGpuFailed(context, attempt, classified) };
+  const excused = formatOf(state) >= 3 ? unlessPeerKilled(job, at, attempt, classified) : classified;
+  return { ...next, outcome: unlessGpuFailed(context, attempt, excused) };
 }
 
 /** If one of its GPUs failed, the attempt counts as interrupted, and the job is not charged. */

@@ -12,6 +12,8 @@ import {
   withProgress,
   type ActiveState,
 } from "../finish.ts";
+import { formatOf } from "../format.ts";
+import { partToBlame } from "../outcome.ts";
 import { gpuFailure } from "./gpu-failure.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "../interruption.ts";
 import type { State } from "../state.ts";
@@ -37,7 +39,7 @@ export function loseParts(
     if (proof === "fenced" && isNeverFenced(current)) continue;
     const attempt = withProgress(current.attempt, part, { kind: "lost", reason });
     const next =
-      current.kind === "terminating"
+      current.kind === "terminating" && !mayHaveCausedFailure(state, job, current, part)
         ? withAttempt(current, attempt)
         : terminating(
             current,
@@ -70,6 +72,20 @@ export function keepParts(state: State, node: NodeRecord, opened: Session, at: n
 /** True if ranks of the attempt may still run on a node that is lost. */
 export function isNeverFenced(current: ActiveState): boolean {
   return current.attempt.onNodeLost === "wait" && hasStarted(current);
+}
+
+/** Ranks crash on the broken connection to a dead node seconds before that node is declared lost. */
+function mayHaveCausedFailure(
+  state: State,
+  job: JobRecord,
+  { attempt, outcome }: Extract<ActiveState, { readonly kind: "terminating" }>,
+  lost: Part,
+): boolean {
+  return (
+    formatOf(state) >= 3 &&
+    lost.progress.kind === "started" &&
+    partToBlame(job, attempt, outcome) !== undefined
+  );
 }
 
 /** A gang that had not started has done no work yet, so it can always be tried again. */
