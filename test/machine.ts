@@ -14,6 +14,9 @@ const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules"
 /** The conda environment that test/set-up.sh makes from test/journeys/environment.yml. */
 export const FRAMEWORKS_PREFIX = "/var/cache/gpumesh-tests/frameworks";
 
+/** The conda environment that test/set-up.sh makes from test/tools/environment.yml. */
+export const TOOLS_PREFIX = "/var/cache/gpumesh-tests/tools";
+
 /** The commit of each released version. Programs written against it, and data stored with it, have to go on working. */
 export const RELEASED_COMMITS = {
   "0.1.0": "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e",
@@ -54,6 +57,10 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : "the training frameworks are missing or outdated (test/set-up.sh all installs them)";
   },
+  tools: () =>
+    isInstalled("test/tools", TOOLS_PREFIX)
+      ? undefined
+      : "the programs of test/tools are missing or outdated (test/set-up.sh long installs them with micromamba)",
   linters: () =>
     isInstalled("test/scripts", "node_modules/.linters")
       ? undefined

@@ -2,12 +2,15 @@
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
 # Docker, tools for networks and processes, and with micromamba the linters and the frameworks of test/journeys.
+# `long` adds qemu, Prometheus and the programs of test/tools to that, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
 set -eu
 cd -- "$(dirname -- "$0")/.."
 
+level=${1:-}
+wants_all() { [ "$level" = all ] || [ "$level" = long ]; }
 say() { echo "set-up: $*" >&2; }
 
 # True when node_modules holds each locked package in the locked version. Optional packages for other platforms may be
@@ -53,14 +56,14 @@ want() { # PACKAGE COMMAND...: adds the package when the command fails
 want openmpi-bin command -v mpirun.openmpi
 want python3-mpi4py /usr/bin/python3 -c "import mpi4py"
 want python3-numpy /usr/bin/python3 -c "import numpy"
-if [ "${1:-}" != demo ]; then
+if [ "$level" != demo ]; then
   want mpich command -v mpirun.mpich
   want libmpich-dev command -v mpicc.mpich
   want libopenmpi-dev sh -c "mpicc.openmpi -show && test -e /usr/lib/$(uname -m)-linux-gnu/openmpi/include/mpi.h"
   want gcc command -v gcc
   want procps command -v ps
 fi
-if [ "${1:-}" = all ]; then
+if wants_all; then
   want python3-torch /usr/bin/python3 -c "import torch"
   want docker.io command -v dockerd
   want debootstrap command -v debootstrap
@@ -79,8 +82,12 @@ if [ "${1:-}" = all ]; then
   want chromium command -v chromium
   want openssh-sftp-server test -x /usr/lib/openssh/sftp-server
 fi
+if [ "$level" = long ]; then
+  want qemu-system-x86 command -v qemu-system-x86_64
+  want prometheus command -v prometheus
+fi
 servers=node_modules/.servers
-if [ "${1:-}" = all ] && ! [ -e "$servers/node_modules/azurite" ]; then
+if wants_all && ! [ -e "$servers/node_modules/azurite" ]; then
   # They are large, and only tests of volumes need them.
   npm install --prefix "$servers" --ignore-scripts --no-audit --no-fund --loglevel=error azurite@3.35.0 s3rver@3.7.1 >&2 ||
     say "npm could not install the servers for tests of volumes"
@@ -92,10 +99,13 @@ conda_environment() { # LIST PREFIX: the copy of the list marks a finished insta
   { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$2" --file "$1" >&2 && cp "$1" "$2"; } ||
     say "micromamba could not install $1"
 }
-if [ "${1:-}" = all ] && command -v micromamba >/dev/null; then
+if wants_all && command -v micromamba >/dev/null; then
   conda_environment test/scripts/environment.yml "$PWD/node_modules/.linters"
-  # Outside the checkout, so that all clones share its 2 GB.
-  [ "$(id -u)" -ne 0 ] || conda_environment test/journeys/environment.yml /var/cache/gpumesh-tests/frameworks
+  if [ "$(id -u)" -eq 0 ]; then
+    # Outside the checkout, so that all clones share these gigabytes.
+    conda_environment test/journeys/environment.yml /var/cache/gpumesh-tests/frameworks
+    [ "$level" != long ] || conda_environment test/tools/environment.yml /var/cache/gpumesh-tests/tools
+  fi
 fi
 [ -n "$missing" ] || exit 0
 

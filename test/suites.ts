@@ -214,6 +214,15 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 5,
   },
   {
+    name: "tools",
+    stage: "long",
+    include: ["test/tools/**/*.test.ts"],
+    needs: ["root", "network namespaces", "tools"],
+    workers: 1,
+    testTimeoutMs: 300_000,
+    limitMinutes: 15,
+  },
+  {
     name: "browser",
     stage: "ci",
     include: ["test/browser/**/*.test.ts"],

@@ -5,6 +5,7 @@ export type Need =
   | "mpi"
   | "torch"
   | "frameworks"
+  | "tools"
   | "linters"
   | "strace"
   | "prometheus"

@@ -1,0 +1,7 @@
+# Other projects' programs for the long stage. `test/set-up.sh long` installs them, and again when this file changes.
+channels: [conda-forge]
+dependencies:
+  - awscli=2.36.47
+  - google-cloud-sdk=588.0.0
+  - moto=5.1.22
+  - python=3.12.15
