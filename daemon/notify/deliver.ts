@@ -2,6 +2,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
+import { httpRequest } from "../../runtime/http-request.ts";
+import { proxyVariables } from "../../runtime/proxy-variables.ts";
 import { formatInstant } from "../../scheduler/model/text/instant.ts";
 import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { adminPath, findProgram } from "../executor/processes/system-programs.ts";
@@ -23,18 +25,16 @@ export const deliver: Deliver = async (way, place, message) => {
 };
 
 async function post(url: string, message: Told): Promise<void> {
-  const answer = await fetch(url, {
+  const { status, statusText } = await httpRequest(new URL(url), {
+    route: "proxy",
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify(documentOf(message)),
-    redirect: "manual",
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+    timeoutMs: TIMEOUT_MS,
   }).catch((error: unknown) => {
-    const { cause = error } = error as { readonly cause?: unknown };
-    throw new Error(`no answer: ${errorMessage(cause)}`);
+    throw new Error(`no answer: ${errorMessage(error)}`);
   });
-  await answer.body?.cancel();
-  if (!answer.ok) throw new Error(`the answer was ${answer.status} ${answer.statusText}`.trim());
+  if (status >= 300) throw new Error(`the answer was ${status} ${statusText}`.trim());
 }
 
 async function run(commandLine: string, input: string): Promise<void> {
@@ -42,7 +42,7 @@ async function run(commandLine: string, input: string): Promise<void> {
   try {
     const file = join(folder, "message");
     await writeFile(file, input, { mode: 0o600 });
-    const env = { PATH: adminPath, HOME: process.env["HOME"] ?? "/", LANG: "C.UTF-8" };
+    const env = { PATH: adminPath, HOME: process.env["HOME"] ?? "/", LANG: "C.UTF-8", ...proxyVariables() };
     const script = 'exec <"$1"; eval "$0"';
     const end = await runCommand("/bin/sh", ["-c", script, commandLine, file], {
       timeoutMs: TIMEOUT_MS,

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/pool/provider.ts";
+import { proxyVariables } from "../../../runtime/proxy-variables.ts";
 import { runCommand } from "../../../runtime/run-command.ts";
 import {
   failed,
@@ -127,6 +128,7 @@ function surroundings(home: string): NodeJS.ProcessEnv {
     PATH: process.env["PATH"] ?? "/usr/bin:/bin",
     HOME: home,
     LANG: "C.UTF-8",
+    ...proxyVariables(),
     // The clouds' programs must not ask the machine's metadata service for credentials.
     AWS_EC2_METADATA_DISABLED: "true",
     CLOUDSDK_CORE_CHECK_GCE_METADATA: "false",
