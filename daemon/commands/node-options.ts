@@ -36,6 +36,7 @@ export interface NodeOptions {
   readonly httpKey?: string;
   readonly cloud?: string;
   readonly metadataUrl?: string;
+  readonly evictionNotice?: number;
   readonly contextDir: string;
 }
 
@@ -116,6 +117,7 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
     )
     .option("--http-key <file>", "its key, if that is in another file", absolute)
     .option("--cloud <name>", `move jobs away when this cloud evicts the VM: ${CLOUDS.join(", ")}`)
+    .option("--eviction-notice <time>", "gcp: the VM's preemption notice duration (default: 30s)", spanMs)
     .option("--metadata-url <url>", "the address of the cloud's metadata service, if it is not the usual one")
     .addOption(contextOption(contextDir));
 }
@@ -134,7 +136,7 @@ export async function configOf(
   const options = command.opts<NodeOptions>();
   const { name, pool, spot, failureDomain = null, slots = null, runAs, label: labels, httpPort } = options;
   const { keepOutput: keepOutputMs, outputShare, keepJobFiles: keepJobFilesMs } = options;
-  const { cloud, metadataUrl, httpCert, httpKey, transferLimit } = options;
+  const { cloud, metadataUrl, evictionNotice, httpCert, httpKey, transferLimit } = options;
   await checkCertificate(options);
   const advertise = options.advertise ?? existing?.advertise ?? (await addressOfThis(peer));
   const config = {
@@ -156,6 +158,7 @@ export async function configOf(
     ...(httpKey === undefined ? {} : { httpKey }),
     ...(cloud === undefined ? {} : { cloud: cloud as CloudName }),
     ...(metadataUrl === undefined ? {} : { metadataUrl }),
+    ...(evictionNotice === undefined ? {} : { evictionNoticeMs: evictionNotice }),
   };
   if (existing === null) return config;
   const { meshId: _, ...kept } = existing;
@@ -179,6 +182,7 @@ async function checkCertificate({ httpCert: cert, httpKey: key, httpPort }: Node
 /** The options with another name than their field. */
 const OPTION_OF: Readonly<Record<string, string>> = {
   labels: "label",
+  evictionNoticeMs: "evictionNotice",
   keepOutputMs: "keepOutput",
   keepJobFilesMs: "keepJobFiles",
 };

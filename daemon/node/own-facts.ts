@@ -162,12 +162,19 @@ export class OwnFacts {
   /** Listens to the cloud that the settings name, and to no other. */
   async #heedCloud(): Promise<void> {
     const { config, log } = this.#options;
-    const { cloud, metadataUrl: url } = config;
+    const { cloud, metadataUrl: url, evictionNoticeMs } = config;
     if (cloud === undefined) return;
     const { NoticeWatch } = await import("../cloud/notices/notice-watch.ts");
     if (this.#stopped) return;
     const hasGpus = this.#gpus.state !== "absent";
-    this.#notices = new NoticeWatch({ cloud, url, hasGpus, log, onChange: () => this.#deliver() });
+    this.#notices = new NoticeWatch({
+      cloud,
+      url,
+      hasGpus,
+      evictionNoticeMs,
+      log,
+      onChange: () => this.#deliver(),
+    });
   }
 
   /** Reads the health of the GPUs again. Resolves when it is known. */

@@ -52,6 +52,8 @@ export interface DaemonConfig {
   readonly cloud?: CloudName;
   /** The address of that service; absent for the cloud's own. */
   readonly metadataUrl?: string;
+  /** The time that jobs have after an eviction notice that names none. */
+  readonly evictionNoticeMs?: number;
 }
 
 export const CLOUDS = ["azure", "aws", "gcp"] as const;
@@ -92,6 +94,7 @@ const configSchema = z.object({
   httpKey: z.string().exactOptional(),
   machines: z.string().exactOptional(),
   cloud: z.enum(CLOUDS, `is none of ${CLOUDS.join(", ")}`).exactOptional(),
+  evictionNoticeMs: z.number().positive().exactOptional(),
   metadataUrl: z.url({ protocol: /^https?$/, error: "is not such as http://127.0.0.1:8080" }).exactOptional(),
 });
 
@@ -179,6 +182,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   httpKey: "--http-key",
   machines: "--data",
   cloud: "--cloud",
+  evictionNoticeMs: "--eviction-notice",
   metadataUrl: "--metadata-url",
 };
 

@@ -1,12 +1,15 @@
 import { z } from "zod";
-import { answered, type Cloud, type Notice, type Reply } from "./notice.ts";
+import { answered, type Cloud, type Notice, type Reply, type WatchedMachine } from "./notice.ts";
 
-/** From the first notice to the power-off of a spot instance. */
+/** From the first notice to the power-off of a spot instance that was created without a notice duration. */
 const PREEMPTION_MS = 30_000;
 /** A machine with GPUs cannot migrate. It is stopped, and hears of that earlier. */
 const MAINTENANCE_MS = { withGpus: 3_600_000, others: 60_000 } as const;
 
-const plan = z.object({ window_start_time: z.iso.datetime({ offset: true }).optional() });
+const instant = z.iso.datetime({ offset: true }).optional();
+const plan = z.object({ window_start_time: instant, windowStartTime: instant });
+/** Comes with status 503: see `metadataNoUpcomingMaintenanceResponse` in GoogleCloudPlatform/sapagent. */
+const NO_PLAN = "no notifications have been received yet";
 
 const TOPICS = {
   preempted: { about: "preemption", everyMs: 1_000, path: "/computeMetadata/v1/instance/preempted" },
@@ -32,23 +35,17 @@ export function gcpNotices(
   topic: keyof typeof TOPICS,
   reply: Reply,
   now: number,
-  hasGpus = true,
+  { hasGpus, evictionNoticeMs = PREEMPTION_MS }: WatchedMachine = { hasGpus: true },
 ): readonly Notice[] {
-  // Machines without a plan have no such page.
-  if (topic === "plan" && reply.status === 404) return [];
+  if (topic === "plan") return plannedMaintenance(reply);
   const text = answered(reply).trim();
-  if (topic === "plan") {
-    const { window_start_time: start } = plan.parse(JSON.parse(text));
-    if (start === undefined) return [];
-    return [{ id: `plan ${start}`, kind: "reboot", endsAt: Date.parse(start), what: "planned maintenance" }];
-  }
   const endsAt = now + (hasGpus ? MAINTENANCE_MS.withGpus : MAINTENANCE_MS.others);
   switch (`${topic} ${text.toUpperCase()}`) {
     case "preempted FALSE":
     case "maintenance NONE":
       return [];
     case "preempted TRUE":
-      return [{ id: "preempted", kind: "evict", endsAt: now + PREEMPTION_MS, what: "preemption" }];
+      return [{ id: "preempted", kind: "evict", endsAt: now + evictionNoticeMs, what: "preemption" }];
     case "maintenance TERMINATE_ON_HOST_MAINTENANCE":
       return [{ id: "maintenance", kind: "reboot", endsAt, what: "host maintenance" }];
     case "maintenance MIGRATE_ON_HOST_MAINTENANCE":
@@ -60,9 +57,18 @@ export function gcpNotices(
   }
 }
 
+function plannedMaintenance(reply: Reply): readonly Notice[] {
+  if (reply.status === 404 || reply.text.includes(NO_PLAN)) return [];
+  const text = answered(reply).trim();
+  if (/^"?NONE"?$/.test(text)) return [];
+  const { windowStartTime, window_start_time: start = windowStartTime } = plan.parse(JSON.parse(text));
+  if (start === undefined) return [];
+  return [{ id: `plan ${start}`, kind: "reboot", endsAt: Date.parse(start), what: "planned maintenance" }];
+}
+
 export const gcp: Cloud = {
   url: "http://metadata.google.internal",
-  open: (ask, { hasGpus }) =>
+  open: (ask, machine) =>
     (["preempted", "maintenance", "plan"] as const).map((topic) => ({
       ...TOPICS[topic],
       read: async (now) =>
@@ -70,7 +76,7 @@ export const gcp: Cloud = {
           topic,
           await ask(TOPICS[topic].path, { headers: { "Metadata-Flavor": "Google" } }),
           now,
-          hasGpus,
+          machine,
         ),
     })),
 };

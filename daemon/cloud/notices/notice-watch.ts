@@ -1,3 +1,4 @@
+import { httpRequest } from "../../../runtime/http-request.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { NOTICE_FAULTS, type NoticeKind } from "../../../scheduler/model/node/notice.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
@@ -5,7 +6,7 @@ import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { aws } from "./aws.ts";
 import { azure } from "./azure.ts";
 import { gcp } from "./gcp.ts";
-import type { Ask, Cloud, Notice, Source } from "./notice.ts";
+import type { Ask, Cloud, Notice, Source, WatchedMachine } from "./notice.ts";
 
 const clouds = { azure, aws, gcp } as const satisfies Record<string, Cloud>;
 
@@ -19,12 +20,11 @@ const TAKES_NOTHING_NEW_MS = 3_600_000;
 /** Of each source, so that other faults of the machine still fit. */
 const NOTICES_MAX = 4;
 
-export interface NoticeWatchOptions {
+export interface NoticeWatchOptions extends WatchedMachine {
   /** As the daemon's settings name it. */
   readonly cloud: keyof typeof clouds;
   /** The address of the metadata service, if it is not the cloud's own. */
   readonly url?: string | undefined;
-  readonly hasGpus: boolean;
   readonly onChange: () => void;
   readonly log: Logger;
 }
@@ -63,12 +63,9 @@ export class NoticeWatch {
   }
 
   #ask(url: string): Ask {
-    return async (path, { headers, method = "GET", body = null, timeoutMs = ANSWER_MS_MAX }) => {
-      const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(timeoutMs)]);
-      // It must not lead the daemon to any other address.
-      const reply = await fetch(new URL(path, url), { headers, method, body, signal, redirect: "error" });
-      return { status: reply.status, text: await reply.text() };
-    };
+    const { signal } = this.#ending;
+    return (path, request) =>
+      httpRequest(new URL(path, url), { timeoutMs: ANSWER_MS_MAX, ...request, route: "direct", signal });
   }
 }
 

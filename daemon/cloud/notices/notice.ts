@@ -42,11 +42,17 @@ export interface Source {
   readonly read: (now: number) => Promise<readonly Notice[]>;
 }
 
+/** The facts that a deadline follows from when the notice has none. */
+export interface WatchedMachine {
+  readonly hasGpus: boolean;
+  readonly evictionNoticeMs?: number | undefined;
+}
+
 /** How to hear of one cloud's notices. */
 export interface Cloud {
   /** The cloud's documented address. A daemon uses it only if its settings name the cloud and no other address. */
   readonly url: string;
-  readonly open: (ask: Ask, machine: { readonly hasGpus: boolean }) => readonly Source[];
+  readonly open: (ask: Ask, machine: WatchedMachine) => readonly Source[];
 }
 
 /** Throws unless the service has answered the question. */

@@ -62,13 +62,33 @@ describe("the notices of", () => {
     }
   });
 
+  it.each([
+    ok("NONE\n"),
+    ok('"NONE"'),
+    { status: 503, text: '{ "error": "no notifications have been received yet, try again later" }' },
+  ])("Google Cloud plan no maintenance with %j", (reply) => {
+    expect(gcpNotices("plan", reply, now)).toEqual([]);
+  });
+
+  it("Google Cloud may spell the maintenance window in camel case", () => {
+    const plan = ok('{"windowStartTime": "2026-12-22T15:30:00Z"}');
+    expect(gcpNotices("plan", plan, now)).toMatchObject([{ endsAt: now + 60_000 }]);
+  });
+
+  it("Google Cloud leave the time that the machine was created with", () => {
+    const machine = { hasGpus: true, evictionNoticeMs: 120_000 };
+    expect(gcpNotices("preempted", ok("TRUE"), now, machine)).toMatchObject([{ endsAt: now + 120_000 }]);
+  });
+
   it("Google Cloud have few times of their own", () => {
     expect(gcpNotices("preempted", ok("FALSE\n"), now)).toEqual([]);
     expect(gcpNotices("preempted", ok("TRUE"), now)).toMatchObject([{ kind: "evict", endsAt: now + 30_000 }]);
     expect(gcpNotices("maintenance", ok("NONE"), now)).toEqual([]);
     const stop = ok("TERMINATE_ON_HOST_MAINTENANCE");
     expect(gcpNotices("maintenance", stop, now)).toMatchObject([{ kind: "reboot", endsAt: now + 3_600_000 }]);
-    expect(gcpNotices("maintenance", stop, now, false)).toMatchObject([{ endsAt: now + 60_000 }]);
+    expect(gcpNotices("maintenance", stop, now, { hasGpus: false })).toMatchObject([
+      { endsAt: now + 60_000 },
+    ]);
     const migration = ok("MIGRATE_ON_HOST_MAINTENANCE");
     expect(gcpNotices("maintenance", migration, now)).toMatchObject([{ kind: "freeze" }]);
     expect(gcpNotices("plan", ok("{}"), now)).toEqual([]);
