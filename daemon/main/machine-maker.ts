@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { LOCAL_PROVIDER } from "../../scheduler/model/pool/provider.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { Providers } from "../cloud/providers.ts";
-import { joinLine } from "../http/join-line.ts";
+import { firstBootScript } from "./first-boot.ts";
 import type { MachineMaker } from "../leader/machines.ts";
 import type { DaemonConfig, DataFolder } from "../setup/data-folder.ts";
 
@@ -27,7 +27,7 @@ export function machineMaker(
     invite(name, token) {
       const joinToken = tokenOf(token);
       const place = installer();
-      const userData = place === null ? "" : `#!/bin/sh\n${joinLine(place, joinToken)} --name ${name}\n`;
+      const userData = place === null ? "" : firstBootScript(place, joinToken, name);
       return { joinToken, userData };
     },
   };
