@@ -7,7 +7,7 @@ import type {
 import { machineName, type Machine } from "../../model/pool/machine.ts";
 import { JOINS_REMEMBERED_MAX } from "../../model/pool/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
-import type { NodeId } from "../../model/ids.ts";
+import { poolId, type NodeId } from "../../model/ids.ts";
 import { shapeSeen } from "../cloud/expected-node.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -25,11 +25,13 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
   const { most } = spot ? plan.spot : plan.dedicated;
   const has = cloud.machines.values().filter((one) => one.pool === pool && one.spot === spot);
   if (has.toArray().length >= most) return stale(`pool ${pool} has all machines that it may have`);
+  // Google Cloud refuses a name that begins with a digit.
+  const stem = formatOf(state) >= 3 && /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
   let number = (mesh.newestMachine ?? 0) + 1;
   // A user may have given a node such a name.
-  while (nodes.has(machineName(mesh.id, pool, number))) number += 1;
+  while (nodes.has(machineName(mesh.id, stem, number))) number += 1;
   state.setMesh({ ...mesh, newestMachine: number });
-  const name = machineName(mesh.id, pool, number);
+  const name = machineName(mesh.id, stem, number);
   cloud.put({
     kind: "machine",
     machine: {
