@@ -60,7 +60,10 @@ export function addProviderCommands(program: Command, bind: Bind): void {
 }
 
 interface AzureOptions {
-  readonly secret: string;
+  readonly tenant?: string;
+  readonly client?: string;
+  readonly secret?: string;
+  readonly managedIdentity?: boolean;
   readonly sshKey: string;
   readonly disk?: string;
 }
@@ -68,13 +71,15 @@ interface AzureOptions {
 function addAzureCommand(group: Command, bind: Bind): void {
   const azure = group
     .command("azure")
-    .description("make virtual machines in Azure, as a service principal")
+    .description("make virtual machines in Azure, as a service principal or a managed identity")
     .argument("<name>", "the provider's name")
     .requiredOption("--subnet <id>", "the whole id of a subnet from which the mesh can be reached")
     .requiredOption("--location <region>", "the subnet's region, such as westeurope")
-    .requiredOption("--tenant <id>", "the directory of the service principal")
-    .requiredOption("--client <id>", "its application id")
-    .requiredOption("--secret <name>", "the secret of the mesh that has its password")
+    .option("--tenant <id>", "the directory of the service principal")
+    .option("--client <id>", "its application id, or the client id of a user-assigned identity")
+    .option("--secret <name>", "the secret of the mesh that has its password")
+    .option("--managed-identity", "log in as the leader's VM instead, through its metadata service")
+    .option("--metadata-url <url>", "the address of that service, if it is not the usual one")
     .requiredOption(
       "--ssh-key <file>",
       "a public key for the user azureuser; Azure makes no machine without one",
@@ -85,12 +90,15 @@ function addAzureCommand(group: Command, bind: Bind): void {
     .option("--endpoint <url>", "the resource manager of a national cloud")
     .option("--authority <url>", "its login service");
   bind<AzureOptions>(azure, async (cli, options, [name = ""]) => {
+    const { tenant, client, secret, managedIdentity } = options;
+    if (managedIdentity !== true && [tenant, client, secret].includes(undefined))
+      throw new CliError("give --tenant, --client and --secret, or --managed-identity", EXIT.usage);
     const sshKey = (await textOf(options.sshKey)).trim();
     if (sshKey.includes("PRIVATE KEY"))
       throw new CliError(`${options.sshKey} is a private key: give ${options.sshKey}.pub`, EXIT.usage);
     const diskGib = wholeNumber("--disk", options.disk) ?? 0;
     return withMesh(cli, options, async (mesh) => {
-      const secrets = { [AZURE_SECRET]: options.secret };
+      const secrets = secret === undefined ? {} : { [AZURE_SECRET]: secret };
       await mesh.setProvider(name, { azure: { ...options, sshKey, diskGib }, secrets });
       await present(cli, options, { name }, () => "");
       return EXIT.ok;

@@ -12,6 +12,11 @@ const OPTIONS: ReadonlyMap<string, string> = new Map([
   ["dedicatedMost", "dedicated"],
   ["spotLeast", "spot"],
   ["spotMost", "spot"],
+  ["diskGib", "disk"],
+  ["imagePlan", "image-plan"],
+  ["securityType", "security-type"],
+  ["scaleSet", "scale-set"],
+  ["metadataUrl", "metadata-url"],
   ["idleSeconds", "idle"],
 ]);
 

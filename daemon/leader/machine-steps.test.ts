@@ -121,6 +121,7 @@ class World {
       listedAt: at,
       settleMs: SETTLE_MS,
       missed,
+      changing: new Set(),
     })) {
       if (step.kind === "delete") this.#delete(step.name, how);
       else if (step.kind === "create") this.#create(step.machine.name, how, leads);

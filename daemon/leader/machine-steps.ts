@@ -17,6 +17,8 @@ export interface Look {
   /** When the list was asked for (Unix ms). */
   readonly listedAt: number;
   readonly settleMs: number;
+  /** The machines for which a call to the provider is under way. */
+  readonly changing: ReadonlySet<string>;
   /** How many lists in a row have missed a machine; 0 if the last one had it. This function keeps it up to date. */
   readonly missed: Map<string, number>;
 }
@@ -32,7 +34,7 @@ const MISSES_MAX = 2;
  * old state leads at most to a machine too many, which the next list shows to the next leader.
  */
 export function machineSteps(look: Look): readonly MachineStep[] {
-  const { view, provider, listed, missed } = look;
+  const { view, provider, listed, missed, changing } = look;
   const { machines, plans } = view.cloud;
   const found = new Map(listed.map((machine) => [machine.name, machine]));
   const steps: MachineStep[] = [];
@@ -40,6 +42,8 @@ export function machineSteps(look: Look): readonly MachineStep[] {
     if (plans.get(machine.pool)?.provider !== provider) continue;
     const there = found.get(machine.name);
     if (there !== undefined) missed.set(machine.name, 0);
+    // A list can show a failure a minute before `create` reports its reason.
+    if (machine.state.kind === "asked" && changing.has(machine.name)) continue;
     steps.push(...(there === undefined ? withoutMachine(look, machine) : withMachine(look, machine, there)));
   }
   const { id = "", newestMachine = 0 } = view.mesh ?? {};
@@ -70,12 +74,15 @@ function withMachine(
   }
   if (state.kind === "asked") return propose({ kind: "noteMachine", at, machine: name, is: "made" });
   if (there.state === "starting" || there.state === "running") return [];
+  const { problem } = there;
+  // A shortage passes by itself, so it must not count towards stopping the pool.
+  const isShortage = problem?.kind === "capacity" || problem?.kind === "quota";
   return propose({
     kind: "giveUpMachine",
     at,
     machine: name,
-    reason: "its provider has stopped it",
-    ...(failsByVanishing(machine) && { failed: true }),
+    reason: `its provider has stopped it${problem === undefined ? "" : `: ${problem.message}`}`,
+    ...(isShortage ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
   });
 }

@@ -130,7 +130,7 @@ class Rounds {
     const { settleMs, listEveryMs } = provider;
     const view = store.view();
     const look = { view, provider: this.#name, listed: listing.machines, listedAt, settleMs };
-    for (const step of machineSteps({ ...look, missed: this.#missed })) {
+    for (const step of machineSteps({ ...look, missed: this.#missed, changing: this.#changing })) {
       if (step.kind === "propose") await this.#propose(step.command);
       else if (step.kind === "create")
         this.#change(step.machine.name, () => this.#create(provider, step.machine));
@@ -170,7 +170,7 @@ class Rounds {
     });
     log(`pool ${pool}: asking ${plan.provider} for machine ${name}`);
     const { size, gpus, cpus, memoryMiB } = plan.machine;
-    const order = { name, mesh: mesh.id, pool, size, spot, gpus, cpus, memoryMiB };
+    const order = { name, mesh: mesh.id, pool, size, spot, gpus, cpus, memoryMiB, ...plan.vm };
     const done: Done = await provider.create({ ...order, ...maker.invite(name, token) }, this.#signal);
     this.#signal.throwIfAborted();
     if (done.kind === "done")

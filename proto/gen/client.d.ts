@@ -897,6 +897,30 @@ interface PoolPlan {
    * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
+  /**
+   * The VM image, as the provider names it. Here and below, an empty value restores the provider's default.
+   */
+  'image'?: (string);
+  /**
+   * The size of the boot disk.
+   */
+  'diskGib'?: (number);
+  /**
+   * Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms.
+   */
+  'imagePlan'?: (string);
+  /**
+   * Azure: Standard or TrustedLaunch.
+   */
+  'securityType'?: (string);
+  /**
+   * Azure: the name of a flexible scale set in the VMs' resource group.
+   */
+  'scaleSet'?: (string);
+  /**
+   * Azure: use SR-IOV for Ethernet.
+   */
+  'acceleratedNetworking'?: (boolean);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -910,6 +934,12 @@ interface PoolPlan {
   '_spotMost'?: "spotMost";
   '_idleSeconds'?: "idleSeconds";
   '_workspace'?: "workspace";
+  '_image'?: "image";
+  '_diskGib'?: "diskGib";
+  '_imagePlan'?: "imagePlan";
+  '_securityType'?: "securityType";
+  '_scaleSet'?: "scaleSet";
+  '_acceleratedNetworking'?: "acceleratedNetworking";
 }
 interface PoolPlan__Output {
   /**
@@ -943,6 +973,30 @@ interface PoolPlan__Output {
    * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
+  /**
+   * The VM image, as the provider names it. Here and below, an empty value restores the provider's default.
+   */
+  'image'?: (string);
+  /**
+   * The size of the boot disk.
+   */
+  'diskGib'?: (number);
+  /**
+   * Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms.
+   */
+  'imagePlan'?: (string);
+  /**
+   * Azure: Standard or TrustedLaunch.
+   */
+  'securityType'?: (string);
+  /**
+   * Azure: the name of a flexible scale set in the VMs' resource group.
+   */
+  'scaleSet'?: (string);
+  /**
+   * Azure: use SR-IOV for Ethernet.
+   */
+  'acceleratedNetworking'?: (boolean);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -956,6 +1010,12 @@ interface PoolPlan__Output {
   '_spotMost'?: "spotMost";
   '_idleSeconds'?: "idleSeconds";
   '_workspace'?: "workspace";
+  '_image'?: "image";
+  '_diskGib'?: "diskGib";
+  '_imagePlan'?: "imagePlan";
+  '_securityType'?: "securityType";
+  '_scaleSet'?: "scaleSet";
+  '_acceleratedNetworking'?: "acceleratedNetworking";
 }
 /**
  * With this a script may call the HTTPS port.
@@ -1181,6 +1241,13 @@ interface AzureAccount {
   'sshKey'?: (string);
   'endpoint'?: (string);
   'authority'?: (string);
+  /**
+   * Log in as the leader's VM, without a tenant or a secret.
+   */
+  'managedIdentity'?: (boolean);
+  'metadataUrl'?: (string);
+  '_managedIdentity'?: "managedIdentity";
+  '_metadataUrl'?: "metadataUrl";
 }
 /**
  * See `gpumesh provider azure --help`. Empty fields have their defaults.
@@ -1196,6 +1263,13 @@ interface AzureAccount__Output {
   'sshKey': (string);
   'endpoint': (string);
   'authority': (string);
+  /**
+   * Log in as the leader's VM, without a tenant or a secret.
+   */
+  'managedIdentity'?: (boolean);
+  'metadataUrl'?: (string);
+  '_managedIdentity'?: "managedIdentity";
+  '_metadataUrl'?: "metadataUrl";
 }
 /**
  * Programs that make, delete and list machines, as described in docs/operating/providers.md.

@@ -9,6 +9,7 @@ import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
 import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { addVmFlags, describeVm, parseVmFlags, type VmFlags } from "./vm-flags.ts";
 
 interface ShapeFlags {
   readonly provider?: string;
@@ -27,7 +28,7 @@ interface SizeFlags {
   readonly idle?: string;
 }
 
-/** `gpumesh pool create|show|resize|autoscale|delete` */
+/** `gpumesh pool create|update|show|resize|autoscale|delete` */
 export function addMachineCommands(group: Command, bind: Bind): void {
   const named = (name: string, description: string): Command =>
     group.command(name).description(description).argument("<pool>", "the pool's name");
@@ -44,11 +45,22 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     .option("--price <number>", "price per hour of one machine")
     .option("--workspace <name>", "only for this workspace and for users with a role in all of them")
     .option("--provider <name>", "who makes the machines, if the mesh has several providers");
-  bind<ShapeFlags & SizeFlags>(create, async (cli, options, [pool = ""]) =>
+  bind<ShapeFlags & SizeFlags & VmFlags>(addVmFlags(create), async (cli, options, [pool = ""]) =>
     withMesh(cli, options, async (mesh) => {
-      await mesh.createPool(pool, { ...shapeOf(options), ...parsePoolSize(options) });
+      await mesh.createPool(pool, {
+        ...shapeOf(options),
+        ...parsePoolSize(options),
+        ...parseVmFlags(options),
+      });
       return shown(cli, options, mesh, pool);
     }),
+  );
+
+  const update = addVmFlags(
+    named("update", "change the image, disk or network of a pool's future machines"),
+  ).option("--no-accelerated-networking", "turn that off again");
+  bind<VmFlags>(update, async (cli, options, [pool = ""]) =>
+    changePool(cli, options, pool, parseVmFlags(options), "give an option to change, such as --image"),
   );
 
   const resize = named("resize", "keep exactly this many machines")
@@ -60,13 +72,8 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     .option("--idle <time>", "a machine that no job needs for this long goes");
   for (const command of [resize, autoscale])
     bind<SizeFlags>(command, async (cli, options, [pool = ""]) => {
-      const change = parsePoolSize(options);
-      if (Object.keys(change).length === 0)
-        throw new CliError("give --dedicated, --spot or both, such as --dedicated 2", EXIT.usage);
-      return withMesh(cli, options, async (mesh) => {
-        await mesh.changePool(pool, change);
-        return shown(cli, options, mesh, pool);
-      });
+      const ifEmpty = "give --dedicated, --spot or both, such as --dedicated 2";
+      return changePool(cli, options, pool, parsePoolSize(options), ifEmpty);
     });
 
   bind(
@@ -90,6 +97,20 @@ export function addMachineCommands(group: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
+}
+
+async function changePool(
+  cli: Cli,
+  options: GlobalOptions,
+  pool: string,
+  change: PoolPlan,
+  ifEmpty: string,
+): Promise<number> {
+  if (Object.keys(change).length === 0) throw new CliError(ifEmpty, EXIT.usage);
+  return withMesh(cli, options, async (mesh) => {
+    await mesh.changePool(pool, change);
+    return shown(cli, options, mesh, pool);
+  });
 }
 
 async function shown(cli: Cli, options: GlobalOptions, mesh: Mesh, name: string): Promise<number> {
@@ -120,6 +141,7 @@ function describePool(pool: Pool__Output): string {
     ["spot", `${plan.spotLeast} to ${plan.spotMost}`],
     ["goes when idle for", span((plan.idleSeconds ?? 0) * 1_000)],
     ["provider", plan.provider ?? ""],
+    ...describeVm(plan),
     ...(plan.workspace ? [["workspace", plan.workspace] as const] : []),
     ...(pool.trouble === "" ? [] : [["trouble", pool.trouble] as const]),
   ]);

@@ -5,6 +5,8 @@ import { describeTrouble } from "../../../scheduler/explain/supply.ts";
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import type { PlanChange, PoolPlan as Plan, Range } from "../../../scheduler/model/pool/pool-plan.ts";
+import { findImageFault } from "../../../scheduler/model/pool/azure-account.ts";
+import { vmOptions, withoutDefaults } from "../../../scheduler/model/pool/vm-options.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { ChangePoolReply } from "../../../proto/gen/gpumesh/v1/ChangePoolReply.ts";
 import type { ChangePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangePoolRequest.ts";
@@ -16,7 +18,7 @@ import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkName, checkRequestId, freshStore, resultOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 
 /** Voters of an older format do not know machines that the mesh makes. */
@@ -60,6 +62,7 @@ export async function createPool(
     pool: poolId(pool),
     provider,
     machine: { size, gpus, gpuName, cpus, memoryMiB, pricePerHour },
+    ...mergeVmOptions(context, store, { provider }, plan),
     dedicated: { least: said.dedicatedLeast ?? 0, most: said.dedicatedMost ?? 0 },
     spot: { least: said.spotLeast ?? 0, most: said.spotMost ?? 0 },
     idleSeconds,
@@ -89,6 +92,7 @@ export async function changePool(
   const made: PlanChange = {
     ...(said.provider === undefined ? {} : { provider: providerOf(context, store, said.provider) }),
     ...(Object.keys(machine).length === 0 ? {} : { machine: { ...known.machine, ...machine } }),
+    ...mergeVmOptions(context, store, { ...known, provider: said.provider ?? known.provider }, change),
     dedicated: range(known.dedicated, said.dedicatedLeast, said.dedicatedMost),
     spot: range(known.spot, said.spotLeast, said.spotMost),
     idleSeconds: said.idleSeconds ?? known.idleSeconds,
@@ -150,6 +154,7 @@ export function presentPlan(
       spotMost: spot.most,
       idleSeconds,
       workspace,
+      ...plan.vm,
     },
     machines: [...machines]
       .filter(({ pool }) => pool === plan.pool)
@@ -206,7 +211,27 @@ function providerOf({ ownProviders }: ApiContext, store: Store, named: string | 
 type Words = { readonly [K in keyof z.infer<typeof words>]?: z.infer<typeof words>[K] | undefined };
 
 function wordsOf(plan: PoolPlan__Output | null): Words {
-  const said = words.partial().safeParse(given({ ...plan }));
+  return parse(words.partial(), given({ ...plan }));
+}
+
+/** The pool's options with this change; empty for a pool that never had any. */
+function mergeVmOptions(
+  context: ApiContext,
+  store: Store,
+  before: Pick<Plan, "provider" | "vm">,
+  change: PoolPlan__Output | null,
+): Pick<Plan, "vm"> {
+  const vm = parse(vmOptions, withoutDefaults({ ...before.vm, ...given({ ...change }) }));
+  if (Object.keys(vm).length === 0) return before.vm === undefined ? {} : { vm };
+  needFormat(context, "give a pool its own image, disk or network", 3);
+  const record = store.view().cloud.providers.get(before.provider);
+  const fault = record !== undefined && "azure" in record ? findImageFault({ ...record.azure, ...vm }) : null;
+  if (fault !== null) throw invalid(fault);
+  return { vm };
+}
+
+function parse<T>(schema: z.ZodType<T>, fields: object): T {
+  const said = schema.safeParse(fields);
   if (said.success) return said.data;
   const [issue] = said.error.issues;
   throw invalid(`${issue?.path.join(".")}: ${issue?.message}`);

@@ -12,7 +12,7 @@ import type { ListProvidersRequest__Output } from "../../../proto/gen/gpumesh/v1
 import type { SetProviderReply } from "../../../proto/gen/gpumesh/v1/SetProviderReply.ts";
 import type { SetProviderRequest__Output } from "../../../proto/gen/gpumesh/v1/SetProviderRequest.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkName, checkRequestId, freshStore, resultOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { storeWithPlans } from "./plan-calls.ts";
 
@@ -31,6 +31,8 @@ export async function setProvider(
     );
   const store = await storeWithPlans(context);
   const provider = given === null ? null : recordOf(name, given);
+  if (given?.azure?.managedIdentity === true) needFormat(context, "use a managed identity", 3);
+  if (/^\/\w+Galleries\//i.test(given?.azure?.image ?? "")) needFormat(context, "use this gallery", 3);
   await resultOf(store.propose({ kind: "setProvider", at: context.now(), requestId, name, provider }));
   return {};
 }
@@ -40,7 +42,9 @@ function recordOf(name: string, given: Provider__Output): ProviderRecord {
   if (given.azure !== null) {
     const azure = azureAccountOf(given.azure);
     if ("fault" in azure) throw new CallError(status.INVALID_ARGUMENT, azure.fault);
-    if (!(AZURE_SECRET in given.secrets))
+    if (azure.managedIdentity === true && secrets.length > 0)
+      throw new CallError(status.INVALID_ARGUMENT, "secret: a managed identity needs none");
+    if (azure.managedIdentity !== true && !(AZURE_SECRET in given.secrets))
       throw new CallError(
         status.INVALID_ARGUMENT,
         `name the secret of the service principal as ${AZURE_SECRET}`,

@@ -1,4 +1,5 @@
 import type { Problem } from "../../../scheduler/model/pool/pool-plan.ts";
+import type { VmOptions } from "../../../scheduler/model/pool/vm-options.ts";
 
 /**
  * Makes and deletes machines, each by its name. Only `list` says what is true. The other two ask for a change, and may be
@@ -16,7 +17,7 @@ export interface Provider {
   list(mesh: string, signal: AbortSignal): Promise<Listing>;
 }
 
-export interface MachineOrder {
+export interface MachineOrder extends VmOptions {
   /** A DNS label; the machine's name at the provider and in the mesh. */
   readonly name: string;
   /** The id of the mesh. The provider keeps it as a tag. */
@@ -45,6 +46,8 @@ export const MACHINE_STATES = ["starting", "running", "stopped", "deleting"] as 
 export interface ListedMachine {
   readonly name: string;
   readonly state: (typeof MACHINE_STATES)[number];
+  /** Why it is stopped, if the provider knows. */
+  readonly problem?: Problem;
 }
 
 export function failed(kind: Problem["kind"], message: string): Failure {

@@ -1,6 +1,7 @@
 import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
 import type { PoolId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
+import type { VmOptions } from "./vm-options.ts";
 
 /** What the mesh may make for a pool, and what became of it. Only pools that `gpumesh pool create` made have a plan. */
 export interface PoolPlan {
@@ -8,6 +9,8 @@ export interface PoolPlan {
   /** Who makes the machines: the name of a `Provider`, or `local`. */
   readonly provider: string;
   readonly machine: MachineShape;
+  /** From format 3 on. */
+  readonly vm?: VmOptions;
   /** Users with a role for another workspace cannot use the pool; absent if everybody can. */
   readonly workspace?: string;
   /** How many machines there are that the provider does not take away. */
@@ -56,7 +59,7 @@ export function describeFailures(plan: PoolPlan, now: number): string {
 
 /** The fields of a plan that users may change. */
 export type PlanChange = Partial<
-  Pick<PoolPlan, "provider" | "machine" | "dedicated" | "spot" | "idleSeconds">
+  Pick<PoolPlan, "provider" | "machine" | "vm" | "dedicated" | "spot" | "idleSeconds">
 >;
 
 /** Of so many machines, the pool remembers how long they took to join. */

@@ -1,10 +1,10 @@
 import { createComputeManagement, type ComputeManagementContext } from "@azure/arm-compute/api";
-import { $delete, createOrUpdate, get, list } from "@azure/arm-compute/api/virtualMachines";
+import { $delete, createOrUpdate, get, instanceView, list } from "@azure/arm-compute/api/virtualMachines";
 import type { AzureAccount } from "../../../../scheduler/model/pool/azure-account.ts";
 import { failed } from "../provider.ts";
 import type { Done, Failure, ListedMachine, Listing, MachineOrder, Provider } from "../provider.ts";
 import { problemOf } from "./problem.ts";
-import { servicePrincipal } from "./service-principal.ts";
+import { credential } from "./credential.ts";
 import { MESH_TAG, virtualMachine } from "./virtual-machine.ts";
 
 /** Making a virtual machine takes minutes. */
@@ -21,7 +21,7 @@ export class AzureProvider implements Provider {
   constructor(account: AzureAccount, clientSecret: string) {
     this.#account = account;
     const { endpoint, subscription } = account;
-    this.#client = createComputeManagement(servicePrincipal(account, clientSecret), subscription, {
+    this.#client = createComputeManagement(credential(account, clientSecret), subscription, {
       endpoint,
       credentials: { scopes: [`${endpoint}/.default`] },
     });
@@ -59,12 +59,27 @@ export class AzureProvider implements Provider {
         options,
       ))
         if (tags?.[MESH_TAG] === mesh) machines.push({ name, state: stateOf(provisioningState) });
-      return { kind: "machines", machines };
+      const explained = machines.map(async (machine) =>
+        machine.state === "stopped" ? this.#explain(machine, options) : machine,
+      );
+      return { kind: "machines", machines: await Promise.all(explained) };
     });
   }
 
   get #group(): string {
     return this.#account.resourceGroup;
+  }
+
+  /** Adds the cause of a failure, for a leader that did not order the machine. The list holds without it. */
+  async #explain(
+    machine: ListedMachine,
+    options: { readonly abortSignal: AbortSignal },
+  ): Promise<ListedMachine> {
+    const view = await instanceView(this.#client, this.#group, machine.name, options).catch(() => null);
+    const status = view?.statuses?.find(({ level }) => level === "Error");
+    return status === undefined
+      ? machine
+      : { ...machine, problem: problemOf({ code: status.code, message: status.message ?? "" }) };
   }
 
   /** The mesh in the machine's tag, or an empty text; null if there is no such machine. */

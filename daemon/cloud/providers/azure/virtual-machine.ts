@@ -10,22 +10,41 @@ const ADMIN = "azureuser";
  * The request for one machine without a public address, after the examples VirtualMachine_Create_* of
  * Azure/azure-rest-api-specs. Its disk and network card go with it; by default they would stay, and cost on.
  */
-export function virtualMachine(
-  { location, subnet, image, sshKey, diskGib }: AzureAccount,
-  { name, mesh, pool, size, spot, userData }: MachineOrder,
-): VirtualMachine {
+export function virtualMachine(account: AzureAccount, order: MachineOrder): VirtualMachine {
+  const { subscription, resourceGroup, location, subnet, sshKey } = account;
+  const { name, mesh, pool, size, spot, userData, imagePlan, scaleSet, acceleratedNetworking } = order;
+  const { image = account.image, diskGib = account.diskGib, securityType = "Standard" } = order;
+  const compute = `/subscriptions/${subscription}/resourceGroups/${resourceGroup}/providers/Microsoft.Compute`;
   const card = { name, primary: true, ipConfigurations: [{ name, primary: true, subnet: { id: subnet } }] };
   return {
     location,
     tags: { [MESH_TAG]: mesh, pool },
     hardwareProfile: { vmSize: size },
+    // Azure may default to Secure Boot, which loads no unsigned GPU driver. "Standard" needs API 2025-11-01 or newer
+    // (Azure/azure-cli#33280).
+    securityProfile: {
+      securityType,
+      ...(securityType === "TrustedLaunch" && {
+        uefiSettings: { secureBootEnabled: true, vTpmEnabled: true },
+      }),
+    },
+    ...(scaleSet !== undefined && {
+      virtualMachineScaleSet: { id: `${compute}/virtualMachineScaleSets/${scaleSet}` },
+    }),
+    ...(imagePlan !== undefined && { plan: purchasePlan(imagePlan) }),
     storageProfile: {
       imageReference: imageOf(image),
       osDisk: { createOption: "FromImage", deleteOption: "Delete", diskSizeGB: diskGib },
     },
     networkProfile: {
       networkApiVersion: "2020-11-01",
-      networkInterfaceConfigurations: [{ ...card, deleteOption: "Delete" }],
+      networkInterfaceConfigurations: [
+        {
+          ...card,
+          deleteOption: "Delete",
+          ...(acceleratedNetworking === true && { enableAcceleratedNetworking: true }),
+        },
+      ],
     },
     osProfile: {
       computerName: name,
@@ -43,7 +62,14 @@ export function virtualMachine(
 }
 
 function imageOf(image: string): Readonly<Record<string, string>> {
+  if (/^\/CommunityGalleries\//i.test(image)) return { communityGalleryImageId: image };
+  if (/^\/SharedGalleries\//i.test(image)) return { sharedGalleryImageId: image };
   if (image.startsWith("/")) return { id: image };
   const [publisher = "", offer = "", sku = "", version = ""] = image.split(":");
   return { publisher, offer, sku, version };
+}
+
+function purchasePlan(plan: string): Readonly<Record<string, string>> {
+  const [publisher = "", product = "", name = ""] = plan.split(":");
+  return { publisher, product, name };
 }

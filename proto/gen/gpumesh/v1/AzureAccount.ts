@@ -15,6 +15,13 @@ export interface AzureAccount {
   'sshKey'?: (string);
   'endpoint'?: (string);
   'authority'?: (string);
+  /**
+   * Log in as the leader's VM, without a tenant or a secret.
+   */
+  'managedIdentity'?: (boolean);
+  'metadataUrl'?: (string);
+  '_managedIdentity'?: "managedIdentity";
+  '_metadataUrl'?: "metadataUrl";
 }
 
 /**
@@ -31,4 +38,11 @@ export interface AzureAccount__Output {
   'sshKey': (string);
   'endpoint': (string);
   'authority': (string);
+  /**
+   * Log in as the leader's VM, without a tenant or a secret.
+   */
+  'managedIdentity'?: (boolean);
+  'metadataUrl'?: (string);
+  '_managedIdentity'?: "managedIdentity";
+  '_metadataUrl'?: "metadataUrl";
 }

@@ -33,6 +33,30 @@ export interface PoolPlan {
    * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
+  /**
+   * The VM image, as the provider names it. Here and below, an empty value restores the provider's default.
+   */
+  'image'?: (string);
+  /**
+   * The size of the boot disk.
+   */
+  'diskGib'?: (number);
+  /**
+   * Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms.
+   */
+  'imagePlan'?: (string);
+  /**
+   * Azure: Standard or TrustedLaunch.
+   */
+  'securityType'?: (string);
+  /**
+   * Azure: the name of a flexible scale set in the VMs' resource group.
+   */
+  'scaleSet'?: (string);
+  /**
+   * Azure: use SR-IOV for Ethernet.
+   */
+  'acceleratedNetworking'?: (boolean);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -46,6 +70,12 @@ export interface PoolPlan {
   '_spotMost'?: "spotMost";
   '_idleSeconds'?: "idleSeconds";
   '_workspace'?: "workspace";
+  '_image'?: "image";
+  '_diskGib'?: "diskGib";
+  '_imagePlan'?: "imagePlan";
+  '_securityType'?: "securityType";
+  '_scaleSet'?: "scaleSet";
+  '_acceleratedNetworking'?: "acceleratedNetworking";
 }
 
 export interface PoolPlan__Output {
@@ -80,6 +110,30 @@ export interface PoolPlan__Output {
    * Users with a role for another workspace cannot use the pool. Empty if everybody can.
    */
   'workspace'?: (string);
+  /**
+   * The VM image, as the provider names it. Here and below, an empty value restores the provider's default.
+   */
+  'image'?: (string);
+  /**
+   * The size of the boot disk.
+   */
+  'diskGib'?: (number);
+  /**
+   * Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms.
+   */
+  'imagePlan'?: (string);
+  /**
+   * Azure: Standard or TrustedLaunch.
+   */
+  'securityType'?: (string);
+  /**
+   * Azure: the name of a flexible scale set in the VMs' resource group.
+   */
+  'scaleSet'?: (string);
+  /**
+   * Azure: use SR-IOV for Ethernet.
+   */
+  'acceleratedNetworking'?: (boolean);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -93,4 +147,10 @@ export interface PoolPlan__Output {
   '_spotMost'?: "spotMost";
   '_idleSeconds'?: "idleSeconds";
   '_workspace'?: "workspace";
+  '_image'?: "image";
+  '_diskGib'?: "diskGib";
+  '_imagePlan'?: "imagePlan";
+  '_securityType'?: "securityType";
+  '_scaleSet'?: "scaleSet";
+  '_acceleratedNetworking'?: "acceleratedNetworking";
 }

@@ -1,0 +1,41 @@
+import type { Command } from "commander";
+import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import { wholeNumber } from "../whole-number.ts";
+
+const LABELS = [
+  ["image", "image"],
+  ["imagePlan", "image plan"],
+  ["diskGib", "disk (GiB)"],
+  ["securityType", "security type"],
+  ["scaleSet", "scale set"],
+  ["acceleratedNetworking", "accelerated networking"],
+] as const;
+
+export interface VmFlags extends Pick<PoolPlan, Exclude<(typeof LABELS)[number][0], "diskGib">> {
+  readonly disk?: string;
+}
+
+export function addVmFlags(command: Command): Command {
+  return command
+    .option("--image <name>", "the VM image, as the provider names it (default: the provider's)")
+    .option("--disk <GiB>", "the size of the boot disk (default: the provider's)")
+    .option("--image-plan <plan>", "Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms")
+    .option("--security-type <type>", "Azure: Standard or TrustedLaunch (default: Standard)")
+    .option("--scale-set <name>", "Azure: create the VMs in this flexible scale set, which InfiniBand needs")
+    .option("--accelerated-networking", "Azure: use SR-IOV for Ethernet");
+}
+
+export function parseVmFlags(flags: VmFlags): PoolPlan {
+  const values = { ...flags, diskGib: wholeNumber("--disk", flags.disk) };
+  return Object.fromEntries(
+    LABELS.flatMap(([field]) => (values[field] === undefined ? [] : [[field, values[field]]])),
+  );
+}
+
+/** The rows of `pool show` for the options that the pool has set. */
+export function describeVm(plan: PoolPlan): readonly (readonly [string, string])[] {
+  return LABELS.filter(([field]) => plan[field] !== undefined).map(([field, label]) => [
+    label,
+    plan[field] === true ? "yes" : String(plan[field]),
+  ]);
+}
