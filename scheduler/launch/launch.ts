@@ -4,7 +4,7 @@ import type { NodeEnvironment } from "./environment.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { layoutOf } from "./layout.ts";
 import { onItsNetwork, partAt } from "./gang.ts";
-import { hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
+import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
 import { launcherTask } from "./node-launchers.ts";
 import { programLine } from "./program-line.ts";
 import { activationWords, environmentCheck } from "./python.ts";
@@ -49,7 +49,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
     check: checks.length === 0 ? null : checks.join("\n"),
     ports: portsOf(input),
     environment: node.environment,
-    activation: activationWords(input.spec),
+    activation: [...activationWords(input.spec), ...exclusionWords(input.spec)],
     directories: [...own, ...shared, node.logDirectory, ...node.outputs, ...checkpoints],
     files: [
       ...hostFiles(input),

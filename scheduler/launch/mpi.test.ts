@@ -86,6 +86,16 @@ describe("the settings of interfaces", () => {
     ).not.toHaveProperty("OMPI_MCA_btl_tcp_if_include");
   });
 
+  it("use the interface's name for a /32 address", () => {
+    const parts = ["10.0.0.4", "10.0.0.5"].map((address) => ({
+      network: network("ens4", address, `${address}/32`),
+    }));
+    expect(settingsOf(...parts)).toMatchObject({
+      OMPI_MCA_btl_tcp_if_include: "ens4",
+      GPUMESH_MPI_INTERFACE: "ens4",
+    });
+  });
+
   it("are left to MPI if a node's network is unknown", () => {
     expect(settingsOf({}, { network: null })).not.toHaveProperty("OMPI_MCA_btl_tcp_if_include");
   });

@@ -167,7 +167,7 @@ function interfaceSettings({ spec, attempt, partIndex }: LaunchInput): Readonly<
   if (networks.length < attempt.parts.length) return hydra;
   const all = [...new Set(networks.map(openMpiName))];
   // A rank ends if its node has no interface with one of these names.
-  const isOnAll = all.length === 1 || !networks.some(isSix);
+  const isOnAll = all.length === 1 || !networks.some(needsName);
   return {
     ...hydra,
     ...(chooses(spec, "oob") ? {} : { OMPI_MCA_oob_tcp_if_include: all.join(",") }),
@@ -180,11 +180,12 @@ function interfaceSettings({ spec, attempt, partIndex }: LaunchInput): Readonly<
 const OWN_INTERFACE = "GPUMESH_MPI_INTERFACE";
 
 function openMpiName(network: NetworkInterface): string {
-  return isSix(network) ? network.name : network.cidr;
+  return needsName(network) ? network.name : network.cidr;
 }
 
-function isSix({ cidr }: NetworkInterface): boolean {
-  return cidr.includes(":");
+/** Google Cloud gives machines /32 addresses, and such a subnet matches all (opal/util/net.c, opal_net_prefix2netmask). */
+function needsName({ cidr }: NetworkInterface): boolean {
+  return cidr.includes(":") || cidr.endsWith("/32");
 }
 
 /**
@@ -196,6 +197,29 @@ function chooses({ toolkit, environment }: JobSpec, framework: "oob" | "btl"): b
   const texts = [commandLine, ...environment.map(({ name }) => name)];
   return texts.some((text) => text.includes(`${framework}_tcp_if_`));
 }
+
+/**
+ * Words in front of the commands of a job that may use Open MPI, for exclusions of interfaces that only the node knows.
+ * An exclusion in the image's variables is dropped. One in Open MPI's files cannot be undone, even by an empty variable
+ * (mca_base_var.c, mca_base_var_check_exclusive), so the inclusion is dropped instead.
+ */
+export function exclusionWords(spec: JobSpec): readonly string[] {
+  const mayCallMpirun = spec.toolkit.kind === "customToolkit" && spec.nodeCount > 1;
+  const isNeeded = isUnderMpirun(spec) || mayCallMpirun || spec.container !== undefined;
+  return isNeeded ? ["/bin/sh", "-c", EXCLUSION_SCRIPT, "sh"] : [];
+}
+
+const EXCLUSION_SCRIPT = `excludes() (
+  program=$(command -v mpirun) && program=$(readlink -f "$program") || exit
+  etc=\${OPAL_PREFIX:-\${program%/bin/*}}/etc
+  [ "$etc" != /usr/etc ] || etc=/etc/openmpi
+  grep -q "^[[:space:]]*$1_tcp_if_exclude" "$HOME/.openmpi/mca-params.conf" "$etc/openmpi-mca-params.conf"
+) 2>/dev/null
+if excludes oob; then unset OMPI_MCA_oob_tcp_if_include; fi
+if excludes btl; then unset OMPI_MCA_btl_tcp_if_include ${OWN_INTERFACE}; fi
+[ -z "$OMPI_MCA_oob_tcp_if_include" ] || unset OMPI_MCA_oob_tcp_if_exclude
+[ -z "$OMPI_MCA_btl_tcp_if_include$${OWN_INTERFACE}" ] || unset OMPI_MCA_btl_tcp_if_exclude
+exec "$@"`;
 
 /**
  * The command that starts every rank, in a form that Open MPI and Hydra (MPICH, Intel MPI) both accept. Each finds
