@@ -18,13 +18,13 @@ async function write(path: string, text = ""): Promise<void> {
 const gpus = (count: number, name: string) => Array.from({ length: count }, () => ({ name }));
 
 it("the settings for all NCCL programs are read as NCCL reads them", async () => {
-  expect(await readNcclConf(root)).toEqual(new Map());
+  expect(readNcclConf(root)).toEqual(new Map());
   await write(
     "/etc/nccl.conf",
     "#NCCL_DEBUG=INFO\nNCCL_IB_GID_INDEX=3\r\n\nNCCL_IB_GID_INDEX=5\nNCCL_ALGO=a=b",
   );
   const settings = { NCCL_IB_GID_INDEX: "3", NCCL_ALGO: "a=b" };
-  expect(Object.fromEntries(await readNcclConf(root))).toEqual(settings);
+  expect(Object.fromEntries(readNcclConf(root))).toEqual(settings);
 });
 
 describe("the topology file of a machine", () => {

@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { files } from "../files/files.ts";
@@ -15,11 +15,16 @@ const AZURE_FILES: readonly { readonly gpus: number; readonly model: RegExp; rea
 ];
 
 /** The settings for all NCCL programs of this machine. NCCL reads them itself, except in a container. */
-export async function readNcclConf(root = "/"): Promise<ReadonlyMap<string, string>> {
-  const text = await readFile(join(root, "etc/nccl.conf"), "utf8").catch(() => "");
+export function readNcclConf(root = "/"): ReadonlyMap<string, string> {
+  let text: string;
+  try {
+    text = readFileSync(join(root, "etc/nccl.conf"), "utf8");
+  } catch {
+    return new Map();
+  }
   // If a variable has two lines, NCCL uses the first.
-  const lines = [...text.matchAll(/^(NCCL_\w+)=(.*?)\r?$/gm)].toReversed();
-  return new Map(lines.map(([, name = "", value = ""]) => [name, value]));
+  const lines = [...text.matchAll(/^\uFEFF?(NCCL_\w+)=(.*)$/gm)].toReversed();
+  return new Map(lines.map(([, name = "", value = ""]) => [name, value.trim()]));
 }
 
 /**
@@ -30,7 +35,7 @@ export async function findTopologyFile(
   gpus: readonly Pick<Gpu, "name">[],
   root = "/",
 ): Promise<string | null> {
-  const conf = await readNcclConf(root);
+  const conf = readNcclConf(root);
   const ofSize = AZURE_FILES.find(
     (size) => gpus.length === size.gpus && gpus.every(({ name }) => size.model.test(name)),
   );

@@ -5,6 +5,7 @@ import type { PartContext } from "../agent/part/part-context.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { shortPaths, shortPathTo } from "../executor/short-path.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
+import { readNcclConf } from "../hardware/nccl-files.ts";
 
 /** Daemons of a development mesh whose containers can run MPI jobs together. */
 const DAEMONS_OF_MACHINE_MAX = 8;
@@ -33,6 +34,10 @@ export function jobPaths(
     home: homedir(),
     dataSets: folder.dataSets,
     topologyFile,
+    // Read for each attempt, because the pool's set-up task may write the file.
+    get ncclConf() {
+      return readNcclConf();
+    },
   };
   return { paths, containerFolders: [folder.bin, shortBin, ...bins] };
 }

@@ -3,7 +3,7 @@ import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
 import { expander } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { rankCount } from "../model/job/ranks.ts";
+import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
 import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
@@ -17,6 +17,7 @@ import { withSetup } from "./setup.ts";
 import { sharedFolder } from "./shared-folder.ts";
 import { tensorFlowEnvironment } from "./tensorflow.ts";
 import { batchAiTorchEnvironment, nodeRank, rendezvousEnvironment } from "./torch.ts";
+import { threadSettings } from "./threads.ts";
 
 /** Every process of the attempt carries the attempt's token in this variable. */
 const ATTEMPT_TOKEN_VARIABLE = "GPUMESH_ATTEMPT_TOKEN";
@@ -55,7 +56,8 @@ function sourcesOf(input: LaunchInput): Sources {
   const settings: Record<string, string> = {
     ...(input.spec.container === undefined ? { HOME: input.paths.home, PATH: input.paths.path } : {}),
     TMPDIR: layout.tmp,
-    ...ncclEnvironment(partAt(input.attempt, input.partIndex), input.paths),
+    ...ncclEnvironment(input),
+    ...threadSettings(input, ranksOfPart(input.spec, input.partIndex).count),
     ...mpiEnvironment(input),
     ...rendezvousEnvironment(input),
     ...sharingSettings(input.spec.shape),

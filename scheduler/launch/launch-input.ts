@@ -37,6 +37,8 @@ export interface NodePaths {
   readonly dataSets?: string;
   /** A file that tells NCCL how GPUs and network adapters are linked; undefined if the node has none. */
   readonly topologyFile?: string | undefined;
+  /** The variables in the node's /etc/nccl.conf. */
+  readonly ncclConf?: ReadonlyMap<string, string>;
 }
 
 /** What one node needs to start its part. */
@@ -62,7 +64,7 @@ export interface PartLaunch {
   readonly ports: readonly number[];
   /** The node's environment. Commands that start here through the remote shell have exactly this one. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Words in front of every command, which activate the job's Python environment; empty if variables suffice. */
+  /** Words in front of every command, which adapt its environment to the node's files; empty if variables suffice. */
   readonly activation: readonly string[];
   /** Folders to create before the start, with their parents, in this order. */
   readonly directories: readonly string[];

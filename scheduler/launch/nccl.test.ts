@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
 import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { ncclFiles } from "./nccl.ts";
 
 it("lets the ranks meet and communicate on the network that was found", () => {
   const toolkit = { kind: "customMpi", commandLine: "./a.out", processCount: 2 } as const;
@@ -23,7 +25,7 @@ it.each([
     { NCCL_IB_HCA: "=mlx5_0:1,mlx5_3:1", UCX_NET_DEVICES: "mlx5_0:1,mlx5_3:1" },
   ],
   [{ rdma: [] }, { NCCL_IB_DISABLE: "1" }],
-  [{ gidIndex: 3 }, { NCCL_IB_GID_INDEX: "3" }],
+  [{ gidIndex: 3 }, { GPUMESH_ROCE_GID_INDEX: "3" }],
 ])("tells the ranks about %j", (rdma, environment) => {
   const parts = [{ network: { ...network("eth0", "10.0.0.4"), ...rdma } }];
   const toolkit = { kind: "customToolkit", commandLine: "./a.out" } as const;
@@ -54,6 +56,35 @@ it("lets the job's own variables override the settings of its network", () => {
   const names = Object.keys(environmentWith([])).filter(
     (name) => !/^(GPUMESH_|AZ_BATCH|CUDA_|NVIDIA_)/.test(name),
   );
-  expect(names).toEqual(expect.arrayContaining(["NCCL_IB_GID_INDEX", "NCCL_TOPO_FILE", "HYDRA_IFACE"]));
+  expect(names).toEqual(expect.arrayContaining(["NCCL_IB_HCA", "NCCL_TOPO_FILE", "HYDRA_IFACE"]));
   expect(environmentWith(names)).toMatchObject(Object.fromEntries(names.map((name) => [name, "own"])));
+});
+
+function environmentOnRoce(spec: Partial<JobSpec>, conf: Readonly<Record<string, string>> = {}) {
+  const parts = [{ network: { ...network("eth0", "10.0.0.4"), rdma: ["a:1", "storage:1"], gidIndex: 3 } }];
+  const input = launchInput({ toolkit: { kind: "customToolkit", commandLine: "./a.out" }, parts, spec });
+  const launch = launchPart({ ...input, paths: { ...input.paths, ncclConf: new Map(Object.entries(conf)) } });
+  if (launch.kind === "refused") throw new Error(launch.reason);
+  return launch.environment;
+}
+
+it("sets the GID index only on request", () => {
+  expect(environmentOnRoce({})).not.toHaveProperty("NCCL_IB_GID_INDEX");
+  const environment = [{ name: "NCCL_IB_GID_INDEX", value: "$GPUMESH_ROCE_GID_INDEX" }];
+  expect(environmentOnRoce({ environment })).toMatchObject({ NCCL_IB_GID_INDEX: "3" });
+});
+
+it("ranks nccl.conf above its own findings and below the job's variables", () => {
+  const conf = { NCCL_IB_HCA: "^storage", NCCL_SOCKET_IFNAME: "bond0", NCCL_IB_TC: "41" };
+  const found = environmentOnRoce({ environment: [{ name: "NCCL_SOCKET_IFNAME", value: "ib0" }] }, conf);
+  expect(found).toMatchObject({ NCCL_IB_HCA: "^storage", NCCL_SOCKET_IFNAME: "ib0" });
+  expect(found).not.toHaveProperty("NCCL_SOCKET_FAMILY");
+  expect(found).not.toHaveProperty("NCCL_IB_TC");
+});
+
+it("gives a container all of nccl.conf, with the files that it names", () => {
+  const conf = { NCCL_IB_TC: "41", NCCL_TOPO_FILE: "/opt/topo.xml", NCCL_GRAPH_FILE: "/opt/graph.xml" };
+  const found = environmentOnRoce({ container: { image: "train" } }, conf);
+  expect(found).toMatchObject(conf);
+  expect(ncclFiles(found)).toEqual(["/opt/topo.xml", "/opt/graph.xml"]);
 });

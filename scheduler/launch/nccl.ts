@@ -1,13 +1,38 @@
 import type { Part } from "../model/job/job.ts";
-import type { NodePaths } from "./launch-input.ts";
+import { partAt } from "./gang.ts";
+import type { LaunchInput, NodePaths } from "./launch-input.ts";
 import type { GangInterface } from "../model/node/network-survey.ts";
+
+/**
+ * The settings for NCCL and its relatives. The operator's nccl.conf overrides those that gpumesh has found. NCCL reads
+ * the rest of that file itself, after the user's own (src/misc/param.cc), but cannot see it in a container.
+ */
+export function ncclEnvironment({
+  spec,
+  attempt,
+  partIndex,
+  paths,
+}: LaunchInput): Readonly<Record<string, string>> {
+  const { ncclConf = new Map<string, string>() } = paths;
+  const found = new Map(Object.entries(foundSettings(partAt(attempt, partIndex), paths)));
+  // The operator's interface may have no address of that family.
+  if (ncclConf.has("NCCL_SOCKET_IFNAME")) found.delete("NCCL_SOCKET_FAMILY");
+  const configured = [...ncclConf].filter(([name]) => spec.container !== undefined || found.has(name));
+  return Object.fromEntries([...found, ...configured]);
+}
+
+/** The files of the node that NCCL reads with this environment. */
+export function ncclFiles(environment: Readonly<Record<string, string>>): readonly string[] {
+  const paths = ["NCCL_TOPO_FILE", "NCCL_GRAPH_FILE"].flatMap((name) => environment[name] ?? []);
+  return paths.filter((path) => path.startsWith("/"));
+}
 
 /**
  * Makes NCCL, Gloo and TensorPipe use this node's interface on the gang's network. By themselves they take any
  * interface that is up, and may hang on one that leads nowhere. NCCL's `=` asks for the exact name; the others accept
  * only exact names. If the node has GPUs and a topology file, NCCL also learns how they are linked.
  */
-export function ncclEnvironment(
+function foundSettings(
   { network, gpus }: Part,
   { topologyFile }: Pick<NodePaths, "topologyFile">,
 ): Readonly<Record<string, string>> {
@@ -22,7 +47,8 @@ export function ncclEnvironment(
     TP_SOCKET_IFNAME: network.name,
     HOROVOD_GLOO_IFACE: network.name,
     ...rdmaSettings(network.rdma),
-    ...(network.gidIndex === undefined ? {} : { NCCL_IB_GID_INDEX: String(network.gidIndex) }),
+    // From 2.21 on, NCCL_IB_GID_INDEX should stay unset (nccl, networking_troubleshooting.rst).
+    ...(network.gidIndex === undefined ? {} : { GPUMESH_ROCE_GID_INDEX: String(network.gidIndex) }),
   };
 }
 

@@ -5,6 +5,7 @@ import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
 import { rayResources } from "./ray.ts";
 import { quoteWord, withArguments } from "./shell.ts";
+import { threadSettings } from "./threads.ts";
 
 /** What the launchers of all frameworks need to know about one node. */
 interface LauncherNode {
@@ -28,6 +29,8 @@ export function launcherTask(
 ): TaskLaunch {
   const { partIndex, attempt } = input;
   const suffix = attempt.parts.length > 1 ? `-${partIndex}` : "";
+  const place = placeOf(input, launcher);
+  const deepspeed = deepspeedEnvironment(input, line, (part) => processesOn(input, launcher, part));
   return {
     name: `task-${partIndex}`,
     index: partIndex,
@@ -36,9 +39,11 @@ export function launcherTask(
     ...(launcher.kind === "ray" && partIndex > 0 ? { serves: true } : {}),
     argv: ["/bin/sh", "-c", line],
     environment: {
+      // torchrun and Accelerate limit the threads themselves.
+      ...(Object.keys(deepspeed).length > 0 && threadSettings(input, place.processes)),
       ...environment,
-      ...placeEnvironment(placeOf(input, launcher)),
-      ...deepspeedEnvironment(input, line, (part) => processesOn(input, launcher, part)),
+      ...placeEnvironment(place),
+      ...deepspeed,
     },
     stdoutName: `stdout${suffix}.txt`,
     stderrName: `stderr${suffix}.txt`,

@@ -3,6 +3,7 @@ import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
+import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
 import { placeOfData } from "../../../scheduler/model/data/data-set.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { GANG_FOLDER, isOfPool, POOL_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
@@ -73,7 +74,6 @@ export function planPart(
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot);
-  const topologyFile = launch.kind === "launch" ? launch.environment["NCCL_TOPO_FILE"] : undefined;
   const readable = (spec.data ?? []).map((one) => placeOfData(one, dataFolderOf(paths)));
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
   const setup = {
@@ -98,7 +98,7 @@ export function planPart(
         ...(launch.kind === "launch" ? launch.folders.filter((path) => !isInVolume(path)) : []),
       ],
       ...(volumes.length > 0 && { mountRoot }),
-      files: topologyFile?.startsWith("/") === true ? [topologyFile] : [],
+      files: launch.kind === "launch" ? ncclFiles(launch.environment) : [],
       gpus: attempt.parts[partIndex]?.gpus ?? [],
     },
   };
