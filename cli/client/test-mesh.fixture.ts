@@ -220,6 +220,7 @@ export function node(fields: Partial<Node> = {}): Node {
     volumes: [],
     gpus: [],
     interfaces: [],
+    rdmaPorts: [],
     driver: "",
     reservation: null,
     cleared: null,

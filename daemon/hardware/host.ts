@@ -3,7 +3,7 @@ import { availableParallelism, hostname, type NetworkInterfaceInfo, networkInter
 import { promisify } from "node:util";
 import type { NetworkInterface } from "../../scheduler/model/node/inventory.ts";
 import { isLinkLocalV6, subnetOf } from "./interfaces.ts";
-import { type RdmaPort, readRdmaPorts } from "./rdma.ts";
+import { type RdmaReading, readRdmaPorts } from "./rdma.ts";
 
 export interface HostFacts {
   readonly hostname: string;
@@ -17,7 +17,7 @@ export interface HostFacts {
   readonly lockableMemoryKiB: number | null;
   /** One entry for each address of each running interface, at most `interfacesMax`. */
   readonly interfaces: readonly HostInterface[];
-  readonly rdma: readonly RdmaPort[];
+  readonly rdma: readonly RdmaReading[];
 }
 
 export interface HostInterface {

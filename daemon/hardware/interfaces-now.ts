@@ -1,20 +1,36 @@
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { networkInterfaces } from "node:os";
 import type { NetworkInterface } from "../../scheduler/model/node/inventory.ts";
 import { interfacesOf, reachable } from "./host.ts";
 
 /**
  * The addresses that this machine has now, on links that are up. They may differ from the inventory, because a link may
- * have been lost since. Only the kernel is asked, so this takes less than a millisecond.
+ * have been lost since. Only the kernel is asked.
  */
 export async function readInterfacesNow(): Promise<readonly NetworkInterface[]> {
-  const addresses = networkInterfaces();
-  const adapters = await Promise.all(
-    Object.keys(addresses).map(async (name) => {
-      // Reading this file fails if the driver does not know the speed.
-      const speed = Number(await readFile(`/sys/class/net/${name}/speed`, "utf8").catch(() => "-1"));
-      return [name, { speed, operstate: "up", virtual: false }] as const;
+  const interfaces = reachable(interfacesOf(networkInterfaces(), new Map()));
+  return Promise.all(
+    interfaces.map(async (one) => {
+      // `eth0:1` is a further address of eth0.
+      const speedMbps = await readPhysicalSpeed(one.name.replace(/:.*/, ""));
+      return speedMbps === null ? { ...one, virtual: true } : { ...one, speedMbps: speedMbps || null };
     }),
   );
-  return reachable(interfacesOf(addresses, new Map(adapters)));
+}
+
+/**
+ * The speed of the cards below an interface in Mbit/s; 0 if it is unknown, null if there is no card. A VPN's device
+ * reports a made-up speed. Bonds, VLANs and bridges name their members in `lower_*`.
+ */
+export async function readPhysicalSpeed(name: string, folder = "/sys/class/net"): Promise<number | null> {
+  const entries = await readdir(join(folder, name)).catch((): string[] => []);
+  // A driver that does not know the speed gives -1 or an error.
+  const own = Math.max(0, Number(await readFile(join(folder, name, "speed"), "utf8").catch(() => "0")));
+  if (entries.includes("device")) return own;
+  const members = entries.flatMap((entry) => /^lower_(.+)/.exec(entry)?.[1] ?? []);
+  const speeds = await Promise.all(members.map((member) => readPhysicalSpeed(member, folder)));
+  const cards = speeds.filter((speed) => speed !== null);
+  const total = cards.reduce((sum, speed) => sum + speed, 0);
+  return cards.length === 0 ? null : Math.min(own || total, total);
 }

@@ -7,41 +7,75 @@ export interface Traffic {
   readonly sent: number;
 }
 
+export interface TrafficByTransport {
+  /** Through the kernel, which is nearly all TCP. */
+  readonly tcp: Traffic;
+  /** Null if no port counts it. */
+  readonly rdma: Traffic | null;
+}
+
 const RDMA_WORD_BYTES = 4;
+/** ARPHRD_INFINIBAND, the type of interfaces for IP over InfiniBand. */
+const IPOIB_TYPE = 32;
+const BYTE_COUNTERS = ["rx_bytes", "tx_bytes"] as const;
+
+/** All traffic through the machine's network cards. */
+export function networkTraffic(): Traffic {
+  const { tcp, rdma } = trafficByTransport();
+  return sum([tcp, rdma]);
+}
 
 /**
- * What has gone through the machine's network cards. Virtual interfaces, such as bridges, would count it again. The kernel
- * does not see RDMA, so the cards count that apart.
+ * Reads the counters of the network cards. Virtual interfaces, such as bridges, would count the same bytes again.
  *
  * @param root where sysfs has its classes of devices
  */
-export function networkTraffic(root = "/sys/class"): Traffic {
-  const cards = namesIn(join(root, "net")).map((name) => join(root, "net", name));
-  const seen = cards
-    .filter((card) => existsSync(join(card, "device")))
-    .map((card) => traffic(join(card, "statistics"), ["rx_bytes", "tx_bytes"], 1));
-  const rdma = namesIn(join(root, "infiniband")).flatMap((name) => {
-    const ports = join(root, "infiniband", name, "ports");
-    const files = ["port_rcv_data", "port_xmit_data"] as const;
-    return namesIn(ports).map((port) => traffic(join(ports, port, "counters"), files, RDMA_WORD_BYTES));
-  });
-  const all = [...seen, ...rdma];
+export function trafficByTransport(root = "/sys/class"): TrafficByTransport {
+  const cards = pathsIn(join(root, "net")).filter((card) => existsSync(join(card, "device")));
+  const readCard = (card: string): Traffic | null => traffic(join(card, "statistics"), BYTE_COUNTERS, 1);
+  const tcp = sum(cards.map(readCard));
+  const ports = pathsIn(join(root, "infiniband"))
+    .flatMap((adapter) => pathsIn(join(adapter, "ports")))
+    .flatMap((port) => readPort(port) ?? []);
+  if (ports.length === 0) return { tcp, rdma: null };
+  // An InfiniBand port also counts the IP packets that it carries.
+  const ipoib = cards.filter((card) => readNumber(join(card, "type")) === IPOIB_TYPE);
+  return { tcp, rdma: subtractTraffic(sum(ports), sum(ipoib.map(readCard))) };
+}
+
+export function subtractTraffic(all: Traffic, part: Traffic): Traffic {
+  return { received: all.received - part.received, sent: all.sent - part.sent };
+}
+
+/** EFA has only counters of its own. */
+function readPort(port: string): Traffic | null {
+  return (
+    traffic(join(port, "counters"), ["port_rcv_data", "port_xmit_data"], RDMA_WORD_BYTES) ??
+    traffic(join(port, "hw_counters"), BYTE_COUNTERS, 1)
+  );
+}
+
+function traffic(folder: string, files: readonly [string, string], unitBytes: number): Traffic | null {
+  const [received = NaN, sent = NaN] = files.map((name) => readNumber(join(folder, name)) * unitBytes);
+  return Number.isNaN(received + sent) ? null : { received, sent };
+}
+
+function sum(all: readonly (Traffic | null)[]): Traffic {
   return {
-    received: all.reduce((sum, { received }) => sum + received, 0),
-    sent: all.reduce((sum, { sent }) => sum + sent, 0),
+    received: all.reduce((total, one) => total + (one?.received ?? 0), 0),
+    sent: all.reduce((total, one) => total + (one?.sent ?? 0), 0),
   };
 }
 
-function traffic(folder: string, [received, sent]: readonly [string, string], unitBytes: number): Traffic {
-  const count = (name: string): number => Number(readFileSync(join(folder, name), "latin1")) * unitBytes;
+/** NaN if the interface has just gone, or its driver does not count. */
+function readNumber(file: string): number {
   try {
-    return { received: count(received), sent: count(sent) };
+    return Number(readFileSync(file, "latin1"));
   } catch {
-    // The interface has just gone, or its driver does not count.
-    return { received: 0, sent: 0 };
+    return NaN;
   }
 }
 
-function namesIn(folder: string): readonly string[] {
-  return existsSync(folder) ? readdirSync(folder) : [];
+function pathsIn(folder: string): readonly string[] {
+  return existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
 }

@@ -1,8 +1,9 @@
-import { readdir, readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { readdir, readFile, readlink } from "node:fs/promises";
+import { basename, join } from "node:path";
+import type { RdmaKind, RdmaPort } from "../../scheduler/model/node/rdma.ts";
 
-/** A port of an adapter for remote direct memory access: InfiniBand, or Ethernet with RoCE. */
-export interface RdmaPort {
+/** A port of an adapter for remote direct memory access, as the kernel describes it. */
+export interface RdmaReading {
   /** E.g. `mlx5_0`, the form that NCCL_IB_HCA takes. */
   readonly device: string;
   readonly port: number;
@@ -10,6 +11,12 @@ export interface RdmaPort {
   readonly state: string | null;
   /** `InfiniBand` or `Ethernet`. */
   readonly linkLayer: string | null;
+  /** Null for the card of Azure's accelerated networking, whose network carries no RDMA. */
+  readonly kind: RdmaKind | null;
+  /** Its first InfiniBand partition keys. */
+  readonly partitionKeys: readonly number[];
+  /** How often its link has failed; null if the driver does not count. */
+  readonly linkDowned: number | null;
   readonly rateGbps: number | null;
   readonly numaNode: number | null;
   /** The index of the port's RoCE v2 address in its GID table, as `show_gids` lists it; null if it has none. */
@@ -19,15 +26,31 @@ export interface RdmaPort {
 }
 
 const DEVICES_MAX = 64;
+/** The table has hundreds of entries, and NCCL uses the first by default. */
+const PARTITION_KEYS_MAX = 8;
 
 /** Lists the RDMA ports that the kernel knows. Never rejects: on a machine without any, the folder does not exist. */
-export async function readRdmaPorts(folder = "/sys/class/infiniband"): Promise<readonly RdmaPort[]> {
+export async function readRdmaPorts(folder = "/sys/class/infiniband"): Promise<readonly RdmaReading[]> {
   const devices = (await namesIn(folder)).slice(0, DEVICES_MAX);
   const ports = await Promise.all(devices.map((device) => portsOf(folder, device)));
   return ports.flat();
 }
 
-async function portsOf(folder: string, device: string): Promise<readonly RdmaPort[]> {
+/** The ports over which jobs could talk. */
+export function toRdmaPorts(readings: readonly RdmaReading[]): readonly RdmaPort[] {
+  return readings.flatMap((reading) => {
+    const { kind, rateGbps, state } = reading;
+    return kind === null
+      ? []
+      : { name: portName(reading), kind, rateGbps: rateGbps ?? 0, up: state === "ACTIVE" };
+  });
+}
+
+export function portName({ device, port }: RdmaReading): string {
+  return `${device}:${port}`;
+}
+
+async function portsOf(folder: string, device: string): Promise<readonly RdmaReading[]> {
   const path = join(folder, device);
   const [ports, interfaces, numa] = await Promise.all([
     namesIn(join(path, "ports")),
@@ -36,8 +59,10 @@ async function portsOf(folder: string, device: string): Promise<readonly RdmaPor
   ]);
   return Promise.all(
     ports.map(async (port) => {
-      const [state, linkLayer, rate] = await Promise.all(
-        ["state", "link_layer", "rate"].map((name) => wordIn(join(path, "ports", port, name))),
+      const [state, linkLayer, rate, linkDowned] = await Promise.all(
+        ["state", "link_layer", "rate", "counters/link_downed"].map((name) =>
+          wordIn(join(path, "ports", port, name)),
+        ),
       );
       return {
         device,
@@ -45,6 +70,10 @@ async function portsOf(folder: string, device: string): Promise<readonly RdmaPor
         // `4: ACTIVE`
         state: state?.replace(/^\d+: */, "") ?? null,
         linkLayer: linkLayer ?? null,
+        kind: linkLayer === "InfiniBand" ? linkLayer : await readEthernetKind(path, interfaces),
+        partitionKeys:
+          linkLayer === "InfiniBand" ? await readPartitionKeys(join(path, "ports", port, "pkeys")) : [],
+        linkDowned: numberAtStart(linkDowned ?? null),
         // `200 Gb/sec (4X HDR)`
         rateGbps: numberAtStart(rate ?? null),
         // The kernel gives -1 if the firmware does not say.
@@ -54,6 +83,29 @@ async function portsOf(folder: string, device: string): Promise<readonly RdmaPor
       };
     }),
   );
+}
+
+/**
+ * Azure's card is a member of Hyper-V's interface (Linux, device_drivers/ethernet/microsoft/netvsc.rst). Azure's images
+ * also rename it (azhpc-images, install_azure_persistent_rdma_naming.sh).
+ */
+async function readEthernetKind(adapter: string, interfaces: readonly string[]): Promise<RdmaKind | null> {
+  if ((await readDriver(adapter)) === "efa") return "EFA";
+  const masters = await Promise.all(
+    interfaces.map((name) => readDriver(join(adapter, "device/net", name, "master"))),
+  );
+  return masters.includes("hv_netvsc") || basename(adapter).startsWith("mlx5_an") ? null : "RoCE";
+}
+
+async function readDriver(folder: string): Promise<string> {
+  return basename(await readlink(join(folder, "device/driver")).catch(() => ""));
+}
+
+async function readPartitionKeys(table: string): Promise<readonly number[]> {
+  const entries = (await namesIn(table)).slice(0, PARTITION_KEYS_MAX);
+  const keys = await Promise.all(entries.map((entry) => wordIn(join(table, entry))));
+  // 0x0000 and 0x8000 are free entries.
+  return keys.map(Number).filter((key) => (key & 0x7fff) !== 0);
 }
 
 /**

@@ -151,6 +151,7 @@ import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output 
 import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Output as _gpumesh_v1_PutTreeRequest__Output } from './gpumesh/v1/PutTreeRequest.ts';
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from './gpumesh/v1/PythonEnvironment.ts';
 import type { Quota as _gpumesh_v1_Quota, Quota__Output as _gpumesh_v1_Quota__Output } from './gpumesh/v1/Quota.ts';
+import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_RdmaPort__Output } from './gpumesh/v1/RdmaPort.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
@@ -387,6 +388,7 @@ export interface ProtoGrpcType {
       PutTreeRequest: MessageTypeDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeRequest__Output>
       PythonEnvironment: MessageTypeDefinition<_gpumesh_v1_PythonEnvironment, _gpumesh_v1_PythonEnvironment__Output>
       Quota: MessageTypeDefinition<_gpumesh_v1_Quota, _gpumesh_v1_Quota__Output>
+      RdmaPort: MessageTypeDefinition<_gpumesh_v1_RdmaPort, _gpumesh_v1_RdmaPort__Output>
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>

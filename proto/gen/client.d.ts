@@ -146,7 +146,7 @@ interface AttemptPart__Output {
   'address': (string);
   /**
    * The RDMA ports that NCCL may use there: `all`, `none`, or names separated by commas, e.g. mlx5_0:1. `GID 3` follows
-   * if NCCL is also given the index of their RoCE addresses.
+   * if their RoCE addresses have a common index.
    */
   'rdma': (string);
   /**
@@ -665,6 +665,24 @@ interface VolumeSupport__Output {
    */
   'missing': (string);
 }
+/**
+ * A port of an adapter for remote direct memory access.
+ */
+interface RdmaPort__Output {
+  /**
+   * As NCCL names it, e.g. `mlx5_0:1`.
+   */
+  'name': (string);
+  /**
+   * InfiniBand, EFA or RoCE.
+   */
+  'kind': (string);
+  /**
+   * 0 if the driver does not report it.
+   */
+  'rateGbps': (number);
+  'up': (boolean);
+}
 interface Node__Output {
   'name': (string);
   'number': (number);
@@ -732,6 +750,7 @@ interface Node__Output {
    * Set if `slots_used` is rounded up, because jobs have parts of slots.
    */
   'exactSlotsUsed'?: (number);
+  'rdmaPorts': (RdmaPort__Output)[];
   '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 interface Quota__Output {

@@ -9,10 +9,15 @@ const CHOICES: ReadonlySet<string> = new Set([
   "OMPI_MCA_btl_tcp_if_include",
 ]);
 
-/** Whether gpumesh must find a network: the job has several machines, and does not name a network itself. */
-export function needsNetwork({ environment }: JobSpec, { parts }: Attempt): boolean {
+/**
+ * The choices that a job of several machines leaves to gpumesh: the subnet with the RDMA ports, or only the ports if it
+ * names a network itself.
+ */
+export function networkNeed({ environment }: JobSpec, { parts }: Attempt): "all" | "rdma" | "none" {
   const isHere = parts.some(({ network }) => network !== null && isLoopback(network.cidr));
-  return parts.length > 1 && !isHere && !environment.some(({ name }) => CHOICES.has(name));
+  if (parts.length < 2 || isHere) return "none";
+  if (!environment.some(({ name }) => CHOICES.has(name))) return "all";
+  return environment.some(({ name }) => name === "NCCL_IB_HCA") ? "none" : "rdma";
 }
 
 /**

@@ -146,3 +146,15 @@ describe("the plan of the probes", () => {
     expect(rounds[1]).toEqual([["a", "x", "y"]]);
   });
 });
+
+it("ranks a VPN below a card of unknown speed, even if the mesh uses the VPN", () => {
+  const gang = nodes(["tap0 10.0.0.1 10000", "eth0 10.1.0.1"], ["tap0 10.0.9.2 10000", "eth0 10.1.0.2"]).map(
+    (node) => ({
+      ...node,
+      interfaces: node.interfaces.map((one) =>
+        one.name === "tap0" ? { ...one, virtual: true as const } : one,
+      ),
+    }),
+  );
+  expect(networksOf(gang).usable.map(({ interfaces }) => interfaces[0]?.name)).toEqual(["eth0", "tap0"]);
+});

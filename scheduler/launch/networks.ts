@@ -15,7 +15,7 @@ export interface Network extends Pick<SurveyedNetwork, "name" | "speedMbps"> {
 }
 
 export interface Networks {
-  /** The networks to try, the best first: by speed, then the mesh's own, then IPv4. */
+  /** The networks to try, the best first: physical ones, then by speed, then the mesh's own, then IPv4. */
   readonly usable: readonly Network[];
   /** The networks that cannot connect all nodes, with the reason. */
   readonly others: readonly SurveyedNetwork[];
@@ -29,7 +29,9 @@ const NETWORKS_MAX = 8;
  * count as one more network.
  */
 export function networksOf(nodes: readonly NodeInterfaces[]): Networks {
-  const own = nodes.flatMap((node) => node.own ?? []);
+  const own = nodes.flatMap(
+    (node) => node.interfaces.find(({ address }) => address === node.own?.address) ?? node.own ?? [],
+  );
   const ownSubnets = new Set(own.map(({ cidr }) => cidr));
   const isOwn = (name: string): boolean => name === MESH_ADDRESSES || ownSubnets.has(name);
   const isRouted = own.length === nodes.length && ownSubnets.size > 1;
@@ -50,7 +52,9 @@ export function networksOf(nodes: readonly NodeInterfaces[]): Networks {
     Number(a.name.includes(":")) - Number(b.name.includes(":")) ||
     (a.name < b.name ? -1 : 1);
   return {
-    usable: usable.toSorted(byWorth).slice(0, NETWORKS_MAX),
+    usable: usable
+      .toSorted((a, b) => Number(isVirtual(a)) - Number(isVirtual(b)) || byWorth(a, b))
+      .slice(0, NETWORKS_MAX),
     others: others.toSorted(byWorth).slice(0, NETWORKS_MAX),
   };
 }
@@ -58,6 +62,10 @@ export function networksOf(nodes: readonly NodeInterfaces[]): Networks {
 /** Whether the subnet is `127.0.0.0/8` or `::1/128`, which lead to no other machine. */
 export function isLoopback(cidr: string): boolean {
   return cidr.startsWith("127.") || cidr === "::1/128";
+}
+
+function isVirtual({ interfaces }: Network): boolean {
+  return interfaces.some(({ virtual }) => virtual);
 }
 
 function networkOf(name: string, interfaces: readonly NetworkInterface[]): Network {

@@ -1,27 +1,87 @@
+import type { NetworkSurvey } from "../model/node/network-survey.ts";
+import { RDMA_KINDS, totalRateGbps, type RdmaKind } from "../model/node/rdma.ts";
+
 /** A port of an RDMA adapter whose link is up. */
 export interface RdmaLink {
   /** As NCCL names it, e.g. `mlx5_0:1`. */
   readonly name: string;
-  /** False for Ethernet, with RoCE. */
-  readonly infiniBand: boolean;
+  /** Null for a port that NCCL would take although it reaches no other node. */
+  readonly kind: RdmaKind | null;
+  /** 0 if unknown. */
+  readonly rateGbps: number;
+  /** Its InfiniBand partition keys; empty if unknown. */
+  readonly partitionKeys: readonly number[];
   /** The index of its RoCE address in the port's table of addresses (GID index); 0 if it has none. */
   readonly gidIndex: number;
 }
 
+interface RdmaNode {
+  readonly name: string;
+  readonly links: readonly RdmaLink[];
+}
+
+interface RdmaChoice {
+  /** The ports that NCCL must use on each node; null if its own choice is right. */
+  readonly ports: readonly (readonly string[])[] | null;
+  /** The kinds that would be faster, and why they do not connect the gang. */
+  readonly rejected: NetworkSurvey;
+}
+
 /**
- * The ports that NCCL must use on each node; null if it may use all, which is its default. Nodes with both kinds, or
- * with different kinds, would wait for each other for ever. So all nodes use InfiniBand if each has it, else Ethernet
- * if each has it, else no port at all.
+ * Chooses the kind of port with the highest total rate that connects all nodes. By itself NCCL takes every active port,
+ * and ranks with ports of different kinds wait for each other for ever.
  */
-export function rdmaForAll(nodes: readonly (readonly RdmaLink[])[]): readonly (readonly string[])[] | null {
-  const kinds = new Set(nodes.flatMap((links) => links.map(({ infiniBand }) => infiniBand)));
-  const isOnAll = (kind: boolean): boolean =>
-    nodes.every((links) => links.some(({ infiniBand }) => infiniBand === kind));
-  const common = [true, false].find(isOnAll);
-  if (kinds.size === 0 || (kinds.size === 1 && common !== undefined)) return null;
-  return nodes.map((links) =>
-    links.filter(({ infiniBand }) => infiniBand === common).map(({ name }) => name),
+export function chooseRdma(nodes: readonly RdmaNode[]): RdmaChoice {
+  const fabrics = RDMA_KINDS.flatMap((kind) => {
+    const members = nodes.map(({ name, links }) => ({
+      name,
+      links: links.filter((link) => link.kind === kind),
+    }));
+    const rates = members.flatMap(({ links }) => (links.length === 0 ? [] : totalRateGbps(links)));
+    if (rates.length === 0) return [];
+    return {
+      kind,
+      members,
+      rateGbps: Math.min(...rates),
+      reason: whyAbsent(members) ?? whyPartitioned(members),
+    };
+  }).toSorted((a, b) => b.rateGbps - a.rateGbps);
+  const chosen = fabrics.find(({ reason }) => reason === null);
+  const rejected = fabrics
+    .slice(0, chosen && fabrics.indexOf(chosen))
+    .map(({ kind, rateGbps, reason }) => ({ name: kind, speedMbps: rateGbps * 1_000 || null, reason }));
+  const usesAll = nodes.every(({ links }) => links.every(({ kind }) => kind === chosen?.kind));
+  // Only the plugin aws-ofi-nccl drives EFA, and it finds the ports itself (nccl, src/transport/net_ib/init.cc).
+  if (usesAll || chosen?.kind === "EFA") return { ports: null, rejected };
+  const ports = nodes.map((_, index) => chosen?.members[index]?.links.map(({ name }) => name) ?? []);
+  return { ports, rejected };
+}
+
+function whyAbsent(members: readonly RdmaNode[]): string | null {
+  const absent = members.find(({ links }) => links.length === 0);
+  return absent === undefined ? null : `${absent.name} has no active port`;
+}
+
+/** The highest bit of a partition key. Two members without it do not reach each other. */
+const FULL_MEMBER = 0x8000;
+
+/** Azure gives each scale set a partition, and makes all machines limited members of the default one. */
+function whyPartitioned(members: readonly RdmaNode[]): string | null {
+  const known = members
+    .map(({ name, links }) => ({ name, keys: new Set(links.flatMap(({ partitionKeys }) => partitionKeys)) }))
+    .filter(({ keys }) => keys.size > 0);
+  const [first, second] = known;
+  if (first === undefined || second === undefined) return null;
+  const connectsAll = (key: number): boolean => {
+    const others = known.filter(({ keys }) => !keys.has(key | FULL_MEMBER));
+    return others.length <= 1 && others.every(({ keys }) => keys.has(key & ~FULL_MEMBER));
+  };
+  if (first.keys.values().some(connectsAll)) return null;
+  const other = known.find(({ keys }) => !keys.isSupersetOf(first.keys)) ?? second;
+  const examples = [first, other].map(
+    ({ name, keys }) => `${name} has key 0x${Math.max(...keys).toString(16)}`,
   );
+  return `the nodes share no partition (${examples.join(", ")}); on Azure, put them in one scale set`;
 }
 
 /**
@@ -36,8 +96,6 @@ export function gidIndexForAll(
   used: readonly string[] | undefined,
 ): number | undefined {
   const ports = links.filter(({ name }) => used === undefined || used.includes(name));
-  const [index = 0, ...others] = new Set(
-    ports.map(({ infiniBand, gidIndex }) => (infiniBand ? 0 : gidIndex)),
-  );
+  const [index = 0, ...others] = new Set(ports.map(({ kind, gidIndex }) => (kind === "RoCE" ? gidIndex : 0)));
   return index > 0 && others.length === 0 ? index : undefined;
 }

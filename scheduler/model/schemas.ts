@@ -10,6 +10,7 @@ import type { GangInterface } from "./node/network-survey.ts";
 import type { PoolSettings } from "./pool/pool.ts";
 import { count, GANG_NODES_MAX, LIST_ENTRIES_MAX, name, slotCount, text, time } from "./schema-words.ts";
 import { jobResults } from "./job/results.ts";
+import { RDMA_KINDS } from "./node/rdma.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -28,6 +29,7 @@ const networkInterface = z.object({
   cidr: name,
   speedMbps: z.number().nullable(),
   up: z.boolean(),
+  virtual: z.literal(true).exactOptional(),
 });
 
 const gangInterface = networkInterface.extend({
@@ -68,6 +70,10 @@ const inventory = z.object({
     .max(LINKED_GPUS_MAX)
     .exactOptional(),
   interfaces: z.array(networkInterface).max(LIST_ENTRIES_MAX),
+  rdma: z
+    .array(z.object({ name, kind: z.enum(RDMA_KINDS), rateGbps: z.number().min(0), up: z.boolean() }))
+    .max(RDMA_PORTS_MAX)
+    .exactOptional(),
   topologyFile: text.exactOptional(),
   driver: z.string().nullable(),
 });

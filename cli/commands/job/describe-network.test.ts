@@ -67,3 +67,9 @@ describe("the network of a job", () => {
     expect(describeJob(job({ attempts: [attemptOn([used, cut])] }))).not.toContain("10.0.0.0/24");
   });
 });
+
+it("job show warns of RDMA that the job cannot use", () => {
+  const unused = { ...used, name: "InfiniBand", reason: "n2 has no active port" };
+  const shown = describeJob(job({ attempts: [attemptOn([used, cut, unused])] }));
+  expect(shown.match(/^Warning.*/gm)).toEqual(["Warning: it cannot use InfiniBand: n2 has no active port"]);
+});

@@ -1,5 +1,7 @@
 import type { Attempt, Job } from "../../client/client.ts";
 import { table } from "../../output/table.ts";
+import { visible } from "../../output/visible.ts";
+import { RDMA_KINDS } from "../../../scheduler/model/node/rdma.ts";
 
 /**
  * Describes the network of the newest attempt, why it does not use the others, and which nodes do not reach each other.
@@ -31,10 +33,17 @@ const NONE_TRIED =
   "No network was tried: the job names one itself, its nodes are one machine, or one of them did not answer in time.\n" +
   "Its ranks meet at the addresses that the mesh uses.\n";
 
-/** For a job whose last attempt had no network that connects all nodes: which nodes do not reach each other. */
+/**
+ * The connections that the last attempt lacks: the RDMA that it cannot use, and, if no network connects all nodes, which
+ * nodes do not reach each other.
+ */
 export function describeCuts({ attempts }: Job): readonly string[] {
   const last = attempts.at(-1);
-  return last === undefined || last.networks.some(({ reason }) => reason === "") ? [] : matrices(last);
+  if (last === undefined) return [];
+  const warnings = last.networks
+    .filter(({ name }) => RDMA_KINDS.some((kind) => kind === name))
+    .map(({ name, reason }) => `Warning: it cannot use ${name}: ${visible(reason)}\n`);
+  return [...warnings, ...(last.networks.some(({ reason }) => reason === "") ? [] : matrices(last))];
 }
 
 /** With more nodes, the lines would not fit on most terminals. */

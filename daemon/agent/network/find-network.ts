@@ -1,6 +1,6 @@
 import type { Logger } from "../../../runtime/logger.ts";
 import { surveyWithoutAnswer, whyNoNetwork } from "../../../scheduler/launch/choose-network.ts";
-import { mustTalk, needsNetwork } from "../../../scheduler/launch/needs-network.ts";
+import { mustTalk, networkNeed } from "../../../scheduler/launch/needs-network.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
 import type { Peers } from "../../mesh/peers.ts";
@@ -8,7 +8,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import { Prober } from "./prober.ts";
 import { reachNodes } from "./reach-nodes.ts";
-import { surveyNetworks, type Surveyed, type SurveyedNode } from "./survey.ts";
+import { surveyNetworks, surveyRdma, type Surveyed, type SurveyedNode } from "./survey.ts";
 
 /**
  * Rounds for a job that needs a network; they take 12 s. By then the mesh has noticed if a node is dead, and places no
@@ -35,14 +35,17 @@ export async function findNetwork(
   { job, spec, attempt, partIndex }: AssignedEntry,
   stopped: AbortSignal,
 ): Promise<Readiness> {
-  if (partIndex !== 0 || !needsNetwork(spec, attempt)) return READY;
+  const need = networkNeed(spec, attempt);
+  if (partIndex !== 0 || need === "none") return READY;
   const over = new AbortController();
   const signal = AbortSignal.any([stopped, over.signal, AbortSignal.timeout(SEARCH_MS_MAX)]);
   try {
-    const rounds = mustTalk(spec) ? ROUNDS_MAX : ROUNDS_WITHOUT_NEED;
-    const { survey, interfaces } = await surveyGang(peers, attempt, rounds, signal);
+    const isRequired = need === "all" && mustTalk(spec);
+    const rounds = isRequired ? ROUNDS_MAX : ROUNDS_WITHOUT_NEED;
+    const { survey, interfaces } = await surveyGang(peers, attempt, { need, rounds }, signal);
+    if (need === "rdma" && interfaces === null) return READY;
     const reason = whyNoNetwork(survey);
-    if (reason !== null && mustTalk(spec)) return { kind: "refused", reason, survey };
+    if (reason !== null && isRequired) return { kind: "refused", reason, survey };
     return {
       kind: "prepared",
       survey,
@@ -59,7 +62,7 @@ export async function findNetwork(
 async function surveyGang(
   peers: Peers,
   { parts }: Attempt,
-  rounds: number,
+  { need, rounds }: { readonly need: "all" | "rdma"; readonly rounds: number },
   signal: AbortSignal,
 ): Promise<Surveyed> {
   const gang: readonly string[] = parts.map(({ node }) => node);
@@ -70,12 +73,11 @@ async function surveyGang(
     const nodes = parts.map(({ node, network }) => ({ name: node, own: network }));
     if (reached.kind === "some") return { survey: surveyWithoutAnswer(nodes, reached.cut), interfaces: null };
     const probers = [own, ...reached.probers];
-    return await surveyNetworks(
-      nodes.flatMap((node, index): SurveyedNode | [] => {
-        const prober = probers[index];
-        return prober === undefined ? [] : { ...node, prober };
-      }),
-    );
+    const surveyed = nodes.flatMap((node, index): SurveyedNode | [] => {
+      const prober = probers[index];
+      return prober === undefined ? [] : { ...node, prober };
+    });
+    return need === "all" ? await surveyNetworks(surveyed) : surveyRdma(surveyed);
   } finally {
     own.close();
   }

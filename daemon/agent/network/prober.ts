@@ -4,8 +4,7 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
 import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
 import { readInterfacesNow } from "../../hardware/interfaces-now.ts";
-import { readNcclConf } from "../../hardware/nccl-files.ts";
-import { readRdmaPorts } from "../../hardware/rdma.ts";
+import { portName, readRdmaPorts } from "../../hardware/rdma.ts";
 
 /** Sent in both directions. It needs more than one packet of the largest size: a link may lose only large ones. */
 const PAYLOAD = Buffer.alloc(32_768);
@@ -79,18 +78,15 @@ export class Prober implements NodeProber {
     });
     const { port } = server.address() as AddressInfo;
     const listener = { port, identity: identity.toString("hex") };
-    const [interfaces, ports, conf] = await Promise.all([
-      readInterfacesNow(),
-      readRdmaPorts(),
-      readNcclConf(),
-    ]);
-    const gidIndexSet = conf.get("NCCL_IB_GID_INDEX");
+    const [interfaces, ports] = await Promise.all([readInterfacesNow(), readRdmaPorts()]);
     const rdma = ports
       .filter(({ state }) => state === "ACTIVE")
-      .map(({ device, port, linkLayer, gidIndex }) => ({
-        name: `${device}:${port}`,
-        infiniBand: linkLayer === "InfiniBand",
-        gidIndex: Number(gidIndexSet ?? gidIndex ?? 0),
+      .map((one) => ({
+        name: portName(one),
+        kind: one.kind,
+        rateGbps: one.rateGbps ?? 0,
+        partitionKeys: one.partitionKeys,
+        gidIndex: one.gidIndex ?? 0,
       }));
     return new Prober(listener, { interfaces, rdma }, server, sockets);
   }

@@ -3,6 +3,9 @@ import { OTHERS_MAX, PROBES_MAX } from "../../../scheduler/launch/probe-plan.ts"
 import { parseInterfaces } from "../../../scheduler/model/schemas.ts";
 import type { ProbeReply, ProbeReply__Output } from "../../../proto/gen/gpumesh/v1/ProbeReply.ts";
 import type { ProbeRequest__Output } from "../../../proto/gen/gpumesh/v1/ProbeRequest.ts";
+import type { RdmaLink__Output as WireLink } from "../../../proto/gen/gpumesh/v1/RdmaLink.ts";
+import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
+import { RDMA_KINDS } from "../../../scheduler/model/node/rdma.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { Prober, type NodeProber } from "./prober.ts";
 
@@ -42,7 +45,7 @@ export function serveProbe(
     const caller = probers.push(opening) - 1;
     const opened = opening.then(
       ({ listener, interfaces, rdma }): ProbeReply => ({
-        listener: { ...listener, interfacesJson: JSON.stringify(interfaces), rdma: [...rdma] },
+        listener: { ...listener, interfacesJson: JSON.stringify(interfaces), rdma: rdma.map(encodeLink) },
       }),
       (error: unknown): ProbeReply => ({ unreached: String(error) }),
     );
@@ -113,7 +116,7 @@ export function openRemoteProbers(
     return {
       listener,
       interfaces: interfaces.value,
-      rdma: listener.rdma,
+      rdma: listener.rdma.map(decodeLink),
       async call(calls) {
         const answer = next(caller);
         stream.write({ caller, calls: [...calls] });
@@ -133,4 +136,18 @@ export function closeAll(probers: readonly Promise<NodeProber>[]): void {
       (prober) => prober.close(),
       () => undefined,
     );
+}
+
+function encodeLink({ kind, partitionKeys, ...link }: RdmaLink): WireLink {
+  return {
+    ...link,
+    kind: kind ?? "none",
+    infiniBand: kind === "InfiniBand",
+    partitionKeys: [...partitionKeys],
+  };
+}
+
+function decodeLink({ kind, infiniBand, ...link }: WireLink): RdmaLink {
+  if (kind === "") return { ...link, kind: infiniBand ? "InfiniBand" : "RoCE" };
+  return { ...link, kind: RDMA_KINDS.find((known) => known === kind) ?? null };
 }

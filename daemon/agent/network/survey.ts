@@ -1,7 +1,7 @@
 import { chooseNetwork, type TriedNetwork } from "../../../scheduler/launch/choose-network.ts";
 import { networksOf, type Network, type NodeInterfaces } from "../../../scheduler/launch/networks.ts";
 import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
-import { gidIndexForAll, rdmaForAll } from "../../../scheduler/launch/rdma.ts";
+import { chooseRdma, gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
 import {
   chosenNetwork,
   type GangInterface,
@@ -34,9 +34,23 @@ export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Su
   const tried = failed.length === 0 ? first : await tryNetworks(nodes, [...failed, ...trials.slice(1)]);
   const survey = chooseNetwork(nodes, networks, tried);
   const chosen = networks.usable.find(({ name }) => name === chosenNetwork(survey)?.name);
-  const rdma = rdmaForAll(nodes.map(({ prober }) => prober.rdma));
-  const interfaces = chosen?.interfaces.map((one, index) => {
-    const ports = rdma?.[index];
+  return chosen === undefined ? { survey, interfaces: null } : withRdma(nodes, survey, chosen.interfaces);
+}
+
+/** For a job that names its network: makes no calls, and adds the RDMA ports to the interfaces of the mesh. */
+export function surveyRdma(nodes: readonly SurveyedNode[]): Surveyed {
+  const own = nodes.flatMap((node) => node.own ?? []);
+  return own.length < nodes.length ? { survey: [], interfaces: null } : withRdma(nodes, [], own);
+}
+
+function withRdma(
+  nodes: readonly SurveyedNode[],
+  survey: NetworkSurvey,
+  chosen: Network["interfaces"],
+): Surveyed {
+  const rdma = chooseRdma(nodes.map(({ name, prober }) => ({ name, links: prober.rdma })));
+  const interfaces = chosen.map(({ virtual: _, ...one }, index) => {
+    const ports = rdma.ports?.[index];
     const gidIndex = gidIndexForAll(nodes[index]?.prober.rdma ?? [], ports);
     return {
       ...one,
@@ -44,7 +58,7 @@ export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Su
       ...(gidIndex === undefined ? {} : { gidIndex }),
     };
   });
-  return { survey, interfaces: interfaces ?? null };
+  return { survey: [...survey, ...rdma.rejected], interfaces };
 }
 
 interface Trial {

@@ -72,6 +72,7 @@ export function presentNode(view: StateView, record: NodeRecord, consensus: Cons
       speedMbps: network.speedMbps ?? 0,
       up: network.up,
     })),
+    rdmaPorts: [...(facts?.inventory.rdma ?? [])],
     jobs: allocations.map((allocation) => allocation.job),
     drain: record.drain === null ? null : presentDrain(record.drain),
     reservation: record.reservation === undefined ? null : presentReservation(record.reservation),

@@ -1,3 +1,5 @@
+import type { RdmaPort } from "./rdma.ts";
+
 /** The hardware of a node's machine, as its daemon reads it. */
 export interface Inventory {
   readonly hostname: string;
@@ -13,6 +15,8 @@ export interface Inventory {
   /** How the GPUs are linked; absent if that is unknown, or if all links are equal. */
   readonly links?: LinkStrengths;
   readonly interfaces: readonly NetworkInterface[];
+  /** Absent where the machine has none. */
+  readonly rdma?: readonly RdmaPort[];
   /** A file that tells NCCL how GPUs and network adapters are linked; absent where the machine has none. */
   readonly topologyFile?: string;
   /** Version of the GPU driver; null without one. */
@@ -91,4 +95,6 @@ export interface NetworkInterface {
   readonly cidr: string;
   readonly speedMbps: number | null;
   readonly up: boolean;
+  /** No network card is below it, as with a VPN. Set only while a gang searches its network. */
+  readonly virtual?: true;
 }

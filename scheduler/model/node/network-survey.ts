@@ -4,7 +4,7 @@ import type { NetworkInterface } from "./inventory.ts";
 export interface GangInterface extends NetworkInterface {
   /** The RDMA ports that NCCL must use, e.g. `mlx5_0:1`; absent if it may use all. */
   readonly rdma?: readonly string[];
-  /** For NCCL_IB_GID_INDEX; absent if NCCL needs none. */
+  /** The GID index of the ports' RoCE addresses; absent if they have no common one. */
   readonly gidIndex?: number;
 }
 
@@ -12,7 +12,7 @@ export interface GangInterface extends NetworkInterface {
 export type NetworkSurvey = readonly SurveyedNetwork[];
 
 export interface SurveyedNetwork {
-  /** Its subnet, e.g. `10.1.0.0/24`, or `MESH_ADDRESSES`. */
+  /** Its subnet, e.g. `10.1.0.0/24`, `MESH_ADDRESSES`, or an `RdmaKind` that the gang cannot use. */
   readonly name: string;
   /** The speed of its slowest interface; null if a driver does not report it. */
   readonly speedMbps: number | null;

@@ -1,6 +1,7 @@
 import type { Gpu, Inventory, NetworkInterface } from "./inventory.ts";
 import type { JobId, NodeId, PoolId, Session } from "../ids.ts";
 import type { Reservation } from "./reservation.ts";
+import { describeRdmaLoss, type RdmaLoss } from "./rdma.ts";
 
 /** What a daemon reports about itself when it registers. */
 export interface NodeFacts {
@@ -94,9 +95,14 @@ export function isSuspect({ suspicions = [] }: Pick<NodeRecord, "suspicions">): 
 }
 
 /** Why a machine whose daemon answers takes no jobs; null if nothing speaks against it. */
-export function illnessOf(node: Pick<NodeRecord, "id" | "facts" | "suspicions">): Silence | null {
+export function illnessOf(
+  node: Pick<NodeRecord, "id" | "facts" | "suspicions" | "rdmaLoss">,
+): Silence | null {
   const fault = node.facts?.faults?.find(({ stopsJobs }) => stopsJobs);
   if (fault !== undefined) return fault;
+  const { id, facts, rdmaLoss } = node;
+  if (rdmaLoss !== undefined)
+    return { since: rdmaLoss.since, reason: describeRdmaLoss(id, rdmaLoss, facts?.inventory.rdma) };
   const last = node.suspicions?.at(-1);
   if (last === undefined || !isSuspect(node)) return null;
   const jobs = (node.suspicions ?? []).map(({ job }) => job).join(", ");
@@ -191,6 +197,8 @@ export interface NodeRecord {
   readonly lacksVolumes?: string;
   /** GPUs that the node had and that have disappeared, until they return or an operator clears the node; absent for none. */
   readonly missingGpus?: readonly MissingGpu[];
+  /** The node takes no jobs until its RDMA ports recover or an operator clears it. Format 3. */
+  readonly rdmaLoss?: RdmaLoss;
   /** GPUs that are not healthy, and since when (Unix ms); absent for none. */
   readonly sickGpus?: readonly { readonly uuid: string; readonly since: number }[];
   /** Who last cleared the node, and why. */

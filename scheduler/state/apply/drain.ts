@@ -45,12 +45,12 @@ function markPool(state: State, pool: PoolId, drained: PoolPlan["drained"] | nul
   if (drained === null) forgetFailures(state, pool);
 }
 
-/** Forgets all suspicions against the nodes, and the GPUs that they miss. */
+/** Forgets all suspicions against the nodes, and the GPUs and RDMA ports that they miss. */
 export function clearNodes(state: State, command: ClearNodes): ApplyResult {
   const { at, by, reason } = command;
   return once(state, command.requestId, () =>
     changeAll(state, command.nodes, (node) => {
-      const { missingGpus: _, ...rest } = withoutSuspicions(node);
+      const { missingGpus: _, rdmaLoss: _loss, ...rest } = withoutSuspicions(node);
       return { ...rest, cleared: { at, by, reason } };
     }),
   );

@@ -11,6 +11,7 @@ import { keepParts, loseGpus, loseParts, type LossProof } from "../nodes/node-lo
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { withRdmaHistory } from "../nodes/rdma-history.ts";
 
 /**
  * A node keeps its session if it comes back on the same boot before the session has expired. A new boot id proves
@@ -32,9 +33,10 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if ((facts.format ?? 0) < formatOf(state)) return refused("not-permitted", WHY_OUTDATED);
 
   const isSameBoot = node.facts?.bootId === facts.bootId;
-  const known = withGpuHistory(node, facts, at);
+  const known = withGpuHistory(formatOf(state) >= 3 ? withRdmaHistory(node, facts, at) : node, facts, at);
   if (node.state.kind === "ready" && isSameBoot) {
-    const changed = placementFacts(node.facts) !== placementFacts(facts);
+    const changed =
+      placementFacts(node.facts) !== placementFacts(facts) || node.rdmaLoss?.since !== known.rdmaLoss?.since;
     const placeable = node.placeable + (changed ? 1 : 0);
     const told = withPoolReadiness(state.mesh?.pools, {
       ...known,

@@ -24,7 +24,7 @@ export interface AttemptPart {
   'address'?: (string);
   /**
    * The RDMA ports that NCCL may use there: `all`, `none`, or names separated by commas, e.g. mlx5_0:1. `GID 3` follows
-   * if NCCL is also given the index of their RoCE addresses.
+   * if their RoCE addresses have a common index.
    */
   'rdma'?: (string);
   /**
@@ -66,7 +66,7 @@ export interface AttemptPart__Output {
   'address': (string);
   /**
    * The RDMA ports that NCCL may use there: `all`, `none`, or names separated by commas, e.g. mlx5_0:1. `GID 3` follows
-   * if NCCL is also given the index of their RoCE addresses.
+   * if their RoCE addresses have a common index.
    */
   'rdma': (string);
   /**

@@ -7,6 +7,7 @@ import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_
 import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from '../../gpumesh/v1/Reservation.ts';
 import type { Clearing as _gpumesh_v1_Clearing, Clearing__Output as _gpumesh_v1_Clearing__Output } from '../../gpumesh/v1/Clearing.ts';
 import type { VolumeSupport as _gpumesh_v1_VolumeSupport, VolumeSupport__Output as _gpumesh_v1_VolumeSupport__Output } from '../../gpumesh/v1/VolumeSupport.ts';
+import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_RdmaPort__Output } from '../../gpumesh/v1/RdmaPort.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Node {
@@ -76,6 +77,7 @@ export interface Node {
    * Set if `slots_used` is rounded up, because jobs have parts of slots.
    */
   'exactSlotsUsed'?: (number | string);
+  'rdmaPorts'?: (_gpumesh_v1_RdmaPort)[];
   '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 
@@ -146,5 +148,6 @@ export interface Node__Output {
    * Set if `slots_used` is rounded up, because jobs have parts of slots.
    */
   'exactSlotsUsed'?: (number);
+  'rdmaPorts': (_gpumesh_v1_RdmaPort__Output)[];
   '_exactSlotsUsed'?: "exactSlotsUsed";
 }

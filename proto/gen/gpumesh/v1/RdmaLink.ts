@@ -10,13 +10,25 @@ export interface RdmaLink {
    */
   'name'?: (string);
   /**
-   * False for Ethernet with RoCE.
+   * For older daemons, which know no `kind`.
    */
   'infiniBand'?: (boolean);
   /**
    * The index of its RoCE address, the value for NCCL_IB_GID_INDEX; 0 if it has none.
    */
   'gidIndex'?: (number);
+  /**
+   * InfiniBand, EFA or RoCE; `none` if it reaches no other node. Empty from older daemons.
+   */
+  'kind'?: (string);
+  /**
+   * 0 if unknown.
+   */
+  'rateGbps'?: (number | string);
+  /**
+   * Its InfiniBand partition keys; empty if unknown.
+   */
+  'partitionKeys'?: (number)[];
 }
 
 /**
@@ -28,11 +40,23 @@ export interface RdmaLink__Output {
    */
   'name': (string);
   /**
-   * False for Ethernet with RoCE.
+   * For older daemons, which know no `kind`.
    */
   'infiniBand': (boolean);
   /**
    * The index of its RoCE address, the value for NCCL_IB_GID_INDEX; 0 if it has none.
    */
   'gidIndex': (number);
+  /**
+   * InfiniBand, EFA or RoCE; `none` if it reaches no other node. Empty from older daemons.
+   */
+  'kind': (string);
+  /**
+   * 0 if unknown.
+   */
+  'rateGbps': (number);
+  /**
+   * Its InfiniBand partition keys; empty if unknown.
+   */
+  'partitionKeys': (number)[];
 }
