@@ -68,3 +68,10 @@ it("has bytes in base64", () => {
   expect(fromJson("FilePiece", { data: "AAH/" })).toMatchObject({ data });
   expect(() => fromJson("FilePiece", { data: "a b" })).toThrow('data is "a b"; it must be a text in base64');
 });
+
+it("takes a field by its name in the .proto file too, but not by both names", () => {
+  expect(fromJson("ReadLogRequest", { job_id: 12 })).toMatchObject({ jobId: 12 });
+  expect(() => fromJson("ReadLogRequest", { jobId: 1, job_id: 2 })).toThrow(
+    "job_id: this field is given twice",
+  );
+});

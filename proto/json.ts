@@ -12,6 +12,7 @@ const largest: Readonly<Record<string, number>> = { int32: 2 ** 31 - 1, int64: N
 
 /**
  * Reads a message from JSON, as https://protobuf.dev/programming-guides/json describes it: null is as good as nothing,
+ * `job_id` is `jobId`,
  * whole numbers may be texts, and bytes are base64. The message is as gRPC would hand it over. Throws a JsonFault for a
  * name or value that does not belong there.
  */
@@ -30,12 +31,14 @@ function readMessage(type: protobuf.Type, json: unknown, place: string): object 
   const value: Record<string, unknown> = {};
   for (const [name, found] of entriesOf(json, place)) {
     const here = place === "" ? name : `${place}.${name}`;
-    const field = Object.hasOwn(type.fields, name) ? type.fields[name] : undefined;
+    const key = name.replaceAll(/(?<!^)_([a-z])/g, (_, letter: string) => letter.toUpperCase());
+    const field = Object.hasOwn(type.fields, key) ? type.fields[key] : undefined;
     if (field === undefined)
       throw new JsonFault(
         `${here.slice(0, 200)}: there is no such field; there are ${Object.keys(type.fields).join(", ") || "none"}`,
       );
-    if (found !== null) value[name] = readField(field, found, here);
+    if (Object.hasOwn(value, key)) throw new JsonFault(`${here.slice(0, 200)}: this field is given twice`);
+    if (found !== null) value[key] = readField(field, found, here);
   }
   return value;
 }

@@ -24,7 +24,7 @@ export interface PortResponse {
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
 }
 
-export const HEADERS_PASSED = ["authorization", "range", "x-ms-client-request-id"] as const;
+export const HEADERS_PASSED = ["authorization", "content-type", "range", "x-ms-client-request-id"] as const;
 
 /** A response of one line of text. */
 export function textResponse(status: number, line: string): PortResponse {

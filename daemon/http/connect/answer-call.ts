@@ -15,8 +15,12 @@ import { needOf, whyNotEnough } from "../../api/middleware/roles.ts";
 import { authorizeRequest } from "../../api/middleware/workspace-scope.ts";
 import { readJson } from "../../api/read-json.ts";
 import { CALLS_PATH, type PortResponse, type PortRequest } from "../port-request.ts";
-import { bodyOf } from "./envelope.ts";
+import { bodyOf, isEnveloped } from "./envelope.ts";
 import { errorOf, httpStatusOf } from "./errors.ts";
+
+const STREAM_TYPE = "application/connect+json";
+/** Any other type is read as JSON, because `curl -d` calls its body a form. */
+const OTHER_CODECS = /^application\/(?:(?:x-)?proto|grpc|connect\+(?!json))/;
 
 export interface CallSources {
   readonly context: ApiContext;
@@ -44,6 +48,11 @@ export async function answerCall(
   portRequest: PortRequest,
   signal: AbortSignal,
 ): Promise<PortResponse> {
+  const type = portRequest.headers["content-type"]?.toLowerCase() ?? "";
+  if (OTHER_CODECS.test(type)) {
+    const why = `this port takes only JSON: send application/json, or ${STREAM_TYPE} for a stream`;
+    return json(415, errorOf(new CallError(status.UNIMPLEMENTED, why)));
+  }
   const { trail, context } = sources;
   const caller = { atMs: context.now(), user: "", from: portRequest.from };
   const call = nameOf(portRequest);
@@ -61,12 +70,7 @@ export async function answerCall(
     const request = readRequest(method.requestType, body);
     subject = subjectOf(request);
     if (method.responseStream === true) await authorizeRequest(context, holder.name, method.name, request);
-    if (method.responseStream === true)
-      return {
-        status: 200,
-        headers: { "content-type": "application/connect+json" },
-        body: streamed(sources, method, request, signal),
-      };
+    if (method.responseStream === true) return stream(streamed(sources, method, request, signal));
     const answer = await reply(sources, call, request, holder);
     noteCall(trail, { caller, call, subject: subjectOf(request, answer), error: null });
     return json(200, toJson(method.responseType, answer));
@@ -74,6 +78,9 @@ export async function answerCall(
     const fault = callErrorOf(error);
     if (fault.code === status.UNAVAILABLE) throw fault;
     noteCall(trail, { caller, call, subject, error: fault });
+    // Connect's clients read a stream's error only from its last message. Callers without a library get a status.
+    if (type.startsWith(STREAM_TYPE) && isEnveloped(portRequest.body))
+      return stream(endOfStream(errorOf(fault)));
     return json(httpStatusOf(fault.code), errorOf(fault));
   }
 }
@@ -156,6 +163,10 @@ async function* streamed(
     signal.removeEventListener("abort", hangUp);
     call.cancel();
   }
+}
+
+function stream(body: PortResponse["body"]): PortResponse {
+  return { status: 200, headers: { "content-type": STREAM_TYPE }, body };
 }
 
 function json(code: number, value: object): PortResponse {

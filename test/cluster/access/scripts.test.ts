@@ -57,6 +57,32 @@ it("a Python program submits a job, follows its output and fetches its result", 
   expect(entries).toMatchObject([{ call: "SubmitJob", subject: `job ${jobs[0]?.id}`, refusal: "" }]);
 });
 
+it.each([
+  ["GetJob", "json", `b'{"job_id": 99}'`, /^404 .*there is no job 99/],
+  ["GetMesh", "proto", "b''", /^415 .*takes only JSON/],
+  ["ReadLog", "connect+proto", "bytes(5)", /^415 /],
+  [
+    "ReadLog",
+    "connect+json",
+    "bytes([0, 0, 0, 0, 2]) + b'[]'",
+    /^200 b'\\x02.*"error":\{"code":"invalid_argument"/,
+  ],
+  ["ReadLog", "connect+json", "b'[]'", /^400 /],
+])(
+  "%s in application/%s with %s is refused in a form that its caller reads",
+  async (call, type, body, answer) => {
+    const said = await python(
+      "import http.client, ssl",
+      `tls = ssl.create_default_context(cafile="${script.ca}")`,
+      `port = http.client.HTTPSConnection("${new URL(script.url).host}", context=tls)`,
+      `headers = {"Authorization": "Bearer ${script.token}", "Content-Type": "application/${type}"}`,
+      `port.request("POST", "/gpumesh.v1.Api/${call}", ${body}, headers)`,
+      "answer = port.getresponse(); print(answer.status, answer.read())",
+    );
+    expect(said).toMatch(answer);
+  },
+);
+
 it("the output comes whole although the daemon that is called dies", async () => {
   const job = await mesh.submit({
     slotsPerNode: 1,
