@@ -13,7 +13,7 @@ import type { Mounting, VolumePaths } from "./tool.ts";
 import { lastErrorIn } from "./rclone-log.ts";
 import { SaveProgress } from "./save-progress.ts";
 import { whyOutOfReach } from "./server-reach.ts";
-import { unsavedFiles, type UnsavedFile } from "./unsaved.ts";
+import { setAsideDoubtfulFiles, unsavedFiles, type UnsavedFile } from "./unsaved.ts";
 
 const MOUNT_MS_MAX = 60_000;
 /** A bucket that takes longer has many entries, so it exists. */
@@ -57,6 +57,7 @@ export class MountedVolume {
   readonly #options: VolumeOptions;
   readonly #watching = new AbortController();
   #password = "";
+  /** The volume is mounted again if its helper ends. */
   #isWatched = false;
   /** How many helpers were started. The newest one may run. */
   #starts: number;
@@ -114,7 +115,7 @@ export class MountedVolume {
       if (first === undefined) break;
       this.#saving = saving;
       const stillMs = saving.look(performance.now(), unsaved, this.#sentBytes(), await this.#logTail());
-      const hasEnded = this.#watching.signal.aborted || !(await this.#isHelperAlive());
+      const hasEnded = this.#watching.signal.aborted || !(this.#isWatched || (await this.#isHelperAlive()));
       if (stillMs > stallMsMax || hasEnded) {
         this.#saving = null;
         return this.#unsaved([first, ...others], hasEnded ? "what mounted it has ended" : saving.trouble);
@@ -163,6 +164,7 @@ export class MountedVolume {
     const { bavail, bsize } = statfsSync(place.cache);
     const cacheMiB = Math.max(64, Math.floor((bavail * bsize * CACHE_PART) / 2 ** 20));
     const mounting = await tool.mounting(this.volume, this.#password, { ...place, cacheMiB });
+    if (this.#helper !== null && this.volume.readOnly !== true) await setAsideDoubtfulFiles(place.cache);
     if (mounting.keepsRunning) return this.#serve(mounting);
     const done = await attempt(mounting.argv, MOUNT_MS_MAX, mounting.secrets);
     if (done === null) return `${mounting.argv[0]} does not end within ${MOUNT_MS_MAX / 1_000} s`;
@@ -210,7 +212,10 @@ export class MountedVolume {
     this.#isWatched = true;
     const exit = await executor.wait(part, name, signal).catch(() => null);
     // Its lease is over, so the job is too.
-    if (exit === null || signal.aborted || exit.endedBy === "deadline" || exit.endedBy === "stopped") return;
+    if (exit === null || signal.aborted || exit.endedBy === "deadline" || exit.endedBy === "stopped") {
+      this.#isWatched = false;
+      return;
+    }
     const why = (await this.#lastError()) ?? `it exited with ${exit.code}`;
     this.#trouble = `mounts volume ${this.volume.path} again, which has ended: ${why}`;
     log(`${part.id} ${this.#trouble}`, "warn");

@@ -1,4 +1,6 @@
 import { execFile } from "node:child_process";
+import { existsSync, readdirSync, renameSync } from "node:fs";
+import { join } from "node:path";
 import { adminPath } from "../../executor/processes/system-programs.ts";
 import type { Mounting, VolumePaths, Tool } from "./tool.ts";
 
@@ -17,14 +19,16 @@ const isRoot = process.getuid?.() === 0;
 export const rcloneRemote: Tool = {
   ...RCLONE_NEEDS,
   mounting: async ({ source, readOnly }, password, place) => ({
-    ...rcloneMounting(source, readOnly, place, ["--config", place.file]),
+    ...rcloneMounting(source, readOnly, place),
     file: password,
   }),
 };
 
 /**
- * Mounts a remote of the type that the options describe. rclone shows a bucket that does not exist as an empty folder. They go through the environment, where every value stands as it
- * is (rclone.org/docs/#config-file).
+ * Mounts a remote of the type that the options describe. rclone shows a bucket that does not exist as an empty folder.
+ *
+ * The options go through a file. rclone would name its cache after a hash of options from the environment (fs/newfs.go),
+ * and some differ each time. The next mount would then miss the files that this one has not uploaded.
  */
 export function remoteMountCommand(
   options: Readonly<Record<string, string>>,
@@ -33,18 +37,27 @@ export function remoteMountCommand(
   place: VolumePaths,
 ): Mounting {
   const [bucket = ""] = path.split("/");
-  const secrets = Object.fromEntries(
-    Object.entries(options).map(([name, value]) => [
-      `RCLONE_CONFIG_${OWN_REMOTE.toUpperCase()}_${name.toUpperCase()}`,
-      value,
-    ]),
-  );
-  const existence = ["rclone", "lsf", "--config", "", "--max-depth", "1", `${OWN_REMOTE}:${bucket}`];
+  adoptHashedCache(place.cache);
   return {
-    ...rcloneMounting(`${OWN_REMOTE}:${path}`, readOnly, place, ["--config", ""]),
-    secrets,
-    existence,
+    ...rcloneMounting(`${OWN_REMOTE}:${path}`, readOnly, place),
+    file: `[${OWN_REMOTE}]\n${Object.entries(options).map(configLine).join("")}`,
+    existence: ["rclone", "lsf", "--config", place.file, "--max-depth", "1", `${OWN_REMOTE}:${bucket}`],
   };
+}
+
+/** rclone takes the text between the first and the last backtick of a line as the value. */
+function configLine([name, value]: readonly [string, string]): string {
+  if (/[\n\r]/.test(value)) throw new Error(`its ${name} contains a line break; remove that`);
+  return value === "" ? "" : `${name} = \`${value}\`\n`;
+}
+
+/** Takes over the cache of a mount that a daemon from before format 3 has made, such as `vfs/volume{Ab3_x}`. */
+function adoptHashedCache(cache: string): void {
+  for (const folder of [join(cache, "vfs"), join(cache, "vfsMeta")]) {
+    const [only, ...others] = existsSync(folder) ? readdirSync(folder) : [];
+    if (only?.startsWith(`${OWN_REMOTE}{`) && others.length === 0)
+      renameSync(join(folder, only), join(folder, OWN_REMOTE));
+  }
 }
 
 /**
@@ -54,10 +67,9 @@ export function remoteMountCommand(
 function rcloneMounting(
   remote: string,
   readOnly: boolean | undefined,
-  { target, cache, cacheMiB, user }: VolumePaths,
-  options: readonly string[],
+  { target, cache, cacheMiB, file, user }: VolumePaths,
 ): Mounting {
-  const argv = ["rclone", "mount", remote, target, ...options, "--cache-dir", cache];
+  const argv = ["rclone", "mount", remote, target, "--config", file, "--cache-dir", cache];
   argv.push(
     "--vfs-cache-mode",
     "full",

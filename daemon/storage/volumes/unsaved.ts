@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
-import { stat } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { mkdir, rename, stat } from "node:fs/promises";
+import { dirname, join, relative } from "node:path";
 import { systemPath } from "../../executor/processes/system-programs.ts";
 
 export interface UnsavedFile {
@@ -31,6 +31,27 @@ export async function unsavedFiles(cache: string): Promise<readonly UnsavedFile[
     return { path: relative(notes, note).split("/").slice(1).join("/"), copy, bytes };
   });
   return Promise.all(files);
+}
+
+/**
+ * Call it between two rclones. If the first died while it wrote a note, the next would delete that file. It cannot be
+ * uploaded either, because it may be a partial download. So it moves out of rclone's sight, and stays unsaved.
+ */
+export async function setAsideDoubtfulFiles(cache: string): Promise<void> {
+  const notes = join(cache, "vfsMeta");
+  for (const note of await filesWithout('"Dirty"', notes)) {
+    const [remote = "", ...path] = relative(notes, note).split("/");
+    for (const folder of [join(cache, "vfs"), notes]) {
+      const target = join(folder, "{doubtful}", ...path);
+      await mkdir(dirname(target), { recursive: true });
+      // A note may have no copy yet.
+      const isMoved = await rename(join(folder, remote, ...path), target).then(
+        () => true,
+        () => false,
+      );
+      if (!isMoved) break;
+    }
+  }
 }
 
 /** The file names may contain anything but NUL. */

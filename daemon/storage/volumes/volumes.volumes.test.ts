@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  globSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
@@ -28,10 +37,16 @@ beforeEach(() => {
   volumes = open(60_000);
 });
 
-function open(stallMsMax: number): Volumes {
-  const cgroupBaseName = `gpumesh-${basename(folder)}`;
+function newExecutor(): ProcessExecutor {
+  return new ProcessExecutor({
+    stateDir: join(folder, "state"),
+    cgroupBaseName: `gpumesh-${basename(folder)}`,
+  });
+}
+
+function open(stallMsMax: number, executor = newExecutor()): Volumes {
   return new Volumes({
-    executor: new ProcessExecutor({ stateDir: join(folder, "state"), cgroupBaseName }),
+    executor,
     roots: join(folder, "mounts"),
     folder: join(folder, "own"),
     privateFolder: join(folder, "private"),
@@ -56,6 +71,25 @@ const mount = (volume: Omit<Volume, "path">, secret: string): ReturnType<Volumes
 };
 const inVolume = (name: string): string => join(folder, "mounts/1.1/data/set", name);
 
+const findNote = (name: string): string => globSync(`${folder}/own/1.1/0/vfsMeta/**/${name}`)[0] ?? "";
+
+/** Kills rclone in the second between noting a closed file and uploading it. */
+async function writeAndKill(name: string): Promise<void> {
+  writeFileSync(inVolume(name), "the only copy");
+  const pid = Number(readFileSync(join(folder, "own/1.1/0.pid"), "utf8"));
+  await expect.poll(() => readFileSync(findNote(name), "utf8"), { timeout: 30_000 }).toContain('"Size": 13');
+  process.kill(pid, "SIGKILL");
+}
+
+/** As `writeAndKill`, under a daemon that never learns of the death. */
+async function dieUnwatched(volume: Omit<Volume, "path">, secret: string, name: string): Promise<void> {
+  volumes = open(60_000, Object.assign(newExecutor(), { wait: () => new Promise<never>(() => undefined) }));
+  await mount(volume, secret);
+  await writeAndKill(name);
+  const executor = newExecutor();
+  for (const { part } of await executor.list()) await executor.wait(part, "volume-0-1");
+}
+
 describe("a server that stops", () => {
   let server: StorageServer;
   beforeAll(async () => {
@@ -78,6 +112,22 @@ describe("a server that stops", () => {
     await server.start();
     expect(await saved).toBeNull();
     expect(existsSync(join(server.folder, "bucket/weights._S3rver_object"))).toBe(true);
+  });
+
+  it("keeps and names a file whose note rclone was writing when it died", async () => {
+    await dieUnwatched(server.volume, "S3RVER", "torn");
+    writeFileSync(findNote("torn"), "");
+    volumes = open(500);
+    await mount(server.volume, "S3RVER");
+    const kept = /did not take bucket\/torn: .* keeps them in (.*)$/.exec(
+      (await volumes.save(wanted)) ?? "",
+    )?.[1];
+    expect(readFileSync(`${kept}/bucket/torn`, "utf8")).toBe("the only copy");
+  });
+
+  it("is not asked with a key that has a line break", async () => {
+    const reason = expect.stringContaining("secret_access_key contains a line break");
+    expect(await mount(server.volume, "S3RVER\nregion = other")).toEqual({ kind: "refused", reason });
   });
 
   it("is unmounted by the next daemon, unless its part goes on", async () => {
@@ -125,7 +175,7 @@ describe.each([
   ["Azure Blob", azureBlobServer, password, { user: "nobody" }, /Auth\w+Fail/],
   ["SMB", smbServer, password, { user: "nobody" }, /logon is invalid/],
   ["WebDAV by rclone", webDavServer, "", { source: "dav:" }, /401 Unauthorized/],
-] as const)("%s", (_, make, secret, wrong, refusal) => {
+] as const)("%s", (kind, make, secret, wrong, refusal) => {
   let server: StorageServer;
   let right: string;
   beforeAll(async () => {
@@ -151,6 +201,31 @@ describe.each([
     expect(readFileSync(inVolume("model/weights"), "utf8")).toHaveLength(3_000_000);
     expect(readFileSync(inVolume("empty"), "utf8")).toBe("");
   });
+
+  async function readFromServer(name: string): Promise<string> {
+    expect(await volumes.save(wanted)).toBeNull();
+    await volumes.unmount(wanted);
+    await mount(server.volume, right);
+    return readFileSync(inVolume(name), "utf8");
+  }
+
+  it("gets the files that a killed rclone had not uploaded", async () => {
+    await mount(server.volume, right);
+    await writeAndKill("orphan");
+    expect(await readFromServer("orphan")).toBe("the only copy");
+  });
+
+  it.each(kind === "SMB" ? ["restart", "upgrade"] : ["restart"])(
+    "gets them if rclone dies during the daemon's %s",
+    async (event) => {
+      await dieUnwatched(server.volume, right, event);
+      if (event === "upgrade")
+        for (const cache of globSync(`${folder}/own/1.1/0/vfs*/volume`)) renameSync(cache, `${cache}{Ab3_x}`);
+      volumes = open(60_000);
+      expect(await mount(server.volume, right)).toEqual({ kind: "prepared" });
+      expect(await readFromServer(event)).toBe("the only copy");
+    },
+  );
 
   it("is an outage while its server is down", async () => {
     await server.kill();
