@@ -2,6 +2,7 @@ import { followCommand } from "./follow-command.ts";
 import {
   type GpuSample,
   healthDiffers,
+  isComputing,
   sampleColumnsIn,
   SAMPLE_FIELDS,
   sampleIn,
@@ -140,7 +141,7 @@ export class GpuSampler {
     const known = this.#latest.get(uuid);
     const before = known?.sample;
     const atMs = performance.now();
-    const isUsed = sample.gpuPercent !== null && sample.gpuPercent > 0;
+    const isUsed = isComputing(sample);
     const isFirst = known === undefined || atMs - known.atMs > this.#timing.silenceMaxMs;
     this.#latest.set(uuid, { sample, atMs, idleSinceMs: isUsed || isFirst ? atMs : known.idleSinceMs });
     this.#delayMs = this.#timing.restartDelayMinMs;

@@ -21,6 +21,7 @@ import { startWitnesses } from "./witnesses.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { startResultCopies } from "./result-copies.ts";
 import { startCheckpointRepair } from "./checkpoint-repair.ts";
+import { startHangs } from "./hangs.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -107,6 +108,7 @@ export class Leader {
       startVoters({ store, now, log }),
       startRemovals({ store, now, log }),
       startEvictions({ store, now, log }),
+      startHangs({ store, sessions, now, log }),
       ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),
       ...(peers === undefined ? [] : [startResultCopies({ store, directory, peers, now, log })]),

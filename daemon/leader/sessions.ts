@@ -17,6 +17,7 @@ import type { Leases } from "./leases.ts";
 import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { LeftBehind, Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
+import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
 
 /** A connection without a hello is ended after this time. */
 const HELLO_TIMEOUT_MS = 5_000;
@@ -109,10 +110,16 @@ export class Sessions {
 
   /**
    * What the node reports about an attempt that starts slowly, has done nothing for a long time, or has ended its ranks;
-   * null for other attempts.
+   * null for other attempts. Only the leader knows all checkpoints, so it applies that sign of progress here.
    */
   activityOf(node: NodeId, job: JobId, attempt: number): PartActivity__Output | null {
-    return this.#lines.get(node)?.activities[`${job}.${attempt}`] ?? null;
+    const activity = this.#lines.get(node)?.activities[`${job}.${attempt}`];
+    if (activity === undefined) return null;
+    const { store, now } = this.#options;
+    const record = store.view().jobs.get(job);
+    return record !== undefined && hasRecentCheckpoint(record, now())
+      ? { ...activity, stillSinceMs: 0 }
+      : activity;
   }
 
   #hear(line: NodeConnection, message: FromAgent__Output): void {

@@ -1,6 +1,7 @@
 import { accessSync, chmodSync, constants, copyFileSync, mkdirSync, renameSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { HANG_MODULES_NAME } from "../../scheduler/model/job/hang.ts";
 import type { PartContext } from "../agent/part/part-context.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { shortPaths, shortPathTo } from "../executor/short-path.ts";
@@ -11,6 +12,7 @@ import { readNcclConf } from "../hardware/nccl-files.ts";
 const DAEMONS_OF_MACHINE_MAX = 8;
 
 const PYTHON_CLIENT = new URL("../http/gpumesh.py", import.meta.url);
+const HANG_HOOK = new URL("./sitecustomize.py", import.meta.url);
 
 /** Makes the paths that jobs of this node use, and names the folders that their containers need for these. */
 export function jobPaths(
@@ -18,7 +20,9 @@ export function jobPaths(
   meshId: string,
   topologyFile: string | undefined,
 ): { readonly paths: PartContext["paths"]; readonly containerFolders: readonly string[] } {
-  installPythonClient(programsIn(folder.bin).pythonModules);
+  const { pythonModules } = programsIn(folder.bin);
+  installPythonModule(PYTHON_CLIENT, pythonModules);
+  installPythonModule(HANG_HOOK, join(pythonModules, HANG_MODULES_NAME));
   const name = `gm-${meshId.slice(1, 5)}`;
   // Ray makes all nodes use the head's TMPDIR (_init_temp in its node.py), so this path starts the same on each node.
   const place = [findTmpfs() ?? tmpdir(), name] as const;
@@ -49,14 +53,15 @@ function programsIn(bin: string): Readonly<Record<"rshProgram" | "path" | "pytho
 }
 
 /** Replaces the file in one step, because a running job may import it now. */
-function installPythonClient(modules: string): void {
-  const next = join(modules, "gpumesh.py.next");
+function installPythonModule(source: URL, modules: string): void {
+  const target = join(modules, basename(source.pathname));
+  const next = `${target}.next`;
   mkdirSync(modules, { recursive: true });
   // Python lists the folder.
   chmodSync(modules, 0o755);
-  copyFileSync(PYTHON_CLIENT, next);
+  copyFileSync(source, next);
   chmodSync(next, 0o644);
-  renameSync(next, join(modules, "gpumesh.py"));
+  renameSync(next, target);
 }
 
 function isWritable(folder: string): boolean {

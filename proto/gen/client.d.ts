@@ -504,7 +504,7 @@ interface ListVotersReply__Output {
   'votersMax': (number);
 }
 /**
- * A running job that holds GPUs and has done nothing for long: no output, CPU or GPU use on any of its nodes.
+ * A running job that has done nothing for long: no output, checkpoint or computation on any of its nodes.
  */
 interface IdleJob__Output {
   'jobId': (number);
@@ -554,6 +554,10 @@ interface Mesh__Output {
    * Set if `slots_used` is rounded up, because jobs have parts of slots.
    */
   'exactSlotsUsed'?: (number);
+  /**
+   * The same for jobs without GPUs.
+   */
+  'idleCpuJobs': (IdleJob__Output)[];
   '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 /**

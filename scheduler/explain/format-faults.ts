@@ -9,6 +9,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
   const fields = [
     ["checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
     ["resumeArgs", spec.resumeArgs, "arguments for resuming"],
+    ["onHang", spec.onHang, "an action for hangs"],
     ["onTimeLimit", spec.onTimeLimit, "requeue"],
     ["inputsFrom", spec.inputsFrom, "inputs from another job"],
   ] as const;

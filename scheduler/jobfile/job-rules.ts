@@ -48,6 +48,7 @@ export function faultsOfRules(properties: unknown, base: "properties" | ""): rea
   uniqueNames(job, report);
   wallClock(job, isBatchAi, report);
   resumeRules(job, report);
+  hangRules(job, report);
   array(job, report);
   credentialRules(job, isBatchAi, report);
   return faults;
@@ -347,4 +348,10 @@ function wallClock(job: DocumentView, isBatchAi: boolean, report: Report): void 
         `more than 0 s, at most ${secondsMax / 86_400} days (${isoDuration(secondsMax)})`,
       );
   }
+}
+
+function hangRules(job: DocumentView, report: Report): void {
+  const action = job.text("onHang");
+  if ((action === "restart" || action === "fail") && job.text("hangAfter") === "never")
+    report("hangAfter", `"never", so a hang would not ${action} the job`, "a duration such as 10m");
 }

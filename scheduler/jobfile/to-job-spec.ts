@@ -62,6 +62,7 @@ function specOf(job: NormalisedJob): JobSpec {
     after: dependenciesOf(job),
     deadline: given(job.deadline, (instant) => valueOf(parseInstant, instant)),
     moveUpAfterSeconds: given(job.moveUpAfter, secondsOf),
+    onHang: job.onHang === "report" ? undefined : job.onHang,
     hangAfterSeconds: job.hangAfter === "never" ? null : given(job.hangAfter, secondsOf),
     maxRunSeconds: given(job.constraints?.maxWallClockTime, secondsOf),
   });

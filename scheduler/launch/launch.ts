@@ -2,6 +2,7 @@ import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
+import { withHangVariables } from "./hang.ts";
 import { layoutOf } from "./layout.ts";
 import { onItsNetwork, partAt } from "./gang.ts";
 import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
@@ -25,7 +26,7 @@ export type LaunchResult = PartLaunch | LaunchRefused;
  */
 export function launchPart(given: LaunchInput): LaunchResult {
   const placed = { ...given, attempt: onItsNetwork(given.attempt) };
-  const node = nodeEnvironment(placed);
+  const node = withHangVariables(placed, nodeEnvironment(placed));
   if (node.kind === "refused") return node;
   const { toolkit, prelude, check } = planResumption(placed, node.checkpoint);
   const input = { ...placed, spec: { ...placed.spec, toolkit } };

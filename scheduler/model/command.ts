@@ -25,6 +25,7 @@ import type { NoteTold, SetSubscription } from "./events/subscription.ts";
 import type { CheckpointChange, CheckpointRecord } from "./job/checkpoint.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./job/sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
+import type { NoteHang } from "./job/hang.ts";
 
 /**
  * Every change of the replicated state is one of these commands. A command carries the time (`at`, Unix ms), random
@@ -77,6 +78,7 @@ export type Command =
   | StartGang
   | MoveGang
   | EndOverdue
+  | NoteHang
   | NoteCheckpoint
   | ReportPart
   | CloudCommand;

@@ -26,6 +26,7 @@ import { releaseNodes, reserveNodes, turnReservation } from "./apply/reservation
 import { changeWitnesses, retireWitnesses } from "./apply/witnesses.ts";
 import type { State } from "./state.ts";
 import { noteResultCopy } from "./files/results.ts";
+import { noteHang } from "./apply/hangs.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -139,6 +140,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return moveGang(state, command);
     case "endOverdue":
       return endOverdue(state, command);
+    case "noteHang":
+      return noteHang(state, command);
     case "noteCheckpoint":
       return noteCheckpoint(state, command);
     case "reportPart":

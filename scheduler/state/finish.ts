@@ -114,7 +114,9 @@ function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt)
   const { runSeconds = 0, gpuSeconds = 0, slotSeconds = 0, evictions = 0 } = job.used ?? {};
   const spent = spentInAttempt(job, endedAt);
   const isEvicted =
-    outcome.kind === "retry" && startedAt !== null && !["failure", "timeLimit"].includes(outcome.cause.kind);
+    outcome.kind === "retry" &&
+    startedAt !== null &&
+    !["failure", "timeLimit", "hang"].includes(outcome.cause.kind);
   return {
     runSeconds: runSeconds + secondsOf(Math.max(0, endedAt - (startedAt ?? endedAt))),
     gpuSeconds: gpuSeconds + spent.gpuSeconds,
@@ -153,6 +155,7 @@ function tally(job: JobRecord, outcome: Outcome): Partial<JobRecord> {
     case "interruption":
       return { interruptions: outcome.cause.inARow };
     case "timeLimit":
+    case "hang":
       return { interruptions: 0 };
     case "move":
     case "outage":

@@ -77,17 +77,18 @@ function samples({ xml, samples }: FakeNvidiaSmi): string {
 
 function samplesOf(xml: string): string {
   const titles =
-    "uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W], gpu_recovery_action";
+    "uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W], power.limit [W], gpu_recovery_action";
   const program = [
     `BEGIN { print "${titles}" }`,
-    '/<gpu id=/ { uuid = use = memory = heat = power = action = "" }',
+    '/<gpu id=/ { uuid = use = memory = heat = power = limit = action = "" }',
     "/<uuid>/ { uuid = $3 }",
     "/<gpu_util>/ { use = $3 }",
     '/<used>/ && memory == "" { memory = $3 }',
     "/<gpu_temp>/ { heat = $3 + 0 }",
     '/power_draw>/ && power == "" { power = $3 }',
+    '/power_limit>/ && limit == "" { limit = $3 }',
     "/<gpu_recovery_action>/ { action = $3 }",
-    '/<\\/gpu>/ { print uuid ", " use ", " memory ", " heat ", " power ", " action }',
+    '/<\\/gpu>/ { print uuid ", " use ", " memory ", " heat ", " power ", " limit ", " action }',
   ].join("\n");
   return `awk -F '[<>]' '${program}' ${quoted(resolve(xml))} || exit 1`;
 }

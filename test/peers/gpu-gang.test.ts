@@ -159,16 +159,17 @@ describe("gangs on three nodes with GPUs", () => {
     await mesh.succeeded(job);
   });
 
-  it("a job whose GPU is in use does not count as hanging, even if its processes do nothing", async () => {
+  it("a job whose GPU is busy hangs only at near idle power, whether its ranks sleep or spin", async () => {
     const bin = join(folder, "bin-3");
-    const useGpus = async (percent: number): Promise<void> => {
-      const xml = join(folder, `use-${percent}.xml`);
-      writeFileSync(xml, readSample(twoGpus).replaceAll(/(?<=<gpu_util>)[^<]*/g, `${percent} %`));
-      const single = join(folder, `use-${percent}.csv`);
-      writeFileSync(single, `1, ${percent} %, 71.20 W, 400.00 W\n`);
+    const useGpus = async (watts: number): Promise<void> => {
+      const xml = join(folder, `use-${watts}.xml`);
+      const busy = readSample(twoGpus).replaceAll(/(?<=<gpu_util>)[^<]*/g, "100 %");
+      writeFileSync(xml, busy.replaceAll(/(?<=<\w*power_draw>)[^<]*/g, `${watts} W`));
+      const single = join(folder, "use.csv");
+      writeFileSync(single, "1, 100 %, 71.20 W, 400.00 W\n");
       await writeFakeNvidiaSmi(bin, { xml, single });
     };
-    await useGpus(100);
+    await useGpus(240);
     const toolkit = { commandLine: "sleep 600" };
     // Longer than the interval between two samples.
     const job = { name: "waits", gpu: "A100:1", hangAfter: "PT12S", customToolkitSettings: toolkit };
@@ -180,9 +181,13 @@ describe("gangs on three nodes with GPUs", () => {
     expect((await now()).reason).toBe("");
     const [{ stacks } = { stacks: "" }] = await findStacks(mesh.client, await now());
     expect(stacks).toMatch(/^GPU 1: 100 % in use, 71\.20 W of 400\.00 W\nrank 0, pid \d+ waits, /);
-    await useGpus(0);
+    await useGpus(70);
+    const spins = { commandLine: "nice sh -c 'while :; do :; done'" };
+    const spinning = await mesh.submit({ ...job, onHang: "fail", customToolkitSettings: spins });
+    expect((await mesh.client.wait(spinning)).reason).toMatch(/^it hung at /);
     await mesh.until(async () => (await now()).reason !== "", "the job to hang");
     expect((await now()).reason).toMatch(/^has done nothing since /);
+    await writeFakeNvidiaSmi(bin, { xml: samplePath(twoGpus) });
     await mesh.client.cancel(id);
     await mesh.client.wait(id);
   });

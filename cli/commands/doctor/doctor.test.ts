@@ -21,7 +21,7 @@ const voter = {
 } as const;
 const named = (...names: string[]) => names.map((name) => ({ ...voter, name }));
 const good: MeshPicture = {
-  status: { idleJobs: [] },
+  status: { idleJobs: [], idleCpuJobs: [] },
   nodes: ["n1", "n2", "n3"].map((name) => node({ name, state: "idle", reason: "", version: "0.2.0" })),
   voters: { members: named("n1", "n2", "n3"), doing: "" },
 };

@@ -5,7 +5,7 @@ import { nextStep } from "../node/describe-node.ts";
 
 /** What the leader knows of the mesh. */
 export interface MeshPicture {
-  readonly status: Pick<MeshStatus, "idleJobs">;
+  readonly status: Pick<MeshStatus, "idleJobs" | "idleCpuJobs">;
   readonly nodes: readonly Node[];
   readonly voters: Pick<Voters, "members" | "doing">;
 }
@@ -15,11 +15,11 @@ const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];
 /** What is wrong with a mesh, the worst first. */
 export function examineMesh({ status, nodes, voters }: MeshPicture): readonly Finding[] {
   const found = [...voterFindings(voters), ...nodes.flatMap(nodeFindings), ...versionFindings(nodes)];
-  for (const { jobId, name, user, gpus, sinceMs } of status.idleJobs)
+  for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
     found.push({
-      grade: "warning",
-      what: `job ${jobId} (${name}) of ${user} holds ${gpus} GPUs, and has done nothing since ${instant(sinceMs)}`,
-      why: "others wait for them",
+      grade: gpus > 0 ? "warning" : "note",
+      what: `job ${jobId} (${name}) of ${user} ${gpus > 0 ? `holds ${gpus} GPUs, and ` : ""}has done nothing since ${instant(sinceMs)}`,
+      why: "it may be hung, while other jobs wait",
       cure: `gpumesh job stacks ${jobId}`,
     });
   return found.toSorted((a, b) => GRADES.indexOf(a.grade) - GRADES.indexOf(b.grade));

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { readStacksScript } from "../../../runtime/stacks.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
@@ -75,8 +75,7 @@ async function stacksAt(
     onOutput: async (_, data) => void output.push(Buffer.from(data)),
   });
   // The script goes in as input, because the node's daemon writes each command line into its log.
-  const script = readFileSync(new URL("./stacks.sh", import.meta.url));
-  const written = command.write(script).then(() => command.end());
+  const written = command.write(readStacksScript()).then(() => command.end());
   const end = await command.exit.catch((error: unknown) => ({
     reason: errorMessage(error),
   }));

@@ -21,6 +21,8 @@ export interface ResumeFlags {
   readonly checkpoint?: string;
   readonly resumeArgs?: string;
   readonly onTimeLimit?: "fail" | "requeue";
+  readonly onHang?: "report" | "restart" | "fail";
+  readonly hangAfter?: string;
   readonly inputsFrom?: readonly string[];
 }
 
@@ -42,6 +44,13 @@ export function addResumeOptions(command: Command): Command {
         "with requeue, continue from the checkpoint at the time limit",
       ).choices(["fail", "requeue"]),
     )
+    .addOption(
+      new Option(
+        "--on-hang <action>",
+        "with restart or fail, save the stacks of a hung job and end it",
+      ).choices(["report", "restart", "fail"]),
+    )
+    .option("--hang-after <duration>", "time without progress that counts as a hang (default: 10m)")
     .option(
       "--inputs-from <job>",
       "wait for this job to succeed, and start with its output files; may be repeated",
@@ -87,6 +96,8 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     checkpoint,
     resumeArgs,
     onTimeLimit,
+    onHang: flags.onHang,
+    hangAfter: flags.hangAfter,
     inputsFrom,
   };
 }

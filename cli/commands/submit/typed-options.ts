@@ -29,6 +29,8 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["checkpoint", "--checkpoint"],
   ["resumeArgs", "--resume-args"],
   ["onTimeLimit", "--on-time-limit"],
+  ["onHang", "--on-hang"],
+  ["hangAfter", "--hang-after"],
   ["inputsFrom", "--inputs-from"],
   ["maxRetries", "--retries"],
   ["memory", "--memory"],

@@ -6,6 +6,28 @@ import { HangWatch } from "./hang-watch.ts";
 
 afterEach(cleanUp);
 
+const withoutGpus = { gpus: () => ({ idleMs: Infinity, isBusy: false }), dump: async () => undefined };
+
+it("reports a hang that ends the job only after one dump, whose own work is no progress", async () => {
+  const dir = temporaryFolder();
+  const log = { name: "", owner: null, ended: false, stdoutPath: `${dir}/out`, stderrPath: `${dir}/err` };
+  const entry = await assignedEntry({ spec: { ...jobSpec(1, 1), hangAfterSeconds: 0.2, onHang: "fail" } });
+  const reportedAtDumps: unknown[] = [];
+  const dump = async (): Promise<void> => {
+    reportedAtDumps.push(watch.activity?.stillSinceMs);
+    appendFileSync(log.stderrPath, "dumping\n");
+  };
+  const watch = new HangWatch({ cpuMs: async () => 0 }, { id: "12.1", dir, token: "" }, entry, {
+    ...withoutGpus,
+    dump,
+  });
+  const end = new AbortController();
+  watch.begin(end.signal, new Set(["task-0"]), () => log);
+  await expect.poll(() => watch.activity?.stillSinceMs, { timeout: 20_000 }).toBeGreaterThan(0);
+  expect(reportedAtDumps).toEqual([0]);
+  end.abort();
+});
+
 it("measures the job's own running commands, even if the wall clock is set", async (context) => {
   const folder = temporaryFolder();
   const part = { id: "12.1", dir: folder, token: "0123456789abcdef" };
@@ -19,7 +41,7 @@ it("measures the job's own running commands, even if the wall clock is set", asy
   // One command uses a tenth of a CPU, the others none.
   const cpuMs = async (_: unknown, name: string) => (name === "task-0" ? performance.now() / 10 : 7);
   const entry = await assignedEntry({ spec: { ...jobSpec(1, 3), hangAfterSeconds: 0.2 } });
-  const watch = new HangWatch({ cpuMs }, part, entry, () => Infinity);
+  const watch = new HangWatch({ cpuMs }, part, entry, withoutGpus);
   const end = new AbortController();
   watch.begin(end.signal, commands, logOf);
   context.onTestFinished(() => void vi.useRealTimers());
@@ -43,7 +65,7 @@ it("reports a failed rank of an MPI job if mpirun goes on after an exception", a
     spec: { ...jobSpec(1, 1), toolkit: customMpi, hangAfterSeconds: 0.2 },
   });
   // The ranks that wait are busy.
-  const watch = new HangWatch({ cpuMs: async () => performance.now() }, part, entry, () => Infinity);
+  const watch = new HangWatch({ cpuMs: async () => performance.now() }, part, entry, withoutGpus);
   const end = new AbortController();
   watch.begin(end.signal, new Set(["task-0"]), () => ({
     name: "12.1/task-0",
@@ -70,7 +92,7 @@ it("reports that the ranks of an MPI job have ended, once they were told to", as
   const part = { id: "12.1", dir: folder, token: "0123456789abcdef" };
   const toolkit = { kind: "customMpi", commandLine: "train", processCount: 2 } as const;
   const entry = await assignedEntry({ spec: { ...jobSpec(1, 2), toolkit } });
-  const watch = new HangWatch({ cpuMs: async () => 0 }, part, entry, () => Infinity);
+  const watch = new HangWatch({ cpuMs: async () => 0 }, part, entry, withoutGpus);
   writeFileSync(join(folder, "ranks"), "begun\nbegun\n");
   const end = new AbortController();
   await watch.signalRanks("told", end.signal, null);

@@ -6,50 +6,59 @@ import type { AssignedEntry } from "../ledger.ts";
 import { fileSize, type CommandLog } from "../output/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
 import { RankMark } from "./rank-mark.ts";
-import { IdleDetector, type PartIdleness, type Work } from "./idle-detector.ts";
+import { IdleDetector, type GpuActivity, type PartIdleness, type Work } from "./idle-detector.ts";
+import { hangAfterMs } from "../../../scheduler/model/job/hang.ts";
 
-const HANG_AFTER_SECONDS = 600;
 const RANKS_LOOK_MS = 500;
 /** The watch checks four times in the time after which a part counts as hanging, and at least this often. */
 const LOOK_EVERY_MS_MAX = 30_000;
 
+interface WatchedPart {
+  readonly gpus: () => GpuActivity;
+  /** Saves the stacks of its processes. Never rejects. */
+  readonly dump: () => Promise<void>;
+}
+
 /**
  * Checks from time to time whether a part still does something: it prints output, or uses a CPU or a GPU. A restarted
  * daemon begins anew, because it does not know what happened before.
+ *
+ * If a hang ends the job, the part is dumped before it is reported as still. The leader waits for the reports of all
+ * nodes, so no rank is ended, and takes its peers with it, before all stacks are saved.
  */
 export class HangWatch {
   readonly #executor: Pick<Executor, "cpuMs">;
   readonly #part: PartHandle;
   readonly #entry: Pick<AssignedEntry, "spec" | "partIndex">;
   readonly #hangAfterMs: number;
-  readonly #gpusIdleMs: () => number;
+  readonly #watched: WatchedPart;
   /** Null while the watch does not run. */
   #detector: IdleDetector | null = null;
   #failedRank: FailedRank | null = null;
   #isLooking = false;
+  #phase: "moving" | "dumped" | "still" = "moving";
   #areRanksTold = false;
   #haveRanksEnded = false;
 
-  /** @param gpusIdleMs how long none of the part's GPUs has been in use */
   constructor(
     executor: Pick<Executor, "cpuMs">,
     part: PartHandle,
     entry: Pick<AssignedEntry, "spec" | "partIndex">,
-    gpusIdleMs: () => number,
+    watched: WatchedPart,
   ) {
-    const { hangAfterSeconds = HANG_AFTER_SECONDS } = entry.spec;
     this.#executor = executor;
     this.#part = part;
     this.#entry = entry;
-    this.#hangAfterMs = hangAfterSeconds === null ? Infinity : hangAfterSeconds * 1_000;
-    this.#gpusIdleMs = gpusIdleMs;
+    this.#hangAfterMs = hangAfterMs(entry.spec);
+    this.#watched = watched;
   }
 
   /** As `IdleDetector.activity`. */
   get activity(): PartIdleness | null {
     if (this.#haveRanksEnded) return { text: "", stillSinceMs: 0, ranksEnded: true };
     const clockStart = Date.now() - performance.now();
-    const still = this.#detector?.activity(clockStart) ?? null;
+    const seen = this.#detector?.activity(clockStart) ?? null;
+    const still = seen === null || this.#phase === "still" ? seen : { ...seen, stillSinceMs: 0 };
     const failed = this.#failedRank?.describe(clockStart) ?? null;
     return failed === null
       ? still
@@ -102,7 +111,6 @@ export class HangWatch {
     }
   }
 
-  /** Handles one file after the other, to keep the load on the machine low. */
   async #look(
     detector: IdleDetector,
     commands: ReadonlySet<string>,
@@ -110,18 +118,33 @@ export class HangWatch {
   ): Promise<void> {
     if (this.#isLooking) return;
     this.#isLooking = true;
+    const found = await this.#measure(commands, logOf);
+    const [mpirun, work] = [logOf("task-0"), found.get("task-0") ?? null];
+    if (mpirun !== null && work !== null)
+      await this.#failedRank?.look(performance.now(), work.outputBytes, mpirun);
+    detector.look(performance.now(), found, this.#watched.gpus());
+    if (!detector.isStill) this.#phase = "moving";
+    else if (this.#phase === "moving" && this.#entry.spec.onHang !== undefined) {
+      await this.#watched.dump();
+      detector.disregard(performance.now(), await this.#measure(commands, logOf));
+      // The next look shows whether the job has continued meanwhile.
+      this.#phase = "dumped";
+    } else this.#phase = "still";
+    this.#isLooking = false;
+  }
+
+  /** Handles one file after the other, to keep the load on the machine low. */
+  async #measure(
+    commands: ReadonlySet<string>,
+    logOf: (command: string) => CommandLog | null,
+  ): Promise<ReadonlyMap<string, Work | null>> {
     const found = new Map<string, Work | null>();
     for (const command of commands) {
       const log = isUserCommand(command) ? null : logOf(command);
       if (log === null || log.ended) continue;
       found.set(command, await this.#workOf(command, log).catch(() => null));
     }
-    const [mpirun, work] = [logOf("task-0"), found.get("task-0") ?? null];
-    if (mpirun !== null && work !== null)
-      await this.#failedRank?.look(performance.now(), work.outputBytes, mpirun);
-    const now = performance.now();
-    detector.look(now, found, now - this.#gpusIdleMs());
-    this.#isLooking = false;
+    return found;
   }
 
   async #workOf(command: string, { stdoutPath, stderrPath }: CommandLog): Promise<Work> {

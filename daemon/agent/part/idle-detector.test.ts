@@ -9,6 +9,7 @@ const MINUTE = 60_000;
 class Scenario {
   readonly work = new Map<string, { outputBytes: number; cpuMs: number } | null>();
   gpusUsedAt = -Infinity;
+  isGpuBusy = false;
   now = MINUTE;
   readonly #detector: IdleDetector;
 
@@ -22,7 +23,10 @@ class Scenario {
       this.now += MINUTE;
       happen();
       const found = [...this.work].map(([name, work]) => [name, work && { ...work }] as const);
-      this.#detector.look(this.now, new Map<string, Work | null>(found), this.gpusUsedAt);
+      this.#detector.look(this.now, new Map<string, Work | null>(found), {
+        idleMs: this.now - this.gpusUsedAt,
+        isBusy: this.isGpuBusy,
+      });
     }
     return this.#detector.activity(0);
   }
@@ -51,6 +55,19 @@ describe("a part whose ranks are commands of their own", () => {
     part.pass(20, () => (part.gpusUsedAt = part.now));
     expect(part.pass(9)).toMatchObject({ stillSinceMs: 0 });
     expect(part.pass(1)).toMatchObject({ stillSinceMs: 21 * MINUTE });
+  });
+
+  it("counts as still if its ranks spin in silence while its GPUs wait", () => {
+    const spin = (): void => [first, second].forEach((work) => (work.cpuMs += MINUTE));
+    expect(part.pass(20, spin)).toBeNull();
+    part.isGpuBusy = true;
+    expect(part.pass(9, spin)).toBeNull();
+    const text = "no output since 1970-01-01T00:21:00Z, with GPUs busy at near idle power";
+    expect(part.pass(1, spin)).toEqual({ text, stillSinceMs: 21 * MINUTE });
+    first.outputBytes += 1;
+    expect(part.pass(10, spin)).toBeNull();
+    part.gpusUsedAt = part.now;
+    expect(part.pass(9, spin)).toBeNull();
   });
 
   it("does not count as still if its work cannot be measured", () => {

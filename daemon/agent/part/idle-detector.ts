@@ -11,6 +11,14 @@ export interface Work {
   readonly cpuMs: number;
 }
 
+/** The use of a part's GPUs. */
+export interface GpuActivity {
+  /** How long none of them has computed. A GPU that is busy at near idle power does not compute, it waits. */
+  readonly idleMs: number;
+  /** One of them computes or waits now. Its rank then spins on a CPU either way, so CPU time shows no progress. */
+  readonly isBusy: boolean;
+}
+
 /** What was last seen of a command. */
 interface Sight {
   /** Null if it could not be measured, which proves nothing. */
@@ -42,6 +50,7 @@ export class IdleDetector {
   #sights: ReadonlyMap<string, Sight> = new Map();
   #lookedAt: number;
   #movedAt: number;
+  #isGpuBusy = false;
 
   constructor(entry: Pick<AssignedEntry, "spec" | "partIndex">, hangAfterMs: number, now: number) {
     this.#entry = entry;
@@ -50,15 +59,31 @@ export class IdleDetector {
     this.#movedAt = now;
   }
 
-  /**
-   * @param found the work of each command that runs now
-   * @param gpusUsedAt when a GPU of the part was last in use; this says nothing about a single command
-   */
-  look(now: number, found: ReadonlyMap<string, Work | null>, gpusUsedAt: number): void {
+  /** Nothing of the part has made progress for the time that counts as a hang. */
+  get isStill(): boolean {
+    return this.#isLongAgo(this.#movedAt);
+  }
+
+  /** @param found the work of each command that runs now */
+  look(now: number, found: ReadonlyMap<string, Work | null>, gpus: GpuActivity): void {
+    const isSilent = [...found].every(
+      ([name, work]) => work !== null && work.outputBytes === this.#sights.get(name)?.work?.outputBytes,
+    );
     this.#lookedAt = now;
+    this.#isGpuBusy = gpus.isBusy;
     this.#sights = new Map([...found].map(([name, work]) => [name, this.#sightOf(name, work)]));
-    const moves = [...this.#sights.values()].map(({ movedAt }) => movedAt);
-    this.#movedAt = Math.max(this.#movedAt, gpusUsedAt, ...moves);
+    const hasMoved = gpus.isBusy ? !isSilent : this.#sights.values().some(({ movedAt }) => movedAt === now);
+    this.#movedAt = hasMoved ? now : Math.max(this.#movedAt, now - gpus.idleMs);
+  }
+
+  /** The work since the last look does not count as progress: the daemon has caused it. */
+  disregard(now: number, found: ReadonlyMap<string, Work | null>): void {
+    this.#sights = new Map(
+      [...this.#sights].map(([name, { movedAt }]) => [
+        name,
+        { work: found.get(name) ?? null, at: now, movedAt },
+      ]),
+    );
   }
 
   /**
@@ -70,9 +95,12 @@ export class IdleDetector {
     const still = [...this.#sights]
       .filter(([, { movedAt }]) => this.#isLongAgo(movedAt))
       .toSorted(([, one], [, other]) => one.movedAt - other.movedAt);
-    const stillSinceMs = this.#isLongAgo(this.#movedAt) ? Math.round(clockStart + this.#movedAt) : 0;
+    const stillSinceMs = this.isStill ? Math.round(clockStart + this.#movedAt) : 0;
     const [first] = still;
-    if (first === undefined) return stillSinceMs === 0 ? null : { text: "", stillSinceMs };
+    if (first === undefined) {
+      const waiting = `no output since ${formatInstant(stillSinceMs)}, with GPUs busy at near idle power`;
+      return this.isStill ? { text: this.#isGpuBusy ? waiting : "", stillSinceMs } : null;
+    }
     const [name, { movedAt }] = first;
     const rest = still.length === 1 ? "" : `; the same from ${still.length - 1} more`;
     const text = `no output or CPU time from ${this.#describe(name)} since ${formatInstant(Math.round(clockStart + movedAt))}${rest}`;

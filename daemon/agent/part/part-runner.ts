@@ -15,6 +15,7 @@ import { ExecutorError, type PartHandle } from "../../executor/executor.ts";
 import { CheckpointWatch } from "./checkpoint-watch.ts";
 import { EXIT_NOT_STARTED, notSaved } from "./command-exit.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
+import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
@@ -74,7 +75,15 @@ export class PartRunner implements GpuHolder {
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
     this.#checkpoints = new CheckpointWatch(plan.handle.dir, (saved) => this.#move(saved));
-    this.#hangs = new HangWatch(context.executor, plan.handle, entry, () => context.gpus.idleMs(this));
+    this.#hangs = new HangWatch(context.executor, plan.handle, entry, {
+      gpus: () => ({
+        idleMs: context.gpus.idleMs(this),
+        // A shared GPU may be busy with another job.
+        isBusy:
+          this.gpuPart === null && context.gpus.useBy(this).some(({ gpuPercent }) => (gpuPercent ?? 0) > 0),
+      }),
+      dump: () => dumpPart(this, context.log),
+    });
     this.#usage = new UsageLog(plan.handle.dir, plan.owner, () => context.gpus.useBy(this));
   }
 

@@ -2,7 +2,7 @@ import { thousandthsEach, WHOLE_GPU } from "../../../scheduler/model/job/gpu-par
 import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
 
-/** A running job that holds GPUs and has done nothing for long. */
+/** A running job that has done nothing for long. */
 export interface IdleJob {
   readonly job: JobRecord;
   readonly gpus: number;
@@ -18,7 +18,7 @@ export function idleJobs(
   return [...active]
     .flatMap((job): readonly IdleJob[] => {
       const gpus = gpusOf(job);
-      if (job.state.kind !== "running" || gpus === 0) return [];
+      if (job.state.kind !== "running") return [];
       const { number, parts } = job.state.attempt;
       const since = parts.map(({ node }) => activityOf(node, job.id, number)?.stillSinceMs ?? 0);
       return since.includes(0) ? [] : [{ job, gpus, since: Math.max(...since) }];

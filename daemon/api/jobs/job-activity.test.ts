@@ -78,7 +78,7 @@ it("calls a running job idle once all its nodes are idle, and until then names t
   expect(shown().reason).toBe("no output from rank 1 on node n2; others go on; see gpumesh job stacks 7");
   said.set("n1", still("no output from rank 0", 5));
   expect(shown().reason).toBe(
-    "has done nothing since 1970-01-01T00:00:20Z: no output, CPU or GPU use; see gpumesh job stacks 7",
+    "has done nothing since 1970-01-01T00:00:20Z: no output, checkpoint or computation; see gpumesh job stacks 7",
   );
   // The other ranks use the CPU as if they computed.
   said.clear();

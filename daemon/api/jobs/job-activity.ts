@@ -74,7 +74,7 @@ function hangingReason({ id }: Job, parts: readonly SaidPart[]): string {
   const since = parts.map(({ activity }) => activity?.stillSinceMs ?? 0);
   if (!since.includes(0)) {
     const instant = formatInstant(Math.max(...since));
-    return `has done nothing since ${instant}: no output, CPU or GPU use; ${stacks}`;
+    return `has done nothing since ${instant}: no output, checkpoint or computation; ${stacks}`;
   }
   const still = parts.find(
     ({ activity }) => activity !== null && activity.stillSinceMs > 0 && activity.text !== "",

@@ -40,13 +40,14 @@ export async function getMesh(
   const isSeen = seenBy(view, user);
   const idle = idleJobs(view.activeJobs(), context.activityOf)
     .filter(({ job }) => isSeen(job.spec.workspace))
-    .slice(0, IDLE_JOBS_MAX);
+    .map(({ job: { id, spec, submittedBy }, gpus, since }) => {
+      return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
+    });
   return {
     ...presentMesh(view, consensusOf(context), context.version),
     ...accessOf(context.directory.people(), { name: user }),
-    idleJobs: idle.map(({ job: { id, spec, submittedBy }, gpus, since }) => {
-      return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
-    }),
+    idleJobs: idle.filter(({ gpus }) => gpus > 0).slice(0, IDLE_JOBS_MAX),
+    idleCpuJobs: idle.filter(({ gpus }) => gpus === 0).slice(0, IDLE_JOBS_MAX),
   };
 }
 

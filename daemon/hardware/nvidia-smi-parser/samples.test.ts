@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type GpuSample, healthDiffers, sampleColumnsIn, sampleIn } from "./samples.ts";
+import { type GpuSample, healthDiffers, isComputing, sampleColumnsIn, sampleIn } from "./samples.ts";
 
 const header =
   "uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W], " +
@@ -12,6 +12,7 @@ const sample: GpuSample = {
   memoryUsedMiB: 7484,
   temperatureC: 63,
   powerW: 144.97,
+  powerLimitW: null,
   uncorrectableErrors: 2,
   slowdowns: ["hw_thermal_slowdown", "hw_power_brake_slowdown"],
   recoveryAction: "None",
@@ -45,4 +46,17 @@ describe("healthDiffers", () => {
     expect(healthDiffers(sample, { ...sample, recoveryAction: "Reset" })).toBe(true);
     expect(healthDiffers(sample, { ...sample, fault: "GPU is lost" })).toBe(true);
   });
+});
+
+it.each([
+  ["100 %, 71.20 W, 400.00 W", false],
+  ["0 %, 55.00 W, 400.00 W", false],
+  ["100 %, 310.00 W, 400.00 W", true],
+  ["100 %, 68.00 W, 70.00 W", true],
+  ["15 %, 71.20 W, 400.00 W", true],
+  ["100 %, 71.20 W, [N/A]", true],
+])("a GPU at %s computes: %s", (cells, expected) => {
+  const fields = ["uuid", "utilization.gpu", "power.draw", "power.limit"];
+  const read = sampleIn(`GPU-00000000-0000-0000-0000-000000000001, ${cells}`, fields);
+  expect(read && isComputing(read)).toBe(expected);
 });

@@ -8,6 +8,7 @@ export interface GpuSample {
   readonly memoryUsedMiB: number | null;
   readonly temperatureC: number | null;
   readonly powerW: number | null;
+  readonly powerLimitW: number | null;
   /** Memory errors since the driver was loaded. */
   readonly uncorrectableErrors: number | null;
   /** The slowdowns that the hardware forces, e.g. `hw_thermal_slowdown`. */
@@ -27,6 +28,7 @@ export const SAMPLE_FIELDS: readonly string[] = [
   "memory.used",
   "temperature.gpu",
   "power.draw",
+  "power.limit",
   "ecc.errors.uncorrected.volatile.total",
   "clocks_throttle_reasons.active",
   "gpu_recovery_action",
@@ -57,6 +59,7 @@ export function sampleIn(line: string, columns: readonly string[]): GpuSample | 
     memoryUsedMiB: quantityOf(cell("memory.used"), "MiB"),
     temperatureC: countOf(cell("temperature.gpu")),
     powerW: quantityOf(cell("power.draw"), "W"),
+    powerLimitW: quantityOf(cell("power.limit"), "W"),
     uncorrectableErrors: countOf(cell("ecc.errors.uncorrected.volatile.total")),
     slowdowns: slowdownsIn(cell("clocks_throttle_reasons.active")),
     recoveryAction: wordOf(cell("gpu_recovery_action")),
@@ -75,6 +78,19 @@ export function healthDiffers(before: GpuSample, after: GpuSample): boolean {
     before.uncorrectableErrors !== after.uncorrectableErrors
   );
 }
+
+/**
+ * Whether the GPU does work. A kernel that waits for other ranks keeps it fully busy at little more than idle power:
+ * about 70 W in github.com/NVIDIA/nccl/issues/968. Without readings of power, a busy GPU counts as working.
+ */
+export function isComputing({ gpuPercent, powerW, powerLimitW }: GpuSample): boolean {
+  if (gpuPercent === null || gpuPercent === 0) return false;
+  if (gpuPercent < WAITING_PERCENT_MIN || powerW === null || powerLimitW === null) return true;
+  return powerW > powerLimitW * WAITING_POWER_SHARE_MAX;
+}
+
+const WAITING_PERCENT_MIN = 99;
+const WAITING_POWER_SHARE_MAX = 1 / 3;
 
 /** The bits of `nvmlClocksEventReasons` in nvml.h. */
 const SLOWDOWN_BITS: readonly (readonly [name: string, bit: number])[] = [

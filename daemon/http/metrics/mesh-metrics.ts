@@ -94,7 +94,7 @@ function holderMetrics(view: StateView, { activityOf }: Sources): readonly Metri
     held.add(holder, gpus);
     byJob.add({ id: String(job.id), name: job.spec.name, ...holder }, gpus);
   }
-  for (const { job, gpus } of idleJobs(active, activityOf)) idle.add(holderOf(job), gpus);
+  for (const { job, gpus } of idleJobs(active, activityOf)) if (gpus > 0) idle.add(holderOf(job), gpus);
   return [
     gauge("user_gpus", "GPUs that the jobs of a user hold. Half a GPU counts as 0.5.", held.series()),
     gauge("user_idle_gpus", "GPUs that the idle jobs of a user hold.", idle.series()),

@@ -309,7 +309,13 @@ const nativeOnlyShape = {
     (text) => `${durationAllowed(text)}, or never`,
   )
     .describe(
-      "After this time without output, CPU use or GPU use, `gpumesh job show` reports the job as idle. A duration, or `never`. Default: 10m.",
+      "After this time without output, checkpoint or computation, the job counts as hung. A duration, or `never`. Default: 10m.",
+    )
+    .optional(),
+  onHang: z
+    .enum(["report", "restart", "fail"], "report, restart or fail")
+    .describe(
+      "With `restart` or `fail`, a hung attempt is ended, after its stacks are saved with its logs. Default: `report`. See docs/jobs/debugging.md.",
     )
     .optional(),
   ...resumeShape,

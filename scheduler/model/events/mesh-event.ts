@@ -25,6 +25,7 @@ export const EVENT_KINDS = [
   "job.submitted",
   "job.starting",
   "job.running",
+  "job.hung",
   "job.requeued",
   "job.succeeded",
   "job.failed",

@@ -288,6 +288,8 @@ export const jobSpec = z.object({
   uploadedEnvironment: uploadedEnvironment.exactOptional(),
   /** After this time, `job show` reports a command that does nothing; null for never, absent for 10 minutes. */
   hangAfterSeconds: count.nullable().exactOptional(),
+  /** Absent if a hang is only reported. Format 3. */
+  onHang: z.enum(["restart", "fail"]).exactOptional(),
   after: listOf(dependency).exactOptional(),
   /** Which task of an array the job is; absent for a single job. */
   member: arrayMember.exactOptional(),

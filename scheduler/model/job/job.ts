@@ -9,6 +9,7 @@ import type { JobId, NodeId, Session } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
 import type { JobResults } from "./results.ts";
+import type { Hang } from "./hang.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -245,6 +246,8 @@ export type RetryCause =
   | { readonly kind: "move" }
   /** It reached its time limit, and has `onTimeLimit: requeue`. */
   | { readonly kind: "timeLimit" }
+  /** It hung, and has `onHang: restart`. */
+  | { readonly kind: "hang" }
   /** A job that goes before this one has preempted it. */
   | { readonly kind: "preemption" };
 
@@ -370,6 +373,8 @@ export interface JobRecord extends Submission {
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
   readonly checkpointProblem?: string;
+  /** Absent if it never hung. */
+  readonly hang?: Hang;
   /** Newest last, at most `HISTORY_LENGTH_MAX`. */
   readonly history: readonly PastAttempt[];
 }

@@ -2,6 +2,7 @@ import type { JobArray } from "../../model/job/job-array.ts";
 import { activeAttempt, type Attempt, type JobRecord, type JobState } from "../../model/job/job.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;
@@ -10,9 +11,7 @@ const NODES_NAMED_MAX = 3;
 
 /** The event for a change of a job's record; null for none. `before` is undefined for a new job. */
 export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happening | null {
-  const { state } = job;
-  if (before?.state.kind === state.kind) return null;
-  const [kind, what] = meaningOf(state, before === undefined ? job.submittedBy : null);
+  const [kind, what] = describeChange(before, job);
   if (kind === null) return null;
   const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
   const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
@@ -45,6 +44,17 @@ export function eventOfArray(before: JobArray | undefined, array: JobArray): Hap
     user: submittedBy,
     text,
   };
+}
+
+function describeChange(before: JobRecord | undefined, job: JobRecord): readonly [EventKind | null, string] {
+  const { state, hang } = job;
+  if (before === undefined) return meaningOf(state, job.submittedBy);
+  if (hang !== undefined && hang.total !== before.hang?.total) {
+    const next =
+      state.kind === "running" ? `see gpumesh job stacks ${numberOf(job)}` : "its attempt is ended";
+    return ["job.hung", `hangs: no progress since ${formatInstant(hang.since)}; ${next}`];
+  }
+  return before.state.kind === state.kind ? [null, ""] : meaningOf(state, null);
 }
 
 /** @param newFrom who has just submitted the job; null if it was there before */

@@ -45,7 +45,7 @@ describe("an MPI job of two nodes", () => {
       await mesh.until(hangs, "the job to hang");
       const shown = await gpumesh("job", "show", String(id));
       expect(shown).toMatch(
-        /^job \d+ \(job\) is running: has done nothing since \S+Z: no output, CPU or GPU use; see gpumesh job stacks \d+\n/,
+        /^job \d+ \(job\) is running: has done nothing since \S+Z: no output, checkpoint or computation; see gpumesh job stacks \d+\n/,
       );
       expect(shown).toMatch(
         /\n1 +n\d .* no output or CPU time from rank 0 since .*\n +n\d .* from rank 1 since /,

@@ -3,7 +3,7 @@
 import type { Long } from '@grpc/proto-loader';
 
 /**
- * A running job that holds GPUs and has done nothing for long: no output, CPU or GPU use on any of its nodes.
+ * A running job that has done nothing for long: no output, checkpoint or computation on any of its nodes.
  */
 export interface IdleJob {
   'jobId'?: (number | string | Long);
@@ -15,7 +15,7 @@ export interface IdleJob {
 }
 
 /**
- * A running job that holds GPUs and has done nothing for long: no output, CPU or GPU use on any of its nodes.
+ * A running job that has done nothing for long: no output, checkpoint or computation on any of its nodes.
  */
 export interface IdleJob__Output {
   'jobId': (number);

@@ -39,6 +39,10 @@ export interface Mesh {
    * Set if `slots_used` is rounded up, because jobs have parts of slots.
    */
   'exactSlotsUsed'?: (number | string);
+  /**
+   * The same for jobs without GPUs.
+   */
+  'idleCpuJobs'?: (_gpumesh_v1_IdleJob)[];
   '_exactSlotsUsed'?: "exactSlotsUsed";
 }
 
@@ -78,5 +82,9 @@ export interface Mesh__Output {
    * Set if `slots_used` is rounded up, because jobs have parts of slots.
    */
   'exactSlotsUsed'?: (number);
+  /**
+   * The same for jobs without GPUs.
+   */
+  'idleCpuJobs': (_gpumesh_v1_IdleJob__Output)[];
   '_exactSlotsUsed'?: "exactSlotsUsed";
 }

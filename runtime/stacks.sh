@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Prints what each process of the job does on this node: its rank, state, CPU time and stack, and the use of the job's
 # GPUs. A shell in the job runs this script, possibly busybox. $1: the rank whose processes to print; empty for all.
 
@@ -89,7 +90,7 @@ print_stack() {
   if [ "$state" != D ]; then
     deadline=$(($(now) + PAUSE_SECONDS_MAX * 100 - 1))
     case $program in
-      python*) debug py-spy dump --pid "$pid" && return ;;
+      python*) { debug py-spy dump --pid "$pid" || ask_faulthandler; } && return ;;
     esac
     # gdb loads debug information while the process is paused, and a stack needs only the names of functions.
     debug gdb -batch -nx -readnever -iex 'set auto-load off' -ex 'thread apply all bt' -p "$pid" && return
@@ -97,6 +98,22 @@ print_stack() {
   echo "in the kernel: $(cat "/proc/$pid/wchan" 2>/dev/null), system call $(cut -d ' ' -f 1 "/proc/$pid/syscall" 2>/dev/null)"
   # Only root can read this.
   sed 's/^\[<0>\] /  /' "/proc/$pid/stack" 2>/dev/null
+}
+
+# In a job with onHang, Python appends its stacks to a file on SIGURG (daemon/node/sitecustomize.py).
+ask_faulthandler() {
+  [ -n "$GPUMESH_HANG_TEMP" ] || return
+  for file in "/proc/$pid/fd"/* ""; do
+    case $(readlink "$file") in */gpumesh-python-stacks) break ;; esac
+  done
+  [ -n "$file" ] && true >"$file" && kill -URG "$pid" || return
+  threads=
+  while [ "$(now)" -lt "$deadline" ]; do
+    sleep 0.1
+    before=$threads threads=$(cat "$file")
+    if [ -n "$threads" ] && [ "$threads" = "$before" ]; then break; fi
+  done
+  [ -n "$threads" ] && printf '%s\n' "$threads"
 }
 
 # Prints the threads as a debugger shows them. Fails if the debugger cannot show them.

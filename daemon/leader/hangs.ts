@@ -1,0 +1,44 @@
+import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
+import { isNewHang, type NoteHang } from "../../scheduler/model/job/hang.ts";
+import { formatOf } from "../../scheduler/state/format.ts";
+import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { Store } from "../store/store.ts";
+import type { Sessions } from "./sessions.ts";
+
+const CHECK_INTERVAL_MS = 2_000;
+
+interface HangsOptions {
+  readonly store: Store;
+  readonly sessions: Pick<Sessions, "activityOf">;
+  readonly now: () => number;
+  readonly log: Logger;
+}
+
+/** Commits each hang once, while this daemon leads. Returns the stop function. */
+export function startHangs({ store, sessions, now, log }: HangsOptions): () => void {
+  const check = async (): Promise<void> => {
+    if (!store.leadership().leads) return;
+    for (const hang of findHangs(store.view(), sessions, now())) await store.propose(hang);
+  };
+  return every(CHECK_INTERVAL_MS, check, {
+    onError: (error) => log(`a hang was not recorded: ${String(error)}`, "warn"),
+  });
+}
+
+/** A job hangs only if all of its nodes say so: an idle node may wait for one that works, or is out of reach. */
+export function findHangs(
+  view: StateView,
+  sessions: HangsOptions["sessions"],
+  at: number,
+): readonly NoteHang[] {
+  if (formatOf(view) < 3) return [];
+  return [...view.activeJobs()].flatMap((job) => {
+    if (job.state.kind !== "running") return [];
+    const { number: attempt, parts } = job.state.attempt;
+    const since = parts.map(({ node }) => sessions.activityOf(node, job.id, attempt)?.stillSinceMs ?? 0);
+    if (since.includes(0)) return [];
+    const hang = { kind: "noteHang", at, job: job.id, attempt, since: Math.max(...since) } as const;
+    return isNewHang(job, hang) ? [hang] : [];
+  });
+}
