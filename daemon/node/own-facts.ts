@@ -23,6 +23,8 @@ import { canMount } from "../executor/processes/own-mounts.ts";
 import { mountableKinds } from "../storage/volumes/kinds.ts";
 import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
 import { VERSION } from "../setup/version.ts";
+import { readRdmaPorts, toRdmaPorts } from "../hardware/rdma.ts";
+import { RdmaFlaps } from "../hardware/rdma-flaps.ts";
 
 const GPU_READ_TIMEOUT_MS = 30_000;
 const HEALTH_INTERVAL_MS = 30_000;
@@ -42,6 +44,7 @@ export class OwnFacts {
   readonly #xids: XidLog;
   #gpus: GpuInventory;
   #facts: NodeFacts;
+  readonly #flaps = new RdmaFlaps();
   #clockAheadMs = 0;
   #machineFaults: readonly NodeFault[] = [];
   #poolTasks: PoolTasks | null = null;
@@ -196,6 +199,7 @@ export class OwnFacts {
   async #checkHealth(): Promise<void> {
     const { dataDir, log } = this.#options;
     const disk = await readDisk(dataDir);
+    const flaps = await this.#checkRdma();
     const { state, gpus, problems } = this.#gpus;
     // If GPUs were known before, each of them is reported as unhealthy instead.
     const isBlind = state === "failed" && gpus.length === 0 && (await hasNvidiaGpu());
@@ -208,13 +212,25 @@ export class OwnFacts {
       clockAheadMs: this.#clockAheadMs,
     };
     const known = this.#machineFaults;
-    const faults = checkMachineHealth(readings, known, Date.now());
+    const faults = [...checkMachineHealth(readings, known, Date.now()), ...flaps];
     const areSameVolumes = isDeepStrictEqual(mountableKinds(), this.#facts.volumes);
     if (areSameVolumes && faults.length === known.length && faults.every((fault) => known.includes(fault)))
       return;
     for (const { reason } of faults) log(`this machine: ${reason}`, "warn");
     this.#machineFaults = faults;
     this.#deliver();
+  }
+
+  /** Reports the RDMA ports if they have changed, and returns the faults of their links. */
+  async #checkRdma(): Promise<readonly NodeFault[]> {
+    const readings = await readRdmaPorts();
+    const rdma = toRdmaPorts(readings);
+    const { rdma: known = [], ...inventory } = this.#facts.inventory;
+    if (!isDeepStrictEqual(rdma, known)) {
+      this.#facts = { ...this.#facts, inventory: { ...inventory, ...(rdma.length > 0 && { rdma }) } };
+      this.#onChange();
+    }
+    return this.#flaps.check(readings, Date.now());
   }
 
   /** Updates the facts after the faults or the set-up of the machine have changed. */

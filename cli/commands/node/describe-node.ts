@@ -40,6 +40,7 @@ export function describeNode(node: Node, leftovers: Leftovers | null = null): st
     );
   if (node.gpus.length > 0) parts.push(table(GPU_TITLES, node.gpus.map(gpuRow)));
   if (node.interfaces.length > 0) parts.push(table(INTERFACE_TITLES, node.interfaces.map(interfaceRow)));
+  if (node.rdmaPorts.length > 0) parts.push(table(RDMA_TITLES, node.rdmaPorts.map(rdmaRow)));
   const { command, purpose } = nextStep(node);
   return [...parts, `${visible(`Next: ${command}   ${purpose}`)}\n`].join("\n");
 }
@@ -154,6 +155,12 @@ function gpuRow(gpu: Gpu): readonly string[] {
     fault === "" ? use : `${fault}: ${gpu.reasons.join("; ")}`,
     gpu.uuid,
   ];
+}
+
+const RDMA_TITLES = ["RDMA PORT", "KIND", "RATE", "STATE"];
+
+function rdmaRow({ name, kind, rateGbps, up }: Node["rdmaPorts"][number]): readonly string[] {
+  return [name, kind, up && rateGbps > 0 ? `${rateGbps} Gbit/s` : "", up ? "up" : "down"];
 }
 
 const INTERFACE_TITLES = ["INTERFACE", "ADDRESS", "SUBNET", "SPEED", "STATE"];

@@ -50,6 +50,7 @@ describe("gpumesh node show", () => {
         { kind: "folder", missing: "" },
       ],
       lockableMemoryKib: 8_192,
+      rdmaPorts: [{ name: "mlx5_0:1", kind: "InfiniBand", rateGbps: 400, up: true }],
       cleared: { atMs: NOON, by: "ada", reason: "new riser" },
       gpus: [gpu({ jobIds: [3] }), gpu({ index: 1, healthy: false, sickSinceMs: NOON, reasons: ["Xid 79"] })],
     });
@@ -58,6 +59,7 @@ describe("gpumesh node show", () => {
     expect(stdout).toMatch(/^node a is draining since 2026-05-01T12:00:00Z: drained by ada: new fan\n/);
     expect(stdout).toMatch(/^memory +1\.5\/62 GiB used$/m);
     expect(stdout).toMatch(/^lockable memory +8192 KiB for each process$/m);
+    expect(stdout).toMatch(/^mlx5_0:1 +InfiniBand +400 Gbit\/s +up$/m);
     expect(stdout).toMatch(/^labels +disk=nvme, zone=a$/m);
     expect(stdout).toMatch(/^volumes +nfs, folder; for s3, smb: apt-get install rclone fuse3$/m);
     expect(stdout).toMatch(/^cleared +2026-05-01T12:00:00Z by ada: new riser$/m);

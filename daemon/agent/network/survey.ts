@@ -49,7 +49,8 @@ function withRdma(
   chosen: Network["interfaces"],
 ): Surveyed {
   const rdma = chooseRdma(nodes.map(({ name, prober }) => ({ name, links: prober.rdma })));
-  const interfaces = chosen.map(({ virtual: _, ...one }, index) => {
+  const interfaces = chosen.map((probed, index) => {
+    const { virtual: _, ...one } = probed;
     const ports = rdma.ports?.[index];
     const gidIndex = gidIndexForAll(nodes[index]?.prober.rdma ?? [], ports);
     return {

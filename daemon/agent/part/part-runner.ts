@@ -32,6 +32,7 @@ import { hasNoRankBegun } from "./rank-mark.ts";
 import { writeNoticeFile } from "./notice-file.ts";
 import { checkpointLocation } from "./hooks/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
+import { TcpWatch } from "../network/tcp-watch.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
 const REMOTE_COMMANDS_MAX = 4_096;
@@ -54,6 +55,7 @@ export class PartRunner implements GpuHolder {
   readonly #checkpoints: CheckpointWatch;
   readonly #hangs: HangWatch;
   readonly #usage: UsageLog;
+  readonly #tcp = new TcpWatch();
   #entry: AssignedEntry;
   #state: PartState;
   readonly #ending = new AbortController();
@@ -122,7 +124,8 @@ export class PartRunner implements GpuHolder {
 
   /** What takes long before the start, or has done nothing for long after it; null if nothing does. */
   get activity(): HangWatch["activity"] {
-    const text = this.#preparation.activity;
+    const warning = this.isEnding || this.#hangs.activity !== null ? null : this.#tcp.warning;
+    const text = this.#preparation.activity ?? warning;
     return text === null ? this.#hangs.activity : { text, stillSinceMs: 0 };
   }
 
@@ -169,6 +172,7 @@ export class PartRunner implements GpuHolder {
       this.#hangs.begin(watching, started, (name) => this.log(name));
       this.#checkpoints.begin(watching);
       this.#usage.begin(watching);
+      if (this.#entry.attempt.parts.length > 1) this.#tcp.begin(watching);
       const place = checkpointLocation(this.#entry, this.#plan);
       if (place !== null) this.#context.storage.checkpoints.watch(place);
       const deadlineMs = this.isNeverFenced ? NEVER_MS : this.#context.deadlineMs();
