@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { hostname, networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { nodeId } from "../model/ids.ts";
@@ -66,6 +66,25 @@ describe.skipIf(!openMpi.includes("Open MPI"))("mpirun (skipped where no Open MP
     },
   );
 
+  it.skipIf(!hasMpi4py).each(["the image's variables", "a file"])(
+    "runs with interfaces that are excluded in %s (skipped without mpi4py)",
+    (place) => {
+      const names = ["btl_tcp_if_exclude", "oob_tcp_if_exclude"];
+      const [inFile, inImage] = place === "a file" ? [names, []] : [[], names];
+      const others = ["docker0", ...Object.keys(networkInterfaces()).filter((name) => name !== "lo")];
+      mkdirSync(join(root, ".openmpi"));
+      writeFileSync(
+        join(root, ".openmpi/mca-params.conf"),
+        inFile.map((name) => `${name} = ${others.join(",")}\n`).join(""),
+      );
+      const inherited = Object.fromEntries(inImage.map((name) => [`OMPI_MCA_${name}`, "lo,docker0"]));
+      const line = `exec ${python} -c "from mpi4py import MPI; print(MPI.COMM_WORLD.size)"`;
+      const { stdout, stderr } = run(root, ["gm1"], line, { inherited });
+      expect(stderr).not.toContain("exclu");
+      expect(stdout).toBe("1\n");
+    },
+  );
+
   it("makes each rank use its own node's interface, although mpirun tells it the head's", () => {
     const interfaces = ["eth0", "ens5", "ib0"];
     const networks = interfaces.map((name, index) => network(name, `fd09::${index + 1}`, "fd09::/64"));
@@ -95,6 +114,8 @@ describe.skipIf(!hasMpich)("mpirun of MPICH (skipped where it is not installed)"
 interface RunOptions {
   /** The job's own variables. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** Variables of the head that the job does not name. */
+  readonly inherited?: Readonly<Record<string, string>>;
   /** The interface of each node; the loopback by default. */
   readonly networks?: readonly NetworkInterface[];
   /** The program that the nodes call `mpirun`; by default this machine's own. */
@@ -105,7 +126,7 @@ function run(
   root: string,
   nodes: readonly string[],
   commandLine: string,
-  { variables = {}, networks = [], mpirun = "mpirun" }: RunOptions,
+  { variables = {}, inherited, networks = [], mpirun = "mpirun" }: RunOptions,
 ) {
   const loopback = network("lo", "127.0.0.1", "127.0.0.0/8");
   const parts = nodes.map((node, index) => ({
@@ -136,10 +157,10 @@ function run(
   });
   writeFileSync(join(root, "rsh"), remoteShell(root), { mode: 0o755 });
   const head = launches[0]?.tasks[0];
-  const [program, ...args] = head?.argv ?? [];
+  const [program, ...args] = [...(launches[0]?.activation ?? []), ...(head?.argv ?? [])];
   const options = {
     cwd: join(root, "0"),
-    env: head?.environment,
+    env: { ...inherited, ...head?.environment },
     encoding: "utf8",
     timeout: 60_000,
   } as const;

@@ -4,4 +4,5 @@ dependencies:
   - awscli=2.36.47
   - google-cloud-sdk=588.0.0
   - moto=5.1.22
+  - nccl=2.32.3.1
   - python=3.12.15
