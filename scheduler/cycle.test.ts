@@ -329,8 +329,10 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
         : whole.filter(({ uuid }) => heldOf(uuid) + part.thousandths <= WHOLE_GPU);
     return places.length > 0 && slots >= shape.slots;
   }
+  const isComplete =
+    node.missingGpus === undefined && inventory.gpus.every((one) => one.healthy && one.withheld === null);
   return shape.kind === "wholeNode"
-    ? here.length === 0 && free.length >= shape.gpusAtLeast
+    ? here.length === 0 && isComplete && free.length >= shape.gpusAtLeast
     : free.length >= shape.gpus && slots >= shape.slots;
 }
 

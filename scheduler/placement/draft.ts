@@ -1,8 +1,7 @@
 import type { JobId, NodeId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { isOffered } from "../model/node/inventory.ts";
 import type { NodeRecord } from "../model/node/node.ts";
-import { allocationsBy, type Allocation, type PlacedGang } from "../state/capacity.ts";
+import { allocationsBy, type Allocation, type PlacedGang, offersAllGpus } from "../state/capacity.ts";
 import type { NodeGroup, NodeIndex } from "../state/indexes/node-index.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import {
@@ -119,7 +118,8 @@ export class Draft {
 /** The most that the node could ever give: nothing is held, and all its GPUs are healthy. */
 export function emptyNode(record: NodeRecord): FreeCapacity {
   const { facts } = record;
-  if (facts === null || facts.inventory.gpus.every(isOffered)) return freeCapacityOf(record, []);
+  if (facts === null || offersAllGpus(record)) return freeCapacityOf(record, []);
   const gpus = facts.inventory.gpus.map((gpu) => ({ ...gpu, healthy: true, withheld: null }));
-  return freeCapacityOf({ ...record, facts: { ...facts, inventory: { ...facts.inventory, gpus } } }, []);
+  const { missingGpus: _, ...cleared } = record;
+  return freeCapacityOf({ ...cleared, facts: { ...facts, inventory: { ...facts.inventory, gpus } } }, []);
 }

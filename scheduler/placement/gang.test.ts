@@ -111,9 +111,9 @@ describe("placeGang", () => {
     expect([...draft.nodes()]).toEqual(before);
   });
 
-  it("gives a whole node only when it is empty, with every healthy GPU and every slot", () => {
+  it("gives a whole node only when it is empty, with every GPU and every slot", () => {
     const c = cluster("dev1");
-    c.register("dev2", { sick: [0] });
+    c.register("dev2", { gpus: 7 });
     c.run(c.submit(), "dev1");
     const placement = tryPlace(c, { shape: { kind: "wholeNode", gpusAtLeast: 7 } });
     expect(placement).toMatchObject({ kind: "placed", parts: [{ node: "dev2", slots: 16 }] });

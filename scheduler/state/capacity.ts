@@ -131,10 +131,15 @@ export function isEnoughFor(shape: NodeShape, gpus: number, slots: number, memor
   return isEnough && memoryMiB >= memoryRequestedBy(shape);
 }
 
+/** Whether no GPU of the node is unhealthy, withheld or missing. Jobs that take whole nodes wait for that. */
+export function offersAllGpus({ facts, missingGpus }: NodeRecord): boolean {
+  return missingGpus === undefined && (facts?.inventory.gpus.every(isOffered) ?? true);
+}
+
 /** Whether the node, once it is empty, is enough for a job that takes whole nodes. */
 export function isLargeEnough(node: NodeRecord, shape: NodeShape): boolean {
   const { gpus, slots, memoryMiB } = freeCapacity(node, []);
-  return isEnoughFor(shape, gpus.length, slots, memoryMiB);
+  return offersAllGpus(node) && isEnoughFor(shape, gpus.length, slots, memoryMiB);
 }
 
 /** Memory (MiB) that the job needs on each of its nodes. */

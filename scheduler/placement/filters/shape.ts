@@ -16,7 +16,7 @@ const HOLDERS_LISTED_MAX = 3;
 export const shape: Filter = {
   name: "shape",
   check: (node, { spec: { shape: wanted } }) => {
-    const isOpen = wanted.kind === "wholeNode" ? node.use === "idle" : node.use !== "whole";
+    const isOpen = wanted.kind === "wholeNode" ? node.canBeTakenWhole : node.use !== "whole";
     return (
       isOpen && isEnoughFor(wanted, freeFor(node, gpuPartOf(wanted)), node.freeSlots, node.freeMemoryMiB)
     );
@@ -29,6 +29,11 @@ function lacks(node: FreeCapacity, { shape: wanted }: ResourceRequest, view: Sta
   if (whole.length > 0) return [`the whole node is held by ${holders(whole, view)}`];
 
   const isWhole = wanted.kind === "wholeNode";
+  const inUse = (): string[] =>
+    node.holders.length === 0
+      ? []
+      : [`not all of it is free: a part is held by ${holders(node.holders, view)}`];
+  if (isWhole && !node.isIntact) return [...whyIncomplete(node), ...inUse()];
   const part = gpuPartOf(wanted);
   const reasons =
     part === null
@@ -36,9 +41,17 @@ function lacks(node: FreeCapacity, { shape: wanted }: ResourceRequest, view: Sta
       : partLack(node, part, view);
   if (!isWhole && node.traits.freeSlots < wanted.slots) reasons.push(slotLack(node, view));
   if (node.traits.freeMemoryMiB < memoryRequestedBy(wanted)) reasons.push(memoryLack(node, view));
-  return reasons.length === 0 && isWhole
-    ? [`not all of it is free: a part is held by ${holders(node.holders, view)}`]
-    : reasons;
+  return reasons.length === 0 && isWhole ? inUse() : reasons;
+}
+
+function whyIncomplete({ record: { id, facts, missingGpus = [] } }: FreeCapacity): string[] {
+  const gone = missingGpus.length;
+  const accept = `if that is intended: gpumesh node clear ${id} --reason TEXT`;
+  return [
+    ...notOffered(facts?.inventory.gpus ?? []),
+    ...(gone === 0 ? [] : [`${gone} ${gpus(gone)} ${are(gone)} missing (${accept})`]),
+    "a whole node needs all of its GPUs (ask for a part with --gpus or --slots)",
+  ];
 }
 
 /** The first of these that is true: the node has, offers, or has free fewer GPUs than wanted. */

@@ -2,7 +2,7 @@ import { covers, describeGpuPart, type GpuPart } from "../../model/job/gpu-part.
 import type { PoolId } from "../../model/ids.ts";
 import { isOffered, type Gpu } from "../../model/node/inventory.ts";
 import { isReady, type NodeRecord } from "../../model/node/node.ts";
-import { freeCapacity, withAllocation, type Allocation, type FreePart } from "../capacity.ts";
+import { freeCapacity, offersAllGpus, withAllocation, type Allocation, type FreePart } from "../capacity.ts";
 import { kindOf, type NodeKind } from "../nodes/node-kind.ts";
 
 /** At most this many attempts may have their head on one node at a time. */
@@ -41,13 +41,15 @@ export interface Traits {
   readonly freeMemoryMiB: number;
   /** `idle`: no job holds anything of it. `shared`: several jobs may use it. `whole`: one attempt has all of it. */
   readonly use: "idle" | "shared" | "whole";
+  /** It is idle and offers all of its GPUs. */
+  readonly canBeTakenWhole: boolean;
   /** Whether one more attempt may have its head here. */
   readonly canBeHead: boolean;
 }
 
 export function freeCapacityOf(record: NodeRecord, holders: readonly Allocation[]): FreeCapacity {
   const { gpus, parts, slots, memoryMiB } = freeCapacity(record, holders);
-  const isIntact = record.facts?.inventory.gpus.every(isOffered) ?? true;
+  const isIntact = offersAllGpus(record);
   return describe({ record, holders, freeGpus: gpus, freeParts: parts, isIntact }, slots, memoryMiB);
 }
 
@@ -122,6 +124,7 @@ function describe(
     freeSlots,
     freeMemoryMiB,
     use: holders.length === 0 ? "idle" : holders.some(({ wholeNode }) => wholeNode) ? "whole" : "shared",
+    canBeTakenWhole: holders.length === 0 && node.isIntact,
     canBeHead: heads < RENDEZVOUS_PORTS_MAX,
   };
   const parts = traits.parts.map(describeGpuPart);
