@@ -103,6 +103,7 @@ const API_CALLS = {
   ResumeNodes: { role: "operator", scope: "mesh", dashboard: true },
   ReserveNodes: { role: "operator", scope: "mesh" },
   ReleaseNodes: { role: "operator", scope: "mesh" },
+  ResetGpus: { role: "operator", scope: "mesh" },
   ClearNodes: { role: "operator", scope: "mesh" },
   ConfirmDead: { role: "operator", scope: "mesh" },
   SetPool: { role: "operator", scope: "mesh" },

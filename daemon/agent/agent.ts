@@ -127,6 +127,10 @@ export class Agent {
     this.#link.sendFacts();
   }
 
+  get gpus(): GpuWatch {
+    return this.#gpus;
+  }
+
   leader(): KnownLeader | null {
     return this.#link.leader();
   }

@@ -24,6 +24,7 @@ import * as joinTokenCalls from "./nodes/join-token-calls.ts";
 import * as meshCalls from "./nodes/mesh-calls.ts";
 import * as removeNode from "./nodes/remove-node.ts";
 import * as reservationCalls from "./nodes/reservation-calls.ts";
+import * as resetGpus from "./nodes/reset-gpus.ts";
 import * as voterCalls from "./nodes/voter-calls.ts";
 import * as planCalls from "./pools/plan-calls.ts";
 import * as poolCalls from "./pools/pool-calls.ts";
@@ -68,6 +69,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...meshCalls,
     ...removeNode,
     ...reservationCalls,
+    ...resetGpus,
     ...voterCalls,
     ...planCalls,
     ...poolCalls,

@@ -27,6 +27,8 @@ export interface NodeOptions {
   readonly label?: readonly string[];
   readonly runAs?: string;
   readonly slots?: number;
+  readonly ignoreGpuProcess?: readonly string[];
+  readonly foreignGpuMemory?: number;
   readonly keepOutput?: number;
   readonly outputShare?: number;
   readonly keepJobFiles?: number;
@@ -80,9 +82,11 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
     .option(
       "--label <key=value>",
       "a label by which jobs can choose this machine; may be given again",
-      (label, labels: readonly string[] | undefined) => [...(labels ?? []), label],
+      collect,
     )
     .option("--slots <number>", "CPU slots to offer (default: the number of CPUs)", wholeNumber)
+    .option("--ignore-gpu-process <name>", "offer GPUs that this program uses; may be given again", collect)
+    .option("--foreign-gpu-memory <MiB>", "offer a GPU while others use at most this (default: 0)", mebibytes)
     .option("--run-as <user>", "the user for jobs that name none (default: the daemon's own)")
     .option(
       "--keep-output <time>",
@@ -147,6 +151,7 @@ export async function configOf(
     ...(spot === undefined ? {} : { spot }),
     failureDomain,
     slots,
+    ...gpuTolerance(options),
     ...(runAs === undefined ? {} : { runAs }),
     ...(labels === undefined ? {} : { labels }),
     ...(keepOutputMs === undefined ? {} : { keepOutputMs }),
@@ -167,6 +172,18 @@ export async function configOf(
   return { ...kept, ...Object.fromEntries(Object.entries(config).filter(([field]) => isGiven(field))) };
 }
 
+function gpuTolerance({
+  ignoreGpuProcess,
+  foreignGpuMemory,
+}: NodeOptions): Pick<NodeSettings, "ignoredGpuPrograms" | "foreignGpuMemoryMiB"> {
+  return {
+    ...(ignoreGpuProcess === undefined ? {} : { ignoredGpuPrograms: ignoreGpuProcess }),
+    ...(foreignGpuMemory === undefined ? {} : { foreignGpuMemoryMiB: foreignGpuMemory }),
+  };
+}
+
+const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
+
 const absolute = (path: string): string => resolve(path);
 
 async function checkCertificate({ httpCert: cert, httpKey: key, httpPort }: NodeOptions): Promise<void> {
@@ -182,6 +199,8 @@ async function checkCertificate({ httpCert: cert, httpKey: key, httpPort }: Node
 /** The options with another name than their field. */
 const OPTION_OF: Readonly<Record<string, string>> = {
   labels: "label",
+  ignoredGpuPrograms: "ignoreGpuProcess",
+  foreignGpuMemoryMiB: "foreignGpuMemory",
   evictionNoticeMs: "evictionNotice",
   keepOutputMs: "keepOutput",
   keepJobFilesMs: "keepJobFiles",
@@ -209,6 +228,11 @@ function spanMs(text: string): number {
   const seconds = durationSeconds(text);
   if (seconds !== null && seconds > 0) return seconds * 1_000;
   throw new InvalidArgumentError(`give ${durationAllowed(text)}`);
+}
+
+function mebibytes(text: string): number {
+  if (/^\d{1,9}(?: ?MiB)?$/i.test(text)) return Number.parseInt(text, 10);
+  throw new InvalidArgumentError("give a whole number of MiB, such as 1024");
 }
 
 function percentage(text: string): number {

@@ -4,12 +4,17 @@ import {
   COMPUTE_APPS_QUERY,
   parseComputeApps,
 } from "./nvidia-smi-parser/compute-apps.ts";
+import type { ParsedGpu } from "./nvidia-smi-parser/report.ts";
+import { readGpus } from "./nvidia-smi.ts";
 import { type CommandOptions, runCommand } from "../../runtime/run-command.ts";
 
 /** The compute processes on the GPUs of this machine. `unknown` proves nothing: a GPU may be in use or free. */
 export type GpuProcesses =
   | { readonly kind: "known"; readonly processes: readonly ComputeProcess[] }
   | { readonly kind: "unknown"; readonly reason: string };
+
+/** The memory in use on a GPU and all of its processes, also those that only draw. */
+export type GpuOccupancy = Pick<ParsedGpu, "uuid" | "memoryUsedMiB" | "processes">;
 
 const TIMEOUT_MS = 30_000;
 
@@ -29,4 +34,10 @@ export async function computeProcesses(
   const apps = parseComputeApps(end.stdout);
   if (apps.kind === "processes") return { kind: "known", processes: apps.processes };
   return { kind: "unknown", reason: `nvidia-smi did not list the compute processes but wrote: ${apps.text}` };
+}
+
+/** Empty if nvidia-smi gives no answer. Never rejects. */
+export async function readOccupancy(): Promise<readonly GpuOccupancy[]> {
+  const reading = await readGpus({ timeoutMs: TIMEOUT_MS });
+  return reading.kind === "gpus" ? reading.report.gpus : [];
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readlinkSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
 
-/** A process that has device files of GPUs open, and probably computes on them. */
+/** A process that has device files of GPUs open. Monitors such as DCGM do, so this proves no use. */
 export interface DeviceHolder {
   readonly pid: number;
   /** The N of each open `/dev/nvidiaN`. */
@@ -15,9 +15,8 @@ export interface DeviceHolder {
 const PROCESSES_AT_ONCE_MAX = 5;
 
 /**
- * Finds the holders among all processes whose open files this user may see. A monitor, such as nvidia-persistenced or an
- * exporter of metrics, keeps the GPU files open all the time, but not `/dev/nvidia-uvm`, which every computation needs.
- * So if that file exists, only processes that have it open too are returned.
+ * Finds the holders among all processes whose open files this user may see. Every computation needs
+ * `/dev/nvidia-uvm`, so if that file exists, only processes that have it open too are returned.
  *
  * @param prefix the start of the paths of the device files
  */

@@ -8,6 +8,8 @@ export interface FollowOptions {
   readonly onLine: (line: string) => void;
   /** Called once when the command ends, but not after a stop. The reason completes a sentence. */
   readonly onEnd: (reason: string) => void;
+  /** Called when the process is gone, also after a stop. */
+  readonly onGone: () => void;
   readonly env?: NodeJS.ProcessEnv | undefined;
 }
 
@@ -46,6 +48,7 @@ export function followCommand(program: string, args: readonly string[], options:
     () => end(`it wrote nothing for ${options.silenceMaxMs} ms`),
     options.silenceMaxMs,
   );
+  child.once(pid === undefined ? "error" : "exit", options.onGone);
   child.once("error", (error) => end(error.message));
   child.once("close", (code, signal) => end(`it ended with ${signal ?? `exit code ${code}`}`));
   if (pid === undefined) return stop;

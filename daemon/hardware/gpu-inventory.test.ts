@@ -1,3 +1,4 @@
+import { totalmem } from "node:os";
 import { describe, expect, it } from "vitest";
 import { type GpuInventory, gpuInventoryOf, withMissing } from "./gpu-inventory.ts";
 import { parseNvidiaSmiQuery } from "./nvidia-smi-parser/parse-query.ts";
@@ -94,4 +95,13 @@ describe("withMissing", () => {
       known.map(() => [false, ["it hangs; reboot"]]),
     );
   });
+});
+
+it.each([
+  ["NVIDIA GB10", Math.floor(totalmem() / 2 ** 20)],
+  ["NVIDIA GB200", null],
+])("only a GPU with unified memory gets the machine's if it reports none: %s", (name, memoryMiB) => {
+  const elements = { product_name: name, fb_memory_usage: "<total>N/A</total><used>N/A</used>" };
+  const report = parseNvidiaSmiQuery(sampleDocument([{ elements }]));
+  expect(gpuInventoryOf({ kind: "gpus", report }).gpus).toMatchObject([{ memoryMiB, healthy: true }]);
 });

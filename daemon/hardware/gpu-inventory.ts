@@ -1,4 +1,6 @@
+import { totalmem } from "node:os";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
+import { checkFabricManager } from "./fabric-manager.ts";
 import type { NvidiaSmiReport, ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
 import { withXids, type Xid } from "./nvidia-smi-parser/xid.ts";
@@ -24,10 +26,8 @@ export interface ReadGpuInventoryOptions extends CommandOptions {
 /** Never rejects. */
 export async function readGpuInventory(options: ReadGpuInventoryOptions): Promise<GpuInventory> {
   const reading = await readGpus(options);
-  const xids = reading.kind === "gpus" ? (options.xids?.() ?? []) : [];
-  return gpuInventoryOf(
-    reading.kind === "gpus" ? { ...reading, report: withXids(reading.report, xids) } : reading,
-  );
+  if (reading.kind !== "gpus") return gpuInventoryOf(reading);
+  return offeredOf(await checkFabricManager(withXids(reading.report, options.xids?.() ?? [])));
 }
 
 export function gpuInventoryOf(reading: GpuReading): GpuInventory {
@@ -73,6 +73,11 @@ function offeredOf({ driver, gpus, problems }: NvidiaSmiReport): GpuInventory {
   return { state: "read", driver, gpus: [...offered.values()], problems: [...problems, ...leftOut] };
 }
 
+/** A GB10 uses the machine's memory and reports none: "Known issues" in NVIDIA's DGX Spark user guide. */
+function unifiedMemoryMiB(name: string | null): number | null {
+  return /\bGB10\b/.test(name ?? "") ? Math.floor(totalmem() / 2 ** 20) : null;
+}
+
 function lostIf(isLost: boolean): Pick<Gpu, "isLost"> {
   return isLost ? { isLost } : {};
 }
@@ -87,14 +92,14 @@ function gpuOf(parsed: ParsedGpu, uuid: string): Gpu {
   const split =
     isSplit && devices.length === 0
       ? [
-          `it is in MIG mode and shows no devices: make some with nvidia-smi mig, or run nvidia-smi -i ${uuid} -mig 0 to offer it whole`,
+          `it is in MIG mode and shows no devices: make some with nvidia-smi mig, or run gpumesh node reset-gpu NODE ${index} --mig off to offer it whole`,
         ]
       : [];
   return {
     uuid,
     index,
     name: name ?? "unknown GPU",
-    memoryMiB,
+    memoryMiB: memoryMiB ?? unifiedMemoryMiB(name),
     pciBusId: pciBusId ?? "unknown",
     minorNumber,
     healthy: health.verdict !== "unhealthy" && split.length === 0,

@@ -71,6 +71,7 @@ export class GpuSampler {
   /** The GPUs of the last complete round. */
   #present: ReadonlySet<string> | null = null;
   #isSilent = false;
+  #gone: Promise<unknown> = Promise.resolve();
   #delayMs: number;
 
   constructor(options: SamplerOptions) {
@@ -90,6 +91,11 @@ export class GpuSampler {
     this.#state = { kind: "stopped" };
   }
 
+  /** Resolves when the last nvidia-smi has exited. One that is stuck in the driver never does. */
+  async gone(): Promise<void> {
+    await this.#gone;
+  }
+
   /**
    * The latest sample of a GPU and its age; null before the first sample. `idleMs` is how long all samples up to this one
    * have shown the GPU idle. It is 0 once the next sample is overdue.
@@ -107,10 +113,13 @@ export class GpuSampler {
   #run(): void {
     const { intervalS, silenceMaxMs } = this.#timing;
     const args = [`--query-gpu=${this.#fields.join(",")}`, "--format=csv", "-l", String(intervalS)];
+    const gone = Promise.withResolvers<null>();
+    this.#gone = gone.promise;
     const stop = followCommand("nvidia-smi", args, {
       silenceMaxMs,
       env: this.#options.env,
       onLine: (line) => this.#read(line),
+      onGone: () => gone.resolve(null),
       onEnd: (reason) => this.#ended(reason),
     });
     this.#state = { kind: "running", stop, columns: [], round: new Set() };

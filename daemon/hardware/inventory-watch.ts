@@ -1,5 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "../../runtime/logger.ts";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { type GpuInventory, readGpuInventory, withMissing } from "./gpu-inventory.ts";
 import type { Xid } from "./nvidia-smi-parser/xid.ts";
 import { GpuSampler, type SamplerTiming } from "./gpu-sampler.ts";
@@ -19,7 +19,7 @@ export interface InventoryWatchOptions {
 
 export interface WatchTiming {
   readonly readIntervalMs: number;
-  /** The delay after a failed reading. */
+  /** The delay while no GPU is found or one is unhealthy: a driver or the fabric manager may be on its way. */
   readonly retryMs: number;
   /** The least time between two readings, however often the samples change. */
   readonly readGapMs: number;
@@ -49,11 +49,12 @@ export class InventoryWatch {
   #timer: NodeJS.Timeout | null = null;
   #reading: Promise<void> | null = null;
   #logTimer: NodeJS.Timeout | undefined;
-  #xidsSeen = 0;
+  #xidsSeen: ReadonlySet<Xid> = new Set();
   /** Whether the samples have changed since the last reading began. */
   #isStale = false;
   #readAtMs = Number.NEGATIVE_INFINITY;
   #stopped = false;
+  #isPaused = false;
 
   constructor(options: InventoryWatchOptions) {
     this.#options = options;
@@ -67,7 +68,7 @@ export class InventoryWatch {
   }
 
   start(): void {
-    this.#xidsSeen = this.#options.xids?.().length ?? 0;
+    this.#xidsSeen = new Set(this.#xids());
     this.#logTimer = setInterval(() => this.#readLog(), this.#timing.logIntervalMs).unref();
     this.#goOn();
   }
@@ -80,10 +81,24 @@ export class InventoryWatch {
     this.#sampler.stop();
   }
 
-  /** Resolves when a reading that began after this call is complete. */
+  /** Resolves when a reading that began after this call is complete; at once during a pause. */
   async refresh(): Promise<void> {
     await this.#reading;
     await this.#read();
+  }
+
+  /** Runs `work` while no nvidia-smi of this watch does, and reads the GPUs afterwards. Calls must not overlap. */
+  async pauseDuring(work: () => Promise<void>): Promise<void> {
+    this.#isPaused = true;
+    try {
+      await this.#reading;
+      this.#sampler.stop();
+      await Promise.race([this.#sampler.gone(), sleep(this.#timing.readTimeoutMs, null, { ref: false })]);
+      await work();
+    } finally {
+      this.#isPaused = false;
+      await this.refresh();
+    }
   }
 
   /** The latest sample of a GPU and its age; null before the first sample. */
@@ -91,10 +106,15 @@ export class InventoryWatch {
     return this.#sampler.latest(uuid);
   }
 
+  #xids(): readonly Xid[] {
+    return this.#known.gpus.length === 0 ? [] : (this.#options.xids?.() ?? []);
+  }
+
   #readLog(): void {
-    const xids = this.#options.xids?.() ?? [];
-    for (const { code, pciBusId } of xids.slice(this.#xidsSeen)) this.#suspect(`Xid ${code} of ${pciBusId}`);
-    this.#xidsSeen = xids.length;
+    const xids = new Set(this.#xids());
+    for (const { code, pciBusId } of xids.difference(this.#xidsSeen))
+      this.#suspect(`Xid ${code} of ${pciBusId}`);
+    this.#xidsSeen = xids;
   }
 
   #suspect(what: string): void {
@@ -109,6 +129,7 @@ export class InventoryWatch {
   }
 
   #read(): Promise<void> {
+    if (this.#isPaused) return Promise.resolve();
     this.#reading ??= this.#readAll().finally(() => (this.#reading = null));
     return this.#reading;
   }
@@ -130,12 +151,13 @@ export class InventoryWatch {
 
   #goOn(): void {
     const { readGapMs, readIntervalMs, retryMs } = this.#timing;
-    if (this.#known.gpus.length > 0) this.#sampler.start();
-    const regularMs = this.#known.state === "failed" ? retryMs : readIntervalMs;
+    const { gpus } = this.#known;
+    if (gpus.length > 0) this.#sampler.start();
+    const regularMs = gpus.length > 0 && gpus.every(({ healthy }) => healthy) ? readIntervalMs : retryMs;
     this.#readIn(this.#isStale ? readGapMs : regularMs);
   }
 }
 
-function offer({ driver, gpus }: { driver: string | null; gpus: readonly Gpu[] }): string {
-  return JSON.stringify([driver, gpus]);
+function offer({ state, driver, gpus }: GpuInventory): string {
+  return JSON.stringify([state, driver, gpus]);
 }

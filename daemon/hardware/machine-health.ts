@@ -15,6 +15,8 @@ export interface MachineReadings {
   readonly hanging: readonly string[];
   /** Why the GPUs cannot be read, with the next step; null if they can, or if there are none. */
   readonly gpuProblem: string | null;
+  /** The PCI bus has a GPU, but there is no nvidia-smi. */
+  readonly lacksDriver?: boolean;
   /** How far this machine's wall clock is ahead of the leader's; negative if it is behind. */
   readonly clockAheadMs: number;
 }
@@ -46,7 +48,7 @@ const CLOCK_OFF_MAX_MS = 30_000;
  * @param now Unix ms
  */
 export function checkMachineHealth(
-  { disk, diskFilledBy, folderProblem, hanging, gpuProblem, clockAheadMs }: MachineReadings,
+  { disk, diskFilledBy, folderProblem, hanging, gpuProblem, lacksDriver, clockAheadMs }: MachineReadings,
   known: readonly NodeFault[],
   now: number,
 ): readonly NodeFault[] {
@@ -55,6 +57,10 @@ export function checkMachineHealth(
   const diskProblem = disk === null ? null : problemOf(disk, wasFull, diskFilledBy);
   if (folderProblem !== null) found.push({ kind: "folder", stopsJobs: true, reason: folderProblem });
   if (gpuProblem !== null) found.push({ kind: "gpus", stopsJobs: true, reason: gpuProblem });
+  if (lacksDriver === true) {
+    const reason = "it has an NVIDIA GPU but no nvidia-smi, so jobs get no GPU: install the driver";
+    found.push({ kind: "driver", stopsJobs: false, reason });
+  }
   if (diskProblem !== null) found.push({ kind: "disk", stopsJobs: true, reason: diskProblem });
   if (Math.abs(clockAheadMs) > CLOCK_OFF_MAX_MS) {
     const off = `${Math.round(Math.abs(clockAheadMs) / 1_000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;

@@ -138,7 +138,7 @@ const EXIT_CODE_MEANINGS: ReadonlyMap<number, Meaning> = new Map([
   ],
   [14, { what: "the infoROM of a GPU is corrupt", nextStep: "plan to replace that GPU" }],
   [15, { what: "a GPU is lost from the bus", nextStep: "reboot the node, and replace the GPU if it recurs" }],
-  [16, { what: "a GPU requires a reset", nextStep: "run nvidia-smi --gpu-reset, or reboot the node" }],
+  [16, { what: "a GPU requires a reset", nextStep: "run gpumesh node reset-gpu NODE, or reboot the node" }],
   [
     17,
     {

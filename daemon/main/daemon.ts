@@ -6,6 +6,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { Agent } from "../agent/agent.ts";
+import { GpuResets } from "../agent/gpus/gpu-resets.ts";
 import { readGpuUsers } from "../agent/gpus/gpu-users.ts";
 import type { Lease } from "../agent/link/lease.ts";
 import { findNetwork } from "../agent/network/find-network.ts";
@@ -19,7 +20,7 @@ import { bootClockMs, readBootId } from "../executor/boot-clock.ts";
 import { partOfProcess } from "../executor/processes/part-of-process.ts";
 import { ProcessExecutor } from "../executor/process-executor.ts";
 import { files } from "../files/files.ts";
-import { computeProcesses } from "../hardware/compute-processes.ts";
+import { computeProcesses, readOccupancy } from "../hardware/compute-processes.ts";
 import { deviceHolders } from "../hardware/device-holders.ts";
 import type { HttpPort } from "../http/http-port.ts";
 import { PeerDiscovery } from "../mesh/members/peer-discovery.ts";
@@ -253,11 +254,17 @@ export class Daemon {
       facts: () => this.#facts.current(),
       gpus: {
         users: () =>
-          readGpuUsers(this.#facts.current().inventory.gpus, {
-            computeProcesses,
-            deviceHolders,
-            partOf: (pid) => partOfProcess(pid, processes),
-          }),
+          readGpuUsers(
+            this.#facts.current().inventory.gpus,
+            {
+              computeProcesses,
+              occupancy: readOccupancy,
+              sampledMiB: (uuid) => this.#facts.gpuSample(uuid)?.memoryUsedMiB ?? null,
+              deviceHolders,
+              partOf: (pid) => partOfProcess(pid, processes),
+            },
+            this.#config,
+          ),
         sample: (uuid) => this.#facts.gpuSample(uuid),
         idleMs: (uuid) => this.#facts.gpuIdleMs(uuid),
         refresh: () => this.#facts.refreshGpus(),
@@ -307,6 +314,7 @@ export class Daemon {
       http,
       agent,
       commands: new ExecSessions(agent, nodeCommands),
+      gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,

@@ -5,6 +5,7 @@ import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
 import type { Agent } from "../agent/agent.ts";
+import type { GpuResets } from "../agent/gpus/gpu-resets.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
 import type { Retention } from "../disk/retention.ts";
 import { serveProbe } from "../agent/network/remote-prober.ts";
@@ -50,6 +51,7 @@ export interface ServersOptions {
   readonly http: HttpService;
   readonly agent: Agent;
   readonly commands: ExecSessions;
+  readonly gpuResets: GpuResets;
   readonly blobStore: BlobStore;
   readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
@@ -175,6 +177,7 @@ function peerService(options: ServersOptions): PeerHandlers {
         (error: unknown) => callback(callErrorOf(error)),
       );
     },
+    ResetOwnGpus: (call, callback) => callback(null, options.gpuResets.answer(call.request)),
     Probe: (call) => serveProbe(context.peers, call),
   };
 }

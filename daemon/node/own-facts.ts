@@ -5,6 +5,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { FORMAT } from "../../scheduler/model/format.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
+import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import type { NodeFacts, NodeFault } from "../../scheduler/model/node/node.ts";
 import { parsePoolSettings } from "../../scheduler/model/schemas.ts";
 import type { NoticeWatch } from "../cloud/notices/notice-watch.ts";
@@ -13,11 +14,13 @@ import { readBootId } from "../executor/boot-clock.ts";
 import { files } from "../files/files.ts";
 import type { GpuInventory } from "../hardware/gpu-inventory.ts";
 import type { GpuSample } from "../hardware/nvidia-smi-parser/samples.ts";
-import type { InventoryWatch } from "../hardware/inventory-watch.ts";
+import { InventoryWatch } from "../hardware/inventory-watch.ts";
 import { interfaceOfAddress } from "../hardware/interfaces.ts";
 import { readInventory } from "../hardware/inventory.ts";
 import { hasNvidiaGpu, checkMachineHealth, readDisk } from "../hardware/machine-health.ts";
 import { KernelLog } from "../hardware/kernel-log.ts";
+import { readLinks } from "../hardware/nvidia-smi.ts";
+import { resetGpus } from "../hardware/reset-gpus.ts";
 import { XidLog } from "../hardware/xid-log.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
 import { mountableKinds } from "../storage/volumes/kinds.ts";
@@ -48,6 +51,8 @@ export class OwnFacts {
   #clockAheadMs = 0;
   #machineFaults: readonly NodeFault[] = [];
   #poolTasks: PoolTasks | null = null;
+  /** The version of the set-up task that is reported as done. */
+  #setup: number | null = null;
   #watch: InventoryWatch | null = null;
   #notices: NoticeWatch | null = null;
   #healthTimer: NodeJS.Timeout | undefined;
@@ -64,7 +69,7 @@ export class OwnFacts {
 
   static async read(options: OwnFactsOptions): Promise<OwnFacts> {
     const { config, log } = options;
-    const xids = new XidLog(new KernelLog());
+    const xids = new XidLog(new KernelLog(), join(options.dataDir, "gpu-resets.json"));
     const { inventory, gpus } = await readInventory({
       timeoutMs: GPU_READ_TIMEOUT_MS,
       xids: () => xids.read(),
@@ -132,34 +137,59 @@ export class OwnFacts {
     this.#poolTasks ??= new PoolTasks({
       folder: join(dataDir, "pool"),
       bootId: this.#facts.bootId,
-      onChange: () => this.#deliver(),
+      onChange: () => void this.#poolTasksChanged(),
       now: () => Date.now(),
       log,
     });
     this.#poolTasks.follow(settings.value);
   }
 
-  /** Calls `onChange` whenever the facts change, until `stop`. On a machine without nvidia-smi, GPUs are not watched. */
+  /** Calls `onChange` whenever the facts change, until `stop`. */
   async watch(onChange: () => void): Promise<void> {
     this.#onChange = onChange;
     files.onChange = () => void this.#checkHealth();
     this.#healthTimer = setInterval(() => void this.#checkHealth(), HEALTH_INTERVAL_MS).unref();
-    await this.#heedCloud();
-    if (this.#gpus.state === "absent") return;
-    const { InventoryWatch } = await import("../hardware/inventory-watch.ts");
     if (this.#stopped) return;
     this.#watch = new InventoryWatch({
       first: this.#gpus,
       log: this.#options.log,
       xids: () => this.#xids.read(),
-      onChange: (told) => {
-        const { driver, gpus } = told;
-        this.#gpus = told;
-        this.#facts = { ...this.#facts, inventory: { ...this.#facts.inventory, driver, gpus } };
-        onChange();
-      },
+      onChange: (told) => void this.#gpusChanged(told),
     });
     this.#watch.start();
+    await this.#heedCloud();
+  }
+
+  async #gpusChanged(told: GpuInventory): Promise<void> {
+    const { driver, gpus } = told;
+    const hasMore = gpus.length > this.#gpus.gpus.length;
+    this.#gpus = told;
+    this.#facts = { ...this.#facts, inventory: { ...this.#facts.inventory, driver, gpus } };
+    this.#onChange();
+    await this.#checkHealth();
+    const links = hasMore ? await readLinks({ timeoutMs: GPU_READ_TIMEOUT_MS }) : null;
+    if (links?.length !== this.#gpus.gpus.length) return;
+    this.#facts = { ...this.#facts, inventory: { ...this.#facts.inventory, links } };
+    this.#onChange();
+  }
+
+  /** The set-up task may have installed the driver. Its end is reported after the GPUs, so no job starts without them. */
+  async #poolTasksChanged(): Promise<void> {
+    const setup = this.#poolTasks?.setup ?? null;
+    if (this.#gpus.gpus.length === 0 && setup !== this.#setup) await this.refreshGpus();
+    if (setup === this.#poolTasks?.setup) this.#setup = setup;
+    this.#deliver();
+  }
+
+  /** As `resetGpus`, while the GPUs are not sampled. Their Xid errors no longer count afterwards. */
+  async resetGpus(gpus: readonly Gpu[], mig: boolean | undefined): Promise<void> {
+    if (this.#watch === null) throw new Error("its daemon is still starting: try again");
+    await this.#watch.pauseDuring(async () => {
+      await resetGpus(gpus, mig);
+      const pciBusIds = (gpus.length === 0 ? this.#gpus.gpus : gpus).map(({ pciBusId }) => pciBusId);
+      this.#options.log(`GPUs: reset ${pciBusIds.join(", ")}`);
+      await this.#xids.noteReset(pciBusIds, Date.now());
+    });
   }
 
   /** Listens to the cloud that the settings name, and to no other. */
@@ -167,9 +197,9 @@ export class OwnFacts {
     const { config, log } = this.#options;
     const { cloud, metadataUrl: url, evictionNoticeMs } = config;
     if (cloud === undefined) return;
+    const hasGpus = this.#gpus.state !== "absent" || (await hasNvidiaGpu());
     const { NoticeWatch } = await import("../cloud/notices/notice-watch.ts");
     if (this.#stopped) return;
-    const hasGpus = this.#gpus.state !== "absent";
     this.#notices = new NoticeWatch({
       cloud,
       url,
@@ -209,6 +239,7 @@ export class OwnFacts {
       folderProblem: this.#options.folderProblem(),
       hanging: files.hanging(),
       gpuProblem: isBlind ? problems.join("; ") : null,
+      lacksDriver: state === "absent" && (await hasNvidiaGpu()),
       clockAheadMs: this.#clockAheadMs,
     };
     const known = this.#machineFaults;
@@ -241,7 +272,7 @@ export class OwnFacts {
       ...this.#machineFaults,
       ...(this.#poolTasks?.faults() ?? []),
     ];
-    const setup = this.#poolTasks?.setup ?? null;
+    const setup = this.#setup;
     this.#facts = {
       ...facts,
       // The set-up task may have installed what mounts them.

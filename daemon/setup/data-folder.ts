@@ -27,6 +27,10 @@ export interface DaemonConfig {
   readonly labels?: readonly string[];
   /** CPU slots to offer; null for the number of CPUs. */
   readonly slots: number | null;
+  /** Names of programs that never make a GPU foreign. */
+  readonly ignoredGpuPrograms?: readonly string[];
+  /** The memory that other programs may use together on a GPU that is still offered; absent for none. */
+  readonly foreignGpuMemoryMiB?: number;
   /** The user for jobs that name none; absent for the daemon's own user. */
   readonly runAs?: string;
   /** For how long the output texts of ended jobs stay; absent for the default, as in the next two. */
@@ -84,6 +88,11 @@ const configSchema = z.object({
     )
     .exactOptional(),
   slots: z.int().min(1).max(100_000).nullable(),
+  ignoredGpuPrograms: z
+    .array(z.string().regex(/^[^/,]{1,255}$/, "give one program's name, without its folder"))
+    .max(64)
+    .exactOptional(),
+  foreignGpuMemoryMiB: z.int().min(0).exactOptional(),
   runAs: z.string().min(1).max(64).exactOptional(),
   keepOutputMs: z.int().min(1).exactOptional(),
   transferLimit: z.int().min(1).exactOptional(),
@@ -172,6 +181,8 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   failureDomain: "--failure-domain",
   labels: "--label",
   slots: "--slots",
+  ignoredGpuPrograms: "--ignore-gpu-process",
+  foreignGpuMemoryMiB: "--foreign-gpu-memory",
   runAs: "--run-as",
   keepOutputMs: "--keep-output",
   transferLimit: "--transfer-limit",

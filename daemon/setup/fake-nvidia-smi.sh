@@ -30,7 +30,7 @@ sample() {
 case $* in
   '-q -x') report ;;
   '' | -L) awk -v name="$name" '{ printf "GPU %d: %s (UUID: %s)\n", NR - 1, name, $0 }' "$uuids" ;;
-  --query-compute-apps=*) ;;
+  --query-compute-apps=* | --gpu-reset*) ;;
   --query-gpu=*' --format=csv -l '*)
     echo 'uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W]'
     while :; do

@@ -167,6 +167,8 @@ import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, Report
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from './gpumesh/v1/ReportCheckpointRequest.ts';
 import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from './gpumesh/v1/Reservation.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
+import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
+import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from './gpumesh/v1/ResetGpusRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from './gpumesh/v1/ResubmitJobRequest.ts';
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
@@ -404,6 +406,8 @@ export interface ProtoGrpcType {
       ReportCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointRequest__Output>
       Reservation: MessageTypeDefinition<_gpumesh_v1_Reservation, _gpumesh_v1_Reservation__Output>
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
+      ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>
+      ResetGpusRequest: MessageTypeDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusRequest__Output>
       ResubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_ResubmitJobRequest__Output>
       ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
       ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>

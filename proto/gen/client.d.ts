@@ -1694,6 +1694,17 @@ interface NodeCalls {
   clear(nodes: readonly string[], reason: string, options?: {
     readonly requestId?: string;
   }): Promise<readonly Node__Output[]>;
+  /** Resets GPUs that no job holds, and waits for the end. `gpus` are indexes, UUIDs or PCI bus ids; by default all. */
+  resetGpus(node: string, options?: {
+    readonly gpus?: readonly string[];
+    readonly mig?: "on" | "off" | undefined;
+    readonly requestId?: string;
+  }): Promise<{
+    readonly kind: "reset";
+  } | {
+    readonly kind: "failed";
+    readonly reason: string;
+  }>;
   /**
    * Says that a silent machine is off, or runs nothing of the mesh. Its jobs then start again elsewhere. Rejects if the
    * mesh still hears the node.

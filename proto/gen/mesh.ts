@@ -113,6 +113,8 @@ import type { RenewalAccepted as _gpumesh_v1_RenewalAccepted, RenewalAccepted__O
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from './gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from './gpumesh/v1/ReportCheckpointRequest.ts';
 import type { ReportSettled as _gpumesh_v1_ReportSettled, ReportSettled__Output as _gpumesh_v1_ReportSettled__Output } from './gpumesh/v1/ReportSettled.ts';
+import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
+import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from './gpumesh/v1/ResetGpusRequest.ts';
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
 import type { SetSecretReply as _gpumesh_v1_SetSecretReply, SetSecretReply__Output as _gpumesh_v1_SetSecretReply__Output } from './gpumesh/v1/SetSecretReply.ts';
@@ -283,6 +285,8 @@ export interface ProtoGrpcType {
       ReportCheckpointReply: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointReply__Output>
       ReportCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointRequest__Output>
       ReportSettled: MessageTypeDefinition<_gpumesh_v1_ReportSettled, _gpumesh_v1_ReportSettled__Output>
+      ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>
+      ResetGpusRequest: MessageTypeDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusRequest__Output>
       ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>
       SetSecretReply: MessageTypeDefinition<_gpumesh_v1_SetSecretReply, _gpumesh_v1_SetSecretReply__Output>

@@ -1,7 +1,12 @@
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ListNodesReply__Output } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node__Output } from "../../../proto/gen/gpumesh/v1/Node.ts";
+import type { ResetGpusReply__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
+import type { ResetGpusRequest } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
 import type { Connection, Send } from "../connection.ts";
+
+const RESET_POLL_MS = 1_000;
 
 export interface DrainOptions {
   /** The reason, shown to everybody who looks at the node. */
@@ -56,6 +61,15 @@ export interface NodeCalls {
     reason: string,
     options?: { readonly requestId?: string },
   ): Promise<readonly Node__Output[]>;
+  /** Resets GPUs that no job holds, and waits for the end. `gpus` are indexes, UUIDs or PCI bus ids; by default all. */
+  resetGpus(
+    node: string,
+    options?: {
+      readonly gpus?: readonly string[];
+      readonly mig?: "on" | "off" | undefined;
+      readonly requestId?: string;
+    },
+  ): Promise<{ readonly kind: "reset" } | { readonly kind: "failed"; readonly reason: string }>;
   /**
    * Says that a silent machine is off, or runs nothing of the mesh. Its jobs then start again elsewhere. Rejects if the
    * mesh still hears the node.
@@ -106,9 +120,25 @@ export function nodeCalls(connection: Connection): NodeCalls {
       const request = { requestId, nodes: [...nodes], reason };
       return nodesOf((api, call, done) => api.clearNodes(request, call, done));
     },
+    resetGpus: (node, { gpus = [], mig, requestId = randomUUID() } = {}) =>
+      awaitReset(connection, { requestId, node, gpus: [...gpus], mig: mig ?? "" }),
     async confirmDead(node, { requestId = randomUUID() } = {}) {
       const request = { requestId, node };
       await connection.unary((api, call, done) => api.confirmDead(request, call, done));
     },
   };
+}
+
+async function awaitReset(
+  connection: Connection,
+  request: ResetGpusRequest,
+): ReturnType<NodeCalls["resetGpus"]> {
+  for (;;) {
+    const reply = await connection.unary<ResetGpusReply__Output>((api, call, done) =>
+      api.resetGpus(request, call, done),
+    );
+    if (reply.done)
+      return reply.failure === "" ? { kind: "reset" } : { kind: "failed", reason: reply.failure };
+    await sleep(RESET_POLL_MS);
+  }
 }

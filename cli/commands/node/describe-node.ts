@@ -152,7 +152,7 @@ function gpuRow(gpu: Gpu): readonly string[] {
     gpu.name,
     gpu.memoryMib === 0 ? "" : `${gpu.memoryMib} MiB`,
     formatIndexes(indexSet(gpu.nearest)),
-    fault === "" ? use : `${fault}: ${gpu.reasons.join("; ")}`,
+    fault === "" ? [use, ...gpu.reasons].join("; ") : `${fault}: ${gpu.reasons.join("; ")}`,
     gpu.uuid,
   ];
 }

@@ -12,8 +12,9 @@ import { keepAddresses } from "./keep-addresses.ts";
 import { addProbeCommand } from "./probe.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addReserveCommands } from "./reserve.ts";
+import { addResetGpuCommand } from "./reset-gpu.ts";
 
-/** `gpumesh node list|show|drain|resume|reserve|release|clear|exec|confirm-dead|remove|probe` */
+/** `gpumesh node list|show|drain|resume|reserve|release|clear|reset-gpu|exec|confirm-dead|remove|probe` */
 export function addNodeCommands(program: Command, bind: Bind): void {
   const group = program.command("node").description("the machines of the mesh");
 
@@ -46,6 +47,7 @@ export function addNodeCommands(program: Command, bind: Bind): void {
   );
   addDrainCommands(group, bind);
   addReserveCommands(group, bind);
+  addResetGpuCommand(group, bind);
   addNodeExecCommand(group, bind);
   addConfirmDeadCommand(group, bind);
   addRemoveCommand(group, bind);

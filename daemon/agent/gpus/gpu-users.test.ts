@@ -4,10 +4,9 @@ import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { afterEach, expect, it } from "vitest";
 import { until } from "../../executor/testing/process-executor-harness.ts";
-import { sessionMembers } from "../../executor/processes/processes.ts";
 import type { GpuProcesses } from "../../hardware/compute-processes.ts";
 import { afterwards, cleanUp, gpu } from "../testing/agent.fixture.ts";
-import { readGpuUsers, type GpuUsersSources } from "./gpu-users.ts";
+import { readGpuUsers, type GpuTolerance, type GpuUsersSources } from "./gpu-users.ts";
 
 const user = userInfo().username;
 const gpus = [gpu(0), gpu(1), gpu(2)];
@@ -38,6 +37,8 @@ function computing(...on: readonly (readonly [gpu: number, pid: number])[]): Gpu
 /** A machine on which nobody uses a GPU. */
 const sources: GpuUsersSources = {
   computeProcesses: async () => computing(),
+  occupancy: async () => [],
+  sampledMiB: () => null,
   deviceHolders: async () => [],
   partOf: () => null,
 };
@@ -66,23 +67,67 @@ it("tells apart processes of attempts, processes of others, and those that do no
   });
 });
 
-it("counts the holder of a device file, unless the driver accounts for it or it belongs to an attempt", async () => {
-  const [left, ours] = [await sleeper("exec sleep 1000", true), await sleeper("exec sleep 1000", true)];
-  const main = await sleeper("sleep 1000 & exec sleep 1000", true);
-  await until(() => sessionMembers(main.pid).length === 2);
-  const [child = 0] = sessionMembers(main.pid).filter((pid) => pid !== main.pid);
-  const found = await readGpuUsers(gpus, {
-    computeProcesses: async () => computing([0, main.pid]),
-    deviceHolders: async () =>
-      [left.pid, ours.pid, main.pid, child].map((pid) => ({ pid, minorNumbers: [1, 2] })),
-    partOf: (pid) => (pid === ours.pid ? "3.1" : null),
-  });
-  const users = found.kind === "known" ? found.users.map(({ gpuUuid, who }) => [gpuUuid, who]) : [];
-  expect(users).toEqual([
-    ["GPU-0", expect.stringContaining(`(pid ${main.pid},`)],
-    ["GPU-1", expect.stringContaining(`(pid ${left.pid},`)],
-    ["GPU-2", expect.stringContaining(`(pid ${left.pid},`)],
-  ]);
+async function kinds(changed: Partial<GpuUsersSources>, tolerance?: GpuTolerance): Promise<string> {
+  const found = await readGpuUsers(gpus, { ...sources, ...changed }, tolerance);
+  return found.kind === "known" ? found.users.map(({ kind }) => kind).join() : found.reason;
+}
+
+it.each([
+  ["a small computation", "python", "compute", 300, {}, "other"],
+  ["a file manager", "/usr/bin/nautilus", "both", 300, {}, "tolerated"],
+  ["a renderer", "blender", "both", 9_000, {}, "other"],
+  ["DCGM", "/usr/bin/nv-hostengine", "compute", 300, {}, "tolerated"],
+  ["a stress test of DCGM", "/usr/bin/nv-hostengine", "compute", 9_000, {}, "other"],
+  ["an ignored program", "[Not Found]", "compute", 9_000, { ignoredGpuPrograms: ["sleep"] }, "tolerated"],
+  ["use up to the node's limit", "python", "compute", 300, { foreignGpuMemoryMiB: 600 }, "tolerated"],
+  ["use above that limit in sum", "python", "compute", 301, { foreignGpuMemoryMiB: 600 }, "other"],
+  ["use of unknown size", "python", "compute", null, { foreignGpuMemoryMiB: 600 }, "other"],
+] as const)("classifies two processes of %s", async (...[, name, type, memoryMiB, tolerance, kind]) => {
+  const processes = [await sleeper(), await sleeper()].map(({ pid }) => ({
+    gpuUuid: "GPU-0",
+    pid,
+    name,
+    type,
+    memoryMiB,
+    usedMemoryMiB: memoryMiB,
+  }));
+  const driver: Partial<GpuUsersSources> = {
+    computeProcesses: async () => ({ kind: "known", processes }),
+    occupancy: async () => [{ uuid: "GPU-0", memoryUsedMiB: null, processes }],
+  };
+  expect(await kinds(driver, tolerance)).toBe(`${kind},${kind}`);
+});
+
+it("tolerates a process that a pool's prolog has left running", async () => {
+  const { pid } = await sleeper("export GPUMESH_POOL_HOOK=prolog; exec sleep 1000");
+  await until(() => readFileSync(`/proc/${pid}/environ`).length > 0);
+  expect(await kinds({ computeProcesses: async () => computing([0, pid]) })).toBe("tolerated");
+});
+
+it.each([
+  ["counts if the driver lists no process", 60_000, [], "unlisted"],
+  ["does not count if it was freed since the sample", 3, [], ""],
+  [
+    "does not count if a desktop has it",
+    60_000,
+    [{ pid: 7, name: "Xorg", type: "graphics", usedMemoryMiB: 900 }],
+    "",
+  ],
+] as const)("memory in use %s", async (_, memoryUsedMiB, processes, expected) => {
+  const occupancy = async () => [{ uuid: "GPU-0", memoryUsedMiB, processes }];
+  expect(await kinds({ sampledMiB: () => 60_000, occupancy })).toBe(expected);
+});
+
+it("takes the holder of a device file for a stray, unless something accounts for it", async () => {
+  const [stray, sampler] = [await sleeper(), await sleeper("exec sleep 1000", true)];
+  const holding = ({ pid }: { pid: number }) => ({ deviceHolders: async () => [{ pid, minorNumbers: [1] }] });
+  expect(await kinds(holding(stray))).toBe("stray");
+  expect(await kinds(holding(sampler))).toBe("");
+  expect(await kinds(holding(stray), { ignoredGpuPrograms: ["sleep"] })).toBe("");
+  expect(await kinds({ ...holding(stray), partOf: () => "3.1" })).toBe("");
+  expect(await kinds({ ...holding(stray), computeProcesses: async () => computing([0, stray.pid]) })).toBe(
+    "other",
+  );
 });
 
 it("knows nothing when the driver does not answer", async () => {

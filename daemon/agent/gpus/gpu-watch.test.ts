@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { until } from "../../executor/testing/process-executor-harness.ts";
 import { afterwards, cleanUp, gpu, nodeFacts } from "../testing/agent.fixture.ts";
+import { GpuResets } from "./gpu-resets.ts";
 import type { GpuUser, GpuUsers } from "./gpu-users.ts";
 import type { GpuHolder } from "./gpu-watch.ts";
 import { GpuWatch } from "./gpu-watch.ts";
@@ -232,4 +233,65 @@ describe("the GPUs that no attempt holds", () => {
 it("a long list of a GPU's users is cut, with the number of the rest", async () => {
   const users = [1, 2, 3, 4, 5].map((pid) => ({ ...bob, who: `p${pid}` }));
   expect(await node(...users).watch.refusal(first, wanted)).toBe("GPU 0: used by p1, p2, p3 and 2 more");
+});
+
+it.each([
+  ["before", -1_000, []],
+  ["during", 1_000, [["foreign", null]]],
+  ["after", 3_000, []],
+])(
+  "an open device file counts only for a leftover: a process that started %s the attempt",
+  async (_, afterMs, expected) => {
+    vi.useFakeTimers();
+    const { watch, changes } = node({ ...bob, kind: "stray", startedAtMs: performance.now() + afterMs });
+    expect(await watch.refusal(first, wanted)).toBeNull();
+    await vi.advanceTimersByTimeAsync(2_000);
+    await watch.release(first);
+    expect(changes).toEqual(expected);
+  },
+);
+
+it("a tolerated process is shown, and its GPU is offered", async () => {
+  const { watch } = node({ ...bob, kind: "tolerated" });
+  expect(await watch.refusal(first, wanted)).toBeNull();
+  expect(watch.facts().inventory.gpus[0]?.reasons).toEqual(["shared with python (pid 7, user bob)"]);
+});
+
+it("memory of an unlisted process keeps a whole GPU from an attempt", async () => {
+  const { watch, changes } = node({ ...bob, kind: "unlisted" });
+  await watch.refusal(first, hurried);
+  expect(changes).toEqual([["quarantined", null]]);
+});
+
+describe("a reset", () => {
+  const request = { requestId: "one", node: "n1", gpus: ["0"], mig: "off" };
+
+  it("runs once and alone, with its GPU withheld and no reading beside it", async () => {
+    const { machine, watch, changes } = node();
+    machine.holders = [second];
+    const end = Promise.withResolvers<undefined>();
+    const reset = vi.fn<() => Promise<void>>(() => end.promise);
+    const resets = new GpuResets(watch, reset);
+    resets.answer(request);
+    const refusal = watch.refusal(second, wanted);
+    await until(() => changes.length > 0);
+    expect([resets.answer(request), changes, machine.looks]).toEqual([
+      { done: false },
+      [["quarantined", null]],
+      0,
+    ]);
+    expect(resets.answer({ ...request, requestId: "two" }).failure).toContain("another reset");
+    end.resolve(undefined);
+    await until(() => resets.answer(request).done === true);
+    expect([await refusal, changes.at(-1)]).toEqual([null, [null, null]]);
+    expect(reset.mock.calls).toEqual([[[gpu(0)], false]]);
+  });
+
+  it.each([
+    [[], "attempt 1.1 holds GPU 0: let it end, or run gpumesh node drain n1 --move"],
+    [["7"], 'there is no GPU "7"; the node has: 0, 1'],
+  ])("of %j is refused: %s", async (gpus, failure) => {
+    const resets = new GpuResets(node().watch, async () => {});
+    await expect.poll(() => resets.answer({ ...request, gpus })).toEqual({ done: true, failure });
+  });
 });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { WHOLE_GPU, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
 import { isOn, type Gpu, type Withheld } from "../../../scheduler/model/node/inventory.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
@@ -17,6 +18,8 @@ const IDLE_LOOK_MS = 15_000;
 const FULL_LOOK_MS = 300_000;
 /** Interval at which withheld GPUs are looked at again. */
 const WITHHELD_LOOK_MS = 2_000;
+/** The start time of a process is known to two ticks of the kernel's clock. */
+const START_ERROR_MS = 20;
 const USERS_NAMED_MAX = 3;
 
 /** An attempt that has not ended on this node. */
@@ -63,11 +66,18 @@ export interface GpuWatchOptions {
 export class GpuWatch {
   readonly #options: GpuWatchOptions;
   readonly #withheld = new Map<string, Withheld>();
+  /** For each GPU, the processes beside which jobs may run, as text. */
+  #tolerated: ReadonlyMap<string, string> = new Map();
+  /** When each holder was allowed to use its GPUs. */
+  readonly #admittedAtMs = new WeakMap<GpuHolder, number>();
+  /** When the last attempt on each GPU ran. Only a process that started then can be its leftover. */
+  readonly #lastUse = new Map<string, { readonly fromMs: number; readonly untilMs: number }>();
   /** Holders that have ended, so that none of their processes should be left. */
   readonly #gone = new WeakSet<GpuHolder>();
   /** Attempts that hold no GPU any more, though they may copy their results or last checkpoint for long. */
   readonly #released = new WeakSet<GpuHolder>();
-  #reading: Promise<GpuUsers> = Promise.resolve({ kind: "known", users: [] });
+  /** The end of the readings and resets that were asked for so far. Never rejects. */
+  #turn: Promise<unknown> = Promise.resolve();
   /** A reading that has not begun yet. */
   #next: Promise<GpuUsers> | null = null;
   #lookedAtMs = 0;
@@ -82,7 +92,6 @@ export class GpuWatch {
 
   /** Looks at all GPUs that no attempt holds whole, now and from time to time. Resolves after the first look. */
   async start(): Promise<void> {
-    if (this.#all().length === 0) return;
     await this.#look();
     this.#schedule();
   }
@@ -95,7 +104,11 @@ export class GpuWatch {
   /** The node's facts, which say which GPUs are withheld. */
   facts(): NodeFacts {
     const facts = this.#options.facts();
-    const gpus = this.#all().map((gpu) => ({ ...gpu, withheld: this.#withheld.get(gpu.uuid) ?? null }));
+    const gpus = this.#all().map((gpu) => {
+      const beside = gpu.healthy ? this.#tolerated.get(gpu.uuid) : undefined;
+      const reasons = beside === undefined ? gpu.reasons : [...gpu.reasons, `shared with ${beside}`];
+      return { ...gpu, reasons, withheld: this.#withheld.get(gpu.uuid) ?? null };
+    });
     return { ...facts, inventory: { ...facts.inventory, gpus } };
   }
 
@@ -134,6 +147,7 @@ export class GpuWatch {
     const refusal = await this.#prove(holder, signal);
     // Look at all other GPUs too, so that the next placements do not find them in use one by one.
     if (refusal !== null) await this.#look();
+    else this.#admittedAtMs.set(holder, performance.now());
     return refusal;
   }
 
@@ -144,6 +158,11 @@ export class GpuWatch {
   async release(holder: GpuHolder, hasFailed = false): Promise<void> {
     if (hasFailed && holder.gpus.length > 0) await this.#options.refresh();
     this.#gone.add(holder);
+    const fromMs = this.#admittedAtMs.get(holder);
+    if (fromMs !== undefined) {
+      const use = { fromMs: fromMs - START_ERROR_MS, untilMs: performance.now() + START_ERROR_MS };
+      for (const uuid of this.#gpusOf(holder)) this.#lastUse.set(uuid, use);
+    }
     await this.#prove(holder);
     this.#released.add(holder);
   }
@@ -152,6 +171,28 @@ export class GpuWatch {
   quarantine(holder: GpuHolder, reason: string): void {
     this.#gone.add(holder);
     this.#set(this.#gpusOf(holder).map((uuid) => [uuid, { kind: "quarantined", reason }]));
+  }
+
+  /**
+   * Withholds the GPUs while `reset` runs, and starts no nvidia-smi in that time, so new attempts wait. Rejects if an
+   * attempt holds one of them.
+   */
+  async withholdDuring(uuids: readonly string[], reset: () => Promise<void>): Promise<void> {
+    const done = this.#inTurn(async () => {
+      for (const holder of this.#holders()) {
+        const held = this.#gpusOf(holder).find((uuid) => uuids.includes(uuid));
+        if (held === undefined) continue;
+        const next = `gpumesh node drain ${this.#options.facts().id} --move`;
+        throw new Error(`attempt ${holder.name} holds GPU ${this.#index(held)}: let it end, or run ${next}`);
+      }
+      this.#set(uuids.map((uuid) => [uuid, { kind: "quarantined", reason: "it is being reset" }]));
+      await reset();
+    });
+    try {
+      await done;
+    } finally {
+      await this.#look();
+    }
   }
 
   /** Gives processes that have died a few seconds to leave the GPUs. */
@@ -179,6 +220,7 @@ export class GpuWatch {
    * may be that attempt's own processes.
    */
   async #look(): Promise<void> {
+    if (this.#all().length === 0) return;
     const before = new Map(this.#all().map(({ uuid }) => [uuid, this.#sharers(uuid)]));
     this.#lookedAtMs = performance.now();
     this.#memoryThen = this.#memory();
@@ -233,14 +275,39 @@ export class GpuWatch {
 
   /** A reading that begins after this call. All callers that wait for the next reading share it. */
   #read(): Promise<GpuUsers> {
-    this.#next ??= this.#reading.then(() => {
+    this.#next ??= this.#inTurn(async () => {
       this.#next = null;
-      this.#reading = this.#options
+      const found = await this.#options
         .users()
         .catch((error: unknown) => ({ kind: "unknown", reason: String(error) }) as const);
-      return this.#reading;
+      if (found.kind === "unknown") return found;
+      this.#noteTolerated(found.users);
+      return { ...found, users: found.users.filter((user) => !this.#isBystander(user)) };
     });
     return this.#next;
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#turn.then(work);
+    this.#turn = result.catch(() => undefined);
+    return result;
+  }
+
+  #isBystander(user: GpuUser): boolean {
+    if (user.kind !== "stray") return false;
+    const use = this.#lastUse.get(user.gpuUuid);
+    return use === undefined || user.startedAtMs < use.fromMs || user.startedAtMs > use.untilMs;
+  }
+
+  #noteTolerated(users: readonly GpuUser[]): void {
+    const byGpu = Map.groupBy(
+      users.filter(({ kind }) => kind === "tolerated"),
+      ({ gpuUuid }) => gpuUuid,
+    );
+    const tolerated = new Map([...byGpu].map(([uuid, beside]) => [uuid, names(beside)]));
+    if (isDeepStrictEqual(tolerated, this.#tolerated)) return;
+    this.#tolerated = tolerated;
+    this.#options.onChange();
   }
 
   #all(): readonly Gpu[] {
@@ -297,11 +364,9 @@ function whyWithheld(uuid: string, users: GpuUsers, sharers: ReadonlySet<string>
   if (users.kind === "unknown") {
     return { kind: "quarantined", reason: `its users are unknown: ${users.reason}` };
   }
-  const here = users.users.filter(
-    (user) => user.gpuUuid === uuid && !(user.kind === "part" && sharers?.has(user.attempt) === true),
-  );
+  const here = users.users.filter((user) => user.gpuUuid === uuid && !isAllowed(user, sharers ?? new Set()));
   if (here.length === 0) return null;
-  const unseen = here.filter(({ kind }) => kind === "unseen");
+  const unseen = here.filter(({ kind }) => kind === "unseen" || kind === "unlisted");
   if (unseen.length > 0) {
     const why =
       "which runs in a container that cannot be seen from here, or has died and left the GPU in use";
@@ -311,6 +376,12 @@ function whyWithheld(uuid: string, users: GpuUsers, sharers: ReadonlySet<string>
   if (parts.length > 0)
     return { kind: "quarantined", reason: `used by ${names(parts)}, which was not given it` };
   return { kind: "foreign", reason: `used by ${names(here)}` };
+}
+
+function isAllowed(user: GpuUser, sharers: ReadonlySet<string>): boolean {
+  if (user.kind === "part") return sharers.has(user.attempt);
+  // Memory without a listed process may be that of the sharers.
+  return user.kind === "tolerated" || (user.kind === "unlisted" && sharers.size > 0);
 }
 
 function names(users: readonly GpuUser[]): string {

@@ -64,6 +64,8 @@ export class GpuNode {
         users: () =>
           readGpuUsers(gpus, {
             computeProcesses: async () => ({ kind: "known", processes: [] }),
+            occupancy: async () => [],
+            sampledMiB: () => null,
             deviceHolders: () => deviceHolders(node.device("")),
             partOf: (pid) => partOfProcess(pid, node.#harness.options),
           }),

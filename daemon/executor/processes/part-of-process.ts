@@ -25,7 +25,7 @@ export function partOfProcess(
 }
 
 /** Empty for a process that is gone, or that this user may not look into. */
-function environmentOf(pid: number): ReadonlySet<string> {
+export function environmentOf(pid: number): ReadonlySet<string> {
   try {
     return new Set(readFileSync(`/proc/${pid}/environ`, "utf8").split("\0"));
   } catch (error) {

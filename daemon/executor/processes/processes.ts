@@ -18,7 +18,7 @@ export interface ProcessStat {
 }
 
 /** The same on every Linux that Node runs on. */
-const TICK_MS = 10;
+export const TICK_MS = 10;
 /** In the flags of a process: proc_pid_stat(5) and include/linux/sched.h. */
 const PF_KTHREAD = 0x20_0000;
 

@@ -28,7 +28,7 @@ describe("assessGpuHealth", () => {
       "degraded",
       "1 values read Unknown Error (fan_speed)",
     ],
-    ["recovery by reset", { gpu_recovery_action: "Reset" }, "unhealthy", "--gpu-reset -i 00000000:06:00.0"],
+    ["recovery by reset", { gpu_recovery_action: "Reset" }, "unhealthy", "reset-gpu NODE 00000000:06:00.0"],
     ["recovery by reboot", { gpu_recovery_action: "Reboot" }, "unhealthy", "reboot"],
     ["recovery by drain", { gpu_recovery_action: "Drain and Reset" }, "unhealthy", "let its jobs end"],
     ["recovery by peer drain", { gpu_recovery_action: "Drain P2P" }, "unhealthy", "peer-to-peer"],

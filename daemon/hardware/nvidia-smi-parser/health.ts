@@ -28,7 +28,7 @@ export interface HealthFacts {
  * remap is usable until the next reset, but a failed row remap means that the GPU must be replaced.
  */
 export function assessGpuHealth(facts: HealthFacts): GpuHealth {
-  // nvidia-smi -i accepts each of these.
+  // `node reset-gpu` accepts each of these.
   const target = facts.pciBusId ?? facts.uuid ?? "GPU";
   const unhealthy = [
     ...recoveryReasons(facts.recoveryAction, target),
@@ -55,13 +55,13 @@ function recoveryReasons(action: string | null, target: string): readonly string
       return [];
     case "Reset":
       return [
-        `the driver asks for a reset: stop its processes, then run nvidia-smi --gpu-reset -i ${target}`,
+        `the driver asks for a reset: stop its processes, then run gpumesh node reset-gpu NODE ${target}`,
       ];
     case "Reboot":
       return ["the driver asks for a reboot: drain the node and reboot it"];
     case "Drain and Reset":
       return [
-        `the driver asks to drain and reset: let its jobs end, then run nvidia-smi --gpu-reset -i ${target}`,
+        `the driver asks to drain and reset: let its jobs end, then run gpumesh node reset-gpu NODE ${target}`,
       ];
     case "Drain P2P":
       return [
@@ -82,7 +82,7 @@ function lostReasons({ faults }: HealthFacts, target: string): readonly string[]
     );
   }
   if (faults.some(({ fault }) => fault === "GPU requires reset")) {
-    reasons.push(`the GPU requires a reset: run nvidia-smi --gpu-reset -i ${target}, or reboot the node`);
+    reasons.push(`the GPU requires a reset: run gpumesh node reset-gpu NODE ${target}, or reboot the node`);
   }
   if (faults.some(({ fault, path }) => fault === "Unknown Error" && path.startsWith("fb_memory_usage"))) {
     reasons.push(

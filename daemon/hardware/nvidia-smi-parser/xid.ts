@@ -7,6 +7,8 @@ export interface Xid {
   /** In the same form as in `ParsedGpu`. */
   readonly pciBusId: string;
   readonly code: number;
+  /** A fatal SXid: the device is an NVSwitch, which all GPUs depend on. */
+  readonly isOfSwitch?: true;
   /** When the driver wrote it (Unix ms). */
   readonly at: number;
   /** The driver's text after the code. */
@@ -23,6 +25,8 @@ const NEED_RESET = new Set([
 ]);
 /** After these errors the GPU goes on, but an operator should watch it. All other errors are faults of a program. */
 const WORTH_NOTING = new Set([63, 92, 94, 109]);
+/** `nvidia-nvswitch0: SXid (PCI:0000:c3:00.0): 20034, Fatal, Link 12 LTSSM Fault Up` */
+const FATAL_SXID = /SXid \(PCI:([0-9a-f:.]+)\): (\d{5}), (Fatal.*)$/i;
 const TEXT_CHARS_MAX = 120;
 
 /**
@@ -31,7 +35,8 @@ const TEXT_CHARS_MAX = 120;
  * open-gpu-kernel-modules, src/nvidia/src/kernel/gpu/rc/kernel_rc.c.
  */
 export function xidIn(line: string, at: number): Xid | null {
-  const match = /NVRM: Xid \((?:PCI:)?([0-9a-f:.]+)[^)]*\): (\d{1,4})(?:, *(.*))?$/i.exec(line);
+  const ofSwitch = FATAL_SXID.exec(line);
+  const match = ofSwitch ?? /NVRM: Xid \((?:PCI:)?([0-9a-f:.]+)[^)]*\): (\d{1,4})(?:, *(.*))?$/i.exec(line);
   if (match === null) return null;
   const [, device = "", code = "", rest = ""] = match;
   // The driver omits the function of the PCI device, which is 0 for every GPU.
@@ -41,12 +46,12 @@ export function xidIn(line: string, at: number): Xid | null {
     .replace(/pid=[^,]*, (?:name=[^,]*, )?/, "")
     .trim()
     .slice(0, TEXT_CHARS_MAX);
-  return { pciBusId, code: Number(code), at, text };
+  return { pciBusId, code: Number(code), at, text, ...(ofSwitch === null ? {} : { isOfSwitch: true }) };
 }
 
 /** Whether the error is about the GPU, and not about a program that used it. */
-export function concernsGpu({ code }: Xid): boolean {
-  return NEED_RESET.has(code) || WORTH_NOTING.has(code);
+export function concernsGpu({ code, isOfSwitch }: Xid): boolean {
+  return isOfSwitch === true || NEED_RESET.has(code) || WORTH_NOTING.has(code);
 }
 
 /** Adds the GPU errors of the kernel log to the health of the GPUs. */
@@ -56,11 +61,11 @@ export function withXids(report: NvidiaSmiReport, xids: readonly Xid[]): NvidiaS
 
 /**
  * A driver with a recovery action decides, because it also knows when the GPU was repaired. An older driver has none, so
- * there the error counts until the machine is rebooted.
+ * there the error counts until `node reset-gpu` or a reboot.
  */
 function healthWith(gpu: ParsedGpu, xids: readonly Xid[]): GpuHealth {
   const { health, pciBusId, recoveryAction } = gpu;
-  const own = xids.filter((xid) => xid.pciBusId === pciBusId);
+  const own = xids.filter((xid) => xid.pciBusId === pciBusId || xid.isOfSwitch === true);
   if (own.length === 0) return health;
   const isOut = recoveryAction === null && own.some(({ code }) => NEED_RESET.has(code));
   const reasons = own.map((xid) => reasonOf(xid, recoveryAction === null));
@@ -70,8 +75,8 @@ function healthWith(gpu: ParsedGpu, xids: readonly Xid[]): GpuHealth {
   };
 }
 
-function reasonOf({ code, at, text }: Xid, isLastWord: boolean): string {
-  const said = `Xid ${code} in the kernel log at ${formatInstant(at)}`;
+function reasonOf({ code, at, text, isOfSwitch }: Xid, isLastWord: boolean): string {
+  const said = `${isOfSwitch === true ? "NVSwitch SXid" : "Xid"} ${code} in the kernel log at ${formatInstant(at)}`;
   const what = text === "" ? said : `${said} (${text})`;
   return isLastWord && NEED_RESET.has(code) ? `${what}: drain the node and reboot it` : what;
 }

@@ -9,6 +9,8 @@ export function systemdUnit({ program, data, compileCache }: ServiceSettings): s
 Description=gpumesh, the daemon of this machine
 Wants=network-online.target
 After=network-online.target
+# GPUs are ready only after these. A unit that the machine lacks is ignored.
+After=nvidia-persistenced.service nvidia-fabricmanager.service
 # By default systemd gives up after five quick restarts.
 StartLimitIntervalSec=0
 

@@ -97,6 +97,8 @@ import type { RemoveNodeRequest as _gpumesh_v1_RemoveNodeRequest, RemoveNodeRequ
 import type { RemovePersonReply as _gpumesh_v1_RemovePersonReply, RemovePersonReply__Output as _gpumesh_v1_RemovePersonReply__Output } from '../../gpumesh/v1/RemovePersonReply.ts';
 import type { RemovePersonRequest as _gpumesh_v1_RemovePersonRequest, RemovePersonRequest__Output as _gpumesh_v1_RemovePersonRequest__Output } from '../../gpumesh/v1/RemovePersonRequest.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from '../../gpumesh/v1/ReserveNodesRequest.ts';
+import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from '../../gpumesh/v1/ResetGpusReply.ts';
+import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from '../../gpumesh/v1/ResetGpusRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from '../../gpumesh/v1/ResubmitJobRequest.ts';
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from '../../gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from '../../gpumesh/v1/ResumeNodesRequest.ts';
@@ -922,6 +924,21 @@ export interface ApiClient extends grpc.Client {
   reserveNodes(argument: _gpumesh_v1_ReserveNodesRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Resets GPUs of a node that no job holds. Repeat the request until `done`.
+   */
+  ResetGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  ResetGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  ResetGpus(argument: _gpumesh_v1_ResetGpusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  ResetGpus(argument: _gpumesh_v1_ResetGpusRequest, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Resets GPUs of a node that no job holds. Repeat the request until `done`.
+   */
+  resetGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  resetGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  resetGpus(argument: _gpumesh_v1_ResetGpusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  resetGpus(argument: _gpumesh_v1_ResetGpusRequest, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Queues a new job like an earlier one, with its code and data. It waits only for its inputs. Not for arrays and sweeps.
    */
   ResubmitJob(argument: _gpumesh_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
@@ -1554,6 +1571,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ReserveNodes: grpc.handleUnaryCall<_gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply>;
   
   /**
+   * Resets GPUs of a node that no job holds. Repeat the request until `done`.
+   */
+  ResetGpus: grpc.handleUnaryCall<_gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply>;
+  
+  /**
    * Queues a new job like an earlier one, with its code and data. It waits only for its inputs. Not for arrays and sweeps.
    */
   ResubmitJob: grpc.handleUnaryCall<_gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply>;
@@ -1732,6 +1754,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   RemoveNode: MethodDefinition<_gpumesh_v1_RemoveNodeRequest, _gpumesh_v1_RemoveNodeReply, _gpumesh_v1_RemoveNodeRequest__Output, _gpumesh_v1_RemoveNodeReply__Output>
   RemovePerson: MethodDefinition<_gpumesh_v1_RemovePersonRequest, _gpumesh_v1_RemovePersonReply, _gpumesh_v1_RemovePersonRequest__Output, _gpumesh_v1_RemovePersonReply__Output>
   ReserveNodes: MethodDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
+  ResetGpus: MethodDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply__Output>
   ResubmitJob: MethodDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   ResubmitSweep: MethodDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_ChangeSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   ResumeJob: MethodDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_ResumeJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>

@@ -50,6 +50,8 @@ import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileR
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from '../../gpumesh/v1/RelayBytes.ts';
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from '../../gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from '../../gpumesh/v1/ReportCheckpointRequest.ts';
+import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from '../../gpumesh/v1/ResetGpusReply.ts';
+import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from '../../gpumesh/v1/ResetGpusRequest.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from '../../gpumesh/v1/ShareStepReply.ts';
 import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from '../../gpumesh/v1/ShareStepRequest.ts';
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from '../../gpumesh/v1/ShellInput.ts';
@@ -437,6 +439,21 @@ export interface PeerClient extends grpc.Client {
   reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * ResetGpus of the API, on the node that it names.
+   */
+  ResetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  ResetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  ResetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  ResetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * ResetGpus of the API, on the node that it names.
+   */
+  resetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  resetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  resetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  resetOwnGpus(argument: _gpumesh_v1_ResetGpusRequest, callback: grpc.requestCallback<_gpumesh_v1_ResetGpusReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * A daemon's permanent stream to the leader. It registers, renews its lease, gets orders and sends reports.
    */
   Session(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_FromAgent, _gpumesh_v1_FromLeader__Output>;
@@ -644,6 +661,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ReportCheckpoint: grpc.handleUnaryCall<_gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply>;
   
   /**
+   * ResetGpus of the API, on the node that it names.
+   */
+  ResetOwnGpus: grpc.handleUnaryCall<_gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply>;
+  
+  /**
    * A daemon's permanent stream to the leader. It registers, renews its lease, gets orders and sends reports.
    */
   Session: grpc.handleBidiStreamingCall<_gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader>;
@@ -704,6 +726,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>
   ReleaseTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ReportCheckpoint: MethodDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply__Output>
+  ResetOwnGpus: MethodDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply__Output>
   Session: MethodDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromLeader, _gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader__Output>
   ShareFolder: MethodDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output, _gpumesh_v1_FolderBytes__Output>
   ShareStep: MethodDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepRequest__Output, _gpumesh_v1_ShareStepReply__Output>

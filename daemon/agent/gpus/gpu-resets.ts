@@ -1,0 +1,54 @@
+import type { ResetGpusReply } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
+import type { ResetGpusRequest__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import type { GpuWatch } from "./gpu-watch.ts";
+
+/** As `resetGpus`. */
+type Reset = (gpus: readonly Gpu[], mig: boolean | undefined) => Promise<void>;
+
+const REMEMBERED_MAX = 64;
+
+/** Serves `node reset-gpu`. A reset outlasts a call, so the caller repeats its request until it is done. */
+export class GpuResets {
+  readonly #watch: GpuWatch;
+  readonly #reset: Reset;
+  /** By request id, the oldest first. */
+  readonly #replies = new Map<string, ResetGpusReply>();
+
+  constructor(watch: GpuWatch, reset: Reset) {
+    this.#watch = watch;
+    this.#reset = reset;
+  }
+
+  answer(request: ResetGpusRequest__Output): ResetGpusReply {
+    const { requestId } = request;
+    const known = this.#replies.get(requestId);
+    if (known !== undefined) return known;
+    if ([...this.#replies.values()].some(({ done }) => done === false))
+      return { done: true, failure: "another reset is in progress: try again when it has ended" };
+    for (const old of [...this.#replies.keys()].slice(0, -REMEMBERED_MAX)) this.#replies.delete(old);
+    this.#replies.set(requestId, { done: false });
+    void this.#run(request).then(
+      () => this.#replies.set(requestId, { done: true }),
+      (error: unknown) => this.#replies.set(requestId, { done: true, failure: errorMessage(error) }),
+    );
+    return { done: false };
+  }
+
+  async #run({ gpus: names, mig }: ResetGpusRequest__Output): Promise<void> {
+    const all = this.#watch.facts().inventory.gpus;
+    const named = [...new Set(names.map((name) => findGpu(all, name)))];
+    const uuids = (named.length === 0 ? all : named).map(({ uuid }) => uuid);
+    await this.#watch.withholdDuring(uuids, () => this.#reset(named, mig === "" ? undefined : mig === "on"));
+  }
+}
+
+function findGpu(all: readonly Gpu[], name: string): Gpu {
+  const gpu = all.find(({ index, uuid, pciBusId }) =>
+    [String(index), uuid, pciBusId].some((id) => id.toLowerCase() === name.toLowerCase()),
+  );
+  if (gpu !== undefined) return gpu;
+  const known = all.map(({ index }) => index).join(", ") || "none";
+  throw new Error(`there is no GPU ${JSON.stringify(name.slice(0, 64))}; the node has: ${known}`);
+}

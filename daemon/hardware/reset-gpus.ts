@@ -1,0 +1,33 @@
+import { runCommand } from "../../runtime/run-command.ts";
+import type { Gpu } from "../../scheduler/model/node/inventory.ts";
+import { isComplete, whyNothing } from "./nvidia-smi-answer.ts";
+
+const TIMEOUT_MS = 120_000;
+const OUTPUT_LENGTH_MAX = 1_000;
+
+/**
+ * Resets GPUs, or rejects with the driver's words. According to nvidia-smi(1), this needs root, and no program may have
+ * the GPUs open, not even another nvidia-smi.
+ *
+ * @param gpus none for all, which includes those that the driver cannot describe any more
+ * @param mig the MIG mode to set first; undefined keeps it
+ */
+export async function resetGpus(gpus: readonly Gpu[], mig: boolean | undefined): Promise<void> {
+  const chosen = gpus.length === 0 ? [] : ["-i", gpus.map(({ uuid }) => uuid).join(",")];
+  if (mig !== undefined) await run(["-mig", mig ? "1" : "0", ...chosen]);
+  await run(["--gpu-reset", ...chosen]);
+}
+
+async function run(args: readonly string[]): Promise<void> {
+  const end = await runCommand("nvidia-smi", args, { timeoutMs: TIMEOUT_MS });
+  if (end.kind !== "exited") {
+    const { reason, nextStep } = whyNothing(end, null);
+    throw new Error(`${reason}; ${nextStep}`);
+  }
+  if (isComplete(end.exitCode)) return;
+  const said = `${end.stdout} ${end.stderr}`.replaceAll(/\s+/g, " ").trim().slice(0, OUTPUT_LENGTH_MAX);
+  const next = /in use|being used/i.test(said)
+    ? "stop the programs that fuser -v /dev/nvidia* lists there, such as DCGM, and try again"
+    : "a reset needs a daemon that runs as root and a GPU that supports it; otherwise reboot the node";
+  throw new Error(`nvidia-smi ${args[0]} exited ${end.exitCode} (${said}): ${next}`);
+}
