@@ -206,3 +206,54 @@ it("leaks no machine and deletes none that is wanted, while the leader changes a
   );
   expect(most).toBeGreaterThan(2);
 });
+
+function meshWithOrder(name: string, format = 3): TestCluster {
+  const cluster = new TestCluster();
+  const pool = poolId(name);
+  cluster.register("dev1", { gpus: 0, format });
+  cluster.must({ kind: "createPool", at: cluster.now, requestId: "create", plan: testPlan({ pool }) });
+  cluster.must({ kind: "askMachine", at: cluster.now, pool, spot: false });
+  return cluster;
+}
+
+/** Applies the result of two lists in which all machines are stopped. */
+function listAsStopped(cluster: TestCluster, isCreating: boolean, more: Partial<ListedMachine> = {}): void {
+  const names = [...cluster.state.cloud.machines.keys()];
+  const listed = names.map((name): ListedMachine => ({ name, state: "stopped", ...more }));
+  const look = {
+    provider: "test",
+    listed,
+    listedAt: cluster.now,
+    settleMs: 0,
+    changing: new Set(isCreating ? names : []),
+  };
+  for (let lists = 0; lists < 2; lists += 1)
+    for (const step of machineSteps({ ...look, view: cluster.state, missed: new Map() }))
+      if (step.kind === "propose") cluster.must(step.command);
+}
+
+it("leaves the verdict to a creation that still runs", () => {
+  const cluster = meshWithOrder("gpus");
+  listAsStopped(cluster, true);
+  expect([...cluster.state.cloud.machines.values()]).toMatchObject([{ state: { kind: "asked" } }]);
+});
+
+it.each([
+  ["capacity", "trouble", "failures"],
+  ["passing", "failures", "trouble"],
+] as const)("a new leader keeps a listed %s problem in the pool's %s", (kind, kept, other) => {
+  const cluster = meshWithOrder("gpus");
+  listAsStopped(cluster, false, { problem: { kind, message: "the cloud's words" } });
+  const [plan] = cluster.state.cloud.plans.values();
+  expect(JSON.stringify(plan?.[kept])).toContain("the cloud's words");
+  expect(plan?.[other]).toBeUndefined();
+});
+
+it.each([
+  ["4090", 3, /^pool-4090-/],
+  ["4090", 2, /^4090-/],
+  ["a100", 3, /^a100-/],
+])("a machine of pool %s in format %i is named %s", (pool, format, expected) => {
+  const [name] = meshWithOrder(pool, format).state.cloud.machines.keys();
+  expect(name).toMatch(expected);
+});

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, it } from "vitest";
+import { serve, useProxy } from "../../runtime/http-server.fixture.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { mailOf, deliver } from "./deliver.ts";
@@ -40,6 +41,12 @@ it("posts JSON, in which texts stay what they were", async () => {
   server.close();
   server.closeAllConnections();
   await expect(deliver("webhook", `${url}/secret`, message)).rejects.toThrow(/^no answer: (?!.*secret)/);
+});
+
+it("posts through the proxy", async () => {
+  const hook = await serve((_, response) => response.end());
+  useProxy((await serve((_, response) => response.writeHead(407).end())).url.origin);
+  await expect(deliver("webhook", hook.url.href, message)).rejects.toThrow("407");
 });
 
 it("gives a command the same on its stdin, and tells what it said when it fails", async () => {

@@ -125,3 +125,18 @@ it("sets the order of a pool's queue once all nodes know what that is", async ()
     faults: [{ path: "order", found: '"size"', allowed: "need or arrival" }],
   });
 });
+
+it("keeps the options of a pool's VMs until they are emptied, from format 3 on", async () => {
+  const plan = { ...shape, image: "gpu", diskGib: 256 };
+  await useFormat(2);
+  await expect(create(plan)).rejects.toThrow("upgrade them first");
+  await useFormat(3);
+  await expect(create({ ...plan, securityType: "off" })).rejects.toThrow("must be Standard or TrustedLaunch");
+  await create(plan);
+  const update = async (requestId: string, change: PoolPlan__Output): Promise<unknown> => {
+    await changePool(context, { requestId, pool: "cloud", change });
+    return [...store.view().cloud.plans.values()][0]?.vm;
+  };
+  expect(await update("update-one", { image: "", scaleSet: "ib" })).toEqual({ diskGib: 256, scaleSet: "ib" });
+  expect(await update("update-two", { diskGib: 0, scaleSet: "" })).toEqual({});
+});

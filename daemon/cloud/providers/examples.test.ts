@@ -3,11 +3,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { useProxy } from "../../../runtime/http-server.fixture.ts";
 import { CommandProvider } from "./command-provider.ts";
 import { CLOUD_STUBS } from "./testing/cloud-stubs.fixture.ts";
+import { readExample, SPOT_ORDER } from "./testing/examples.fixture.ts";
 import { itKeepsTheProviderContract } from "./testing/provider-contract.ts";
 
-const examples = join(import.meta.dirname, "../../../examples/providers");
+const { signal } = new AbortController();
 const python = spawnSync("python3", ["-c", "import sys; print(sys.executable)"]).stdout.toString().trim();
 
 let dir = "";
@@ -22,8 +24,6 @@ function exampleOf(cloud: keyof typeof CLOUD_STUBS, problem = ""): CommandProvid
   symlinkSync(python, join(bin, "python3"));
   for (const program of [cloud, "virt-install"])
     writeFileSync(join(bin, program), `#!${process.execPath}\n${CLOUD_STUBS[cloud]}`, { mode: 0o700 });
-  const programOf = (task: string): string => readFileSync(join(examples, cloud, task), "utf8");
-  const programs = { create: programOf("create"), delete: programOf("delete"), list: programOf("list") };
   const secrets = {
     AZURE_CLIENT_ID: "id",
     AZURE_CLIENT_SECRET: "secret",
@@ -32,7 +32,7 @@ function exampleOf(cloud: keyof typeof CLOUD_STUBS, problem = ""): CommandProvid
   };
   return new CommandProvider({
     folder: join(dir, "run"),
-    record: { name: cloud, programs, secrets: [] },
+    record: readExample(cloud),
     variables: { ...secrets, PATH: bin, VMS: vms, PROBLEM: problem },
   });
 }
@@ -51,11 +51,34 @@ describe.each([
   }));
 
   it("tells why no machine was made", async () => {
-    const order = { name: "gpus-1", mesh: "m1", pool: "gpus", size: "big", spot: true, gpus: 1, cpus: 1 };
-    const made = exampleOf(cloud, text).create(
-      { ...order, memoryMiB: 1, joinToken: "", userData: "" },
-      new AbortController().signal,
-    );
+    const made = exampleOf(cloud, text).create(SPOT_ORDER, signal);
     expect(await made).toEqual({ kind: "failed", problem: { kind, message: text } });
+  });
+});
+
+it.each([
+  ["aws", /--image-id \S+nvidia-driver.*"VolumeSize": 300/],
+  ["az", /--image \S+ubuntu-hpc.*--os-disk-size-gb 300 --security-type Standard --vmss ib/],
+  ["gcloud", /--no-address --image \S+with-nvidia\S+ --boot-disk-size 300GB/],
+  ["virsh", /size=300.*,meta-data=/],
+] as const)("the example for %s gets the proxy, and asks for %s", async (cloud, request) => {
+  useProxy("127.0.0.1:0");
+  await exampleOf(cloud).create({ ...SPOT_ORDER, diskGib: 300, scaleSet: "ib" }, signal);
+  const calls = readFileSync(join(dir, "vms.calls"), "utf8");
+  expect(calls).toMatch(request);
+  expect(calls).toContain("https_proxy=http://127.0.0.1:0 ");
+});
+
+it("the example for az does not take every forbidden operation for a quota", async () => {
+  const made = await exampleOf("az", "(OperationNotAllowed) VM is marked for deletion").create(
+    SPOT_ORDER,
+    signal,
+  );
+  expect(made).toMatchObject({ problem: { kind: "passing" } });
+});
+
+it("the example for virsh does not call a paused domain stopped", async () => {
+  expect(await exampleOf("virsh").list("m3", signal)).toMatchObject({
+    machines: [{ state: "running" }, { state: "stopped" }],
   });
 });

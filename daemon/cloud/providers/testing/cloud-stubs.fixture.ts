@@ -3,6 +3,7 @@ const BEGIN = `
 const fs = require("node:fs");
 const { VMS: place, PROBLEM: problem } = process.env;
 const words = process.argv.slice(2);
+fs.appendFileSync(place + ".calls", "https_proxy=" + process.env.https_proxy + " " + words.join(" ") + "\\n");
 const after = (flag) => words[words.indexOf(flag) + 1];
 const vms = () => fs.readdirSync(place).map((name) => ({ name, mesh: fs.readFileSync(place + "/" + name, "utf8") }));
 const make = (name, mesh) => {
@@ -36,10 +37,11 @@ else process.exit(2);
 `,
   az: `${BEGIN}
 const call = words.slice(0, 2).join(" ");
-if (words[0] === "login") print([]);
+if (words[0] === "login") process.exit(fs.readFileSync(after("--password").slice(1), "utf8") === "secret" ? 0 : 1);
+else if (call === "vm create" && vms().some(({ name }) => name === after("--name"))) throw new Error("PropertyChangeNotAllowed");
 else if (call === "vm create") make(after("--name"), after("--tags").split("=")[1]);
 else if (call === "vm list")
-  print(vms().map(({ name, mesh }) => ({ name, tags: { gpumesh: mesh }, provisioningState: "Succeeded", powerState: "VM running" })));
+  print(vms().map(({ name, mesh }) => ({ name, tags: { gpumesh: mesh }, provisioningState: "Succeeded" })).concat({ name: "untagged" }));
 else if (call === "vm delete") remove(after("--name"));
 else process.exit(2);
 `,
@@ -59,6 +61,7 @@ if (process.argv[1].endsWith("virt-install")) make(after("--name"), after("--met
 else if (call === "list") {
   console.log(" Id   Name   State     Title\\n-----------------------------------");
   for (const { name, mesh } of vms()) console.log(\` 1    \${name}   running   gpumesh:\${mesh}\`);
+  console.log(" 2    a   paused   gpumesh:m3\\n -    b   shut off   gpumesh:m3");
   console.log(" -    mine   shut off\\n");
 } else if (call === "undefine") remove(words[3]);
 else if (call !== "destroy") process.exit(2);
