@@ -1,34 +1,24 @@
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { setDefaultCACertificates } from "node:tls";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { AzureProvider } from "../../../daemon/cloud/providers/azure/azure-provider.ts";
 import { itKeepsTheProviderContract } from "../../../daemon/cloud/providers/testing/provider-contract.ts";
+import { serve, useProxy } from "../../../runtime/http-server.fixture.ts";
 import { azureAccountOf } from "../../../scheduler/model/pool/azure-account.ts";
 import { cliProgram } from "../../programs.ts";
-import { AzureService, CLIENT_SECRET, fault } from "../../harness/azure-service.ts";
+import { AzureService, CLIENT_SECRET, fault, SUBNET, TOKEN } from "../../harness/azure-service.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "gm-azure-"));
-const subnet =
-  "/subscriptions/s1/resourceGroups/rg/providers/Microsoft.Network/virtualNetworks/v/subnets/default";
 const sshKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 ann@laptop";
 const { signal } = new AbortController();
 let azure: AzureService;
-
-const settings = (): Readonly<Record<string, string>> => {
-  return {
-    subnet,
-    location: "westeurope",
-    tenant: "t1",
-    client: "c1",
-    endpoint: azure.url,
-    authority: azure.url,
-  };
-};
 
 beforeAll(async () => {
   vi.stubEnv("NO_PROXY", "127.0.0.1");
@@ -46,8 +36,8 @@ beforeEach(() => {
 });
 
 describe("the provider for Azure", () => {
-  const open = (secret = CLIENT_SECRET): AzureProvider => {
-    const account = azureAccountOf({ ...settings(), sshKey });
+  const open = (secret = CLIENT_SECRET, more: object = {}): AzureProvider => {
+    const account = azureAccountOf({ ...azure.settings, sshKey, ...more });
     if ("fault" in account) throw new Error(account.fault);
     return new AzureProvider(account, secret);
   };
@@ -63,12 +53,13 @@ describe("the provider for Azure", () => {
 
   it("asks for a spot machine that joins, and whose disk and network card go with it", async () => {
     await open().create(order, signal);
-    const card = { deleteOption: "Delete", ipConfigurations: [{ properties: { subnet: { id: subnet } } }] };
+    const card = { deleteOption: "Delete", ipConfigurations: [{ properties: { subnet: { id: SUBNET } } }] };
     expect(azure.vms.get("m-1")).toMatchObject({
       location: "westeurope",
       tags: { gpumesh: "m" },
       properties: {
         hardwareProfile: { vmSize: shape.size },
+        securityProfile: { securityType: "Standard" },
         priority: "Spot",
         evictionPolicy: "Delete",
         storageProfile: { osDisk: { deleteOption: "Delete" } },
@@ -77,6 +68,74 @@ describe("the provider for Azure", () => {
       },
     });
     expect(azure.asked.filter((asked) => asked.endsWith("/token"))).toHaveLength(1);
+  });
+
+  it.each([
+    ["p:o:s:1", { publisher: "p", offer: "o", sku: "s", version: "1" }],
+    ["/CommunityGalleries/g/Images/i", { communityGalleryImageId: "/CommunityGalleries/g/Images/i" }],
+    ["/SharedGalleries/g/Images/i", { sharedGalleryImageId: "/SharedGalleries/g/Images/i" }],
+  ])("asks for the pool's options, with the image %s", async (image, imageReference) => {
+    const options = { image, imagePlan: "p:o:n", diskGib: 512, scaleSet: "ib", acceleratedNetworking: true };
+    await open().create({ ...order, ...options, securityType: "TrustedLaunch" }, signal);
+    expect(azure.vms.get("m-1")).toMatchObject({
+      plan: { publisher: "p", product: "o", name: "n" },
+      properties: {
+        virtualMachineScaleSet: {
+          id: "/subscriptions/s1/resourceGroups/rg/providers/Microsoft.Compute/virtualMachineScaleSets/ib",
+        },
+        securityProfile: { securityType: "TrustedLaunch" },
+        storageProfile: { imageReference, osDisk: { diskSizeGB: 512 } },
+        networkProfile: {
+          networkInterfaceConfigurations: [{ properties: { enableAcceleratedNetworking: true } }],
+        },
+      },
+    });
+  });
+
+  it("logs in through the proxy", async () => {
+    const { url, server } = await serve(() => {});
+    server.on("connect", (_, socket) => {
+      socket.write("HTTP/1.1 200 OK\r\n\r\n");
+      pipeline(socket, connect(Number(new URL(azure.url).port), "127.0.0.1"), socket, () => {});
+    });
+    useProxy(url.origin);
+    // Only the tunnel leads from this address to the login service.
+    const provider = open(CLIENT_SECRET, { authority: `https://${url.host}` });
+    expect(await provider.list("m", signal)).toEqual({ kind: "machines", machines: [] });
+  });
+
+  it.each(["", "c2"])("uses the managed identity '%s' on request, past the proxy", async (client) => {
+    const asked: object[] = [];
+    const { url } = await serve((request, response) => {
+      const { pathname, searchParams } = new URL(request.url ?? "", azure.url);
+      asked.push([
+        pathname,
+        request.headers["metadata"],
+        searchParams.get("resource"),
+        searchParams.get("client_id"),
+      ]);
+      response.end(JSON.stringify({ access_token: TOKEN, expires_in: "3599" }));
+    });
+    useProxy((await serve((_, response) => response.writeHead(502).end())).url.origin);
+    const provider = open("", { managedIdentity: true, metadataUrl: url.origin, tenant: "", client });
+    expect(await provider.create(order, signal)).toEqual({ kind: "done" });
+    expect(asked).toEqual([["/metadata/identity/oauth2/token", "true", `${azure.url}/`, client || null]]);
+  });
+
+  it.each([
+    [400, "invalid"],
+    [410, "passing"],
+  ])("calls status %i of the metadata service %s", async (status, kind) => {
+    const { url } = await serve((_, response) =>
+      response.writeHead(status).end('{"error_description": "not here"}'),
+    );
+    const provider = open("", { managedIdentity: true, metadataUrl: url.origin, tenant: "" });
+    const message = `${url.origin} gives no token: not here`;
+    expect(await provider.list("m", signal)).toMatchObject({ problem: { kind, message } });
+  });
+
+  it("does not take missing credentials for a wish to use a managed identity", () => {
+    expect(() => open("", { tenant: "", client: "" })).toThrow("or --managed-identity");
   });
 
   it("neither changes nor deletes somebody else's machine of the same name", async () => {
@@ -100,7 +159,9 @@ describe("the provider for Azure", () => {
   it("lists a machine that Azure has accepted and could not place, so that it is deleted", async () => {
     azure.failure = { code: "ZonalAllocationFailed", message: "Allocation failed." };
     expect(await open().create(order, signal)).toMatchObject({ problem: { kind: "capacity" } });
-    expect(await open().list("m", signal)).toMatchObject({ machines: [{ name: "m-1", state: "stopped" }] });
+    expect(await open().list("m", signal)).toMatchObject({
+      machines: [{ name: "m-1", state: "stopped", problem: { kind: "capacity" } }],
+    });
   });
 
   it("says in one line that the secret is wrong, and lists nothing", async () => {
@@ -117,12 +178,12 @@ it("a mesh that was told its account asks Azure for the machines of a pool", asy
     daemons: 1,
     environment: () => ({ NODE_EXTRA_CA_CERTS: azure.caFile }),
   });
-  const gpumesh = (...words: readonly string[]): Promise<unknown> =>
+  const gpumesh = (...words: readonly string[]): Promise<{ readonly stdout: string }> =>
     promisify(execFile)(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words]);
   try {
     writeFileSync(join(folder, "key.pub"), `\uFEFF${sshKey}\r\n`);
     await mesh.client.setSecret("azure", CLIENT_SECRET);
-    const options = Object.entries(settings()).flatMap(([name, value]) => [`--${name}`, value]);
+    const options = Object.entries(azure.settings).flatMap(([name, value]) => [`--${name}`, value]);
     const command = [
       "provider",
       "azure",
@@ -155,6 +216,33 @@ it("a mesh that was told its account asks Azure for the machines of a pool", asy
       "GET /subscriptions/s1/resourceGroups/rg/providers/Microsoft.Compute/virtualMachines",
     );
     expect(JSON.stringify(await mesh.client.providers())).not.toContain(CLIENT_SECRET);
+
+    await expect(mesh.client.changePool("gpus", { diskGib: 30 })).rejects.toThrow("give 64 to");
+    const { stdout } = await gpumesh(
+      "pool",
+      "update",
+      "gpus",
+      "--scale-set",
+      "ib",
+      "--accelerated-networking",
+    );
+    expect(stdout).toMatch(/scale set +ib\naccelerated networking +yes/);
+
+    const { url } = await serve((_, response) => response.writeHead(400).end());
+    const place = [
+      "--subnet",
+      SUBNET,
+      "--location",
+      "eastus",
+      "--endpoint",
+      azure.url,
+      "--authority",
+      azure.url,
+    ];
+    const identity = ["--managed-identity", "--metadata-url", url.origin];
+    await gpumesh("provider", "azure", "east", ...place, ...identity, "--ssh-key", join(folder, "key.pub"));
+    const east = (await mesh.client.providers()).find(({ name }) => name === "east");
+    expect(east?.azure).toMatchObject({ managedIdentity: true, metadataUrl: url.origin });
   } finally {
     await mesh.stop();
   }
