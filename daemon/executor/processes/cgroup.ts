@@ -31,7 +31,7 @@ export function openCgroups(baseName: string, use: "auto" | "version1" | "off" =
   // Of version 1, systemd delegates only its own hierarchy.
   const delegated = version2 ?? findCgroup1("name=systemd", mounts);
   if (atTop.kind !== "none" || delegated === undefined) return atTop;
-  const ofService = openBase(kind, join(delegated, ownGroup(version2 === undefined), baseName));
+  const ofService = openBase(kind, join(delegated, serviceGroup(version2 === undefined), baseName));
   return ofService.kind === "none" ? atTop : ofService;
 }
 
@@ -48,10 +48,14 @@ function openBase(kind: "cgroup1" | "cgroup2", base: string): CgroupSupport {
     : { kind: "none", why: `no process may move to ${base}: ${move.stderr.toString().trim()}` };
 }
 
-/** The group of this process in version 2, or in systemd's own hierarchy of version 1; see cgroups(7). */
-function ownGroup(ofVersion1: boolean): string {
+/**
+ * The group of this process in version 2, or in systemd's own hierarchy of version 1; see cgroups(7). With
+ * `DelegateSubgroup=daemon` it is the group above.
+ */
+function serviceGroup(ofVersion1: boolean): string {
   const line = ofVersion1 ? /^\d+:name=systemd:(.*)$/m : /^0::(.*)$/m;
-  return line.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1] ?? "/";
+  const own = line.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1] ?? "/";
+  return own.replace(/\.service\/daemon$/, ".service");
 }
 
 /** The group of the shims: outside the groups of the jobs, and outside the service group that ends with the daemon. */

@@ -112,12 +112,22 @@ function groupOf(base: string, partId: string): string {
 function enable(controller: Controller, base: string): boolean {
   try {
     for (const folder of [join(base, ".."), base])
-      writeFileSync(join(folder, "cgroup.subtree_control"), `+${controller}`);
+      if (mayEnableControllers(folder))
+        writeFileSync(join(folder, "cgroup.subtree_control"), `+${controller}`);
   } catch {
     // The root group may have the controller enabled and refuse this, or be of version 1. The file below decides.
   }
   const file = { pids: "pids.max", memory: "memory.max", cpu: "cpu.max" }[controller];
   return existsSync(join(shimsCgroup(base), file));
+}
+
+/**
+ * Only the root group, which has no cgroup.type, may have both processes and controllers for its children. In any other,
+ * `+pids` succeeds and makes it a thread root, below which no process can enter a group (the kernel's cgroup-v2.rst).
+ * The daemon must not leave its service's group by itself either: systemd could not start it there again while jobs run.
+ */
+function mayEnableControllers(group: string): boolean {
+  return !existsSync(join(group, "cgroup.type")) || readFileSync(join(group, "cgroup.procs"), "utf8") === "";
 }
 
 function openVersion1(
