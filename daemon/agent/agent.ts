@@ -1,10 +1,15 @@
 import { join } from "node:path";
-import type { NodeFacts } from "../../scheduler/model/node/node.ts";
+import { NODE_FAULTS_MAX, type NodeFacts } from "../../scheduler/model/node/node.ts";
 import type { PartReport } from "../../scheduler/model/job/part-report.ts";
 import { jobId, type JobId, type Session } from "../../scheduler/model/ids.ts";
 import type { Fence } from "../../scheduler/model/job/job.ts";
 import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
-import { parseAttempt, parseInterfaces, parseJobSpec } from "../../scheduler/model/schemas.ts";
+import {
+  parseAttempt,
+  parseInterfaces,
+  parseJobSpec,
+  parsePoolSettings,
+} from "../../scheduler/model/schemas.ts";
 import type { FromLeader__Output } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PrepareOrder__Output } from "../../proto/gen/gpumesh/v1/PrepareOrder.ts";
 import type { ReportSettled__Output } from "../../proto/gen/gpumesh/v1/ReportSettled.ts";
@@ -27,6 +32,8 @@ import {
   type SentStatus,
 } from "./part/part-status.ts";
 import { PartRunner } from "./part/part-runner.ts";
+import { PoolHooks } from "./pool/pool-hooks.ts";
+import { RemoveIpcWatch } from "./remove-ipc.ts";
 
 const RETRY_MS = 1_000;
 const PREPARE_TRIES_MAX = 3;
@@ -54,6 +61,8 @@ export class Agent {
   readonly #link: Link;
   readonly #holds: Holds;
   readonly #gpus: GpuWatch;
+  readonly #poolHooks: PoolHooks;
+  readonly #removeIpc = new RemoveIpcWatch(() => this.factsChanged());
   readonly outputTimes: OutputTimes;
   readonly #logLimit: LogLimit;
   /** Attempts that are not stopped. */
@@ -73,12 +82,18 @@ export class Agent {
       holders: () => this.parts(),
       onChange: () => this.#link.sendFacts(),
     });
+    this.#poolHooks = new PoolHooks({
+      folder: join(options.dataDir, "pool"),
+      onChange: () => this.factsChanged(),
+      log: options.log,
+    });
     const logs = () => this.parts().flatMap((part) => part.openLogs());
     this.outputTimes = new OutputTimes(options.dataDir);
     this.#logLimit = new LogLimit({ logs, log: options.log, times: this.outputTimes });
     this.#link = new Link({
       ...options,
-      facts: () => this.#gpus.facts(),
+      facts: () => this.#facts(),
+      onPoolSettings: (json) => this.#followPool(json),
       statuses: () => statusesOf(this.#ledger.entries(), (entry) => this.#status(entry)),
       activities: () => activitiesOf(this.parts()),
       onOrder: (message) => this.#enqueue(message),
@@ -116,6 +131,7 @@ export class Agent {
   stop(): void {
     this.#stopped = true;
     this.#gpus.stop();
+    this.#poolHooks.stop();
     this.#logLimit.stop();
     this.#link.stop();
     this.#holds.stop();
@@ -185,10 +201,25 @@ export class Agent {
     this.#background(this.#options.storage.volumes.clean([...this.#parts.keys()]));
   }
 
+  #facts(): NodeFacts {
+    const facts = this.#gpus.facts();
+    const own = [...this.#poolHooks.faults(), ...this.#removeIpc.faults()];
+    if (own.length === 0) return facts;
+    return { ...facts, faults: [...(facts.faults ?? []), ...own].slice(0, NODE_FAULTS_MAX) };
+  }
+
+  #followPool(json: string): void {
+    const settings = parsePoolSettings(json);
+    if (settings.kind === "value") this.#poolHooks.follow(settings.value.version);
+    this.#options.onPoolSettings?.(json);
+  }
+
   #add(entry: AssignedEntry): PartRunner {
     const key = entryKey(entry);
     const part = new PartRunner(this.#context(key), entry);
     this.#parts.set(key, part);
+    if (part.owner !== null && entry.spec.container === undefined)
+      this.#background(this.#removeIpc.check(part.owner));
     return part;
   }
 
@@ -200,6 +231,7 @@ export class Agent {
       runAs: this.#options.runAs,
       deadlineMs: (session) => (this.#isOver(session) || !this.#hasLease ? 0 : this.#lease.deadlineMs()),
       gpus: this.#gpus,
+      poolHooks: this.#poolHooks,
       onReport: () => this.#report(key),
     };
   }

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Docker from "dockerode";
@@ -64,4 +65,31 @@ it("removes the container of a forgotten part, or does so with the next one if t
   await engine.start();
   await executor.forgetPart(second);
   await expect.poll(left).toBe(0);
+});
+
+it("lets root use the devices that it was given, but make no others", async (context) => {
+  const harness = new ContainerHarness("auto");
+  context.onTestFinished(() => harness.close());
+  // Outside the folders that the container has anyway.
+  const folder = mkdtempSync("/var/tmp/gpumesh-");
+  context.onTestFinished(() => rmSync(folder, { recursive: true }));
+  const device = join(folder, "gdrdrv");
+  execFileSync("mknod", [device, "c", "1", "3"]);
+  const part = await harness.openPart({
+    container: { image: "small", folders: [], devices: [device], gpus: [] },
+  });
+  const command = harness.shellCommand("task-0", `test -c ${device} && mknod /dev/nvidia1 c 1 3 2>&1`);
+  await harness.executor.start(part, command);
+  await harness.executor.wait(part, "task-0");
+  expect(harness.output(command)).toContain("Operation not permitted");
+});
+
+it("adds its user to no passwd file that is mounted from the node", async (context) => {
+  const harness = new ContainerHarness("auto");
+  context.onTestFinished(() => harness.close());
+  const source = join(harness.root, "passwd");
+  writeFileSync(source, "");
+  const mounts = [{ source, target: "/etc/passwd", readOnly: false }];
+  await harness.openPart({ user: "nobody", container: { image: "small", folders: [], mounts, gpus: [] } });
+  expect(readFileSync(source, "utf8")).toBe("");
 });

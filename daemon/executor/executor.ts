@@ -1,5 +1,6 @@
 import type { FolderMount } from "./containers/folder-mount.ts";
 import type { JobView } from "./job-view.ts";
+import type { BindMount } from "../../scheduler/model/pool/job-settings.ts";
 
 /**
  * The port behind which a node runs the commands of a job attempt.
@@ -22,9 +23,10 @@ export interface Executor {
    * Makes the container of a part that has one, so that its commands start at once: the image is pulled unless this node
    * has it, which may take many minutes. Without this call the first start does it.
    * @param login for the image's registry, in place of the one that this node has
+   * @returns null for a part without a container
    * @throws ExecutorError `no-container` with what the engine or the registry said; the signal's reason when aborted.
    */
-  openContainer(part: PartHandle, signal?: AbortSignal, login?: RegistryLogin): Promise<void>;
+  openContainer(part: PartHandle, signal?: AbortSignal, login?: RegistryLogin): Promise<ImageConfig | null>;
 
   /** Progress of the image that is being pulled for this part: `pulls IMAGE: 1.2 of 4.0 GB`; null if none is. */
   pullOf(part: PartHandle): string | null;
@@ -100,8 +102,17 @@ export interface PartSetup {
   readonly view?: JobView | undefined;
   /** As `readable`, at paths that only the commands have. Only for a daemon that can mount, and without a container. */
   readonly grafts?: readonly FolderMount[] | undefined;
+  /** Device files that commands cannot open. Only for a daemon that can mount, and without a container. */
+  readonly deniedDevices?: readonly string[] | undefined;
   /** Commands find the files of an image in place of the node's own; their rights and limits are the same. */
   readonly container?: ContainerSetup | undefined;
+}
+
+/** The ENV, ENTRYPOINT and WORKDIR of an image. */
+export interface ImageConfig {
+  readonly environment: Readonly<Record<string, string>>;
+  readonly entrypoint: readonly string[];
+  readonly workingDirectory: string;
 }
 
 export interface RegistryLogin {
@@ -123,6 +134,9 @@ export interface ContainerSetup {
   /** As in PartSetup. */
   readonly readable?: readonly FolderMount[];
   readonly view?: JobView;
+  /** The operator's mounts and device files. They must exist. */
+  readonly mounts?: readonly BindMount[] | undefined;
+  readonly devices?: readonly string[] | undefined;
   /** UUIDs of the GPUs that the container has. */
   readonly gpus: readonly string[];
 }
@@ -144,6 +158,8 @@ export interface CommandSpec {
   readonly env: Readonly<Record<string, string>>;
   /** Variables whose values are passed on unchanged, and written to no disk if the system has a tmpfs. */
   readonly secrets?: Readonly<Record<string, string>>;
+  /** In a container, these count as variables of the image: `env` overrides them, and may refer to them. */
+  readonly imageEnv?: Readonly<Record<string, string>>;
   readonly cwd: string;
   /** Output is appended. Both may name the same file. */
   readonly stdoutPath: string;

@@ -19,6 +19,7 @@ import {
   type CommandState,
   type Executor,
   type FoundPart,
+  type ImageConfig,
   type PartEnd,
   type PartHandle,
   type PartSetup,
@@ -116,8 +117,12 @@ export class ProcessExecutor implements Executor {
     if (cgroup !== null) await mkdir(cgroup, { recursive: true });
   }
 
-  async openContainer(part: PartHandle, signal?: AbortSignal, login?: RegistryLogin): Promise<void> {
-    await this.#containers.enter(this.#openRecord(part), signal, login);
+  async openContainer(
+    part: PartHandle,
+    signal?: AbortSignal,
+    login?: RegistryLogin,
+  ): Promise<ImageConfig | null> {
+    return this.#containers.enter(this.#openRecord(part), signal, login);
   }
 
   pullOf({ id }: PartHandle): string | null {
@@ -287,6 +292,7 @@ export class ProcessExecutor implements Executor {
         userPidsMax: this.#limits.controllers.includes("pids") ? null : defaultPidsMax(),
         inside,
         readable: record.setup.readable ?? [],
+        deniedDevices: record.setup.deniedDevices,
         view: record.setup.view,
         grafts: record.setup.grafts && { mounts: record.setup.grafts, scratch: folder.path },
       };

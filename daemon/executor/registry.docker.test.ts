@@ -47,7 +47,7 @@ describe("an image of a registry that wants credentials", () => {
     logIn("ann:wrong");
     await expect(make("a/b:1")).rejects.toThrow(/, with this node's credentials: .*unauthorized/i);
     logIn(login);
-    expect(await make("a/b:1")).toMatchObject({ FROM_IMAGE: "yes" });
+    expect(await make("a/b:1")).toMatchObject({ environment: { FROM_IMAGE: "yes" } });
     await removeContainers("made", () => true);
   });
 

@@ -54,6 +54,11 @@ export function asUser({ uid, gid }: User, argv: readonly string[]): readonly st
   return [setpriv, "--reuid", String(uid), "--regid", String(gid), "--init-groups", "--", ...argv];
 }
 
+/** As `findUser`; without a name, the daemon's own user. */
+export function findAccount(name: string | undefined): User | undefined {
+  return findUser(name ?? String(process.getuid?.()));
+}
+
 /** Undefined for a user that this machine does not know. */
 export function findUser(name: string): User | undefined {
   const local = readFileSync("/etc/passwd", "utf8").split("\n").map(parseUser);

@@ -12,6 +12,7 @@ import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
+import { withPoolEnvironment } from "../../scheduler/model/pool/job-settings.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 
@@ -72,7 +73,7 @@ function orderFor(
   { term, now, haveRanksEnded = () => false }: OrderContext,
 ): KeyedOrder | null {
   const name = `${job.id}.${attempt.number}`;
-  const ofNodes = { ...job, spec: withPoolVolumes(job.spec, attempt) };
+  const ofNodes = { ...job, spec: withPoolEnvironment(withPoolVolumes(job.spec, attempt), attempt.pool) };
   const address = { term, jobId: job.id, attempt: attempt.number, fence: attempt.fence };
   if (progress.kind === "stopped" || progress.kind === "lost") return null;
   switch (job.state.kind) {

@@ -6,4 +6,5 @@ export const AWAITED: Readonly<Record<Outage, string>> = {
   registry: "the registry of its image",
   code: "its code, inputs or checkpoint",
   storage: "the server of a volume",
+  pool: "a node that is set up as its pool requires",
 };

@@ -8,6 +8,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
   if (formatOf(view) >= 3) return [];
   const fields = [
     ["checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
+    ["containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
     ["resumeArgs", spec.resumeArgs, "arguments for resuming"],
     ["onHang", spec.onHang, "an action for hangs"],
     ["onTimeLimit", spec.onTimeLimit, "requeue"],

@@ -12,7 +12,7 @@ const FAMILIAR: readonly (readonly [names: string, property: string])[] = [
   ["nnodes num_nodes numNodes replicas", "nodeCount"],
   ["num_gpus numGpus gpus_per_node", "gpusPerNode"],
   ["accelerators gres", "gpu"],
-  ["run cmd entrypoint script", "command"],
+  ["run cmd script", "command"],
   ["commandLine", "customToolkitSettings: { commandLine: ... }"],
   ["args", "arguments"],
   ["env envs environment", "environmentVariables"],

@@ -7,17 +7,39 @@ import { environmentOf } from "./normalise.ts";
 import { readDocument } from "./text/read-document.ts";
 import { environmentList, environmentMap, mountVolumes, nativeSecrets } from "./schema/resource-schema.ts";
 import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
-import { filledText, record, resourceName, wholeNumber } from "./schema/schema-parts.ts";
+import { filledText, list, record, resourceName, wholeNumber } from "./schema/schema-parts.ts";
 import { keptSecrets, secretsOf, secretValuesOf } from "./secrets.ts";
 import { volumes } from "./volumes/volume-schema.ts";
 import { faultsOfVolumes, toVolumes, volumePasswordsOf, volumesOf } from "./volumes/volumes.ts";
 import { z } from "zod";
+import { defined, given } from "../model/defined.ts";
+import type { BindMount, JobSettings, PoolCommand } from "../model/pool/job-settings.ts";
+import { expander } from "../model/text/expand.ts";
 
 const SECONDS_MAX = 86_400;
 const HEALTH_CHECKS_MAX = 10;
 const SETUP_TIMEOUT_DEFAULT = 3_600;
 const CHECK_INTERVAL_DEFAULT = 300;
 const CHECK_TIMEOUT_DEFAULT = 30;
+const HOOK_TIMEOUT_DEFAULT = 300;
+/** Each running attempt has a copy of the settings for jobs. */
+const JOB_SETTINGS_LENGTH_MAX = 32_000;
+
+const MOUNT = "SOURCE[:TARGET][:ro] with absolute paths, such as /opt/amazon:ro";
+const MOUNT_PATTERN = /^(\/[^:\0]+)(?::(\/[^:\0]+))?(?::(ro|rw))?$/;
+const DEVICE = "a path in /dev, such as /dev/fuse";
+
+const hookLine = filledText("a command line");
+const hook = z.union(
+  [
+    hookLine,
+    record({
+      commandLine: hookLine.describe("Runs in bash as the daemon's user."),
+      timeoutSeconds: wholeNumber(1, SECONDS_MAX).describe(`Default: ${HOOK_TIMEOUT_DEFAULT}.`).optional(),
+    }),
+  ],
+  "a command line, or {commandLine, timeoutSeconds}",
+);
 
 export const poolFile = record({
   order: z
@@ -73,10 +95,35 @@ export const poolFile = record({
     )
     .optional(),
   mountVolumes: mountVolumes.optional(),
+  env: z
+    .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
+    .describe("Variables for every job of the pool. A job's own variables override them.")
+    .optional(),
+  mounts: list(z.string(MOUNT).regex(MOUNT_PATTERN, MOUNT))
+    .describe("Files and folders of the node for every container, as SOURCE[:TARGET][:ro].")
+    .optional(),
+  devices: list(z.string(DEVICE).regex(/^\/dev\/[^:\0]+$/, DEVICE))
+    .describe("Device files of the node, or folders of them, for every container.")
+    .optional(),
+  prolog: hook
+    .describe(
+      "Runs on each node of a job before the job. If it fails, the node becomes unhealthy and the job is requeued.",
+    )
+    .optional(),
+  epilog: hook
+    .describe("Runs on each node of a job after the job. If it fails, the node becomes unhealthy.")
+    .optional(),
+  constrainGpus: z
+    .boolean("true or false")
+    .describe("Keep jobs outside containers from opening GPUs that they were not given. Default: true.")
+    .optional(),
 });
 
 export type ParsedPool =
-  | ({ readonly kind: "pool" } & Pick<SetPool, "setupTask" | "healthChecks" | "volumes" | "order">)
+  | ({ readonly kind: "pool" } & Pick<
+      SetPool,
+      "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings"
+    >)
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
 /** Any text gives a pool's settings, or all its faults. A part that the file leaves out is empty. */
@@ -99,9 +146,13 @@ export function parsePoolFile(text: string): ParsedPool {
     allowed: "only the secret's name; keep its value in the mesh: gpumesh secret set NAME",
   }));
   if (shown.length > 0) return refused(shown);
+  const jobSettings = toJobSettings(checked.data);
+  const fault = checkJobSettings(jobSettings);
+  if (fault !== null) return refused([fault]);
   const mounted = volumesOf(checked.data);
   return {
     kind: "pool",
+    ...(Object.keys(jobSettings).length > 0 && { jobSettings }),
     ...(mounted && { volumes: toVolumes(mounted) }),
     ...(order === undefined ? {} : { order }),
     setupTask:
@@ -122,4 +173,42 @@ export function parsePoolFile(text: string): ParsedPool {
       timeoutSeconds: timeoutSeconds ?? CHECK_TIMEOUT_DEFAULT,
     })),
   };
+}
+
+function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {
+  return defined({
+    env: given(file.env, environmentOf),
+    mounts: file.mounts?.map(toBindMount),
+    devices: file.devices,
+    prolog: given(file.prolog, toPoolCommand),
+    epilog: given(file.epilog, toPoolCommand),
+    constrainGpus: file.constrainGpus === false ? (false as const) : undefined,
+  });
+}
+
+function toBindMount(text: string): BindMount {
+  const [, source = "", target = source, mode] = MOUNT_PATTERN.exec(text) ?? [];
+  return { source, target, readOnly: mode === "ro" };
+}
+
+function toPoolCommand(written: z.infer<typeof hook>): PoolCommand {
+  if (typeof written === "string") return toPoolCommand({ commandLine: written });
+  return { commandLine: written.commandLine, timeoutSeconds: written.timeoutSeconds ?? HOOK_TIMEOUT_DEFAULT };
+}
+
+function checkJobSettings(settings: JobSettings): Fault | null {
+  const { length } = JSON.stringify(settings);
+  if (length > JOB_SETTINGS_LENGTH_MAX)
+    return {
+      path: "",
+      found: `${length} characters in env, mounts, devices, prolog and epilog`,
+      allowed: `at most ${JOB_SETTINGS_LENGTH_MAX}; install long scripts with setupTask`,
+    };
+  const { env = [] } = settings;
+  const expand = expander(
+    {},
+    new Map(env.map(({ name, value }) => [name, { template: value, as: "value" }])),
+  );
+  const refusal = env.map(({ name }) => expand.value(name)).find((result) => result?.kind === "refused");
+  return refusal ? { path: "env", found: refusal.reason, allowed: "values that the nodes can set" } : null;
 }

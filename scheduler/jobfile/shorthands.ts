@@ -23,6 +23,7 @@ export function expandShorthands(document: unknown): LongForm {
   file.replace("gpus", (gpusPerNode) => ({ gpusPerNode }));
   file.replace("time", (time) => ({ "constraints.maxWallClockTime": time }));
   file.replace("image", (image) => ({ "containerSettings.imageSourceRegistry.image": image }));
+  file.replace("entrypoint", (entrypoint) => ({ "containerSettings.entrypoint": entrypoint }));
   // The rule that a job has one toolkit reports a command beside another one.
   if (![...TOOLKIT_NAMES, "launch"].some((name) => name in document))
     file.replace("command", (command) => expandCommand(commandLine(command), file));

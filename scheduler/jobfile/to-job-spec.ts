@@ -130,11 +130,13 @@ function limitsOf({ memory, cpus, processes }: NonNullable<NormalisedJob["resour
 function containerOf({
   imageSourceRegistry: { image, credentials },
   shmSize,
+  entrypoint,
 }: NonNullable<NormalisedJob["containerSettings"]>): ContainerImage {
   const { username = "", secret = "REGISTRY_PASSWORD" } = credentials ?? {};
   return defined({
     image,
     shmBytes: given(shmSize, (size) => valueOf(sizeBytes, size)),
+    entrypoint: entrypoint || undefined,
     login: credentials && { username, password: { kept: secret } },
   });
 }

@@ -240,7 +240,7 @@ export interface SetQuota {
   readonly quota: Pick<Quota, "workspace" | "pool"> & Partial<Quota>;
 }
 
-export interface SetPool extends Pick<PoolSettings, "healthChecks" | "volumes"> {
+export interface SetPool extends Pick<PoolSettings, "healthChecks" | "volumes" | "jobSettings"> {
   readonly kind: "setPool";
   readonly at: number;
   readonly requestId: string;

@@ -11,6 +11,7 @@ import type { PoolSettings } from "./pool/pool.ts";
 import { count, GANG_NODES_MAX, LIST_ENTRIES_MAX, name, slotCount, text, time } from "./schema-words.ts";
 import { jobResults } from "./job/results.ts";
 import { RDMA_KINDS } from "./node/rdma.ts";
+import { jobSettings, poolCommand } from "./pool/job-settings.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -114,17 +115,16 @@ const nodeFacts = z.object({
   holdsKey: z.literal(true).exactOptional(),
 });
 
-const poolCommand = { commandLine: text, timeoutSeconds: z.int().min(1) };
 const poolSettings = z.object({
   version: z.int().min(0),
   setupTask: z
     .object({
-      ...poolCommand,
+      ...poolCommand.shape,
       version: z.int().min(0),
       environment: z.array(z.object({ name, value: z.string() })),
     })
     .nullable(),
-  healthChecks: z.array(z.object({ ...poolCommand, name, intervalSeconds: z.int().min(1) })),
+  healthChecks: z.array(z.object({ ...poolCommand.shape, name, intervalSeconds: z.int().min(1) })),
 });
 
 const commandExit = z.object({
@@ -161,7 +161,7 @@ const partReport = z.discriminatedUnion("kind", [
     kind: z.literal("refused"),
     reason: text,
     survey,
-    outage: z.enum(["engine", "registry", "code", "storage"]).exactOptional(),
+    outage: z.enum(["engine", "registry", "code", "storage", "pool"]).exactOptional(),
   }),
   z.object({ kind: z.literal("saved"), at: time, tookMs: count.exactOptional() }),
   z.object({ kind: z.literal("exited"), exits }),
@@ -201,6 +201,7 @@ const attempt = z.object({
   onNodeLost: z.enum(NODE_LOSS_RULES),
   previous: z.int().min(1).nullable(),
   format: count.exactOptional(),
+  pool: jobSettings.extend({ version: count }).exactOptional(),
   from: checkpointRecord.exactOptional(),
   inputs: z.array(jobResults).exactOptional(),
   survey,

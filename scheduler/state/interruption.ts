@@ -39,7 +39,7 @@ export function interrupted(job: JobRecord, at: number, reason: string): Outcome
  */
 export function afterOutage({ history }: JobRecord, of: Outage, node: NodeId, reason: string): Outcome {
   const inARow = (outageOf(history.at(-1))?.inARow ?? 0) + 1;
-  const blamed = of === "engine" ? { node } : {};
+  const blamed = of === "engine" || of === "pool" ? { node } : {};
   return { kind: "retry", cause: { kind: "outage", of, inARow }, reason: `${node}: ${reason}`, ...blamed };
 }
 

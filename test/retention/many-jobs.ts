@@ -20,6 +20,7 @@ import { ReplicatedState } from "../../daemon/store/replicated-state.ts";
 import { encodeCommand } from "../../daemon/store/store.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
+import { PoolHooks } from "../../daemon/agent/pool/pool-hooks.ts";
 
 export interface ManyJobs {
   readonly jobs: number;
@@ -80,6 +81,7 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
       jobsDir: join(folder, "jobs"),
       paths: { rshProgram: "/opt/rsh", path: "/usr/bin:/bin", home: "/root" },
       runAs: undefined,
+      poolHooks: new PoolHooks({ folder: join(folder, "pool"), onChange: () => {}, log: () => {} }),
       findNetwork: async () => ({ kind: "prepared" }),
       storage: fullStorage,
       gpus,

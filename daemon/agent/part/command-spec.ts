@@ -3,6 +3,8 @@ import type { CommandSpec } from "../../executor/executor.ts";
 import { outputFilesOf, type PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
 import { withoutAbsentOutputs } from "./previous-outputs.ts";
+import { findAccount } from "../../executor/run-as.ts";
+import { IMAGE_STARTUP, readStartupEnvironment } from "./image-startup.ts";
 
 export type Command = Pick<TaskLaunch, "name" | "argv" | "environment">;
 
@@ -10,14 +12,21 @@ export type Command = Pick<TaskLaunch, "name" | "argv" | "environment">;
 export async function toCommandSpec(
   { name, argv, environment }: Command,
   jobLaunch: PartLaunch,
-  { launch, handle, setup }: PartPlan,
+  { launch, handle, setup, owner }: PartPlan,
   secrets: PartSecrets,
 ): Promise<CommandSpec> {
+  const user = findAccount(setup.user)?.name;
+  const imageEnv = setup.container && (await readStartupEnvironment(handle.dir, owner));
   return {
     name,
     argv: [...jobLaunch.activation, ...argv],
-    env: await withoutAbsentOutputs(environment, setup.view),
-    secrets: secrets.values,
+    env: {
+      ...(user !== undefined && { USER: user, LOGNAME: user }),
+      ...(await withoutAbsentOutputs(environment, setup.view)),
+    },
+    ...(imageEnv && { imageEnv }),
+    // That command writes its environment to the disk.
+    secrets: name === IMAGE_STARTUP ? {} : secrets.values,
     cwd: jobLaunch.workingDirectory,
     ...outputFilesOf(launch, handle.dir, name),
   };

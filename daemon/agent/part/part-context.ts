@@ -6,6 +6,7 @@ import type { GpuWatch } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry, Ledger } from "../ledger.ts";
 import type { JobStorage } from "./job-storage.ts";
 import type { Readiness } from "./hooks/hook.ts";
+import type { PoolHooks } from "../pool/pool-hooks.ts";
 
 /** What a part uses of its node. */
 export interface PartContext {
@@ -31,6 +32,7 @@ export interface PartContext {
   /** Boot clock instant until which commands may run now, in ms; 0 without a lease, or for a session that is over. */
   readonly deadlineMs: (session?: Session) => number;
   readonly gpus: GpuWatch;
+  readonly poolHooks: PoolHooks;
   /** Finds the network over which a gang talks, if this node has that task. */
   readonly findNetwork: (entry: AssignedEntry, signal: AbortSignal) => Promise<Readiness>;
   readonly storage: JobStorage;

@@ -15,6 +15,7 @@ import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
 import type { PartContext } from "./part-context.ts";
 import { planStablePaths, type StablePaths } from "./stable-paths.ts";
+import { constrainGpus } from "./constrain-gpus.ts";
 
 /** What a part is on this node, and what it starts. */
 export interface PartPlan extends Omit<StablePaths, "view"> {
@@ -33,13 +34,15 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly mountRoot: string;
   /** The ids of the output directories of which this node keeps copies, if they are on volumes: the first node's. */
   readonly outputs: readonly string[];
+  readonly hasPoolSettings: boolean;
 }
 
 export function planPart(
-  context: Pick<PartContext, "jobsDir" | "paths" | "runAs">,
+  context: Pick<PartContext, "jobsDir" | "paths" | "runAs"> & Partial<Pick<PartContext, "gpus">>,
   entry: AssignedEntry,
 ): PartPlan {
-  const { job, spec, attempt, partIndex } = entry;
+  const { job, spec, partIndex } = entry;
+  const { attempt, deniedDevices } = constrainGpus(entry, context.gpus?.facts().inventory.gpus ?? []);
   const dir = join(context.jobsDir, entryKey(entry));
   const node = attempt.parts[partIndex]?.node ?? "";
   const handle = { id: entryKey(entry), dir, token: `${attempt.launch.token}.${node}` };
@@ -81,6 +84,7 @@ export function planPart(
     limits: { memoryMiB, cpus, pids: processes },
     readable,
     view,
+    deniedDevices,
     grafts: spec.uploadedEnvironment?.folders
       .map(({ path, content }) => ({
         source: join(dataFolderOf(paths), PRIVATE_FOLDER_NAME, content.id),
@@ -91,6 +95,8 @@ export function planPart(
       ...(view && { view }),
       readable,
       ...spec.container,
+      mounts: attempt.pool?.mounts,
+      devices: attempt.pool?.devices,
       folders: [
         dir,
         shortAttemptDir,
@@ -116,6 +122,7 @@ export function planPart(
     volumes,
     mountRoot,
     outputs,
+    hasPoolSettings: attempt.pool !== undefined,
   };
 }
 

@@ -262,13 +262,14 @@ export class PartRunner implements GpuHolder {
       await this.#commands.collectExits();
       const ended = this.exits.reportable(true);
       const hasFailed = ended.some(({ code, endedBy }) => code !== 0 && endedBy === "itself");
+      await this.#preparation.release(this.#entry);
       await gpus.release(this, hasFailed);
       const fault = await this.#preparation.save({ ...this.#entry, exits: ended });
       const exits = fault === null ? ended : [...ended, notSaved(fault)];
       const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
       await this.#write({ ...this.#entry, kind: "stopped", exits, ...(noRankBegan && { noRankBegan }) });
       this.#move(stoppedReport(this.#entry));
-      await this.#preparation.end();
+      await this.#preparation.end(this.#entry);
       // The watcher reads all records each second. What is left of these is removed when the daemon starts again.
       await executor.forgetPart(this.#handle).catch((error: unknown) => log(String(error), "error"));
     });

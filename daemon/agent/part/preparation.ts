@@ -17,6 +17,7 @@ import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
 import { resultsOf } from "./hooks/results.ts";
 import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./hooks/hook.ts";
+import { applyPool } from "./hooks/pool.ts";
 
 /** What a node does for a part before any rank starts, and after the last one has ended. */
 export class Preparation {
@@ -44,12 +45,14 @@ export class Preparation {
         readyUnless(commands.wereBegun ? null : await context.gpus.refusal(holder, signal)),
     };
     const network: PreparationHook = { begin: context.findNetwork };
+    const rest = [freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network];
     this.#groups = [
       // Folders of the job may be on a volume.
       [this.#volumes, offerFolder(context, plan)],
       // A container is made with them.
       [dataOf(context), linkFolder(context, plan)],
-      [freeGpus, freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network],
+      // A prolog needs free GPUs, and may make files that the container mounts.
+      ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan)],
       [checkpointOf(context, plan)],
@@ -105,6 +108,11 @@ export class Preparation {
     await this.#volumes.free();
   }
 
+  /** As `PreparationHook.release`. */
+  async release(entry: AssignedEntry): Promise<void> {
+    for (const step of this.#groups.flat().toReversed()) await step.release?.(entry);
+  }
+
   /** Brings to safety what the job has written. Returns why that failed, or null. */
   async save(entry: AssignedEntry): Promise<string | null> {
     for (const step of this.#groups.flat().toReversed()) {
@@ -115,7 +123,7 @@ export class Preparation {
   }
 
   /** Removes what nobody needs of an attempt that has ended. */
-  async end(): Promise<void> {
-    for (const step of this.#groups.flat().toReversed()) await step.end?.();
+  async end(entry: AssignedEntry): Promise<void> {
+    for (const step of this.#groups.flat().toReversed()) await step.end?.(entry);
   }
 }

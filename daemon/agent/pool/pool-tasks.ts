@@ -75,7 +75,7 @@ export class PoolTasks {
     const backoff = { firstMs: SETUP_RETRY_MS.min, maxMs: SETUP_RETRY_MS.max };
     for (let tries = 1; !signal.aborted; tries++) {
       const waitMs = backoffMs(backoff, tries);
-      const failure = await setUp(this.#options.folder, this.#options.bootId, task, this.#env);
+      const failure = await setUp(this.#options.folder, this.#options.bootId, task);
       if (signal.aborted) return;
       if (failure === null) {
         this.#setup = task.version;

@@ -11,6 +11,7 @@ import { Ledger } from "../ledger.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { PartRunner } from "../part/part-runner.ts";
 import { fullStorage } from "./job-storage.fixture.ts";
+import { PoolHooks } from "../pool/pool-hooks.ts";
 
 /** Fails by itself after a second. */
 export const FAILS: FakeProgram = { runsForMs: 1_000, code: 3, onTerm: "end" };
@@ -60,6 +61,7 @@ async function open(machine: {
     jobsDir: join(folder, "jobs"),
     paths: { rshProgram: "/opt/rsh", path: "/usr/bin:/bin", home: "/root" },
     runAs: undefined,
+    poolHooks: new PoolHooks({ folder: join(folder, "pool"), onChange: () => {}, log: () => {} }),
     findNetwork: async () => ({ kind: "prepared" }),
     storage: fullStorage,
     gpus: new GpuWatch({

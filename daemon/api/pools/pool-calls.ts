@@ -23,6 +23,8 @@ export async function setPool(
   const { kind: _, ...settings } = parsed;
   if (settings.volumes !== undefined) needFormat(context, "mount volumes");
   if (settings.order !== undefined) needFormat(context, "choose the order of a queue");
+  if (settings.jobSettings !== undefined)
+    needFormat(context, `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`, 3);
   const missing = missingFileServers(storeOf(context).view(), settings);
   if (missing.length > 0) return { faults: [...missing] };
   await resultOf(

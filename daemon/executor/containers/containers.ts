@@ -1,17 +1,18 @@
 import { readlinkSync } from "node:fs";
-import { ExecutorError, type ContainerSetup, type RegistryLogin } from "../executor.ts";
+import { ExecutorError, type ContainerSetup, type ImageConfig, type RegistryLogin } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
 import { findTaggedProcesses } from "../processes/tagged-processes.ts";
 import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";
+import { addAccount, findGroups, type Group } from "../accounts.ts";
 
 /** A container as its commands find it. */
-export interface Inside {
+export interface Inside extends ImageConfig {
   /** A process in the container, through which other commands enter. */
   readonly pid: number;
-  /** The environment that the image sets. */
-  readonly environment: Readonly<Record<string, string>>;
+  /** The groups that the job's user has on the node; none for root. */
+  readonly groups: readonly Group[];
 }
 
 interface ContainersOptions {
@@ -97,12 +98,17 @@ export class Containers {
     // A part that is opened again after it was forgotten uses the same name for its container.
     await this.#clearing;
     const onPull = (progress: string): unknown => this.#pulls.set(part.id, progress);
-    const ofImage = await makeContainer(plan, signal, onPull).finally(() => this.#pulls.delete(part.id));
-    const environment = { HOME: user === null ? "/root" : part.dir, ...ofImage };
+    const image = await makeContainer(plan, signal, onPull).finally(() => this.#pulls.delete(part.id));
+    const environment = { HOME: user === null ? "/root" : part.dir, ...image.environment };
+    const groups = user === null ? [] : await findGroups(user);
     // When an engine stops, the container's own process ends. Then others enter through a command that still runs.
     const there = await findTaggedProcesses(tokenEntry(part));
-    const pid = there.find(isInContainer) ?? (await startContainer(plan));
-    return { pid, startTime: liveProcess(pid)?.startTime ?? 0, environment };
+    let pid = there.find(isInContainer);
+    if (pid === undefined) {
+      pid = await startContainer(plan);
+      if (user !== null) await addAccount(`/proc/${pid}/root`, { ...user, home: environment.HOME }, groups);
+    }
+    return { ...image, environment, groups, pid, startTime: liveProcess(pid)?.startTime ?? 0 };
   }
 }
 
@@ -129,17 +135,20 @@ function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Pr
  * The words that run a program in the container with the rights of this user; null for the daemon's own. If that is not
  * root, no program of the image may raise its rights: anybody can make an image with a program that would.
  */
-export function entrance({ pid }: Inside, user: User | null): readonly string[] {
+export function entrance({ pid, groups }: Inside, user: User | null): readonly string[] {
   const nsenter = [needProgram("nsenter", "util-linux"), "--target", String(pid), "--mount", "--ipc"];
-  if (user === null) return [...nsenter, "--"];
+  const setpriv = needProgram("setpriv", "util-linux");
+  // Commands are outside the container's device cgroup, and NVIDIA's libraries would make the files of all GPUs.
+  if (user === null) return [setpriv, "--bounding-set=-mknod", "--inh-caps=-mknod", "--", ...nsenter, "--"];
+  // nsenter's --setgid would drop the supplementary groups.
+  const gids = [`--regid=${user.gid}`, `--groups=${groups.map(({ gid }) => gid).join(",")}`];
   // A change of the user clears the parent-death signal in the kernel. The guard kills these when their shim dies.
-  const keep = [needProgram("setpriv", "util-linux"), "--no-new-privs", "--"];
-  return [...keep, ...nsenter, "--setuid", String(user.uid), "--setgid", String(user.gid), "--"];
+  return [setpriv, "--no-new-privs", ...gids, "--", ...nsenter, "--setuid", String(user.uid), "--"];
 }
 
 /** The image's environment and `own`, which may refer to the image's variables. */
 export function environmentInside(
-  { environment }: Inside,
+  { environment }: Pick<Inside, "environment">,
   own: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
   const fill = (text: string): string =>

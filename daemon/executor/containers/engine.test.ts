@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { containerOptions, deviceRequest, makeContainer } from "./engine.ts";
+import { containerOptions, deviceRequest, findFabricDevices, makeContainer } from "./engine.ts";
 
 const part = { id: "12.1", dir: "/", token: "token-of-an-attempt" };
 const setup = { image: "small", folders: ["/tmp", "/usr", "/tmp", "/not there"], gpus: [] };
@@ -37,6 +37,15 @@ describe("the container of a part", () => {
       User: "4321:4322",
       HostConfig: { CapDrop: ["ALL"], SecurityOpt: ["no-new-privileges"] },
     });
+  });
+
+  it("gets the GDRCopy and IMEX devices with its GPUs, and no empty folder", () => {
+    const dev = mkdtempSync(join(tmpdir(), "dev-"));
+    const [gdrdrv, imex] = [join(dev, "gdrdrv"), join(dev, "nvidia-caps-imex-channels")];
+    for (const folder of [imex, join(dev, "infiniband")]) mkdirSync(folder);
+    for (const file of [gdrdrv, join(imex, "channel0")]) writeFileSync(file, "");
+    expect([findFabricDevices(true, dev), findFabricDevices(false, dev)]).toEqual([[gdrdrv, imex], []]);
+    rmSync(dev, { recursive: true });
   });
 
   it("gets its GPUs by CDI where the engine reads a specification that names each of them", () => {

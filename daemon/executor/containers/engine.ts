@@ -1,10 +1,16 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { totalmem } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import Docker from "dockerode";
 import { files } from "../../files/files.ts";
-import { ExecutorError, type ContainerSetup, type PartHandle, type RegistryLogin } from "../executor.ts";
+import {
+  ExecutorError,
+  type ContainerSetup,
+  type ImageConfig,
+  type PartHandle,
+  type RegistryLogin,
+} from "../executor.ts";
 import { type FolderMount, mountFor } from "./folder-mount.ts";
 import { OutageError, passes } from "./outage.ts";
 import { failureOf, parsePullStep, PullProgress } from "./pull-progress.ts";
@@ -14,7 +20,6 @@ import type { User } from "../run-as.ts";
 
 /** Docker's search path for an image that sets none. */
 const PATH_DEFAULT = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-const INFINIBAND = "/dev/infiniband";
 /** How long the engine may be silent. During a pull it reports the progress now and then. */
 const SILENCE_MS_MAX = 300_000;
 
@@ -37,8 +42,8 @@ export interface ContainerPlan {
 }
 
 /**
- * Makes a container if there is none, and pulls its image if this node does not have it. Returns the environment that
- * the image sets. The engine is the one that DOCKER_HOST names, else Docker at its usual socket.
+ * Makes a container if there is none, and pulls its image if this node does not have it. Returns the image's
+ * configuration. The engine is the one that DOCKER_HOST names, else Docker at its usual socket.
  * @param onPull is called again and again with the progress of the image
  * @throws ExecutorError `no-container`; the signal's reason when aborted.
  */
@@ -46,14 +51,21 @@ export function makeContainer(
   plan: ContainerPlan,
   signal?: AbortSignal,
   onPull: (progress: string) => void = () => undefined,
-): Promise<Readonly<Record<string, string>>> {
+): Promise<ImageConfig> {
   const { setup } = plan;
   const name = nameOf(plan);
   return withEngine(async (engine) => {
     for (;;) {
       signal?.throwIfAborted();
       const made = await unless(404, engine.getContainer(name).inspect());
-      if (made !== null) return environmentOf(made.Config.Env);
+      if (made !== null) {
+        const image = (await unless(404, engine.getImage(made.Image).inspect()))?.Config;
+        return {
+          environment: environmentOf(made.Config.Env),
+          entrypoint: [image?.Entrypoint ?? []].flat(),
+          workingDirectory: image?.WorkingDir || "/",
+        };
+      }
       if ((await unless(404, engine.getImage(setup.image).inspect())) === null)
         await pull(engine, plan, onPull, signal);
       const devices = setup.gpus.length === 0 ? null : deviceRequest(await engine.info(), setup.gpus);
@@ -139,12 +151,13 @@ export function containerOptions(
     ...readable.map((mount) => ({ ...mount, ReadOnly: true })),
     ...there(folders),
     ...asked.map((mount) => ({ ...mount, ReadOnly: true })),
+    ...(setup.mounts ?? []).map(({ readOnly, ...mount }) => ({ ...mount, ReadOnly: readOnly })),
     ...volumes,
     ...(setup.view?.mounts ?? []).map((mount) =>
       mount.source === mountRoot ? { ...mount, ...changing } : mount,
     ),
   ];
-  const device = { PathOnHost: INFINIBAND, PathInContainer: INFINIBAND, CgroupPermissions: "rwm" };
+  const devices = new Set([...findFabricDevices(gpus.length > 0), ...(setup.devices ?? [])]);
   return {
     Image: image,
     User: user === null ? "0:0" : `${user.uid}:${user.gid}`,
@@ -164,12 +177,26 @@ export function containerOptions(
       Mounts: [...new Map(mounts.map((mount) => [mount.target, mount])).values()].map(
         ({ source, target, ...options }) => ({ Type: "bind", Source: source, Target: target, ...options }),
       ),
-      Devices: existsSync(INFINIBAND) ? [device] : [],
+      Devices: [...devices].map((path) => ({
+        PathOnHost: path,
+        PathInContainer: path,
+        CgroupPermissions: "rwm",
+      })),
       DeviceRequests: gpuRequest === null ? [] : [gpuRequest],
       RestartPolicy: { Name: "no" },
       LogConfig: { Type: "none", Config: {} },
     },
   };
+}
+
+/**
+ * The node's devices for RDMA, and with GPUs those for GDRCopy and for NVLink between nodes, as in enroot's
+ * conf/hooks/98-nvidia.sh. The engine refuses an empty folder.
+ */
+export function findFabricDevices(hasGpus: boolean, folder = "/dev"): readonly string[] {
+  return ["infiniband", ...(hasGpus ? ["gdrdrv", "nvidia-caps-imex-channels"] : [])]
+    .map((name) => join(folder, name))
+    .filter((path) => existsSync(path) && (!statSync(path).isDirectory() || readdirSync(path).length > 0));
 }
 
 /**

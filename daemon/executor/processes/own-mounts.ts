@@ -88,6 +88,24 @@ export function withView(view: JobView | undefined, cwd: string): readonly strin
   return inOwnNamespace("unchanged", steps, cwd).map(quote);
 }
 
+/**
+ * The words, quoted for a shell, that run a command which cannot open these device files, even as root. Each is mounted
+ * on itself with nodev. It still looks right, so NVIDIA's libraries do not try to make it anew (`mknod_helper` in
+ * NVIDIA/nvidia-modprobe).
+ */
+export function withoutDevices(devices: readonly string[], cwd: string): readonly string[] {
+  if (devices.length === 0) return [];
+  const mount = `${needProgram("mount", "mount")} --no-mtab`;
+  const mounts = readMounts();
+  const steps = [
+    ...new Set(devices.map((path) => `${mount} --make-slave ${quote(mountOf(path, mounts))}`)),
+    ...devices
+      .map(quote)
+      .flatMap((path) => [`${mount} --bind ${path} ${path}`, `${mount} -o remount,bind,nodev ${path}`]),
+  ];
+  return inOwnNamespace("unchanged", steps, cwd).map(quote);
+}
+
 /** Whether a mount that a command makes in a view reaches the node and the other commands, as under systemd. */
 export function mountsPropagate(): boolean {
   const isRootShared = /^(?:\S+ ){4}\/ \S+ shared:/m.test(readFileSync("/proc/self/mountinfo", "utf8"));

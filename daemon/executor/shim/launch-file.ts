@@ -4,7 +4,7 @@ import type { FolderMount } from "../containers/folder-mount.ts";
 import { TERM_GRACE_MS_DEFAULT, type CommandSpec, type PartHandle } from "../executor.ts";
 import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
-import { withFolders, withGrafts, withView, type Grafts } from "../processes/own-mounts.ts";
+import { withFolders, withGrafts, withoutDevices, withView, type Grafts } from "../processes/own-mounts.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { asUser, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
@@ -35,6 +35,7 @@ export interface LaunchPlaces {
   /** As in PartSetup. A container has them already. */
   readonly readable?: readonly FolderMount[];
   readonly view?: JobView | undefined;
+  readonly deniedDevices?: readonly string[] | undefined;
   readonly grafts?: Grafts | undefined;
 }
 
@@ -66,6 +67,7 @@ export function renderLaunch(
       ? [...guarded(tools), ...entrance(inside, user)]
       : [
           ...withView(view, command.cwd),
+          ...withoutDevices(places.deniedDevices ?? [], command.cwd),
           ...withFolders(readable, command.cwd, user !== null),
           ...withGrafts(grafts, command.cwd, user),
           ...asOwner,
@@ -137,7 +139,12 @@ function homeOf({ home }: User, { dir }: PartHandle): string {
 
 /** How a shell of the image becomes the command. No other program of the image can be relied on. */
 function becomeInside(part: PartHandle, command: CommandSpec, inside: Inside): readonly string[] {
-  const { exports, others } = variables(part, environmentInside(inside, command.env), command.secrets);
+  const environment = { ...inside.environment, ...command.imageEnv };
+  const { exports, others } = variables(
+    part,
+    environmentInside({ environment }, command.env),
+    command.secrets,
+  );
   const words = [...(others.length === 0 ? [] : ["/usr/bin/env", ...others]), ...command.argv.map(quote)];
   return [...exports, `cd -- ${quote(command.cwd)} || exit 126`, `exec ${words.join(" ")} </dev/null`];
 }

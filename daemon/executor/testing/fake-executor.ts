@@ -97,8 +97,9 @@ export class FakeExecutor implements Executor {
       this.#parts.set(part.id, { handle: part, setup, commands: new Map(), deadlineMs: null, state: "open" });
   }
 
-  async openContainer(part: PartHandle): Promise<void> {
+  async openContainer(part: PartHandle): ReturnType<Executor["openContainer"]> {
     this.#open(part);
+    return null;
   }
 
   pullOf(): null {

@@ -363,6 +363,10 @@ export const shorthandShape = {
   image: filledText("a container image")
     .describe("Short for containerSettings.imageSourceRegistry.image.")
     .optional(),
+  entrypoint: z
+    .boolean("true or false; a command line belongs in command")
+    .describe("Short for containerSettings.entrypoint.")
+    .optional(),
 };
 
 const schemaReference = { $schema: text("a URL").optional() };

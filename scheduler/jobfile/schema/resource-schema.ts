@@ -169,6 +169,12 @@ function containerSettingsWith<Credentials extends z.ZodType>(credentials: Crede
     shmSize: readable(shmBytesOf, () => SHM_SIZE)
       .describe("The size of /dev/shm, such as 16GB. Default: half of the node's memory.")
       .optional(),
+    entrypoint: z
+      .boolean("true or false")
+      .describe(
+        "Run the image's entry point once on each node, and give the job the environment that it sets up. Default: false.",
+      )
+      .optional(),
   }).describe("The container in which the job runs. Default: none. See docs/jobs/containers.md.");
 }
 

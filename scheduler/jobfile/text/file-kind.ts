@@ -4,7 +4,10 @@ import { TOOLKIT_NAMES } from "../schema/toolkit-schema.ts";
 /** The properties that only this kind of file has, and the command that takes the file. */
 const KINDS = {
   sweep: { names: ["parameters", "job"], use: "gpumesh sweep create FILE submits it" },
-  pool: { names: ["setupTask", "healthChecks"], use: "gpumesh pool set POOL -f FILE takes it" },
+  pool: {
+    names: ["setupTask", "healthChecks", "prolog", "epilog", "constrainGpus"],
+    use: "gpumesh pool set POOL -f FILE takes it",
+  },
   job: {
     names: [...TOOLKIT_NAMES, "launch", "command", "properties"],
     use: "gpumesh job submit FILE submits it",

@@ -6,6 +6,8 @@ export interface ContainerImage {
   readonly image: string;
   /** Size of /dev/shm; absent for each node's default. */
   readonly shmBytes?: number;
+  /** Commands get the environment that the image's entry point sets up. Format 3. */
+  readonly entrypoint?: true;
   /** Credentials for the image's registry; absent if each node uses its own. */
   readonly login?: { readonly username: string; readonly password: SecretValue };
 }

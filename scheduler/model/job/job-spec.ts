@@ -131,6 +131,7 @@ function listOf<T>(entry: z.ZodType<T>): z.ZodType<readonly T[]> {
 const container: z.ZodType<ContainerImage> = z.object({
   image: text,
   shmBytes: z.int().min(1).exactOptional(),
+  entrypoint: z.literal(true).exactOptional(),
   login: z.object({ username: text, password: secretValue }).exactOptional(),
 });
 

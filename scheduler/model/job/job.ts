@@ -10,6 +10,7 @@ import type { IndexSet } from "../index-set.ts";
 import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
 import type { JobResults } from "./results.ts";
 import type { Hang } from "./hang.ts";
+import type { JobSettings } from "../pool/job-settings.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -176,6 +177,8 @@ export interface Attempt {
   readonly onNodeLost: NodeLossRule;
   /** What its pool mounted for jobs when it was placed; absent for nothing. */
   readonly volumes?: readonly Volume[];
+  /** Its pool's settings for jobs when it was placed, and their version; absent for none. */
+  readonly pool?: JobSettings & { readonly version: number };
   /** The newest earlier attempt whose ranks had started: this one can continue from its output. Null for none. */
   readonly previous: number | null;
   /** The checkpoint with which it begins; absent for none. */
@@ -224,9 +227,9 @@ export interface JobData {
 
 /**
  * What a node needs to prepare its part, and expects to return: its container engine, an image's registry, the nodes
- * that keep the job's code, or the server of a volume.
+ * that keep the job's code, the server of a volume, or (format 3) its pool's prolog, mounts and devices.
  */
-export type Outage = "engine" | "registry" | "code" | "storage";
+export type Outage = "engine" | "registry" | "code" | "storage" | "pool";
 
 /** Why another attempt follows. */
 export type RetryCause =

@@ -1,6 +1,7 @@
 import type { PoolId } from "../ids.ts";
 import type { NamedValue } from "../job/job.ts";
 import type { Volume } from "../job/volume.ts";
+import type { JobSettings, PoolCommand } from "./job-settings.ts";
 
 /** How the nodes of a pool become ready for jobs, and how they are checked. */
 export interface PoolSettings {
@@ -10,6 +11,7 @@ export interface PoolSettings {
   readonly healthChecks: readonly HealthCheck[];
   /** What each node mounts for every job of the pool; absent for nothing. */
   readonly volumes?: readonly Volume[];
+  readonly jobSettings?: JobSettings;
 }
 
 /** Each node runs it on each boot, before it takes jobs. It may run again at any time. */
@@ -25,13 +27,6 @@ export interface SetupTask extends PoolCommand {
 export interface HealthCheck extends PoolCommand {
   readonly name: string;
   readonly intervalSeconds: number;
-}
-
-interface PoolCommand {
-  /** Run by bash, as the daemon's user. */
-  readonly commandLine: string;
-  /** After this time the command is killed, and has failed. */
-  readonly timeoutSeconds: number;
 }
 
 export type PoolsSettings = Readonly<Partial<Record<PoolId, PoolSettings>>>;

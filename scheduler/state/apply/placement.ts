@@ -66,7 +66,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (full !== undefined)
     return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
 
-  const volumes = state.mesh?.pools?.[job.spec.pool]?.volumes;
+  const { volumes, jobSettings, version = 0 } = state.mesh?.pools?.[job.spec.pool] ?? {};
   const from = nextCheckpoint(state, job);
   moveJob(state, {
     ...job,
@@ -82,6 +82,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         launch: command.launch,
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
         ...(volumes && { volumes }),
+        ...(jobSettings && { pool: { ...jobSettings, version } }),
         ...locateInputs(state, job.spec),
         previous: job.history.findLast(hadRanks)?.number ?? null,
         ...(from === undefined ? {} : { from }),

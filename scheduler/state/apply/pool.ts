@@ -15,7 +15,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
   return once(state, command.requestId, () => {
     const { mesh } = state;
     if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
-    const { pool, healthChecks, volumes, order } = command;
+    const { pool, healthChecks, volumes, order, jobSettings } = command;
     const kept = new Set(mesh.secrets?.map(({ name }) => name));
     const missing = secretsOfPool(command).find((name) => !kept.has(name));
     if (missing !== undefined)
@@ -23,7 +23,13 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
     const before = mesh.pools?.[pool]?.setupTask ?? null;
     const setupTask = command.setupTask === null ? null : versioned(command.setupTask, before, index);
     const placed = volumes && { volumes: onFileServers(volumes, mesh.fileServers) };
-    const settings = { version: index, setupTask, healthChecks, ...placed };
+    const settings = {
+      version: index,
+      setupTask,
+      healthChecks,
+      ...placed,
+      ...(jobSettings && { jobSettings }),
+    };
     const pools = { ...mesh.pools, [pool]: settings };
     const isOrdered = order !== undefined && formatOf(state) >= 2;
     const queueOrders = isOrdered ? { queueOrders: { ...mesh.queueOrders, [pool]: order } } : {};

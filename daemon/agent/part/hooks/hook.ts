@@ -10,13 +10,15 @@ export interface PreparationHook {
   readonly begin: (entry: AssignedEntry, signal: AbortSignal) => Promise<Readiness>;
   /** What it does now that may take long, such as `pulls IMAGE`; null if nothing does. */
   readonly activity?: () => string | null;
+  /** Runs when the last process of the attempt has ended, before its GPUs are checked. Safe to repeat. */
+  readonly release?: (entry: AssignedEntry) => Promise<void>;
   /**
    * Brings to safety what the job has written, before the attempt counts as over. Nothing of it runs then, and its GPUs are
    * free. Safe to repeat. Returns why it cannot, which makes the job fail; null if all is safe.
    */
   readonly save?: (entry: AssignedEntry) => Promise<string | null>;
   /** Removes what nobody needs any more. Nothing of the attempt runs then. Perhaps an earlier daemon has begun the step. */
-  readonly end?: () => Promise<void>;
+  readonly end?: (entry: AssignedEntry) => Promise<void>;
 }
 
 export const READY: Readiness = { kind: "prepared" };

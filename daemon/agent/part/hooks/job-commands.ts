@@ -11,6 +11,12 @@ import { outputFilesOf, type PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
 import { toCommandSpec, type Command } from "../command-spec.ts";
 import { readyUnless, type Readiness, type PreparationHook } from "./hook.ts";
+import {
+  IMAGE_STARTUP,
+  planImageStartup,
+  readStartupEnvironment,
+  STARTUP_SECONDS_MAX,
+} from "../image-startup.ts";
 
 /** The command that checks whether the programs of a job exist. */
 export const PROGRAM_CHECK = "programs";
@@ -20,8 +26,9 @@ done
 `;
 
 /**
- * The commands that run on each node before any rank: the set-up of what its code needs, the job's own preparation, and a check for the programs that the job
- * runs. Each runs once, even if an earlier daemon of this node began it.
+ * The commands that run on each node before any rank: the startup of the job's image, the set-up of what its code needs,
+ * the job's own preparation, and a check for the programs that the job runs. Each runs once, even if an
+ * earlier daemon of this node began it.
  */
 export class JobCommands implements PreparationHook {
   readonly #context: Pick<PartContext, "executor" | "deadlineMs">;
@@ -57,7 +64,7 @@ export class JobCommands implements PreparationHook {
   /** True if the command of this name, which an earlier daemon has begun, is one of these. */
   adopt(name: string): boolean {
     const { setup, preparation } = this.#launch;
-    const isOwn = [PROGRAM_CHECK, setup?.name, preparation?.name].includes(name);
+    const isOwn = [IMAGE_STARTUP, PROGRAM_CHECK, setup?.name, preparation?.name].includes(name);
     this.#wereBegun ||= isOwn;
     return isOwn;
   }
@@ -69,7 +76,9 @@ export class JobCommands implements PreparationHook {
     const session = entry.attempt.parts[entry.partIndex]?.session;
     try {
       return readyUnless(
-        (await this.#setupFailure(entry, session, signal)) ?? (await this.#failure(session, signal)),
+        (await this.#startupFailure(entry, session, signal)) ??
+          (await this.#setupFailure(entry, session, signal)) ??
+          (await this.#failure(session, signal)),
       );
     } catch (error) {
       if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
@@ -78,6 +87,30 @@ export class JobCommands implements PreparationHook {
       this.#isRunning = false;
     }
   };
+
+  async #startupFailure(
+    { spec }: AssignedEntry,
+    session: Session | undefined,
+    signal: AbortSignal,
+  ): Promise<string | null> {
+    const { executor } = this.#context;
+    const { handle, owner } = this.#plan;
+    const image = spec.container && (await executor.openContainer(handle, signal));
+    const startup = image && planImageStartup(image, spec, this.#launch.environment);
+    if (!startup) return null;
+    this.#activity = "runs the startup scripts of the job's image";
+    const stop = (): void => void executor.stop(handle, IMAGE_STARTUP, 0).catch(() => undefined);
+    const limit = setTimeout(stop, STARTUP_SECONDS_MAX * 1_000).unref();
+    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, session, signal);
+    const { code, endedBy, reason } = await ended.finally(() => clearTimeout(limit));
+    // A job that has not asked for the entry point may need nothing of BASH_ENV.
+    if (spec.container?.entrypoint !== true) return null;
+    if (code === 0 && (await readStartupEnvironment(handle.dir, owner)) !== null) return null;
+    const failure = code === 0 ? "did not run its arguments" : `ended with exit code ${code}`;
+    const end = endedBy === "stopped" ? `took more than ${STARTUP_SECONDS_MAX} s` : failure;
+    const cure = `it must work as the job's user and end with exec "$@", or else remove entrypoint: true`;
+    return `the image's entry point ${end}${reason === null ? "" : `: ${reason}`}; ${cure}`;
+  }
 
   async #setupFailure(
     entry: AssignedEntry,

@@ -1,0 +1,57 @@
+import { execFileSync } from "node:child_process";
+import { chmodSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Attempt } from "../../../scheduler/model/job/job.ts";
+import { canMount } from "../../executor/processes/own-mounts.ts";
+import { ProcessHarness } from "../../executor/testing/process-executor-harness.ts";
+import { assignedEntry, gpu } from "../testing/agent.fixture.ts";
+import { constrainGpus } from "./constrain-gpus.ts";
+
+describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mount)", () => {
+  // Minor numbers need not follow the indexes.
+  const gpus = [0, 1, 2].map((index) => ({ ...gpu(index), minorNumber: 2 - index }));
+  let harness: ProcessHarness;
+  let prefix: string;
+  beforeEach((context) => {
+    harness = new ProcessHarness("auto");
+    chmodSync(harness.root, 0o755);
+    prefix = join(harness.root, "nvidia");
+    try {
+      for (const { index } of gpus) execFileSync("mknod", ["-m", "666", `${prefix}${index}`, "c", "1", "3"]);
+      readFileSync(`${prefix}0`);
+    } catch {
+      context.skip("the temporary folder cannot have device files");
+    }
+  });
+  afterEach(() => harness.close());
+
+  async function plan(more: Partial<Attempt>): Promise<ReturnType<typeof constrainGpus>> {
+    const entry = await assignedEntry();
+    const parts = entry.attempt.parts.map((part) => ({ ...part, gpus: ["GPU-2"], gpuIndexes: [2] }));
+    return constrainGpus({ ...entry, attempt: { ...entry.attempt, parts, ...more } }, gpus, prefix);
+  }
+
+  it.each(["root", "nobody"])("can open only that one as %s, and knows it as number 0", async (user) => {
+    const { deniedDevices, attempt } = await plan({ format: 3 });
+    expect(attempt.parts[0]?.gpuIndexes).toEqual([0]);
+    const part = await harness.openPart({ user, deniedDevices });
+    const command = {
+      ...harness.shellCommand("task-0", "for file in nvidia?; do cat $file && echo $file; done"),
+      stdoutPath: join(part.dir, "out"),
+      stderrPath: join(part.dir, "err"),
+    };
+    await harness.executor.start(part, command);
+    await harness.executor.wait(part, command.name);
+    expect(harness.output(command)).toBe("nvidia0\n");
+    expect(readFileSync(`${prefix}1`, "utf8")).toBe("");
+  });
+
+  it.each([
+    ["its pool says so", { format: 3, pool: { version: 1, constrainGpus: false } }],
+    ["the mesh has an older format", {}],
+  ] as const)("keeps all files and the node's numbers if %s", async (_, more) => {
+    const { deniedDevices, attempt } = await plan(more);
+    expect([deniedDevices, attempt.parts[0]?.gpuIndexes]).toEqual([[], [2]]);
+  });
+});

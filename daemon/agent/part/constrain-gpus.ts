@@ -1,0 +1,42 @@
+import { existsSync } from "node:fs";
+import type { Attempt } from "../../../scheduler/model/job/job.ts";
+import { cudaIndexes, isOn, type Gpu } from "../../../scheduler/model/node/inventory.ts";
+import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
+import type { AssignedEntry } from "../ledger.ts";
+
+interface Constrained {
+  readonly deniedDevices: readonly string[];
+  /** With the part's GPUs numbered from 0 if others are denied: CUDA counts only those that it can open. */
+  readonly attempt: Attempt;
+}
+
+/**
+ * Chooses the GPU device files that a part must not open, like Slurm's ConstrainDevices.
+ *
+ * @param gpus all of the node
+ */
+export function constrainGpus(
+  entry: AssignedEntry,
+  gpus: readonly Gpu[],
+  prefix = "/dev/nvidia",
+): Constrained {
+  const { attempt, partIndex } = entry;
+  const part = attempt.parts[partIndex];
+  const own = gpus.filter((gpu) => part?.gpus.some((device) => isOn(gpu, device)));
+  const deniedDevices = gpus
+    .filter((gpu) => !own.includes(gpu) && gpu.minorNumber !== null)
+    .map(({ minorNumber }) => `${prefix}${minorNumber}`)
+    .filter((path) => existsSync(path));
+  if (deniedDevices.length === 0 || !canConstrain(entry)) return { deniedDevices: [], attempt };
+  if (part?.gpuIndexes === undefined) return { deniedDevices, attempt };
+  const parts = attempt.parts.with(partIndex, { ...part, gpuIndexes: cudaIndexes(own, part.gpus) });
+  return { deniedDevices, attempt: { ...attempt, parts } };
+}
+
+function canConstrain({ spec, attempt }: AssignedEntry): boolean {
+  if (attempt.format === undefined || attempt.pool?.constrainGpus === false) return false;
+  // A container has only the job's GPUs.
+  if (spec.container !== undefined || !canMount()) return false;
+  // An operator's preparation may mount something for the tasks, which a mount namespace must not hide.
+  return spec.preparation === undefined || spec.confined === true || mountsPropagate();
+}

@@ -1,0 +1,45 @@
+import { z } from "zod";
+import type { JobSpec, NamedValue } from "../job/job.ts";
+import { name, text } from "../schema-words.ts";
+
+/** A command line for bash, which runs as the daemon's user. After its timeout it is killed, and has failed. */
+export const poolCommand = z.object({ commandLine: text, timeoutSeconds: z.int().min(1) });
+export type PoolCommand = Readonly<z.infer<typeof poolCommand>>;
+
+const bindMount = z.object({ source: text, target: text, readOnly: z.boolean() });
+export type BindMount = Readonly<z.infer<typeof bindMount>>;
+
+/** The settings of a pool that apply to each of its jobs. Format 3. */
+export const jobSettings = z.object({
+  env: z
+    .array(z.object({ name, value: text }))
+    .readonly()
+    .exactOptional(),
+  /** For containers only, like `devices`. */
+  mounts: z.array(bindMount).exactOptional(),
+  devices: z.array(text).exactOptional(),
+  prolog: poolCommand.exactOptional(),
+  epilog: poolCommand.exactOptional(),
+  /** Absent if a job can open only its own GPUs. */
+  constrainGpus: z.literal(false).exactOptional(),
+});
+export type JobSettings = Readonly<z.infer<typeof jobSettings>>;
+
+/** The job with its pool's variables. Its own win, and `$NAME` in its value of NAME means the pool's. */
+export function withPoolEnvironment(spec: JobSpec, { env }: JobSettings = {}): JobSpec {
+  if (env === undefined) return spec;
+  const values = new Map(env.map(({ name, value }) => [name, value]));
+  const path = values.get("PATH");
+  // The programs of an active environment stay first.
+  if (path !== undefined && spec.pythonEnvironment !== undefined)
+    values.set("PATH", `${spec.pythonEnvironment.prefix}/bin:${path}`);
+  for (const own of spec.environment) values.set(own.name, overlay(own, values.get(own.name)));
+  return { ...spec, environment: [...values].map(([name, value]) => ({ name, value })) };
+}
+
+function overlay({ name, value }: NamedValue, below: string | undefined): string {
+  if (below === undefined) return value;
+  return value.replaceAll(/\$\{\w+\}|\$\w+/g, (reference) =>
+    reference === `$${name}` || reference === `\${${name}}` ? below : reference,
+  );
+}
