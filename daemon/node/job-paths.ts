@@ -6,6 +6,7 @@ import type { PartContext } from "../agent/part/part-context.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { shortPaths, shortPathTo } from "../executor/short-path.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
+import { installNodeProgram } from "./node-program.ts";
 import { readNcclConf } from "../hardware/nccl-files.ts";
 
 /** Daemons of a development mesh whose containers can run MPI jobs together. */
@@ -30,6 +31,7 @@ export function jobPaths(
   const shortBin = join(short, basename(folder.bin));
   // Open MPI tells all nodes the head's path of the remote shell, which may be that of another daemon on this machine.
   const bins = shortPaths(...place, DAEMONS_OF_MACHINE_MAX).map((path) => join(path, basename(folder.bin)));
+  installNodeProgram(folder.bin);
   const paths = {
     ...programsIn(shortBin),
     short: { jobsDir: join(short, "jobs"), instead: programsIn(folder.bin) },
