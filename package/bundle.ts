@@ -16,6 +16,7 @@ const ENTRIES = {
 const FILES = [
   "dashboard/*.{html,css}",
   "{cli,daemon,runtime}/**/*.{sh,py}",
+  "cli/commands/pool/pool-test/tcp-worker.ts",
   "proto/gen/client.d.ts",
   "node_modules/@grpc/grpc-js/proto/**/*.proto",
   "node_modules/dockerode/lib/proto/**/*.proto",

@@ -74,6 +74,12 @@ export class Hosts {
     run("ip", "-n", this.#host(from), "neighbour", "replace", ...neighbour);
   }
 
+  /** Limits the rate at which the host sends. */
+  throttle(number: number, megabitsPerSecond: number): void {
+    const bucket = ["tbf", "rate", `${megabitsPerSecond}mbit`, "burst", "32kb", "latency", "500ms"];
+    run("tc", "-n", this.#host(number), "qdisc", "replace", "dev", "eth0", "root", ...bucket);
+  }
+
   /** Removes all cuts. */
   heal(): void {
     for (const host of this.#names.slice(1)) {

@@ -5,9 +5,10 @@ import { EXIT } from "../../exit-code.ts";
 import { table } from "../../output/table.ts";
 import { addMachineCommands } from "./machines.ts";
 import { addPlanCommands } from "./plan.ts";
+import { addTestCommand } from "./pool-test/command.ts";
 import { noteOddLetter, printFaults, readJobFile } from "../submit/job-file.ts";
 
-/** `gpumesh pool set|list`, and the commands about machines that the mesh makes */
+/** `gpumesh pool set|list|test`, and the commands about machines that the mesh makes */
 export function addPoolCommands(program: Command, bind: Bind): void {
   const group = program.command("pool").description("create and set up pools of nodes");
   const set = group
@@ -30,6 +31,7 @@ export function addPoolCommands(program: Command, bind: Bind): void {
 
   addMachineCommands(group, bind);
   addPlanCommands(group, bind);
+  addTestCommand(group, bind);
 
   bind(
     group.command("list").description("all pools, with their set-up tasks, health checks and volumes"),

@@ -1,0 +1,21 @@
+#!/bin/sh
+# Says which programs a node has for `gpumesh pool test`. worker.ts describes the protocol.
+answer() { printf 'pool-test: {"%s": %s}\n' "$1" "$2"; }
+
+uname -srm
+answer host "\"$(echo "$GPUMESH_HOST_LIST" | cut -d, -f$((GPUMESH_NODE_INDEX + 1)))\""
+if grep -qs ACTIVE /sys/class/infiniband/*/ports/*/state; then answer rdma true; fi
+
+# Older daemons provide no gpumesh-node.
+for node in gpumesh-node /opt/gpumesh/current/bin/node; do
+  if "$node" --version 2>/dev/null; then
+    answer nodeJs "\"$node\""
+    break
+  fi
+done
+
+for python in python3 python; do
+  if "$python" -c 'import ctypes, multiprocessing, sys; sys.exit(sys.version_info < (3, 6))' 2>/dev/null; then
+    exec "$python" "$GPUMESH_JOB_TEMP/worker.py" software
+  fi
+done
