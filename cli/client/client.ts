@@ -184,9 +184,14 @@ export interface Mesh
    *
    * @param settings.voterReplaceAfterMs how long a voter must be lost before another replaces it; 1 s to 30 days
    * @param settings.votersMax the largest number of voters; 3 or 5
+   * @param settings.userIsolation whether users and workspaces are isolated from each other
    */
   configure(
-    settings: { readonly voterReplaceAfterMs?: number; readonly votersMax?: number },
+    settings: {
+      readonly voterReplaceAfterMs?: number;
+      readonly votersMax?: number;
+      readonly userIsolation?: boolean;
+    },
     options?: { readonly requestId?: string },
   ): Promise<void>;
   /** Yields the job now and after each change until it has ended, even if the leader changes. It may skip states. */
@@ -316,8 +321,11 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       );
       return reply.leader;
     },
-    async configure({ voterReplaceAfterMs = 0, votersMax = 0 }, { requestId = randomUUID() } = {}) {
-      const request = { requestId, voterReplaceAfterMs, votersMax };
+    async configure(
+      { voterReplaceAfterMs = 0, votersMax = 0, ...others },
+      { requestId = randomUUID() } = {},
+    ) {
+      const request = { requestId, voterReplaceAfterMs, votersMax, ...others };
       await connection.unary((api, call, done) => api.configureMesh(request, call, done));
     },
     watch: (id, { signal } = {}) => watch(id, signal),

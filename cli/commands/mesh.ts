@@ -121,18 +121,26 @@ function addSetCommand(group: Command, bind: Bind): void {
       "--voter-replace-after <duration>",
       "replace a voter that has been lost for this time, e.g. 30s, 5m, 1h",
     )
-    .option("--voters-max <number>", "the largest number of voters: 3 or 5");
-  bind<{ readonly voterReplaceAfter?: string; readonly votersMax?: string }>(
+    .option("--voters-max <number>", "the largest number of voters: 3 or 5")
+    .option(
+      "--user-isolation <on|off>",
+      "give each user an account on the nodes, and close workspaces to each other",
+    );
+  bind<{ readonly voterReplaceAfter?: string; readonly votersMax?: string; readonly userIsolation?: string }>(
     command,
     async (cli, options) => {
-      const { voterReplaceAfter, votersMax } = options;
-      if (voterReplaceAfter === undefined && votersMax === undefined)
-        throw new CliError("name a setting: --voter-replace-after or --voters-max", EXIT.usage);
+      const { voterReplaceAfter, votersMax, userIsolation } = options;
+      if (voterReplaceAfter === undefined && votersMax === undefined && userIsolation === undefined)
+        throw new CliError(
+          "name a setting: --voter-replace-after, --voters-max or --user-isolation",
+          EXIT.usage,
+        );
       const settings = {
         ...(voterReplaceAfter === undefined
           ? {}
           : { voterReplaceAfterMs: spanOf("--voter-replace-after", voterReplaceAfter) }),
         ...(votersMax === undefined ? {} : { votersMax: numberOfVoters(votersMax) }),
+        ...(userIsolation === undefined ? {} : { userIsolation: parseIsolation(userIsolation) }),
       };
       return withMesh(cli, options, async (mesh) => {
         await mesh.configure(settings);
@@ -141,6 +149,12 @@ function addSetCommand(group: Command, bind: Bind): void {
       });
     },
   );
+}
+
+function parseIsolation(text: string): boolean {
+  const word = text.toLowerCase();
+  if (word === "on" || word === "off") return word === "on";
+  throw new CliError(`--user-isolation ${JSON.stringify(text)}: give on or off`, EXIT.usage);
 }
 
 function numberOfVoters(text: string): number {

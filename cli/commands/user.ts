@@ -12,6 +12,9 @@ interface UserFlags {
   readonly role?: string;
   readonly workspace?: string;
   readonly allWorkspaces?: boolean;
+  /** False for `--no-account`. */
+  readonly account?: string | false;
+  readonly allowSystemAccount?: boolean;
   readonly expires?: string;
 }
 
@@ -55,13 +58,24 @@ export function addUserCommands(program: Command, bind: Bind): void {
     .argument("<name>", "the user's name")
     .option("--role <role>", ROLES)
     .option("--workspace <name>", "limit the role to this workspace")
-    .option("--all-workspaces", "let the role be for the whole mesh");
+    .option("--all-workspaces", "let the role be for the whole mesh")
+    .option("--account <name>", "run the user's jobs under this existing account of the nodes")
+    .option("--no-account", "end that mapping")
+    .option("--allow-system-account", "accept an --account with a uid below 1000, or nobody");
   bind<UserFlags>(set, async (cli, options, [name = ""]) => {
-    const change = accessOf(options);
+    const change = { ...accessOf(options), ...parseMapping(options) };
     if (Object.keys(change).length === 0)
-      throw new CliError("say what to change: --role, --workspace or --all-workspaces", EXIT.usage);
+      throw new CliError(
+        "say what to change: --role, --workspace, --all-workspaces or --account",
+        EXIT.usage,
+      );
     return withMesh(cli, options, async (mesh) => {
       const { person: user } = await mesh.setPerson(name, change);
+      if (change.account && user?.account === undefined)
+        throw new CliError(
+          "the leader runs an older gpumesh, which ignored --account: gpumesh mesh upgrade",
+          EXIT.failed,
+        );
       await present(cli, options, user, () => `${describe(user)}\n`);
       return EXIT.ok;
     });
@@ -70,15 +84,16 @@ export function addUserCommands(program: Command, bind: Bind): void {
   bind(group.command("list").description("everybody who was given a role"), async (cli, options) =>
     withMesh(cli, options, async (mesh) => {
       const users = await mesh.people();
-      const rows = users.map(({ name, role, workspace, sinceMs, addedBy }) => [
+      const rows = users.map(({ name, role, workspace, sinceMs, addedBy, account, uid }) => [
         name,
         role,
         workspace || "all",
         instant(sinceMs),
         addedBy,
+        account ?? String(uid ?? "-"),
       ]);
       await present(cli, options, { people: users }, () =>
-        table(["NAME", "ROLE", "WORKSPACE", "SINCE", "ADDED BY"], rows),
+        table(["NAME", "ROLE", "WORKSPACE", "SINCE", "ADDED BY", "ACCOUNT"], rows),
       );
       return EXIT.ok;
     }),
@@ -99,7 +114,8 @@ export function addUserCommands(program: Command, bind: Bind): void {
 
 function describe(user: Person__Output | null): string {
   if (user === null) return "";
-  return `${user.name} is ${user.role}${user.workspace && ` for workspace ${user.workspace}`}`;
+  const account = user.account === undefined ? "" : `, and runs jobs as ${user.account}`;
+  return `${user.name} is ${user.role}${user.workspace && ` for workspace ${user.workspace}`}${account}`;
 }
 
 /** What the flags say about somebody's access. */
@@ -109,6 +125,15 @@ function accessOf(flags: UserFlags): Pick<PersonOptions, "role" | "workspace"> {
     throw new CliError("give --workspace or --all-workspaces, not both", EXIT.usage);
   const only = allWorkspaces === true ? "" : workspace;
   return { ...roleOf(flags), ...(only !== undefined && { workspace: only }) };
+}
+
+function parseMapping({
+  account,
+  allowSystemAccount = false,
+}: UserFlags): Pick<PersonOptions, "account" | "allowSystemAccount"> {
+  if (allowSystemAccount && !account)
+    throw new CliError("--allow-system-account needs --account", EXIT.usage);
+  return account === undefined ? {} : { account: account || "", allowSystemAccount };
 }
 
 export function roleOf({ role }: Pick<UserFlags, "role">): { readonly role?: string } {

@@ -7,6 +7,8 @@ import type { Removed } from "../mesh/members/removed.ts";
 import type { Members, Store } from "../store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 import { LEASE_MS } from "./timing.ts";
+import { formatAccount } from "../../scheduler/model/users/account.ts";
+import { accountOf } from "../../scheduler/model/users/confinement.ts";
 
 /**
  * The members of the mesh according to the state and to raft. A node that has not registered yet keeps the address that
@@ -43,7 +45,14 @@ export function removedFrom(view: StateView, raft: Members): Removed {
 
 function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
   return (mesh?.people ?? []).map(({ name, number, role, workspace, removed }) => {
-    return { name, number, role: removed === undefined ? role : null, ...(workspace && { workspace }) };
+    const account = accountOf(mesh, name);
+    return {
+      name,
+      number,
+      role: removed === undefined ? role : null,
+      ...(workspace && { workspace }),
+      ...(account && { account: formatAccount(account) }),
+    };
   });
 }
 

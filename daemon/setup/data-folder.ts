@@ -138,6 +138,7 @@ const directorySchema = z.object({
         number: z.int(),
         role: z.enum(USER_ROLES).nullable(),
         workspace: z.string().exactOptional(),
+        account: z.string().exactOptional(),
       }),
     )
     .default([]),

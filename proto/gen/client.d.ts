@@ -558,7 +558,17 @@ interface Mesh__Output {
    * The same for jobs without GPUs.
    */
   'idleCpuJobs': (IdleJob__Output)[];
+  /**
+   * Whether users and workspaces are isolated from each other; absent from an older leader.
+   */
+  'userIsolation'?: (boolean);
+  /**
+   * The number of users and API tokens that may submit jobs, but have no rights on the machines.
+   */
+  'confinedUsers'?: (number);
   '_exactSlotsUsed'?: "exactSlotsUsed";
+  '_userIsolation'?: "userIsolation";
+  '_confinedUsers'?: "confinedUsers";
 }
 /**
  * A GPU, or one MIG device of a split GPU. Each device has its own uuid, memory and jobs.
@@ -755,7 +765,12 @@ interface Node__Output {
    */
   'exactSlotsUsed'?: (number);
   'rdmaPorts': (RdmaPort__Output)[];
+  /**
+   * Whether the daemon is root and may mount; absent for an older one.
+   */
+  'canMount'?: (boolean);
   '_exactSlotsUsed'?: "exactSlotsUsed";
+  '_canMount'?: "canMount";
 }
 interface Quota__Output {
   'workspace': (string);
@@ -1191,6 +1206,16 @@ interface Person__Output {
    * The only workspace that the role is for; empty for all.
    */
   'workspace': (string);
+  /**
+   * The existing account of the nodes that runs the user's jobs, if the user is mapped to one.
+   */
+  'account'?: (string);
+  /**
+   * The uid of the user's jobs, if they run under an account that the mesh has made.
+   */
+  'uid'?: (number);
+  '_account'?: "account";
+  '_uid'?: "uid";
 }
 interface PoolMachine__Output {
   /**
@@ -1718,6 +1743,10 @@ interface PersonOptions {
   readonly role?: string;
   /** The only workspace that the role is for; empty for all. Default: the present one, and for a new user all. */
   readonly workspace?: string;
+  /** An existing account of the nodes for the user's jobs; empty to end the mapping. Default: the present one. */
+  readonly account?: string;
+  /** Accept a system account as `account`, other than root. */
+  readonly allowSystemAccount?: boolean;
   /** Make a token with which the user can log in on one more machine. */
   readonly login?: boolean;
   /** How long that token is valid; 0 or left out: one day; at most 7 days. */
@@ -2155,10 +2184,12 @@ export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, Fi
    *
    * @param settings.voterReplaceAfterMs how long a voter must be lost before another replaces it; 1 s to 30 days
    * @param settings.votersMax the largest number of voters; 3 or 5
+   * @param settings.userIsolation whether users and workspaces are isolated from each other
    */
   configure(settings: {
     readonly voterReplaceAfterMs?: number;
     readonly votersMax?: number;
+    readonly userIsolation?: boolean;
   }, options?: {
     readonly requestId?: string;
   }): Promise<void>;

@@ -128,6 +128,8 @@ export interface ConfigureMesh {
   readonly voterReplaceAfterMs: number | null;
   /** At most this many daemons vote. */
   readonly votersMax: VotersMax | null;
+  /** Absent to leave it as it is. Only from format 3 on. */
+  readonly userIsolation?: boolean;
 }
 
 export type VotersMax = 3 | 5;

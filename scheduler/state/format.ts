@@ -24,7 +24,14 @@ export function raiseFormat(state: State, at: number): void {
   const { mesh } = state;
   if (mesh === null || common === Infinity) return;
   const isUpgrade = formatOf(state) < 2 && common >= 2 && !isNew(state);
-  state.setMesh({ ...mesh, format: common, ...(isUpgrade ? { queueOrders: keptOrders(state) } : {}) });
+  // Every release has a format, so a mesh without one is new.
+  const defaults = formatOf(state) === 0 && common >= 3 && { userIsolation: true };
+  state.setMesh({
+    ...mesh,
+    format: common,
+    ...defaults,
+    ...(isUpgrade ? { queueOrders: keptOrders(state) } : {}),
+  });
 }
 
 function isNew(state: State): boolean {

@@ -1,5 +1,5 @@
 import type { SubmitJob } from "../model/command.ts";
-import { isConfined } from "../model/users/confinement.ts";
+import { confine, confinementOf } from "../model/users/confinement.ts";
 import { onFileServers } from "../model/data/file-server.ts";
 import { UNTRIED, type Dependency, type JobRecord, type JobSpec, type Submission } from "../model/job/job.ts";
 import { formatOf } from "./format.ts";
@@ -12,8 +12,7 @@ type JobRequest = Pick<SubmitJob, "at" | "requestId" | "submittedBy">;
 export function submissionOf(view: StateView, asked: JobRequest & { readonly spec: JobSpec }): Submission {
   const { at, requestId, submittedBy, spec } = asked;
   const queuedFrom = Math.max(at, view.newestQueuedFrom);
-  const confined = isConfined(view.mesh, submittedBy) && ({ confined: true } as const);
-  const whole = { ...withVersions(view, spec), ...confined };
+  const whole = confine(withVersions(view, spec), confinementOf(view.mesh, submittedBy));
   return { id: nextJob(view), requestId, submittedAt: at, queuedFrom, submittedBy, spec: whole };
 }
 

@@ -68,6 +68,10 @@ export interface Mesh {
   readonly people?: readonly UserRecord[];
   /** Sorted by name; absent before the first one. */
   readonly apiTokens?: readonly ApiToken[];
+  /** Users have accounts of their own on the nodes, and workspaces are closed to each other. Only from format 3 on. */
+  readonly userIsolation?: boolean;
+  /** The highest uid that the mesh has given out; absent before the first one. */
+  readonly newestUid?: number;
 }
 
 /** The nodes that have left the mesh for good. Their certificates are refused for ever. */

@@ -13,6 +13,10 @@ export interface PersonOptions {
   readonly role?: string;
   /** The only workspace that the role is for; empty for all. Default: the present one, and for a new user all. */
   readonly workspace?: string;
+  /** An existing account of the nodes for the user's jobs; empty to end the mapping. Default: the present one. */
+  readonly account?: string;
+  /** Accept a system account as `account`, other than root. */
+  readonly allowSystemAccount?: boolean;
   /** Make a token with which the user can log in on one more machine. */
   readonly login?: boolean;
   /** How long that token is valid; 0 or left out: one day; at most 7 days. */

@@ -5,7 +5,7 @@ import { nextStep } from "../node/describe-node.ts";
 
 /** What the leader knows of the mesh. */
 export interface MeshPicture {
-  readonly status: Pick<MeshStatus, "idleJobs" | "idleCpuJobs">;
+  readonly status: Pick<MeshStatus, "idleJobs" | "idleCpuJobs" | "userIsolation" | "confinedUsers">;
   readonly nodes: readonly Node[];
   readonly voters: Pick<Voters, "members" | "doing">;
 }
@@ -14,7 +14,12 @@ const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];
 
 /** What is wrong with a mesh, the worst first. */
 export function examineMesh({ status, nodes, voters }: MeshPicture): readonly Finding[] {
-  const found = [...voterFindings(voters), ...nodes.flatMap(nodeFindings), ...versionFindings(nodes)];
+  const found = [
+    ...voterFindings(voters),
+    ...nodes.flatMap(nodeFindings),
+    ...versionFindings(nodes),
+    ...isolationFindings(status, nodes),
+  ];
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
     found.push({
       grade: gpus > 0 ? "warning" : "note",
@@ -69,6 +74,31 @@ function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Find
       what: `the mesh has ${voters.length === 1 ? "one voter" : "two voters"}`,
       why: "it stops when one is lost",
       cure: "gpumesh join-token, and let a third machine join",
+    },
+  ];
+}
+
+function isolationFindings(
+  { userIsolation, confinedUsers = 0 }: MeshPicture["status"],
+  nodes: readonly Node[],
+): readonly Finding[] {
+  if (userIsolation === false)
+    return [
+      {
+        grade: confinedUsers > 1 ? "warning" : "note",
+        what: "user isolation is off: the jobs of contributors share one account, nobody or the node's --run-as",
+        why: "a contributor can read others' secrets and files, change their setup caches, kill their jobs, remove their data sets and see names from other workspaces",
+        cure: "gpumesh mesh set --user-isolation on",
+      },
+    ];
+  const [first, ...others] = nodes.filter(({ canMount }) => canMount === false);
+  if (first === undefined || confinedUsers === 0) return [];
+  return [
+    {
+      grade: "warning",
+      what: `the daemon is not root, or may not mount, on ${first.name}${others.length === 0 ? "" : ` and ${others.length} more`}`,
+      why: "users are not fully isolated there: without root, contributors' jobs fail and all others share the daemon's account; without mounts, whoami fails and every job can read cached data sets",
+      cure: "run the daemon as root, and in a container with CAP_SYS_ADMIN",
     },
   ];
 }

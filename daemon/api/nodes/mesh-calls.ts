@@ -9,6 +9,7 @@ import { idleJobs } from "../jobs/idle-jobs.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
+import { countConfined } from "../../../scheduler/model/users/confinement.ts";
 
 /** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
 const NODES_LISTED_MAX = 200;
@@ -46,6 +47,8 @@ export async function getMesh(
   return {
     ...presentMesh(view, consensusOf(context), context.version),
     ...accessOf(context.directory.people(), { name: user }),
+    userIsolation: view.mesh?.userIsolation === true,
+    confinedUsers: countConfined(view.mesh),
     idleJobs: idle.filter(({ gpus }) => gpus > 0).slice(0, IDLE_JOBS_MAX),
     idleCpuJobs: idle.filter(({ gpus }) => gpus === 0).slice(0, IDLE_JOBS_MAX),
   };

@@ -56,6 +56,7 @@ export function presentNode(view: StateView, record: NodeRecord, consensus: Cons
     memoryMib: facts?.inventory.memoryMiB ?? 0,
     slots: facts?.inventory.slots ?? 0,
     ...presentSlotsUsed(allocations.reduce((sum, allocation) => sum + allocation.slots, 0)),
+    ...(facts?.canMount !== undefined && { canMount: facts.canMount }),
     lockableMemoryKib: facts?.inventory.lockableMemoryKiB ?? -1,
     memoryForJobsMib: memoryForJobs(record),
     memoryUsedMib: allocations.reduce((sum, allocation) => sum + memoryHeldBy(record, allocation), 0),

@@ -16,7 +16,7 @@ import type { VotersAtHand, VoterStep } from "../../voters/next-step.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
 import { whyNotWished } from "../../voters/wish.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
+import { checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 
 const REPLACE_AFTER_MIN_MS = 1_000;
@@ -122,6 +122,7 @@ export async function configureMesh(
   checkRequestId(request.requestId);
   const settings = settingsOf(request);
   const store = await freshStore(context);
+  if (settings.userIsolation !== undefined) needFormat(context, "isolate users", 3);
   const { requestId } = request;
   await resultOf(store.propose({ kind: "configureMesh", at: context.now(), requestId, ...settings }));
   return {};
@@ -130,12 +131,13 @@ export async function configureMesh(
 /** The new settings; null for those that stay. Throws a CallError if a value is not allowed or none is given. */
 function settingsOf(
   request: ConfigureMeshRequest__Output,
-): Pick<ConfigureMesh, "voterReplaceAfterMs" | "votersMax"> {
+): Pick<ConfigureMesh, "voterReplaceAfterMs" | "votersMax" | "userIsolation"> {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
   const voterReplaceAfterMs = request.voterReplaceAfterMs === 0 ? null : request.voterReplaceAfterMs;
   const votersMax = request.votersMax === 0 ? null : request.votersMax;
-  if (voterReplaceAfterMs === null && votersMax === null)
-    throw refused("the call names no setting; give voter_replace_after_ms, voters_max or both");
+  const { userIsolation } = request;
+  if (voterReplaceAfterMs === null && votersMax === null && userIsolation === undefined)
+    throw refused("the call names no setting; give voter_replace_after_ms, voters_max or user_isolation");
   if (
     voterReplaceAfterMs !== null &&
     (voterReplaceAfterMs < REPLACE_AFTER_MIN_MS || voterReplaceAfterMs > REPLACE_AFTER_MAX_MS)
@@ -144,7 +146,7 @@ function settingsOf(
   }
   if (votersMax !== null && votersMax !== 3 && votersMax !== 5)
     throw refused(`voters_max is ${votersMax}; it must be 3 or 5`);
-  return { voterReplaceAfterMs, votersMax };
+  return { voterReplaceAfterMs, votersMax, ...(userIsolation !== undefined && { userIsolation }) };
 }
 
 /** The leader's view of the voters, all taken after one confirmed raft round. */

@@ -15,11 +15,15 @@ import {
   checkName,
   checkRequestId,
   freshStore,
+  needFormat,
   resultOf,
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
+import { isSystemAccount } from "../../../runtime/passwd.ts";
+import type { NodeAccount } from "../../../scheduler/model/users/account.ts";
+import { accountOf } from "../../../scheduler/model/users/confinement.ts";
 
 const DAY_MS = 86_400_000;
 const VALID_MAX_MS = 7 * DAY_MS;
@@ -43,6 +47,8 @@ export async function setPerson(
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (7 days)`);
   const store = storeOf(context);
   requireUserSupport(store);
+  const account = parseAccount(request);
+  if (account !== undefined) needFormat(context, "map users to accounts", 3);
   const at = context.now();
   const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by, requestId }) : null;
   const role = roleNamed(request.role);
@@ -55,6 +61,7 @@ export async function setPerson(
       by,
       ...(role !== undefined && { role }),
       ...(workspace !== undefined && { workspace: workspace || null }),
+      ...(account !== undefined && { account }),
       ...(made !== null && {
         token: { id: made.id, secretHash: hashSecret(made.secret), expiresAt: at + (validMs || DAY_MS) },
       }),
@@ -62,7 +69,7 @@ export async function setPerson(
   );
   const user = store.view().mesh?.people?.find((one) => one.name === name);
   return {
-    person: user === undefined ? null : presentUser(user),
+    person: user === undefined ? null : presentUser(store, user),
     token: made === null ? "" : context.joinToken(made),
     // An earlier try of this request may have made the token. Then that token's expiry holds.
     expiresAtMs: made === null ? 0 : (store.view().tokens.get(made.id)?.expiresAt ?? 0),
@@ -73,8 +80,11 @@ export async function listPeople(
   context: ApiContext,
   _request: ListPeopleRequest__Output,
 ): Promise<ListPeopleReply> {
-  const users = (await freshStore(context)).view().mesh?.people ?? [];
-  return { people: users.filter(({ removed }) => removed === undefined).map(presentUser) };
+  const store = await freshStore(context);
+  const users = store.view().mesh?.people ?? [];
+  return {
+    people: users.filter(({ removed }) => removed === undefined).map((user) => presentUser(store, user)),
+  };
 }
 
 export async function removePerson(
@@ -89,8 +99,31 @@ export async function removePerson(
   return {};
 }
 
-function presentUser({ name, role, workspace = "", at, by }: UserRecord): PresentedUser {
-  return { name, role, workspace, sinceMs: at, addedBy: by };
+/** Null ends the mapping, undefined keeps it. Nodes may have other accounts than the leader, so each checks again. */
+function parseAccount({
+  account: name,
+  allowSystemAccount,
+}: SetPersonRequest__Output): NodeAccount | null | undefined {
+  if (name === undefined) return undefined;
+  if (name === "") return null;
+  if (!/^(?!\d+$)\w[-\w.@]{0,63}$/.test(name))
+    throw invalid(
+      `${JSON.stringify(name.slice(0, 70))} is not the name of an account: give one as id -un prints it`,
+    );
+  if (name === "root")
+    throw invalid("no user can be mapped to the system account root: give the role operator instead");
+  if (allowSystemAccount === true) return { kind: "node", name, system: true };
+  if (isSystemAccount(name))
+    throw invalid(
+      `${name} is a system account, which services may use: give another, or add --allow-system-account`,
+    );
+  return { kind: "node", name };
+}
+
+function presentUser(store: Store, { name, role, workspace = "", at, by }: UserRecord): PresentedUser {
+  const account = accountOf(store.view().mesh, name);
+  const shown = account && (account.kind === "mesh" ? { uid: account.uid } : { account: account.name });
+  return { name, role, workspace, sinceMs: at, addedBy: by, ...shown };
 }
 
 export function roleNamed(text: string): UserRole | undefined {

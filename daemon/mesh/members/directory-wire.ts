@@ -35,11 +35,12 @@ export function removedOf({ removed }: Directory__Output): Removed | undefined {
 
 /** The users in a directory message; undefined if it comes from an older version. */
 export function usersOf(directory: Directory__Output): readonly PersonOfMesh[] | undefined {
-  return directory.people?.people.map(({ name, number, role, workspace }) => ({
+  return directory.people?.people.map(({ name, number, role, workspace, account }) => ({
     name,
     number,
     role: isUserRole(role) ? role : null,
     ...(workspace !== "" && { workspace }),
+    ...(account !== undefined && { account }),
   }));
 }
 

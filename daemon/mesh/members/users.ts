@@ -14,6 +14,8 @@ export interface PersonOfMesh extends Pick<Access, "workspace"> {
   readonly number: number;
   /** Null once the access has ended. */
   readonly role: UserRole | null;
+  /** The account of the user's jobs, as `formatAccount` writes it; absent if each node decides. */
+  readonly account?: string;
 }
 
 export const unknownUsers: readonly PersonOfMesh[] = [];

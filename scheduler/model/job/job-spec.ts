@@ -31,6 +31,7 @@ import type { Trial } from "./sweep.ts";
 import { volume } from "./volume.ts";
 import { CHECKPOINT_SAVERS } from "./checkpoint.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
+import type { Account } from "../users/account.ts";
 
 const jobNumber = z.int().min(1).transform(jobId);
 const pythonScript = z.object({ interpreter: text, path: text, arguments: text });
@@ -151,6 +152,11 @@ const stored = z.object({
 });
 const code: z.ZodType<Code> = stored;
 
+const account: z.ZodType<Account> = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("mesh"), name, uid: z.int() }),
+  z.object({ kind: z.literal("node"), name, system: z.literal(true).exactOptional() }),
+]);
+
 const jobData: z.ZodType<JobData> = z.object({
   name,
   path: text.exactOptional(),
@@ -230,6 +236,8 @@ export const jobSpec = z.object({
   runAs: name.exactOptional(),
   /** The job never runs as root or as the daemon's user: whoever submitted it has no rights on the machines. */
   confined: z.literal(true).exactOptional(),
+  /** The submitter's account, for a job without `runAs`; absent if each node decides. */
+  account: account.exactOptional(),
   container: container.exactOptional(),
   /** A command line that sets up what the code needs, once for all jobs of a node that need the same. */
   setup: text.exactOptional(),

@@ -1,6 +1,7 @@
 import type { JobId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { Submission } from "./job.ts";
+import type { Confinement } from "../users/confinement.ts";
 
 /** A trial's value for each parameter, by name. */
 export type TrialParameters = Readonly<Record<string, string | number>>;
@@ -16,14 +17,12 @@ export interface Trial {
  * Jobs that are made from one file, each with other parameters. New ones are submitted as earlier ones end, so a
  * sweep of any size costs only what its current jobs cost.
  */
-export interface Sweep extends Omit<Submission, "spec"> {
+export interface Sweep extends Omit<Submission, "spec">, Confinement {
   readonly name: string;
   /** The text from which the trials are made, already checked. */
   readonly file: string;
   /** How many there are; their indexes are 0, 1, 2, ... */
   readonly trials: number;
-  /** As in the specs of its trials. */
-  readonly confined?: true;
   /** At most this many submitted trials have not ended at any time. */
   readonly atOnce: number;
   /** The index of the first trial that has not been submitted yet. */

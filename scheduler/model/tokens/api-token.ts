@@ -10,6 +10,8 @@ export interface ApiToken {
   readonly role: UserRole;
   /** The same as for a user. */
   readonly workspace?: string;
+  /** The same as for a user. */
+  readonly uid?: number;
   /** Unix ms, as `expiresAt`. */
   readonly at: number;
   readonly expiresAt: number;

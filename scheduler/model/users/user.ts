@@ -1,3 +1,5 @@
+import type { NodeAccount } from "./account.ts";
+
 /** The roles of users. Each role may do all that those before it may. */
 export const USER_ROLES = ["reader", "contributor", "operator", "owner"] as const;
 export type UserRole = (typeof USER_ROLES)[number];
@@ -13,6 +15,10 @@ export interface UserRecord {
   readonly role: UserRole;
   /** The only workspace that the role is for; absent for all. */
   readonly workspace?: string;
+  /** Of the user's own account; absent until the mesh has user isolation. */
+  readonly uid?: number;
+  /** The user's jobs run under this account instead. */
+  readonly account?: NodeAccount;
   readonly at: number;
   /** The user who granted the access. */
   readonly by: string;

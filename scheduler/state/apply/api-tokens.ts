@@ -8,6 +8,7 @@ import type { ApplyResult } from "../../model/command.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { withUids } from "../uids.ts";
 
 export function createApiToken(state: State, { requestId, token, at }: CreateApiToken): ApplyResult {
   return once(state, requestId, () => {
@@ -25,7 +26,7 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
     if (valid.length >= API_TOKENS_MAX)
       return refused("impossible", `${API_TOKENS_MAX} tokens are valid, no more can be kept: revoke one`);
     const apiTokens = [...valid, { ...token, at }].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    state.setMesh({ ...mesh, apiTokens });
+    state.setMesh(withUids({ ...mesh, apiTokens }, at));
     return APPLIED;
   });
 }

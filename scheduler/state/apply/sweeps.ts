@@ -1,5 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { isConfined } from "../../model/users/confinement.ts";
+import { confine, confinementOf } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
 import { indexesOf, indexSet, without } from "../../model/index-set.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
@@ -19,8 +19,8 @@ export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
   const id = nextJob(state);
   const queuedFrom = Math.max(at, state.newestQueuedFrom);
   const asked = { id, requestId, submittedAt: at, queuedFrom, submittedBy };
-  const confined = isConfined(state.mesh, submittedBy) && ({ confined: true } as const);
-  state.putSweep({ ...asked, ...sweep, ...confined, next: 0, again: [], stopped: null });
+  const confinement = confinementOf(state.mesh, submittedBy);
+  state.putSweep({ ...asked, ...sweep, ...confinement, next: 0, again: [], stopped: null });
   return { kind: "job", job: id };
 }
 
@@ -39,7 +39,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const tries = state.trialsOf(sweep.id).get(trial.index)?.id ?? 0;
   const requestId = `${sweep.requestId}/${trial.index}/${tries}`;
   const { submittedBy, queuedFrom } = sweep;
-  const whole = { ...withVersions(state, spec), ...(sweep.confined && { confined: sweep.confined }) };
+  const whole = confine(withVersions(state, spec), sweep);
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
   enterJob(state, newJob(submission));

@@ -6,6 +6,7 @@ import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { addJoinToken } from "./mesh.ts";
+import { withUids } from "../uids.ts";
 
 export function setPerson(state: State, command: SetPerson): ApplyResult {
   return once(state, command.requestId, () => {
@@ -23,13 +24,13 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
       return refused("already-exists", `${name} is the name of a token: gpumesh api-token revoke ${name}`);
     const number = isNew ? Math.max(0, ...users.map((user) => user.number)) + 1 : known.number;
     const before: UserRecord = isNew ? { name, number, role: "contributor", at, by } : known;
-    const user = { ...within(before, workspace), role: role ?? before.role };
+    const user = { ...mapped(within(before, workspace), command.account), role: role ?? before.role };
     if (token !== undefined) {
       const terms = { person: { name, number }, uses: 1, by };
       const added = addJoinToken(state, { kind: "addJoinToken", at, ...token, terms });
       if (added.kind === "refused") return added;
     }
-    return put(state, user);
+    return put(state, user, at);
   });
 }
 
@@ -39,7 +40,7 @@ export function removePerson(state: State, { requestId, name, at, by }: RemovePe
     if (known === undefined) return refused("not-found", `the mesh has given access to nobody named ${name}`);
     if (known.removed !== undefined) return APPLIED;
     endTokensOf(state, name);
-    return put(state, { ...known, removed: { at, by } });
+    return put(state, { ...known, removed: { at, by } }, at);
   });
 }
 
@@ -72,10 +73,19 @@ function within(
   return workspace ? { ...user, workspace } : user;
 }
 
-function put(state: State, user: UserRecord): ApplyResult {
+/** The user with this account of the nodes. Null is for none, undefined for the present one. */
+function mapped(
+  { account: present, ...user }: UserRecord,
+  account: SetPerson["account"] = present,
+): UserRecord {
+  return account ? { ...user, account } : user;
+}
+
+function put(state: State, user: UserRecord, at: number): ApplyResult {
   const { mesh } = state;
   if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
   const others = (mesh.people ?? []).filter(({ name }) => name !== user.name);
-  state.setMesh({ ...mesh, people: [...others, user].toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
+  const users = [...others, user].toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  state.setMesh(withUids({ ...mesh, people: users }, at));
   return APPLIED;
 }

@@ -3,6 +3,7 @@ import { jobFloorOfRecovery, machineFloorOfRecovery } from "../numbering.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { withUids } from "../uids.ts";
 
 /** Long enough for a voter to reboot or upgrade. Short enough that a second voter is rarely lost in this time. */
 export const VOTER_REPLACE_AFTER_MS_DEFAULT = 5 * 60_000;
@@ -11,11 +12,14 @@ export function configureMesh(state: State, command: ConfigureMesh): ApplyResult
   return once(state, command.requestId, () => {
     if (state.mesh === null) return refused("not-found", "this mesh is not initialised yet");
     const { voterReplaceAfterMs, votersMax } = state.mesh;
-    state.setMesh({
+    const { userIsolation, at } = command;
+    const mesh = {
       ...state.mesh,
       voterReplaceAfterMs: command.voterReplaceAfterMs ?? voterReplaceAfterMs,
       votersMax: command.votersMax ?? votersMax,
-    });
+      ...(userIsolation !== undefined && { userIsolation }),
+    };
+    state.setMesh(withUids(mesh, at));
     return APPLIED;
   });
 }

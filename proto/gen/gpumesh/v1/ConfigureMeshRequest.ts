@@ -15,6 +15,11 @@ export interface ConfigureMeshRequest {
    * The most daemons that vote: 3 or 5; 0 for no change.
    */
   'votersMax'?: (number);
+  /**
+   * Whether users and workspaces are isolated from each other; absent for no change.
+   */
+  'userIsolation'?: (boolean);
+  '_userIsolation'?: "userIsolation";
 }
 
 export interface ConfigureMeshRequest__Output {
@@ -30,4 +35,9 @@ export interface ConfigureMeshRequest__Output {
    * The most daemons that vote: 3 or 5; 0 for no change.
    */
   'votersMax': (number);
+  /**
+   * Whether users and workspaces are isolated from each other; absent for no change.
+   */
+  'userIsolation'?: (boolean);
+  '_userIsolation'?: "userIsolation";
 }

@@ -43,7 +43,17 @@ export interface Mesh {
    * The same for jobs without GPUs.
    */
   'idleCpuJobs'?: (_gpumesh_v1_IdleJob)[];
+  /**
+   * Whether users and workspaces are isolated from each other; absent from an older leader.
+   */
+  'userIsolation'?: (boolean);
+  /**
+   * The number of users and API tokens that may submit jobs, but have no rights on the machines.
+   */
+  'confinedUsers'?: (number);
   '_exactSlotsUsed'?: "exactSlotsUsed";
+  '_userIsolation'?: "userIsolation";
+  '_confinedUsers'?: "confinedUsers";
 }
 
 export interface Mesh__Output {
@@ -86,5 +96,15 @@ export interface Mesh__Output {
    * The same for jobs without GPUs.
    */
   'idleCpuJobs': (_gpumesh_v1_IdleJob__Output)[];
+  /**
+   * Whether users and workspaces are isolated from each other; absent from an older leader.
+   */
+  'userIsolation'?: (boolean);
+  /**
+   * The number of users and API tokens that may submit jobs, but have no rights on the machines.
+   */
+  'confinedUsers'?: (number);
   '_exactSlotsUsed'?: "exactSlotsUsed";
+  '_userIsolation'?: "userIsolation";
+  '_confinedUsers'?: "confinedUsers";
 }

@@ -78,7 +78,12 @@ export interface Node {
    */
   'exactSlotsUsed'?: (number | string);
   'rdmaPorts'?: (_gpumesh_v1_RdmaPort)[];
+  /**
+   * Whether the daemon is root and may mount; absent for an older one.
+   */
+  'canMount'?: (boolean);
   '_exactSlotsUsed'?: "exactSlotsUsed";
+  '_canMount'?: "canMount";
 }
 
 export interface Node__Output {
@@ -149,5 +154,10 @@ export interface Node__Output {
    */
   'exactSlotsUsed'?: (number);
   'rdmaPorts': (_gpumesh_v1_RdmaPort__Output)[];
+  /**
+   * Whether the daemon is root and may mount; absent for an older one.
+   */
+  'canMount'?: (boolean);
   '_exactSlotsUsed'?: "exactSlotsUsed";
+  '_canMount'?: "canMount";
 }

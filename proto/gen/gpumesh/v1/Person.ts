@@ -20,6 +20,16 @@ export interface Person {
    * The only workspace that the role is for; empty for all.
    */
   'workspace'?: (string);
+  /**
+   * The existing account of the nodes that runs the user's jobs, if the user is mapped to one.
+   */
+  'account'?: (string);
+  /**
+   * The uid of the user's jobs, if they run under an account that the mesh has made.
+   */
+  'uid'?: (number | string | Long);
+  '_account'?: "account";
+  '_uid'?: "uid";
 }
 
 export interface Person__Output {
@@ -40,4 +50,14 @@ export interface Person__Output {
    * The only workspace that the role is for; empty for all.
    */
   'workspace': (string);
+  /**
+   * The existing account of the nodes that runs the user's jobs, if the user is mapped to one.
+   */
+  'account'?: (string);
+  /**
+   * The uid of the user's jobs, if they run under an account that the mesh has made.
+   */
+  'uid'?: (number);
+  '_account'?: "account";
+  '_uid'?: "uid";
 }

@@ -16,6 +16,11 @@ export interface PersonOfMesh {
    * The only workspace that the role is for; empty for all.
    */
   'workspace'?: (string);
+  /**
+   * The account of the user's jobs, as NAME or NAME:UID; absent if each node decides.
+   */
+  'account'?: (string);
+  '_account'?: "account";
 }
 
 export interface PersonOfMesh__Output {
@@ -32,4 +37,9 @@ export interface PersonOfMesh__Output {
    * The only workspace that the role is for; empty for all.
    */
   'workspace': (string);
+  /**
+   * The account of the user's jobs, as NAME or NAME:UID; absent if each node decides.
+   */
+  'account'?: (string);
+  '_account'?: "account";
 }

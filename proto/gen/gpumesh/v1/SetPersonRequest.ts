@@ -21,7 +21,17 @@ export interface SetPersonRequest {
    * The only workspace that the role is for; empty for all. Absent to keep the present one; a new user then has all.
    */
   'workspace'?: (string);
+  /**
+   * An existing account of the nodes for the user's jobs; empty to end the mapping. Absent to keep the present one.
+   */
+  'account'?: (string);
+  /**
+   * Accept a system account as `account`, other than root.
+   */
+  'allowSystemAccount'?: (boolean);
   '_workspace'?: "workspace";
+  '_account'?: "account";
+  '_allowSystemAccount'?: "allowSystemAccount";
 }
 
 export interface SetPersonRequest__Output {
@@ -43,5 +53,15 @@ export interface SetPersonRequest__Output {
    * The only workspace that the role is for; empty for all. Absent to keep the present one; a new user then has all.
    */
   'workspace'?: (string);
+  /**
+   * An existing account of the nodes for the user's jobs; empty to end the mapping. Absent to keep the present one.
+   */
+  'account'?: (string);
+  /**
+   * Accept a system account as `account`, other than root.
+   */
+  'allowSystemAccount'?: (boolean);
   '_workspace'?: "workspace";
+  '_account'?: "account";
+  '_allowSystemAccount'?: "allowSystemAccount";
 }
