@@ -217,7 +217,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "tools",
     stage: "long",
     include: ["test/tools/**/*.test.ts"],
-    needs: ["root", "network namespaces", "tools"],
+    needs: ["root", "network namespaces", "docker", "tools"],
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 15,

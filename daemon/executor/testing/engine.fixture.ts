@@ -1,5 +1,5 @@
 import { execFileSync, spawn, spawnSync, type ChildProcess } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -15,9 +15,10 @@ export class PrivateEngine {
   readonly #socket = join(this.root, "sock");
   #process: ChildProcess | null = null;
 
-  /** Starts it, with the image `small`. */
-  static async open(): Promise<PrivateEngine> {
+  /** Starts it, with the image `small` and these settings of daemon.json. */
+  static async open(settings: object = {}): Promise<PrivateEngine> {
     const engine = new PrivateEngine();
+    writeFileSync(join(engine.root, "daemon.json"), JSON.stringify(settings));
     process.env["DOCKER_HOST"] = `unix://${engine.#socket}`;
     try {
       await engine.start();
@@ -30,7 +31,7 @@ export class PrivateEngine {
   }
 
   async start(): Promise<void> {
-    const places = { "data-root": "data", "exec-root": "exec", pidfile: "pid" };
+    const places = { "data-root": "data", "exec-root": "exec", pidfile: "pid", "config-file": "daemon.json" };
     const words = Object.entries(places).map(([option, name]) => `--${option}=${join(this.root, name)}`);
     const alone = ["--bridge=none", "--iptables=false", "--ip-forward=false"];
     const child = spawn("dockerd", [...words, ...alone, "-H", `unix://${this.#socket}`], {
