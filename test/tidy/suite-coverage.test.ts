@@ -8,7 +8,6 @@ describe("suiteComplaints", () => {
     "daemon/raft/core/raft.test.ts",
     "test/tidy.test.ts",
     "test/tidy/marks.test.ts",
-    "test/contract/store.test.ts",
     "test/faults/failover.test.ts",
     "test/cluster/launch.mpi.test.ts",
     "test/hosts/partition.test.ts",

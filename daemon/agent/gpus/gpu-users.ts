@@ -12,24 +12,25 @@ export type GpuUsers =
   | { readonly kind: "known"; readonly users: readonly GpuUser[] }
   | { readonly kind: "unknown"; readonly reason: string };
 
-export type GpuUser = /** A process of an attempt on this node, such as `12.1`. */
-(
-  | { readonly kind: "part"; readonly attempt: string }
-  /** Any other process that computes. Jobs may run beside one that is `tolerated`. */
-  | { readonly kind: "other" | "tolerated" }
-  /**
-   * The driver names a process that this daemon cannot find (`unseen`), or names none although memory is in use
-   * (`unlisted`). The process has died without releasing the GPU yet, or runs in a container that is not visible here.
-   */
-  | { readonly kind: "unseen" | "unlisted" }
-  /** It only has the device file open, and may have escaped from an attempt. The time is of `performance.now`. */
-  | { readonly kind: "stray"; readonly startedAtMs: number }
-) & {
-  /** The whole GPU, also for a process on one of its MIG devices. */
-  readonly gpuUuid: string;
-  /** For display: `python train.py (pid 12, user bob)`. */
-  readonly who: string;
-};
+export type GpuUser =
+  /** A process of an attempt on this node, such as `12.1`. */
+  (
+    | { readonly kind: "part"; readonly attempt: string }
+    /** Any other process that computes. Jobs may run beside one that is `tolerated`. */
+    | { readonly kind: "other" | "tolerated" }
+    /**
+     * The driver names a process that this daemon cannot find (`unseen`), or names none although memory is in use
+     * (`unlisted`). The process has died without releasing the GPU yet, or runs in a container that is not visible here.
+     */
+    | { readonly kind: "unseen" | "unlisted" }
+    /** It only has the device file open, and may have escaped from an attempt. The time is of `performance.now`. */
+    | { readonly kind: "stray"; readonly startedAtMs: number }
+  ) & {
+    /** The whole GPU, also for a process on one of its MIG devices. */
+    readonly gpuUuid: string;
+    /** For display: `python train.py (pid 12, user bob)`. */
+    readonly who: string;
+  };
 
 export interface GpuUsersSources {
   readonly computeProcesses: () => Promise<GpuProcesses>;

@@ -42,7 +42,7 @@ it("the registry's password is sent with the pull, and written to no record", as
   const pulled = vi.spyOn<Executor, "openContainer">(executor, "openContainer");
   part.secrets.tell(secrets);
   await part.prepare();
-  expect(pulled.mock.lastCall?.[2]).toEqual({ username: "ann", password: "hunter3" });
+  expect(pulled.mock.calls[0]?.[2]).toEqual({ username: "ann", password: "hunter3" });
   expect(JSON.stringify(opened.mock.calls)).not.toContain("hunter3");
 });
 
