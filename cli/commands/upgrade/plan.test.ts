@@ -22,6 +22,7 @@ function planned(machines: readonly Machine[], ...from: readonly string[]): read
   if (plan.kind === "unclear") return [plan.why];
   return plan.steps.map((step) => {
     if (step.kind === "left") return `${step.name} left: ${step.why}`;
+    if (step.kind === "excepted") return `${step.name} is excepted`;
     if (step.kind === "runs it") return `${step.name} runs ${plan.version}`;
     return `${step.name} gets ${plan.version} from ${plan.origins.get(step.arch)?.name ?? "nobody"}`;
   });
@@ -81,4 +82,19 @@ it("says what to do where it cannot upgrade a machine", () => {
   expect(planned([machine("b", { kind: "by hand", arch: "x64" })])).toEqual([
     expect.stringContaining("Upgrade one machine first"),
   ]);
+});
+
+it("leaves an excepted node alone, and refuses one that keeps no way back open", () => {
+  const old = runs("0.9.0-111");
+  const machines = [
+    machine("a", runs("0.10.0-222")),
+    machine("b", old),
+    machine("c", old),
+    machine("d", old, { state: "lost" }),
+  ];
+  expect(planUpgrade(machines, [], ["b"])).toMatchObject({
+    steps: ["runs it", "excepted", "upgrade", "left"].map((kind) => ({ kind })),
+  });
+  for (const name of ["a", "d"])
+    expect(planUpgrade(machines, [], [name])).toHaveProperty("why", expect.stringContaining("no way back"));
 });

@@ -19,6 +19,7 @@ export interface Origin {
 export type UpgradeAction =
   | { readonly kind: "runs it"; readonly name: string }
   | { readonly kind: "upgrade"; readonly name: string; readonly arch: string }
+  | { readonly kind: "excepted"; readonly name: string }
   /** It cannot be upgraded from here. `why` says what to do. */
   | { readonly kind: "left"; readonly name: string; readonly why: string };
 
@@ -37,8 +38,13 @@ export type Plan =
  * Finds out which machines get which build: that of the newest version in the mesh.
  *
  * @param from nodes whose build the others get instead
+ * @param except nodes that keep their build
  */
-export function planUpgrade(machines: readonly Machine[], from: readonly string[]): Plan {
+export function planUpgrade(
+  machines: readonly Machine[],
+  from: readonly string[],
+  except: readonly string[] = [],
+): Plan {
   const serving = machines.flatMap(asOrigin);
   const stranger = from.find((name) => !serving.some((machine) => machine.name === name));
   if (stranger !== undefined) return { kind: "unclear", why: whyNoOrigin(machines, stranger) };
@@ -62,7 +68,17 @@ export function planUpgrade(machines: readonly Machine[], from: readonly string[
   }
   const steps = machines
     .toSorted((one, other) => weightOf(one) - weightOf(other))
-    .map((machine) => stepOf(machine, version, origins));
+    .map((machine) => stepOf(machine, version, origins))
+    .map((step): UpgradeAction =>
+      step.kind !== "runs it" && except.includes(step.name) ? { kind: "excepted", name: step.name } : step,
+    );
+  const keepsOld = ({ name, state }: Machine): boolean =>
+    state !== "lost" && steps.some((step) => step.name === name && step.kind === "excepted");
+  if (except.length > 0 && !machines.some(keepsOld))
+    return {
+      kind: "unclear",
+      why: `--except ${except.join(", ")}: a node that is lost or already runs ${version} keeps no way back open. Name one that runs the old version: gpumesh node list`,
+    };
   return { kind: "plan", version, origins, steps };
 }
 

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { Bind } from "../../cli.ts";
+import type { UpgradeOptions } from "./upgrade-mesh.ts";
 
 /** `gpumesh mesh upgrade` */
 export function addUpgradeCommand(group: Command, bind: Bind): void {
@@ -7,8 +8,13 @@ export function addUpgradeCommand(group: Command, bind: Bind): void {
     .command("upgrade")
     .description("upgrade all nodes, one at a time, to the newest version in the mesh, while jobs run")
     .argument("[archive...]", "first put in this one, e.g. gpumesh-0.3.0-linux-x64.tar.gz")
-    .option("--from <node...>", "put in what this node runs, also if that is older");
-  bind<{ readonly from?: readonly string[] }>(command, async (...typed) => {
+    .option("--from <node...>", "put in what this node runs, also if that is older")
+    .option(
+      "--except <node>",
+      "leave this node on its version, so that you can still roll back; may be repeated",
+      (node, others: readonly string[] | undefined) => [...(others ?? []), node],
+    );
+  bind<UpgradeOptions>(command, async (...typed) => {
     const { upgradeMesh } = await import("./upgrade-mesh.ts");
     return upgradeMesh(...typed);
   });

@@ -2,6 +2,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { note, present, print, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -20,10 +21,15 @@ const SILENT_MS_MAX = 3_000;
 /** A voter that lacks no more of the log than this will have it in a moment. */
 const BEHIND_MAX = 1_000;
 
+export interface UpgradeOptions {
+  readonly from?: readonly string[];
+  readonly except?: readonly string[];
+}
+
 /** Goes through the machines of a mesh. Returns the exit code. */
 export async function upgradeMesh(
   cli: Cli,
-  options: GlobalOptions & { readonly from?: readonly string[] },
+  options: GlobalOptions & UpgradeOptions,
   archives: readonly string[],
 ): Promise<number> {
   const wanted = archives.map(archiveOf);
@@ -31,6 +37,10 @@ export async function upgradeMesh(
   if (from.length > 0 && wanted.length > 0)
     throw new CliError("name archives or --from, not both", EXIT.usage);
   const machines = await withMesh(cli, options, (mesh) => lookAtAll(mesh));
+  const names = machines.map(({ name }) => name);
+  const unknown = options.except?.find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw new CliError(`--except: ${unknownName("node", unknown, names)}`, EXIT.usage);
   const timeouts = { answered: AWAY_S_MAX, unanswered: AWAY_S_MAX };
   return withMesh(
     cli,
@@ -74,19 +84,19 @@ async function lookAtAll(mesh: Mesh): Promise<readonly Machine[]> {
 /** How the upgrade of one machine ended. */
 interface Outcome {
   readonly node: string;
-  readonly result: "runs it already" | "upgraded" | "left" | "failed" | "not tried";
+  readonly result: "runs it already" | "upgraded" | "excepted" | "left" | "failed" | "not tried";
   readonly reason: string;
 }
 
 class Upgrade {
   readonly #cli: Cli;
-  readonly #options: GlobalOptions;
+  readonly #options: GlobalOptions & UpgradeOptions;
   readonly #mesh: Mesh;
   readonly #outcomes: Outcome[] = [];
   #nameWidth = 0;
   #isStopping = false;
 
-  constructor(cli: Cli, options: GlobalOptions, mesh: Mesh) {
+  constructor(cli: Cli, options: GlobalOptions & UpgradeOptions, mesh: Mesh) {
     this.#cli = cli;
     this.#options = options;
     this.#mesh = mesh;
@@ -104,18 +114,26 @@ class Upgrade {
       note(this.#cli, "Stopping after this machine. Ctrl-C again leaves it as it is.");
     });
     try {
+      const { except = [] } = this.#options;
+      const included = machines.filter(({ name }) => !except.includes(name));
       const first: string[] = [];
-      for (const archive of archives) first.push(await this.#putIn(archive, machines));
+      for (const archive of archives) first.push(await this.#putIn(archive, included));
       const known = first.length === 0 ? machines : await lookAtAll(this.#mesh);
-      const plan = planUpgrade(known, first.length === 0 ? from : first);
+      const plan = planUpgrade(known, first.length === 0 ? from : first, except);
       if (plan.kind === "unclear") throw new CliError(plan.why, EXIT.failed);
+      const fallback = plan.steps.find(({ kind }) => kind === "excepted")?.name;
       await this.#carryOut(plan, first);
+      if (fallback !== undefined)
+        note(
+          this.#cli,
+          `To finish: gpumesh mesh upgrade. To roll back: gpumesh mesh upgrade --from ${fallback}`,
+        );
     } finally {
       release();
     }
     if (this.#options.output === "json") await present(this.#cli, this.#options, this.#outcomes, () => "");
     const isDone = this.#outcomes.every(
-      ({ result }) => result === "runs it already" || result === "upgraded",
+      ({ result }) => result === "runs it already" || result === "upgraded" || result === "excepted",
     );
     return isDone ? EXIT.ok : this.#isStopping ? EXIT.interrupted : EXIT.failed;
   }
@@ -151,6 +169,10 @@ class Upgrade {
     for (const step of steps) {
       const { name } = step;
       if (step.kind === "left") continue;
+      if (step.kind === "excepted") {
+        await this.#tell({ node: name, result: "excepted", reason: "" }, "keeps its version");
+        continue;
+      }
       if (step.kind === "runs it") {
         const result = upgradedBefore.includes(name) ? "upgraded" : "runs it already";
         await this.#tell({ node: name, result, reason: "" }, `${version}  ${result}`);
