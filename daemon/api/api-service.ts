@@ -15,7 +15,7 @@ import { Forwarder, forwardedUser } from "./middleware/forward.ts";
 import type { IncomingCall } from "./middleware/guard.ts";
 import type { HeldLogs } from "./jobs/read-log.ts";
 import { readLog } from "./jobs/read-log.ts";
-import { readTunnelRequest, memberNamed, mustBeConfined, openTunnel, placeOf } from "./jobs/tunnel.ts";
+import { readTunnelRequest, memberNamed, authorizeCommand, openTunnel, placeOf } from "./jobs/tunnel.ts";
 import type { ApiContext } from "./api-context.ts";
 import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { Handler, LeaderCalls } from "./leader-calls.ts";
@@ -181,12 +181,13 @@ export function apiService(options: ApiOptions): ApiHandlers {
         const open = await readTunnelRequest(call);
         if (open.node !== "") needRole(options.directory, call, COMMAND_ON_NODE);
         const job = open.node === "" ? await findJob(call, { jobId: open.jobId }) : null;
-        if (job !== null && open.command && isConfinedCaller(options.directory, call)) mustBeConfined(job);
+        if (job !== null && open.command && isConfinedCaller(options.directory, call))
+          authorizeCommand(job, user);
         const place =
           job === null
             ? { node: memberNamed(options.directory, open.node), attempt: open.attempt }
             : placeOf(job, open);
-        openTunnel(options.peers, place, open, user, call);
+        openTunnel(options.peers, place, { ...open, ownPortsOnly: job?.isolated === true }, user, call);
       }),
   });
 }

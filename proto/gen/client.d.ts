@@ -423,6 +423,11 @@ interface Job__Output {
    * The logs and results that were lost with deleted machines, a line for each of the last few; absent for none.
    */
   'lostFiles'?: (string);
+  /**
+   * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
+   */
+  'isolated'?: (boolean);
+  '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
 }
 /**
@@ -1165,6 +1170,11 @@ interface DataSet__Output {
    * The jobs that name it and have not ended.
    */
   'jobs': (number)[];
+  /**
+   * Only jobs of this workspace read it; absent if all share it.
+   */
+  'workspace'?: (string);
+  '_workspace'?: "workspace";
 }
 interface FileServer__Output {
   'name': (string);
@@ -1837,10 +1847,12 @@ interface DataCalls {
    * @param content from `putTree`, or a tar file from `putContent`; null removes the data set
    * @param options.files how many files it has, for display
    * @param options.fileBytes the size of those files together
+   * @param options.workspace the only workspace whose jobs read it; under user isolation, by default that of the caller
    */
   setDataSet(name: string, content: Content__Output | null, options?: {
     readonly files?: number;
     readonly fileBytes?: number;
+    readonly workspace?: string | undefined;
     readonly requestId?: string;
   }): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;

@@ -93,6 +93,10 @@ export class PartRunner implements GpuHolder {
     return this.#entry;
   }
 
+  get handle(): PartHandle {
+    return this.#handle;
+  }
+
   get exits(): PartExits {
     return this.#commands.exits;
   }

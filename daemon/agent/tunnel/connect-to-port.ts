@@ -15,7 +15,11 @@ export async function connectToPort(port: number, host: string | undefined): Pro
       socket.destroy();
     }
   }
-  throw new Error(
+  throw nothingListens(port);
+}
+
+export function nothingListens(port: number): Error {
+  return new Error(
     `nothing listens on port ${port} there: start the server in the job, or give the port that it names`,
   );
 }

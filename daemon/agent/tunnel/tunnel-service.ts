@@ -3,14 +3,18 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import { parseAddress } from "../../../scheduler/model/text/address.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
+import type { TunnelOpen__Output } from "../../../proto/gen/gpumesh/v1/TunnelOpen.ts";
 import { joinStream } from "../../mesh/relay.ts";
+import { tokenEntry } from "../../executor/part-folder.ts";
+import { findTaggedProcesses } from "../../executor/processes/tagged-processes.ts";
 import type { Agent } from "../agent.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import type { CommandSite } from "../remote-shell/run-shell.ts";
 import type { ExecTask, TunnelCall } from "./exec-session.ts";
 import type { ExecSessions } from "./exec-sessions.ts";
-import { connectToPort } from "./connect-to-port.ts";
+import { nothingListens, connectToPort } from "./connect-to-port.ts";
 import { parseUserCommand, type UserCommand } from "./user-command.ts";
+import { findPortOwner } from "./port-owner.ts";
 
 /**
  * The far end of a tunnel. Another daemon has checked the user's rights. Here the user reaches this node's part of a
@@ -46,7 +50,7 @@ export function serveTunnel(
       return refuse(grpc.status.UNAVAILABLE, `${part.name} has not started on its node yet: call again`);
     if (!open || part?.entry.kind !== "started" || part.isEnding)
       throw new Error("that attempt does not run on this node");
-    if (!open.command) return joinPort(part, open.port ?? 0, call, audit);
+    if (!open.command) return joinPort(part, open, call, audit);
     const task = { attempt: part.entry.attempt.number, rank: open.rank };
     return attach(part, parseUserCommand(open.command), task, `in job ${part.name}`);
   };
@@ -60,16 +64,27 @@ export function serveTunnel(
 
 async function joinPort(
   part: PartRunner,
-  port: number,
+  { port = 0, ownPortsOnly }: TunnelOpen__Output,
   call: TunnelCall,
   audit: (what: string) => void,
 ): Promise<void> {
   audit(`connects to port ${port} for job ${part.name}`);
+  if (ownPortsOnly === true) await authorizePort(part, port);
   const socket = await connectToPort(port, ownHost(part));
   if (call.cancelled) return void socket.destroy();
   call.write({ opened: { attempt: part.entry.attempt.number } });
   joinStream(socket, call, (data) => ({ data }));
   call.resume();
+}
+
+async function authorizePort(part: PartRunner, port: number): Promise<void> {
+  const pids = await findTaggedProcesses(tokenEntry(part.handle));
+  const owner = await findPortOwner(port, { pids, uid: part.owner });
+  if (owner === "nobody") throw nothingListens(port);
+  if (owner === "others")
+    throw new Error(
+      `a process outside job ${part.entry.job} listens on port ${port} there: start the job's server on another port`,
+    );
 }
 
 /** The address of this node that the gang knows. */

@@ -73,7 +73,13 @@ export async function getJob(context: ApiContext, request: GetJobRequest__Output
   if ("together" in found) return presentAny(store.view(), found, context);
   const job = await store.wholeJob(found);
   const { evictions, ranMs } = pastOfPool(store.view(), job, context.now());
-  return { ...presentAny(store.view(), job, context), poolEvictions: evictions, poolRanMs: ranMs };
+  const isolated = job.state.kind === "running" && store.view().mesh?.userIsolation === true;
+  return {
+    ...presentAny(store.view(), job, context),
+    poolEvictions: evictions,
+    poolRanMs: ranMs,
+    ...(isolated && { isolated }),
+  };
 }
 
 /**

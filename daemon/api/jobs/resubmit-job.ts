@@ -8,6 +8,7 @@ import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import { retainedUntil } from "../../../scheduler/model/job/retention.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { isConfined } from "../../../scheduler/model/users/confinement.ts";
 import { seal, unseal } from "../../security/sealing.ts";
 import type { Store } from "../../store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, needFormat, type ApiContext } from "../api-context.ts";
@@ -73,19 +74,23 @@ async function rerun(
     throw refusal(jobId, "belongs to an array or a sweep");
   if (found.removed !== undefined) throw refusal(jobId, "was removed");
   const earlier = await store.wholeJob(found);
-  if (found.submittedBy !== user && secretsIn(earlier.spec).some((secret) => !("kept" in secret)))
-    throw refusal(jobId, `has secrets of ${found.submittedBy}`, status.PERMISSION_DENIED);
-  if (found.submittedBy !== user && earlier.spec.uploadedEnvironment !== undefined)
-    throw refusal(
-      jobId,
-      `runs in an environment that ${found.submittedBy} uploaded`,
-      status.PERMISSION_DENIED,
-    );
+  const why = whyPrivate(store, earlier, user);
+  if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   checkRetention(store, earlier, context.now());
   const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
   const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array: null }], user);
   if (verdict?.kind !== "job") return { jobId: 0, faults: [...(verdict?.faults ?? [])] };
   return { jobId: await queue(context, verdict, user), faults: [] };
+}
+
+/** Why a rerun would hand this user something of the job's submitter; null if it would not. */
+function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: string): string | null {
+  if (submittedBy === user) return null;
+  if (secretsIn(spec).some((secret) => !("kept" in secret))) return `has secrets of ${submittedBy}`;
+  if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
+  const { mesh } = store.view();
+  const isPrivate = spec.code !== undefined && mesh?.userIsolation === true && isConfined(mesh, user);
+  return isPrivate ? `runs code that ${submittedBy} uploaded` : null;
 }
 
 /** Throws a CallError if the mesh no longer keeps the job's code, its environment, or its version of a data set. */

@@ -59,12 +59,18 @@ export function memberNamed(directory: Directory, name: string): string {
   throw new CallError(status.NOT_FOUND, unknownName("node", name, known.toSorted()));
 }
 
-/** Throws a CallError if commands in this job have rights that only operators have. */
-export function mustBeConfined({ id, specJson = "", submittedBy }: Job): void {
+/** Throws a CallError unless this user, who is no operator of the mesh, may run commands in the job. */
+export function authorizeCommand({ id, specJson = "", submittedBy, isolated }: Job, user: string): void {
   const { confined } = JSON.parse(specJson) as Partial<JobSpec>;
-  if (confined === true) return;
-  const why = `job ${Number(id)} of ${submittedBy} may run with the rights of the machine`;
-  throw new CallError(status.PERMISSION_DENIED, `${why}, so a command in it needs the role operator`);
+  if (confined === true && (isolated !== true || submittedBy === user)) return;
+  const why =
+    confined === true
+      ? `job ${Number(id)} belongs to ${submittedBy}`
+      : `job ${Number(id)} of ${submittedBy} may run with the rights of the machine`;
+  throw new CallError(
+    status.PERMISSION_DENIED,
+    `${why}, so a command in it needs the role operator for the whole mesh`,
+  );
 }
 
 /**

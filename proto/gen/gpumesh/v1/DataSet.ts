@@ -19,6 +19,11 @@ export interface DataSet {
    * The jobs that name it and have not ended.
    */
   'jobs'?: (number | string | Long)[];
+  /**
+   * Only jobs of this workspace read it; absent if all share it.
+   */
+  'workspace'?: (string);
+  '_workspace'?: "workspace";
 }
 
 export interface DataSet__Output {
@@ -38,4 +43,9 @@ export interface DataSet__Output {
    * The jobs that name it and have not ended.
    */
   'jobs': (number)[];
+  /**
+   * Only jobs of this workspace read it; absent if all share it.
+   */
+  'workspace'?: (string);
+  '_workspace'?: "workspace";
 }

@@ -112,6 +112,11 @@ export interface Job {
    * The logs and results that were lost with deleted machines, a line for each of the last few; absent for none.
    */
   'lostFiles'?: (string);
+  /**
+   * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
+   */
+  'isolated'?: (boolean);
+  '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
 }
 
@@ -218,5 +223,10 @@ export interface Job__Output {
    * The logs and results that were lost with deleted machines, a line for each of the last few; absent for none.
    */
   'lostFiles'?: (string);
+  /**
+   * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
+   */
+  'isolated'?: (boolean);
+  '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
 }

@@ -28,7 +28,12 @@ export interface SetDataSetRequest {
    * The content is from PutTree instead.
    */
   'tree'?: (boolean);
+  /**
+   * The workspace that it belongs to. Under user isolation the default is the caller's, if their role is for one.
+   */
+  'workspace'?: (string);
   '_fileBytes'?: "fileBytes";
+  '_workspace'?: "workspace";
 }
 
 export interface SetDataSetRequest__Output {
@@ -56,5 +61,10 @@ export interface SetDataSetRequest__Output {
    * The content is from PutTree instead.
    */
   'tree': (boolean);
+  /**
+   * The workspace that it belongs to. Under user isolation the default is the caller's, if their role is for one.
+   */
+  'workspace'?: (string);
   '_fileBytes'?: "fileBytes";
+  '_workspace'?: "workspace";
 }

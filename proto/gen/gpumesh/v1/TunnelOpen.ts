@@ -26,7 +26,12 @@ export interface TunnelOpen {
    * Names the job's part on this node, instead of a rank. The part may have no ranks.
    */
   'partNode'?: (string);
+  /**
+   * The port must belong to the job's processes. The called daemon sets this, whatever the caller gives.
+   */
+  'ownPortsOnly'?: (boolean);
   'to'?: "port"|"command";
+  '_ownPortsOnly'?: "ownPortsOnly";
 }
 
 export interface TunnelOpen__Output {
@@ -52,5 +57,10 @@ export interface TunnelOpen__Output {
    * Names the job's part on this node, instead of a rank. The part may have no ranks.
    */
   'partNode': (string);
+  /**
+   * The port must belong to the job's processes. The called daemon sets this, whatever the caller gives.
+   */
+  'ownPortsOnly'?: (boolean);
   'to'?: "port"|"command";
+  '_ownPortsOnly'?: "ownPortsOnly";
 }
