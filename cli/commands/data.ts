@@ -22,56 +22,83 @@ export function addDataCommands(program: Command, bind: Bind): void {
     .description("store a folder, or a new version of it; only what has changed is sent")
     .argument("<name>", "the name by which job files refer to it")
     .argument("<folder>", "a folder of this machine; .gpumeshignore says what to leave out")
+    .option(
+      "--workspace <name>",
+      "only jobs of this workspace may read it (default: yours, if your role is for one)",
+    )
     .option("--follow-links", FOLLOW_LINKS_HELP);
-  bind<{ readonly followLinks?: true }>(put, async (cli, options, [name = "", given = ""]) => {
-    if (!NAME_PATTERN.test(name))
-      throw new CliError(`${JSON.stringify(name)} cannot be the name: give ${NAME_ALLOWED}`, EXIT.usage);
-    const folder = resolve(given);
-    if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw new CliError(`${folder} is not a folder of this machine`, EXIT.usage);
-    return withMesh(cli, options, async (mesh) => {
-      const { filesOfFolder } = await import("./submit/code/files-of-folder.ts");
-      const { storeFolder, storeTree } = await import("./submit/code/store-folder.ts");
-      const listing = filesOfFolder(folder, { isDataSet: true, followLinks: options.followLinks === true });
-      if (listing.files.every(({ type }) => type === "directory"))
-        throw new CliError(`${folder} has no files; nothing was changed`, EXIT.failed);
-      const { content, fileCount, amount, sent } = (await mesh.takesTrees())
-        ? await storeTree(cli, mesh, folder, listing)
-        : await storeFolder(cli, mesh, folder, listing, { readableByAll: true });
-      await mesh.setDataSet(name, content, { files: fileCount, fileBytes: listing.bytes });
-      note(cli, `${name} has ${amount}: ${sent ?? "nothing had changed"}`);
-      note(cli, `To read it, a job file has: data: [{ name: ${name}, path: /data }]`);
-      await present(cli, options, { name, ...content }, () => "");
-      return EXIT.ok;
-    });
-  });
+  bind<{ readonly followLinks?: true; readonly workspace?: string }>(
+    put,
+    async (cli, options, [name = "", given = ""]) => {
+      const { workspace } = options;
+      const invalid = [name, workspace].find((one) => one !== undefined && !NAME_PATTERN.test(one));
+      if (invalid !== undefined)
+        throw new CliError(`${JSON.stringify(invalid)} cannot be the name: give ${NAME_ALLOWED}`, EXIT.usage);
+      const folder = resolve(given);
+      if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+        throw new CliError(`${folder} is not a folder of this machine`, EXIT.usage);
+      return withMesh(cli, options, async (mesh) => {
+        const { filesOfFolder } = await import("./submit/code/files-of-folder.ts");
+        const { storeFolder, storeTree } = await import("./submit/code/store-folder.ts");
+        const listing = filesOfFolder(folder, { isDataSet: true, followLinks: options.followLinks === true });
+        if (listing.files.every(({ type }) => type === "directory"))
+          throw new CliError(`${folder} has no files; nothing was changed`, EXIT.failed);
+        const { content, fileCount, amount, sent } = (await mesh.takesTrees())
+          ? await storeTree(cli, mesh, folder, listing)
+          : await storeFolder(cli, mesh, folder, listing, { readableByAll: true });
+        await mesh.setDataSet(name, content, { files: fileCount, fileBytes: listing.bytes, workspace });
+        note(cli, `${name} has ${amount}: ${sent ?? "nothing had changed"}`);
+        note(cli, `To read it, a job file has: data: [{ name: ${name}, path: /data }]`);
+        await present(cli, options, { name, ...content }, () => "");
+        return EXIT.ok;
+      });
+    },
+  );
 
   bind(
     group.command("list").description("all data sets, and the jobs that read them"),
     async (cli, options) =>
       withMesh(cli, options, async (mesh) => {
         const dataSets = await mesh.dataSets();
-        const rows = dataSets.map(({ name, files, bytes, putBy, putAtMs, nodes, jobs }) => [
-          name,
-          String(files),
-          formatBytes(bytes),
-          putBy,
-          instant(putAtMs),
-          nodes.join(", "),
-          jobs.length > JOBS_SHOWN ? `${jobs.length} jobs` : jobs.join(", "),
-        ]);
-        const titles = ["NAME", "FILES", "SIZE", "PUT BY", "PUT AT", "KEPT ON", "JOBS"];
+        const hasWorkspaces = dataSets.some(({ workspace }) => workspace !== undefined);
+        const rows = dataSets.map(
+          ({ name, workspace = "(all)", files, bytes, putBy, putAtMs, nodes, jobs }) => [
+            name,
+            ...(hasWorkspaces ? [workspace] : []),
+            String(files),
+            formatBytes(bytes),
+            putBy,
+            instant(putAtMs),
+            nodes.join(", "),
+            jobs.length > JOBS_SHOWN ? `${jobs.length} jobs` : jobs.join(", "),
+          ],
+        );
+        const titles = [
+          "NAME",
+          ...(hasWorkspaces ? ["WORKSPACE"] : []),
+          "FILES",
+          "SIZE",
+          "PUT BY",
+          "PUT AT",
+          "KEPT ON",
+          "JOBS",
+        ];
         await present(cli, options, { dataSets }, (width) => table(titles, rows, width));
         return EXIT.ok;
       }),
   );
 
-  const remove = group.command("remove").description("remove a data set; refused while jobs read it");
-  bind(remove.argument("<name>", "its name"), async (cli, options, [name = ""]) =>
-    withMesh(cli, options, async (mesh) => {
-      await mesh.setDataSet(name, null);
-      await present(cli, options, { name }, () => "");
-      return EXIT.ok;
-    }),
+  const remove = group
+    .command("remove")
+    .description("remove a data set; refused while jobs read it")
+    .option("--workspace <name>", "the workspace that it belongs to");
+  bind<{ readonly workspace?: string }>(
+    remove.argument("<name>", "its name"),
+    async (cli, options, [name = ""]) =>
+      withMesh(cli, options, async (mesh) => {
+        await mesh.setDataSet(name, null, { workspace: options.workspace });
+        await present(cli, options, { name }, () => "");
+        return EXIT.ok;
+      }),
   );
 }

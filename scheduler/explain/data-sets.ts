@@ -1,26 +1,21 @@
 import type { Fault } from "../model/fault.ts";
-import type { JobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/data-set.ts";
 import type { StateView } from "../state/state-view.ts";
 import { retainedUntil, storedContents } from "../model/job/retention.ts";
 
-/** A fault for each data set of the job that the mesh does not have. */
-export function missingDataSets({ mesh }: Pick<StateView, "mesh">, { data = [] }: JobSpec): readonly Fault[] {
-  const known = mesh?.dataSets?.map(({ name }) => name) ?? [];
+/** A fault for each data set of the job that its workspace cannot read. */
+export function missingDataSets(
+  { mesh }: Pick<StateView, "mesh">,
+  { data = [], workspace }: JobSpec,
+): readonly Fault[] {
+  const readable = mesh?.dataSets?.filter((one) => (one.workspace ?? workspace) === workspace);
+  const known = [...new Set(readable?.map(({ name }) => name))];
   return data.flatMap(({ name }, index) => {
     if (known.includes(name)) return [];
     const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a new one: gpumesh data put ${name} FOLDER`;
     return [{ path: `data[${index}].name`, found: `no data set ${name}`, allowed }];
   });
-}
-
-/** The jobs and arrays that have not ended, by the name of each data set that they read. */
-export function readersOfData(view: StateView): ReadonlyMap<string, readonly JobId[]> {
-  const readers = new Map<string, JobId[]>();
-  for (const [id, { data = [] }] of specsInUse(view))
-    for (const { name } of data) readers.set(name, [...(readers.get(name) ?? []), id]);
-  return readers;
 }
 
 /**

@@ -17,6 +17,7 @@ import { byDomain } from "../state/nodes/domains.ts";
 import { describeRequestedKind, hasKind } from "../state/nodes/node-kind.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
+import { Visibility } from "../state/visibility.ts";
 import { count, describeShape } from "./demand.ts";
 
 /** A fault names at most this many pools; the rest are left out. */
@@ -66,7 +67,7 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
     return [{ path: "gpusPerNode", found: `${asked} GPUs in all`, allowed }];
   }
   const nodes = registered.filter((node) => node.record.facts?.pool === spec.pool);
-  if (nodes.length === 0) return [noPool(view, spec, registered)];
+  if (nodes.length === 0) return [noPool(view, job, registered)];
 
   // It does not matter who asks, because reservations end.
   const anyone = { spec, submittedBy: "" };
@@ -149,9 +150,10 @@ function kindFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
   return [{ path, found: labelled.join(", "), allowed }];
 }
 
-function noPool({ cloud }: StateView, spec: JobSpec, registered: readonly FreeCapacity[]): Fault {
-  const all = [...registered.map((node) => node.record.facts?.pool ?? ""), ...cloud.plans.keys()];
-  const pools = [...new Set(all)].toSorted();
+function noPool(view: StateView, { spec, submittedBy }: Asker, registered: readonly FreeCapacity[]): Fault {
+  const all = [...registered.map((node) => node.record.facts?.pool ?? ""), ...view.cloud.plans.keys()];
+  const visibility = Visibility.forUser(view, submittedBy);
+  const pools = [...new Set(all)].filter((pool) => visibility.showsPool(pool)).toSorted();
   const allowed =
     pools.length === 0
       ? "no pool yet: the mesh has no node that has registered"

@@ -34,6 +34,7 @@ import { outageOf, backoffUntil } from "../state/interruption.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
+import { Visibility } from "../state/visibility.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeSupply } from "./supply.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
@@ -251,10 +252,13 @@ function waitsForResources(
   const known = countNodes(all);
   const available = fittingOf(inPool);
   const domain = inPool[0]?.traits.kind?.domains.get(spec.sameLabel ?? "");
+  const visibility = new Visibility(view, spec.workspace);
   const nodes = new Set([...inPool, ...all])
     .values()
-    .flatMap(({ group, objection }) =>
-      Iterator.from(group.nodes()).map((node) => fitOf(view, node, job, objection)),
+    .flatMap(({ group, traits, objection }) =>
+      Iterator.from(group.nodes())
+        .filter(({ record }) => traits.pool === spec.pool || visibility.showsNode(record.id))
+        .map((node) => fitOf(view, node, job, objection)),
     )
     .take(NODES_LISTED_MAX)
     .toArray();
@@ -343,10 +347,11 @@ function summarise(
     return `${needs}; ${fit}: it starts next, unless an earlier job in the queue takes the nodes`;
 
   const blockers = inPool - available;
-  if (blockers === 0) return `${needs}; ${fit}`;
   const reasons = nodes
+    .filter(({ fits }) => !fits)
     .slice(0, Math.min(blockers, NODES_SUMMED_UP_MAX))
     .map(({ node, reason }) => `${node}: ${reason}`);
+  if (reasons.length === 0) return `${needs}; ${fit}`;
   const more = blockers - reasons.length;
   return `${needs}; ${fit}: ${reasons.join("; ")}${more > 0 ? `; and ${more} more` : ""}`;
 }

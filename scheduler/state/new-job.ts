@@ -2,6 +2,7 @@ import type { SubmitJob } from "../model/command.ts";
 import { confine, confinementOf } from "../model/users/confinement.ts";
 import { onFileServers } from "../model/data/file-server.ts";
 import { UNTRIED, type Dependency, type JobRecord, type JobSpec, type Submission } from "../model/job/job.ts";
+import { findDataSet } from "../model/data/data-set.ts";
 import { formatOf } from "./format.ts";
 import { nextJob } from "./numbering.ts";
 import type { StateView } from "./state-view.ts";
@@ -23,7 +24,7 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
     volumes === undefined ? spec : { ...spec, volumes: onFileServers(volumes, mesh?.fileServers) };
   if (spec.data === undefined) return placed;
   const data = spec.data.map((one) => {
-    const found = mesh?.dataSets?.find(({ name }) => name === one.name);
+    const found = findDataSet(mesh, one.name, spec.workspace);
     if (found === undefined) return one;
     // A rerun comes with the version that the earlier job read.
     if (formatOf({ mesh }) >= 3 && one.content !== undefined && one.content.id !== found.id) return one;

@@ -3,6 +3,7 @@ import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { DataSet__Output } from "../../../proto/gen/gpumesh/v1/DataSet.ts";
 import type { ListDataSetsReply__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsReply.ts";
 import type { Connection } from "../connection.ts";
+import { ApiError } from "../api-error.ts";
 
 export interface DataCalls {
   /**
@@ -12,11 +13,17 @@ export interface DataCalls {
    * @param content from `putTree`, or a tar file from `putContent`; null removes the data set
    * @param options.files how many files it has, for display
    * @param options.fileBytes the size of those files together
+   * @param options.workspace the only workspace whose jobs read it; under user isolation, by default that of the caller
    */
   setDataSet(
     name: string,
     content: Content__Output | null,
-    options?: { readonly files?: number; readonly fileBytes?: number; readonly requestId?: string },
+    options?: {
+      readonly files?: number;
+      readonly fileBytes?: number;
+      readonly workspace?: string | undefined;
+      readonly requestId?: string;
+    },
   ): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;
   /** False while some node is too old for `putTree`. */
@@ -27,11 +34,18 @@ export function dataCalls(connection: Connection): DataCalls {
   const list = () =>
     connection.unary<ListDataSetsReply__Output>((api, call, done) => api.listDataSets({}, call, done));
   return {
-    async setDataSet(name, content, { files = 0, fileBytes, requestId = randomUUID() } = {}) {
+    async setDataSet(name, content, { files = 0, fileBytes, workspace, requestId = randomUUID() } = {}) {
+      // An older leader would ignore the field, and share the data set.
+      if (workspace !== undefined && !(await list()).takesTrees)
+        throw new ApiError(
+          "FAILED_PRECONDITION",
+          "some nodes run an older gpumesh, which shares all data sets: upgrade them first",
+        );
       const request = {
         requestId,
         name,
         files,
+        ...(workspace !== undefined && { workspace }),
         ...(fileBytes !== undefined && { fileBytes }),
         ...(content && { content, tree: "tree" in content }),
       };

@@ -1,13 +1,26 @@
 import { status } from "@grpc/grpc-js";
-import { readersOfData } from "../../../scheduler/explain/data-sets.ts";
+import { readersOfData } from "../../../scheduler/state/apply/data-set.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
 import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSetsReply.ts";
 import type { ListDataSetsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsRequest.ts";
 import type { SetDataSetReply } from "../../../proto/gen/gpumesh/v1/SetDataSetReply.ts";
 import type { SetDataSetRequest__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetRequest.ts";
-import { checkName, checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
+import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
+import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
+import {
+  needFormat,
+  checkName,
+  checkRequestId,
+  freshStore,
+  resultOf,
+  storeOf,
+  type ApiContext,
+} from "../api-context.ts";
 import { CallError } from "../call-error.ts";
+import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
 
 /** Voters of an older format do not know the command, and nodes would start jobs without their data. */
 const DATA_FORMAT = 2;
@@ -15,11 +28,13 @@ const TREE_FORMAT = 3;
 
 export async function setDataSet(
   context: ApiContext,
-  { requestId, name, content: asked, files, fileBytes, tree }: SetDataSetRequest__Output,
+  request: SetDataSetRequest__Output,
   by: string,
 ): Promise<SetDataSetReply> {
+  const { requestId, name, content: asked, files, fileBytes, tree } = request;
   checkRequestId(requestId);
   checkName(name);
+  if (request.workspace) checkName(request.workspace);
   const code = asked ? jobSpec.shape.code.safeParse(asked).data : undefined;
   if (asked && code === undefined)
     throw new CallError(
@@ -38,28 +53,77 @@ export async function setDataSet(
       status.FAILED_PRECONDITION,
       "some nodes run an older gpumesh, which reads no trees: upgrade them first",
     );
-  const known = view.mesh?.dataSets?.map((one) => one.name) ?? [];
-  if (code === undefined && !known.includes(name) && view.answerTo(requestId) === null)
-    throw new CallError(status.NOT_FOUND, unknownName("data set", name, known));
+  const workspace = chooseWorkspace(view, request, by);
+  if (workspace !== undefined) needFormat(context, "keep a data set for one workspace", 3);
+  if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && format >= TREE_FORMAT && { fileBytes };
   const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
   const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by } as const;
-  await resultOf(storeOf(context).propose(command));
+  await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
   return {};
 }
 
 export async function listDataSets(
   context: ApiContext,
   _request: ListDataSetsRequest__Output,
+  user: string,
 ): Promise<ListDataSetsReply> {
   const view = (await freshStore(context)).view();
-  const readers = readersOfData(view);
-  const dataSets = view.mesh?.dataSets ?? [];
+  const isSeen = seenBy(view, user);
+  const visibility = Visibility.forUser(view, user);
   return {
     takesTrees: (view.mesh?.format ?? 0) >= TREE_FORMAT,
-    dataSets: dataSets.map(({ name, files, bytes, fileBytes, putBy, putAt, nodes }) => {
-      const facts = { name, files, bytes: fileBytes ?? bytes, putBy, putAtMs: putAt };
-      return { ...facts, nodes: [...nodes], jobs: [...(readers.get(name) ?? [])] };
-    }),
+    dataSets: [...readersOfData(view)]
+      .filter(([{ workspace }]) => isSeen(workspace))
+      .map(([{ name, workspace, files, bytes, fileBytes, putBy, putAt, nodes }, jobs]) => ({
+        name,
+        ...(workspace !== undefined && { workspace }),
+        files,
+        bytes: fileBytes ?? bytes,
+        putBy: visibility.showsUser(putBy) ? putBy : "",
+        putAtMs: putAt,
+        nodes: nodes.map((node) => visibility.maskNode(node)),
+        jobs: [...jobs],
+      })),
   };
+}
+
+/** The workspace of the data set that the request means; undefined for a shared one. */
+function chooseWorkspace(
+  view: StateView,
+  { name, content, workspace }: SetDataSetRequest__Output,
+  user: string,
+): string | undefined {
+  if (workspace) {
+    mustBeOwn(view, user, [[`data set ${name}`, workspace]]);
+    return workspace;
+  }
+  const own = workspaceOf(view.mesh, user);
+  if (own === null) return undefined;
+  return content && view.mesh?.userIsolation === true ? own : findDataSet(view.mesh, name, own)?.workspace;
+}
+
+/** Throws a CallError if there is no such data set, or if the user may not remove it. */
+function checkRemoval(view: StateView, name: string, workspace: string | undefined, user: string): void {
+  const isSeen = seenBy(view, user);
+  const seen = view.mesh?.dataSets?.filter((one) => isSeen(one.workspace)) ?? [];
+  const named = seen.filter((one) => one.name === name);
+  const found = named.find((one) => one.workspace === workspace) ?? named[0];
+  if (found === undefined)
+    throw new CallError(
+      status.NOT_FOUND,
+      unknownName("data set", name, [...new Set(seen.map((one) => one.name))]),
+    );
+  if (found.workspace !== workspace)
+    throw new CallError(
+      status.NOT_FOUND,
+      found.workspace === undefined
+        ? `data set ${name} is shared by all workspaces: leave out --workspace`
+        : `data set ${name} belongs to a workspace: gpumesh data remove ${name} --workspace ${found.workspace}`,
+    );
+  if (workspace === undefined && found.putBy !== user && !Visibility.forUser(view, user).showsAll)
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `data set ${name} is shared by all workspaces: ask a user with a role for the whole mesh to remove it`,
+    );
 }

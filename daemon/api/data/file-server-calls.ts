@@ -6,6 +6,7 @@ import type { ListFileServersReply } from "../../../proto/gen/gpumesh/v1/ListFil
 import type { ListFileServersRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFileServersRequest.ts";
 import type { SetFileServerReply } from "../../../proto/gen/gpumesh/v1/SetFileServerReply.ts";
 import type { SetFileServerRequest__Output } from "../../../proto/gen/gpumesh/v1/SetFileServerRequest.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import {
   checkName,
   checkRequestId,
@@ -45,9 +46,15 @@ export async function setFileServer(
 export async function listFileServers(
   context: ApiContext,
   _request: ListFileServersRequest__Output,
+  user: string,
 ): Promise<ListFileServersReply> {
-  const { mesh } = (await freshStore(context)).view();
+  const view = (await freshStore(context)).view();
+  const visibility = Visibility.forUser(view, user);
   return {
-    fileServers: (mesh?.fileServers ?? []).map(({ madeAt, ...server }) => ({ ...server, madeAtMs: madeAt })),
+    fileServers: (view.mesh?.fileServers ?? []).map(({ madeAt, ...server }) => ({
+      ...server,
+      node: visibility.maskNode(server.node),
+      madeAtMs: madeAt,
+    })),
   };
 }

@@ -2,6 +2,7 @@ import { isLater, type MeshEvent } from "../../../scheduler/model/events/mesh-ev
 import type { Event } from "../../../proto/gen/gpumesh/v1/Event.ts";
 import type { ListEventsReply } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
 import type { ListEventsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListEventsRequest.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../store/event-trail.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
@@ -12,12 +13,30 @@ const EVENTS_MAX = 1_000;
 export const listEventsOf =
   (trail: Pick<EventTrail, "all">) =>
   async (context: ApiContext, request: ListEventsRequest__Output, user: string): Promise<ListEventsReply> => {
-    const isSeen = seenBy((await freshStore(context)).view(), user);
+    const view = (await freshStore(context)).view();
+    const isSeen = seenBy(view, user);
     const all = trail.all();
     const limit = request.limit > 0 ? Math.min(request.limit, EVENTS_MAX) : EVENTS_MAX;
-    const found = all.filter((event) => isSeen(event.workspace) && isWanted(event, request)).slice(-limit);
+    const found = withoutHiddenNodes(all, Visibility.forUser(view, user))
+      .filter((event) => isSeen(event.workspace) && isWanted(event, request))
+      .slice(-limit);
     return { events: found.map(present), newest: all.at(-1)?.id ?? "" };
   };
+
+/** Events outlast machines and pools, so the events themselves must tell whose machine a node was. */
+function withoutHiddenNodes(events: readonly MeshEvent[], visibility: Visibility): readonly MeshEvent[] {
+  if (visibility.showsAll) return events;
+  const foreign = new Set(
+    events
+      .filter(({ kind, workspace }) => kind === "pool.machine" && !visibility.showsWorkspace(workspace))
+      .flatMap(({ nodes = [] }) => nodes),
+  );
+  return events.filter(
+    ({ job, pool, nodes = [] }) =>
+      job !== undefined ||
+      (visibility.showsPool(pool) && nodes.every((node) => visibility.showsNode(node) && !foreign.has(node))),
+  );
+}
 
 function isWanted(event: MeshEvent, wish: ListEventsRequest__Output): boolean {
   const { jobId, node, pool, sinceMs, after } = wish;

@@ -122,7 +122,7 @@ it("refuses inputs from a job that has no files to give, or that the user may no
   ]);
   await mesh.addContributor("bob", "vision");
   await expect(mesh.submit("inputsFrom: ['1']\n", {}, "bob")).rejects.toThrow(
-    "job 1 belongs to workspace default",
+    "job 1 belongs to another workspace",
   );
 });
 
@@ -131,7 +131,7 @@ it("a rerun has the rights of the user who asks for it", async () => {
   await mesh.addContributor("bob", "vision");
   for (const lines of ["", "workspace: vision\nrunAs: ann\n", "workspace: vision\n"])
     await mesh.submit(lines);
-  await expect(mesh.rerun(1, 0, "bob")).rejects.toThrow("belongs to workspace default");
+  await expect(mesh.rerun(1, 0, "bob")).rejects.toThrow("belongs to another workspace");
   await expect(mesh.rerun(2, 0, "bob")).rejects.toThrow("runAs ann");
   await mesh.rerun(3, 0, "bob");
   expect(mesh.spec(4)?.confined).toBe(true);
@@ -174,4 +174,16 @@ it("a deadline binds a resumed job only until it has passed", async () => {
   await mesh.cancel(1);
   expect(await mesh.resume(1, "", 60_000)).toMatchObject({ faults: [{ path: "deadline" }] });
   await expect(mesh.resume(1, "", 90_000)).rejects.toThrow("ended with no checkpoint");
+});
+
+it("a rerun of a colleague's job has the account of the user who asks, and none of the colleague's uploads", async () => {
+  const mesh = await meshOfFormat(3);
+  for (const name of ["ann", "amy"]) await mesh.addContributor(name, "vision");
+  await mesh.submit();
+  await mesh.submit("", { code: content("1") });
+  await mesh.rerun(1, 0, "amy");
+  expect([1, 3].map((id) => mesh.spec(id)?.account?.name)).toEqual(["ann", "amy"]);
+  await expect(mesh.rerun(2, 0, "amy")).rejects.toThrow("job 2 runs code that ann uploaded");
+  await mesh.rerun(2, 0, "root");
+  expect(mesh.spec(4)).toMatchObject({ confined: true, account: { name: "ann" } });
 });

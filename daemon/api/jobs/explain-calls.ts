@@ -8,6 +8,8 @@ import type { Explanation } from "../../../proto/gen/gpumesh/v1/Explanation.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
@@ -18,7 +20,11 @@ import { checkRights, validateJob } from "./submit-calls.ts";
 /** The calls that ask the scheduler what it would do. */
 export function explainCalls(decide: Decide) {
   /** Explains why the job waits. For an array, it explains why the next member waits. */
-  const explainJob = async (context: ApiContext, request: GetJobRequest__Output): Promise<Explanation> => {
+  const explainJob = async (
+    context: ApiContext,
+    request: GetJobRequest__Output,
+    user: string,
+  ): Promise<Explanation> => {
     const store = await freshStore(context);
     const [view, found] = [store.view(), findAny(store, request.jobId)];
     const now = context.now();
@@ -27,7 +33,7 @@ export function explainCalls(decide: Decide) {
     if (job?.state.kind !== "queued") return { outcome, summary };
     // The summary of a running array does not mention the members that wait.
     const next = outcome === "queued" ? "" : `; the next ${explainWait(view, job.id, now)?.summary}`;
-    const changes = changesThatStart(new Forecast(view, now, decide), job).map(presentChange);
+    const changes = suggestChanges(new Forecast(view, now, decide), job, Visibility.forUser(view, user));
     const { kind } = explainQueued(view, job, job.state, now);
     const starts = kind === "resources" || kind === "room" ? startsOf(view, job, now) : {};
     return {
@@ -58,7 +64,7 @@ export function explainCalls(decide: Decide) {
     if (reason.kind !== "resources") return { outcome: "waits", summary };
     const decision = forecast.ofJob(job);
     if (decision.kind !== "waits") return { outcome: decision.kind, ...placeOf(decision) };
-    const changes = changesThatStart(forecast, job).map(presentChange);
+    const changes = suggestChanges(forecast, job, Visibility.forUser(view, user));
     return {
       outcome: "waits",
       summary: withTurn(summary, view, job, now),
@@ -68,6 +74,12 @@ export function explainCalls(decide: Decide) {
     };
   };
   return { explainJob, planJob };
+}
+
+function suggestChanges(forecast: Forecast, job: JobRecord, visibility: Visibility): JobChange[] {
+  return changesThatStart(forecast, job)
+    .filter((change) => change.kind !== "pool" || visibility.showsPool(change.to))
+    .map(presentChange);
 }
 
 function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {

@@ -251,6 +251,8 @@ async function admitJobs(
   const verdicts: Verdict[] = [];
   for (const job of jobs) {
     const isNew = job.kind === "job" && view.madeByRequest(job.requestId) === null;
+    // The faults would describe the pools, quotas and data sets of another workspace.
+    if (isNew) authorizeJobNeeds(view, user, job.spec);
     const faults = isNew
       ? [
           ...formatFaults(view, job.spec),

@@ -5,6 +5,7 @@ import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import { jobId, poolId, type JobId } from "../../../scheduler/model/ids.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { Store } from "../../store/store.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
@@ -46,7 +47,8 @@ export function mustBeOwn(view: StateView, user: string, things: Iterable<Thing>
   for (const [name, workspace] of things) {
     if (isSeen(workspace)) continue;
     const only = workspaceOf(view.mesh, user);
-    const why = `${user} has a role for workspace ${only}, and ${name} belongs to workspace ${workspace}`;
+    const other = Visibility.forUser(view, user).showsAll ? `workspace ${workspace}` : "another workspace";
+    const why = `${user} has a role for workspace ${only}, and ${name} belongs to ${other}`;
     throw new CallError(status.PERMISSION_DENIED, why);
   }
 }

@@ -36,7 +36,7 @@ describe("the mesh", () => {
       slots: 4,
       role: "owner",
     });
-    const { nodes } = await listNodes(context, allNodes);
+    const { nodes } = await listNodes(context, allNodes, "alice");
     expect(nodes).toMatchObject([{ name: "one", state: "idle", leader: true, raftRole: "voter", slots: 4 }]);
   });
 
@@ -101,14 +101,18 @@ describe("the mesh", () => {
     const listed: unknown[] = [];
     let cursor = 0;
     do {
-      const { nodes = [], cursor: next } = await listNodes(contextOf(store), { ...allNodes, cursor });
+      const { nodes = [], cursor: next } = await listNodes(
+        contextOf(store),
+        { ...allNodes, cursor },
+        "alice",
+      );
       listed.push(...nodes.map(({ name }) => name));
       cursor = Number(next);
     } while (cursor !== 0);
     expect(listed).toEqual(["one", ...names]);
-    const named = await listNodes(contextOf(store), { ...allNodes, name: "node-7" });
+    const named = await listNodes(contextOf(store), { ...allNodes, name: "node-7" }, "alice");
     expect(named).toMatchObject({ nodes: [{ name: "node-7" }], cursor: 0 });
-    const ofPool = await listNodes(contextOf(store), { ...allNodes, pool: "default" });
+    const ofPool = await listNodes(contextOf(store), { ...allNodes, pool: "default" }, "alice");
     expect(ofPool).toMatchObject({ nodes: [{ name: "one" }], cursor: 0 });
   });
 
@@ -116,7 +120,7 @@ describe("the mesh", () => {
     const store = await storeOfMesh();
     store.setLeader(null);
     await expect(getMesh(contextOf(store), {}, "alice")).rejects.toMatchObject({ code: status.UNAVAILABLE });
-    await expect(listNodes(contextOf(store), allNodes)).rejects.toMatchObject({
+    await expect(listNodes(contextOf(store), allNodes, "alice")).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
   });

@@ -10,6 +10,7 @@ import { seenBy } from "../middleware/workspace-scope.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
 import { countConfined } from "../../../scheduler/model/users/confinement.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 /** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
 const NODES_LISTED_MAX = 200;
@@ -18,16 +19,21 @@ const IDLE_JOBS_MAX = 100;
 export async function listNodes(
   context: ApiContext,
   { cursor, name, pool }: ListNodesRequest__Output,
+  user: string,
 ): Promise<ListNodesReply> {
   const view = (await freshStore(context)).view();
   const consensus = consensusOf(context);
+  const visibility = Visibility.forUser(view, user);
   const left = [...view.nodes.values()].filter(
     ({ id, number, facts }) =>
-      number > cursor && (name === "" || id === name) && (pool === "" || facts?.pool === pool),
+      number > cursor &&
+      (name === "" || id === name) &&
+      (pool === "" || facts?.pool === pool) &&
+      visibility.showsNode(id),
   );
   const nodes = left.toSorted((a, b) => a.number - b.number).slice(0, NODES_LISTED_MAX);
   return {
-    nodes: nodes.map((node) => presentNode(view, node, consensus)),
+    nodes: nodes.map((node) => presentNode(view, node, consensus, visibility)),
     cursor: nodes.length < left.length ? (nodes.at(-1)?.number ?? 0) : 0,
   };
 }
@@ -45,7 +51,7 @@ export async function getMesh(
       return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
     });
   return {
-    ...presentMesh(view, consensusOf(context), context.version),
+    ...presentMesh(view, consensusOf(context), context.version, Visibility.forUser(view, user)),
     ...accessOf(context.directory.people(), { name: user }),
     userIsolation: view.mesh?.userIsolation === true,
     confinedUsers: countConfined(view.mesh),

@@ -38,7 +38,8 @@ it("shows the most important state of a node, and the reason", async () => {
   const store = await storeOfMesh();
   const standingAfter = async (command: Command): Promise<string> => {
     await propose(store, command);
-    const [node] = (await listNodes(contextOf(store), { cursor: 0, name: "", pool: "" })).nodes ?? [];
+    const [node] =
+      (await listNodes(contextOf(store), { cursor: 0, name: "", pool: "" }, "alice")).nodes ?? [];
     return `${node?.state}: ${node?.reason}`;
   };
   expect(await standingAfter(registerWith())).toBe("idle: ");

@@ -17,6 +17,7 @@ import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { Member } from "../../mesh/members/directory.ts";
 import { conditionOf, type NodeCondition } from "../../../scheduler/model/node/node-condition.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 
 type StateView = ReturnType<Store["view"]>;
@@ -33,7 +34,12 @@ export interface Consensus {
 }
 
 /** The node as users see it. */
-export function presentNode(view: StateView, record: NodeRecord, consensus: Consensus): Node {
+export function presentNode(
+  view: StateView,
+  record: NodeRecord,
+  consensus: Consensus,
+  visibility = new Visibility(view, null),
+): Node {
   const { facts } = record;
   const allocations = view.allocationsOf(record.id);
   const { state, reason, since } = conditionOf(record, allocations.length > 0);
@@ -76,10 +82,13 @@ export function presentNode(view: StateView, record: NodeRecord, consensus: Cons
     rdmaPorts: [...(facts?.inventory.rdma ?? [])],
     jobs: allocations.map((allocation) => allocation.job),
     drain: record.drain === null ? null : presentDrain(record.drain),
-    reservation: record.reservation === undefined ? null : presentReservation(record.reservation),
+    reservation:
+      record.reservation === undefined
+        ? null
+        : presentReservation(visibility.maskReservation(record.reservation)),
     cleared: record.cleared === undefined ? null : presentClearing(record.cleared),
     silentMs: silentMs ?? -1,
-    shares: allocations.map((allocation) => presentShare(view, record, allocation)),
+    shares: allocations.map((allocation) => presentShare(view, record, allocation, visibility)),
   };
 }
 
@@ -128,13 +137,20 @@ function presentReservation(reservation: Reservation): NonNullable<Node["reserva
   return { forWhom: [...forWhom], fromMs: from, untilMs: until, by, reason };
 }
 
-function presentShare(view: StateView, node: NodeRecord, allocation: Allocation): HeldShare {
+function presentShare(
+  view: StateView,
+  node: NodeRecord,
+  allocation: Allocation,
+  visibility: Visibility,
+): HeldShare {
   const { job, attempt, gpus, part, slots } = allocation;
   const record = view.jobs.get(job);
   const state = record?.state;
   return {
     jobId: job,
-    name: record?.spec.name ?? "",
+    name: visibility.showsWorkspace(record?.spec.workspace)
+      ? (record?.spec.name ?? "")
+      : "(another workspace)",
     state: state?.kind ?? "",
     attempt,
     startedAtMs: (state !== undefined && "startedAt" in state ? state.startedAt : null) ?? 0,
@@ -147,18 +163,23 @@ function presentShare(view: StateView, node: NodeRecord, allocation: Allocation)
 }
 
 /** A summary of the mesh. */
-export function presentMesh(view: StateView, consensus: Consensus, version: string): Mesh {
+export function presentMesh(
+  view: StateView,
+  consensus: Consensus,
+  version: string,
+  visibility = new Visibility(view, null),
+): Mesh {
   const nodes = [...view.nodes.values()].map((record) => glanceAt(view, record));
   const ready = nodes.filter(({ state }) => state !== "joining" && state !== "lost");
   return {
     id: view.mesh?.id ?? "",
-    leader: consensus.leader,
+    leader: visibility.maskNode(consensus.leader),
     term: consensus.term,
     applied: view.version,
     voters: [...consensus.members.values()]
       .filter(({ raftRole }) => raftRole === "voter")
-      .map(({ name }) => name),
-    witnesses: [...(view.mesh?.witnesses.current.members ?? [])],
+      .map(({ name }) => visibility.maskNode(name)),
+    witnesses: (view.mesh?.witnesses.current.members ?? []).map((name) => visibility.maskNode(name)),
     nodesByState: countBy(nodes.map(({ state }) => state)),
     jobsByState: jobsByState(view),
     gpus: ready.reduce((sum, node) => sum + node.gpus, 0),

@@ -24,7 +24,7 @@ const vote = (node: string, wish: string, requestId = "request-1") =>
 describe("the voters", () => {
   it("are shown as the leader sees them, with its next step", async () => {
     await store.changeMembers([{ kind: "remove", member: 3 }]);
-    const shown = await listVoters(contextOf(store), {});
+    const shown = await listVoters(contextOf(store), {}, "alice");
     expect(shown).toMatchObject({
       members: [
         { name: "one", number: 1, role: "voter", leader: true, behind: 0, silentMs: 0, wish: "automatic" },
@@ -40,7 +40,9 @@ describe("the voters", () => {
 
   it("are not shown without a confirmed round", async () => {
     store.setLeader(null);
-    await expect(listVoters(contextOf(store), {})).rejects.toMatchObject({ code: status.UNAVAILABLE });
+    await expect(listVoters(contextOf(store), {}, "alice")).rejects.toMatchObject({
+      code: status.UNAVAILABLE,
+    });
   });
 });
 

@@ -10,6 +10,7 @@ import type { SetVoteRequest__Output } from "../../../proto/gen/gpumesh/v1/SetVo
 import type { TransferLeaderReply } from "../../../proto/gen/gpumesh/v1/TransferLeaderReply.ts";
 import type { TransferLeaderRequest__Output } from "../../../proto/gen/gpumesh/v1/TransferLeaderRequest.ts";
 import type { Voter } from "../../../proto/gen/gpumesh/v1/Voter.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { answers, hasCaughtUp } from "../../voters/members.ts";
 import { nameOf, nextStep } from "../../voters/next-step.ts";
 import type { VotersAtHand, VoterStep } from "../../voters/next-step.ts";
@@ -26,33 +27,41 @@ const WISHES = ["automatic", "preferred", "barred"] as const;
 export async function listVoters(
   context: ApiContext,
   _request: ListVotersRequest__Output,
+  user: string,
 ): Promise<ListVotersReply> {
   const at = await votersAtHand(context);
   const { view, members, lastIndex, leader } = at;
   const wanted = wantedVoters({ view, members, leader, now: context.now() });
   const { mesh } = view;
+  const visibility = Visibility.forUser(view, user);
   return {
     members: [...members.voters, ...members.learners]
       .toSorted((a, b) => a - b)
-      .map((number) => presentVoter(at, number)),
-    wanted: wanted.map((number) => nameOf(at, number)),
-    doing: describeStep(at, nextStep(at, wanted)),
+      .map((number) => presentVoter(at, number, visibility)),
+    wanted: wanted.map((number) => visibility.maskNode(nameOf(at, number))),
+    doing: visibility.showsAll ? describeStep(at, nextStep(at, wanted)) : "",
     lastIndex,
     term: at.term,
     voterReplaceAfterMs: mesh?.voterReplaceAfterMs ?? 0,
     votersMax: mesh?.votersMax ?? 0,
     recoveryEpoch: mesh?.recoveryEpoch ?? 0,
     recoveredAtMs: mesh?.recoveredAt ?? 0,
-    leftBehind: [...view.nodes.values()].filter((node) => node.leftBehindAt !== null).map(({ id }) => id),
+    leftBehind: [...view.nodes.values()]
+      .filter((node) => node.leftBehindAt !== null)
+      .map(({ id }) => visibility.maskNode(id)),
   };
 }
 
-function presentVoter({ view, members, progress, lastIndex, leader }: VotersAtHand, number: number): Voter {
+function presentVoter(
+  { view, members, progress, lastIndex, leader }: VotersAtHand,
+  number: number,
+  visibility: Visibility,
+): Voter {
   const node = view.nodeByNumber(number);
   const known = progress.get(number);
   const match = known?.match ?? 0;
   return {
-    name: nameOf({ view }, number),
+    name: visibility.maskNode(nameOf({ view }, number)),
     number,
     role: members.voters.includes(number) ? "voter" : "learner",
     leader: number === leader,

@@ -16,6 +16,7 @@ import type { DeletePoolReply } from "../../../proto/gen/gpumesh/v1/DeletePoolRe
 import type { DeletePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/DeletePoolRequest.ts";
 import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { Store } from "../../store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
@@ -180,15 +181,16 @@ export async function storeWithPlans(context: ApiContext): Promise<Store> {
   );
 }
 
-export function planNamed(store: Store, pool: string): Plan {
+export function planNamed(store: Store, pool: string, visibility = new Visibility(store.view(), null)): Plan {
   const { plans } = store.view().cloud;
   const plan = plans.get(poolId(pool));
   if (plan !== undefined) return plan;
+  const known = [...plans.keys()].filter((name) => visibility.showsPool(name));
   throw new CallError(
     status.NOT_FOUND,
-    plans.size === 0
+    known.length === 0
       ? `the mesh makes no machines for pool ${pool}: gpumesh pool create ${pool}`
-      : unknownName("pool that was created", pool, [...plans.keys()].toSorted()),
+      : unknownName("pool that was created", pool, known.toSorted()),
   );
 }
 

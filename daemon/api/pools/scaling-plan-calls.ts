@@ -7,6 +7,7 @@ import { alternativesOf } from "../../../scheduler/model/job/alternatives.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { validateJob } from "../jobs/submit-calls.ts";
@@ -19,7 +20,7 @@ export const planPoolBy =
   (planScaling: PlanScaling) =>
   async (context: ApiContext, request: PlanPoolRequest__Output, user: string): Promise<PlanPoolReply> => {
     const store = await storeWithPlans(context);
-    const plan = planNamed(store, request.pool);
+    const plan = planNamed(store, request.pool, Visibility.forUser(store.view(), user));
     const now = context.now();
     const verdict = request.job === null ? null : await validateJob(context, request.job, user);
     if (verdict?.kind === "faults") return { faults: [...verdict.faults] };

@@ -9,6 +9,7 @@ import type { ListSharesReply } from "../../../proto/gen/gpumesh/v1/ListSharesRe
 import type { ListSharesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSharesRequest.ts";
 import type { SetQuotaReply } from "../../../proto/gen/gpumesh/v1/SetQuotaReply.ts";
 import type { SetQuotaRequest__Output } from "../../../proto/gen/gpumesh/v1/SetQuotaRequest.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
@@ -57,7 +58,12 @@ export async function listQuotas(
 ): Promise<ListQuotasReply> {
   const view = (await freshStore(context)).view();
   const isSeen = seenBy(view, user);
-  const seen = [...view.quotas].filter(([, quota]) => quota.user !== undefined || isSeen(quota.workspace));
+  const visibility = Visibility.forUser(view, user);
+  const seen = [...view.quotas].filter(
+    ([, quota]) =>
+      visibility.showsPool(quota.pool) &&
+      (quota.user === undefined ? isSeen(quota.workspace) : visibility.showsUsageOf(quota.user)),
+  );
   const quotas = seen.toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {
     quotas: quotas.map(([key, { gpus, jobs, ...holder }]) => {
@@ -75,7 +81,11 @@ export async function listShares(
 ): Promise<ListSharesReply> {
   const view = (await freshStore(context)).view();
   const isSeen = seenBy(view, user);
-  const shares = sharesOf(view, context.now()).filter(({ kind, name }) => kind === "user" || isSeen(name));
+  const visibility = Visibility.forUser(view, user);
+  const shares = sharesOf(view, context.now()).filter(
+    ({ pool, kind, name }) =>
+      visibility.showsPool(pool) && (kind === "user" ? visibility.showsUsageOf(name) : isSeen(name)),
+  );
   return {
     shares: shares.map(({ pool, kind, name, gpus, slots, gpuSeconds, slotSeconds, lagMs }) => ({
       pool,

@@ -24,6 +24,7 @@ import { CallError } from "../call-error.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { NodeAccount } from "../../../scheduler/model/users/account.ts";
 import { accountOf } from "../../../scheduler/model/users/confinement.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 const DAY_MS = 86_400_000;
 const VALID_MAX_MS = 7 * DAY_MS;
@@ -79,11 +80,15 @@ export async function setPerson(
 export async function listPeople(
   context: ApiContext,
   _request: ListPeopleRequest__Output,
+  user: string,
 ): Promise<ListPeopleReply> {
   const store = await freshStore(context);
-  const users = store.view().mesh?.people ?? [];
+  const visibility = Visibility.forUser(store.view(), user);
+  const users = (store.view().mesh?.people ?? []).filter(({ workspace }) =>
+    visibility.showsWorkspace(workspace),
+  );
   return {
-    people: users.filter(({ removed }) => removed === undefined).map((user) => presentUser(store, user)),
+    people: users.filter(({ removed }) => removed === undefined).map((one) => presentUser(store, one)),
   };
 }
 

@@ -24,8 +24,7 @@ import { workspaceRoutes } from "./workspaces.ts";
 const API_VERSION = "2018-05-01";
 const PATH_QUOTED_MAX = 80;
 
-const router = findMyWay({ caseSensitive: false, ignoreTrailingSlash: true });
-for (const route of [
+export const batchAiRoutes: readonly Route[] = [
   ...operationRoutes,
   ...operationResultRoutes,
   ...usageRoutes,
@@ -34,8 +33,10 @@ for (const route of [
   ...fileServerRoutes,
   ...experimentRoutes,
   ...jobRoutes,
-])
-  router.on(route.method, route.path, () => undefined, route);
+];
+
+const router = findMyWay({ caseSensitive: false, ignoreTrailingSlash: true });
+for (const route of batchAiRoutes) router.on(route.method, route.path, () => undefined, route);
 
 /**
  * Answers a request of Batch AI's REST API. Only the leader can. Throws a CallError with UNAVAILABLE if this daemon leads no

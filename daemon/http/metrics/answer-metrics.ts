@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { callErrorOf } from "../../api/call-error.ts";
@@ -20,8 +21,9 @@ export async function answerMetrics(
 ): Promise<PortResponse> {
   if (method !== "GET") return textResponse(405, "/metrics can only be read with GET");
   const store = await freshStore(context);
+  let user: string;
   try {
-    holderOf(store, headers["authorization"], context.now());
+    user = holderOf(store, headers["authorization"], context.now()).name;
   } catch (error) {
     const { code, details } = callErrorOf(error);
     if (code !== status.UNAUTHENTICATED) throw error;
@@ -29,6 +31,7 @@ export async function answerMetrics(
     const { headers: type, ...answer } = textResponse(401, details);
     return { ...answer, headers: { ...type, "www-authenticate": "Bearer" } };
   }
-  const text = exposition(meshMetrics(store.view(), consensusOf(context), context));
+  const view = store.view();
+  const text = exposition(meshMetrics(view, consensusOf(context), context, Visibility.forUser(view, user)));
   return { status: 200, headers: { "content-type": CONTENT_TYPE }, body: Buffer.from(text) };
 }

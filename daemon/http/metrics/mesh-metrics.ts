@@ -5,35 +5,44 @@ import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { gpusOf, idleJobs } from "../../api/jobs/idle-jobs.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { devicesOf, type Consensus } from "../../api/nodes/present-mesh.ts";
 import { Sums } from "./sums.ts";
 import type { Metric, Series } from "./text-format.ts";
 
 type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
+type JobFilter = (job: Pick<JobRecord, "spec">) => boolean;
 
 /** Waits are averaged over the jobs that got their first nodes in this time. */
 const RECENT_MS = 3_600_000;
 
 /** The metrics of docs/reference/metrics.md. They follow from the replicated state, so a change of leader breaks no curve. */
-export function meshMetrics(view: StateView, consensus: Consensus, sources: Sources): readonly Metric[] {
-  const { leader: node } = consensus;
+export function meshMetrics(
+  view: StateView,
+  consensus: Consensus,
+  sources: Sources,
+  visibility = new Visibility(view, null),
+): readonly Metric[] {
+  const node = visibility.maskNode(consensus.leader);
+  const isShown: JobFilter = ({ spec }) => visibility.showsWorkspace(spec.workspace);
   return [
     gauge("build_info", "Always 1. The labels have the leader's name and version.", [
       one({ version: sources.version, node }),
     ]),
-    ...nodeMetrics(view, consensus),
-    ...jobMetrics(view),
-    ...holderMetrics(view, sources),
-    ...queueMetrics(view, sources.now()),
+    ...nodeMetrics(view, consensus, visibility),
+    ...jobMetrics(view, isShown),
+    ...holderMetrics(view, sources, isShown),
+    ...queueMetrics(view, sources.now(), isShown),
     ...raftMetrics(view, consensus),
   ];
 }
 
-function nodeMetrics(view: StateView, { silentMs }: Consensus): readonly Metric[] {
+function nodeMetrics(view: StateView, { silentMs }: Consensus, visibility: Visibility): readonly Metric[] {
   const nodes = new Sums<"pool" | "state">();
   const gpus = new Sums<"pool" | "state">();
   const ages = new Map<string, number>();
   for (const record of view.nodes.values()) {
+    if (!visibility.showsNode(record.id)) continue;
     const pool = record.facts?.pool ?? "";
     const allocations = view.allocationsOf(record.id);
     const { state } = conditionOf(record, allocations.length > 0);
@@ -58,7 +67,7 @@ function nodeMetrics(view: StateView, { silentMs }: Consensus): readonly Metric[
   ];
 }
 
-function jobMetrics(view: StateView): readonly Metric[] {
+function jobMetrics(view: StateView, isShown: JobFilter): readonly Metric[] {
   const [present, ended] = [new Sums<"pool" | "user" | "state">(), new Sums<"pool" | "user" | "state">()];
   const add = (
     job: Pick<JobRecord, "spec" | "submittedBy">,
@@ -70,12 +79,12 @@ function jobMetrics(view: StateView): readonly Metric[] {
       count,
     );
   const placements = new Sums<"pool">();
-  for (const job of view.jobs.values()) {
+  for (const job of view.jobs.values().filter(isShown)) {
     // The array knows about its members, also those that have no record yet.
     if (job.spec.member === undefined) add(job, job.state.kind);
     if (job.attempts > 0) placements.add({ pool: job.spec.pool }, job.attempts);
   }
-  for (const array of view.arrays())
+  for (const array of Iterator.from(view.arrays()).filter(isShown))
     for (const [kind, count] of view.memberCounts(array)) if (count > 0) add(array, kind, count);
   return [
     gauge("jobs", "Jobs that have not ended.", present.series()),
@@ -84,10 +93,10 @@ function jobMetrics(view: StateView): readonly Metric[] {
   ];
 }
 
-function holderMetrics(view: StateView, { activityOf }: Sources): readonly Metric[] {
+function holderMetrics(view: StateView, { activityOf }: Sources, isShown: JobFilter): readonly Metric[] {
   const [held, idle] = [new Sums<"pool" | "user">(), new Sums<"pool" | "user">()];
   const byJob = new Sums<"id" | "name" | "pool" | "user">();
-  const active = [...view.activeJobs()];
+  const active = [...view.activeJobs()].filter(isShown);
   for (const job of active) {
     const [gpus, holder] = [gpusOf(job), holderOf(job)];
     if (gpus === 0) continue;
@@ -106,15 +115,15 @@ function holderOf({ spec, submittedBy }: JobRecord): Record<"pool" | "user", str
   return { pool: spec.pool, user: submittedBy };
 }
 
-function queueMetrics(view: StateView, now: number): readonly Metric[] {
+function queueMetrics(view: StateView, now: number, isShown: JobFilter): readonly Metric[] {
   const oldest = new Map<string, number>();
-  for (const { spec, state } of view.queuedJobs()) {
+  for (const { spec, state } of Iterator.from(view.queuedJobs()).filter(isShown)) {
     // A job that waits for another job does not wait for nodes.
     if (state.kind !== "queued" || state.waitsFor !== undefined) continue;
     oldest.set(spec.pool, Math.max(oldest.get(spec.pool) ?? 0, now - state.since));
   }
   const waits = new Map<string, { sum: number; count: number }>();
-  for (const job of view.jobs.values()) {
+  for (const job of view.jobs.values().filter(isShown)) {
     const { number, placedAt } = activeAttempt(job) ?? job.history.at(-1) ?? { number: 0, placedAt: 0 };
     if (number !== 1 || placedAt < now - RECENT_MS) continue;
     const { sum, count } = waits.get(job.spec.pool) ?? { sum: 0, count: 0 };

@@ -1,5 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
-import type { SetDataSet } from "../../model/data/data-set.ts";
+import { findDataSet, type DataSet, type SetDataSet } from "../../model/data/data-set.ts";
 import { countIndexes } from "../../model/index-set.ts";
 import { isTerminal, type JobSpec } from "../../model/job/job.ts";
 import type { JobId } from "../../model/ids.ts";
@@ -13,17 +13,19 @@ const DATA_SETS_MAX = 1_000;
 const JOBS_NAMED_MAX = 5;
 
 /** Jobs that name an earlier version keep it. */
-export function setDataSet(state: State, { requestId, name, content, by, at }: SetDataSet): ApplyResult {
+export function setDataSet(
+  state: State,
+  { requestId, name, workspace, content, by, at }: SetDataSet,
+): ApplyResult {
   return once(state, requestId, () => {
     const { mesh } = state;
     if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
     const before = mesh.dataSets ?? [];
-    const others = before.filter((dataSet) => dataSet.name !== name);
+    const known = before.find((one) => one.name === name && one.workspace === workspace);
+    const others = before.filter((one) => one !== known);
     if (content === null) {
-      if (others.length === before.length) return refused("not-found", `the mesh has no data set ${name}`);
-      const users = [...specsInUse(state)].flatMap(([id, { data }]) =>
-        data?.some((one) => one.name === name) === true ? [id] : [],
-      );
+      if (known === undefined) return refused("not-found", `the mesh has no data set ${name}`);
+      const users = readersOfData(state).get(known) ?? [];
       if (users.length > 0) return refused("impossible", `${describe(users)} the data set ${name}`);
       state.setMesh({ ...mesh, dataSets: others });
       return APPLIED;
@@ -33,10 +35,24 @@ export function setDataSet(state: State, { requestId, name, content, by, at }: S
         "impossible",
         `the mesh has ${DATA_SETS_MAX} data sets, as many as it keeps: remove one`,
       );
-    const dataSets = [...others, { ...content, name, putBy: by, putAt: at }];
+    const dataSets = [
+      ...others,
+      { ...content, name, ...(workspace !== undefined && { workspace }), putBy: by, putAt: at },
+    ];
     state.setMesh({ ...mesh, dataSets: dataSets.toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
     return APPLIED;
   });
+}
+
+/** The jobs and arrays that have not ended, by each data set that they read. */
+export function readersOfData(view: StateView): ReadonlyMap<DataSet, readonly JobId[]> {
+  const readers = new Map(view.mesh?.dataSets?.map((one): [DataSet, JobId[]] => [one, []]));
+  for (const [id, { data = [], workspace }] of specsInUse(view))
+    for (const name of new Set(data.map((one) => one.name))) {
+      const dataSet = findDataSet(view.mesh, name, workspace);
+      if (dataSet !== undefined) readers.get(dataSet)?.push(id);
+    }
+  return readers;
 }
 
 /** What has not ended, by its number. */

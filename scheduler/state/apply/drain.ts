@@ -14,6 +14,7 @@ import { reservedForOthers } from "../reservation.ts";
 import type { State } from "../state.ts";
 import { withoutSuspicions } from "../nodes/suspicion.ts";
 import { forgetFailures } from "../cloud/probation.ts";
+import { Visibility } from "../visibility.ts";
 
 /** The nodes take nothing new until they are resumed, even if their daemons restart. */
 export function drainNodes(state: State, command: DrainNodes): ApplyResult {
@@ -83,8 +84,11 @@ function whyAway(state: State, job: JobRecord, at: number): string | null {
   if (node === null) return null;
   const why = node.drain === null || node.drain.reason === "" ? "" : `: ${node.drain.reason}`;
   const reservation = reservedForOthers(node, job);
+  const visibility = new Visibility(state, job.spec.workspace);
   const closed =
-    reservation === null ? `is drained${why}` : `is reserved ${describeReservation(reservation)}`;
+    reservation === null
+      ? `is drained${why}`
+      : `is reserved ${describeReservation(visibility.maskReservation(reservation))}`;
   return `node ${node.id} ${closed}`;
 }
 

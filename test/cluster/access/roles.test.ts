@@ -86,14 +86,14 @@ it("a role for one workspace reaches no job, secret or pool of another, and the 
   const ask = await askerOf("vera-script", { role: "contributor", workspace: "vision" });
   const api = line.api as unknown as Readonly<Record<string, Call>>;
   for (const [name, request, thing] of asked) {
-    const why = `has a role for workspace vision, and ${thing} belongs to workspace speech`;
+    const why = `has a role for workspace vision, and ${thing} belongs to another workspace`;
     const method = methods.find(([known]) => known === name)?.[1];
     expect(await answerOf(api, name, request, method)).toMatchObject({ details: `vera ${why}` });
     const refusal = { code: "permission_denied", message: `vera-script ${why}` };
     expect(await ask(name, request)).toEqual({ code: 403, body: refusal });
   }
   const { entries } = await client.audit({ user: "vera" });
-  expect(entries.map(({ call, refusal }) => [call, refusal.includes("workspace speech")])).toEqual(
+  expect(entries.map(({ call, refusal }) => [call, refusal.includes("another workspace")])).toEqual(
     asked.map(([name]) => [name, true]),
   );
 
