@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "../../../runtime/logger.ts";
 import type { PartVolumes, VolumeMounts } from "../../agent/part/hooks/volumes.ts";
@@ -54,8 +54,7 @@ export class Volumes implements VolumeMounts {
     const { executor } = this.#options;
     const handle = this.#handleOf(wanted.part);
     // What is mounted may hang.
-    if (mountsBelow(wanted.root).length === 0)
-      for (const { path } of wanted.volumes) makeTarget(join(wanted.root, path), wanted.kept);
+    if (mountsBelow(wanted.root).length === 0) makeRoot(wanted);
     await bindRoot(wanted.root);
     await executor.openPart(handle);
     await executor.setDeadline(handle, deadlineMs);
@@ -171,6 +170,18 @@ export class Volumes implements VolumeMounts {
     const owner = createHash("sha256").update(join(this.#options.privateFolder, dir)).digest("hex");
     return { id: part, dir, token: `volumes-of-part-${owner}` };
   }
+}
+
+/**
+ * Makes the mount points. A volume serves anyone who reaches it with the job's credentials, so only the job's user may
+ * pass the root. That goes by the group: as its owner, the user could redirect the daemon's mounts.
+ */
+function makeRoot({ root, volumes, kept, user }: PartVolumes): void {
+  const as = runAs(user);
+  mkdirSync(root, { recursive: true });
+  if (as.kind === "user") chownSync(root, 0, as.user.gid);
+  chmodSync(root, 0o750);
+  for (const { path } of volumes) makeTarget(join(root, path), kept);
 }
 
 /** Why a job of this user may not have one of its own volumes; null if it may. Operators chose those of the pool. */
