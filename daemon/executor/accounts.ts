@@ -17,11 +17,17 @@ const DATABASE_BYTES_MAX = 4 * 2 ** 20;
 
 /** The user's groups on this node. A user that the node does not know has only the primary one. */
 export async function findGroups(user: User): Promise<readonly Group[]> {
+  if (user.isOfMesh === true) return [{ name: user.name, gid: user.gid }];
   const known = (await ask("id", "-G", "--", user.name)).match(/\d+/g) ?? [];
-  const gids = [...new Set([String(user.gid), ...known])];
-  const entries = (await ask("getent", "group", ...gids)).split("\n").map((line) => line.split(":"));
-  const names = new Map(entries.map(([name, , gid]) => [gid, name]));
-  return gids.map((gid) => ({ name: names.get(gid) ?? `group${gid}`, gid: Number(gid) }));
+  const gids = [...new Set([user.gid, ...known.map(Number)])];
+  const names = await findGroupNames(gids);
+  return gids.map((gid) => ({ name: names.get(gid) ?? `group${gid}`, gid }));
+}
+
+/** The names of those groups that this node has. */
+export async function findGroupNames(gids: readonly number[]): Promise<ReadonlyMap<number, string>> {
+  const entries = (await ask("getent", "group", ...gids.map(String))).matchAll(/^([^:\n]+):[^:]*:(\d+):/gm);
+  return new Map(Array.from(entries, ([, name = "", gid]) => [Number(gid), name]));
 }
 
 /**

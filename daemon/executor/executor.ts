@@ -95,6 +95,8 @@ export interface PartSetup {
    * of a user that does not exist here, or that this daemon may not become, end at once with 126 and say why.
    */
   readonly user?: string | undefined;
+  /** For an account of the mesh outside a container: its home, which is made if it is missing. */
+  readonly home?: string | undefined;
   readonly limits?: PartLimits | undefined;
   /** Folders that commands find at a path of their own, and can only read. Where this daemon cannot mount, it leaves them out. */
   readonly readable?: readonly FolderMount[] | undefined;

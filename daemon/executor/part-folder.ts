@@ -5,6 +5,7 @@
  *     <stateDir>/parts/<id>/token              what marks the part's processes: an entry of their environment, and a limit
  *     <stateDir>/parts/<id>/ended              nothing of this part may start any more; when the rest is killed
  *     <stateDir>/parts/<id>/gone               proof that no process of the part is left
+ *     <stateDir>/parts/<id>/account/           the user database that commands see under an account of the mesh
  *     <stateDir>/parts/<id>/commands/<name>/   one command; shim/shim.sh names its files
  *
  * A record of a shim is one line. A line without its newline is still being written, and reads as absent.
@@ -98,6 +99,10 @@ export class PartFolder {
 
   get gone(): boolean {
     return existsSync(join(this.path, "gone"));
+  }
+
+  get accountFolder(): string {
+    return join(this.path, "account");
   }
 
   command(name: string): CommandFolder {

@@ -43,6 +43,7 @@ import {
 import { runAs } from "./run-as.ts";
 import { linkToShims, spawnShim, type SpawnedShim } from "./shim/spawn-shim.ts";
 import { Turns } from "../../runtime/turns.ts";
+import { accountMounts, prepareAccount } from "./mesh-account.ts";
 
 export interface ProcessExecutorOptions {
   /** Absolute path of the folder for records. Only one daemon may use it. */
@@ -112,6 +113,8 @@ export class ProcessExecutor implements Executor {
     const { id, dir, token } = part;
     const deadlineFile = folder.record()?.deadlineFile ?? join(this.#deadlineFolder, id);
     folder.create({ id, dir, token, deadlineFile, setup });
+    if (as.kind === "user" && setup.home !== undefined)
+      await prepareAccount(folder.accountFolder, { ...as.user, home: setup.home });
     if (setup.view !== undefined && setup.container === undefined) await linkView(setup.view);
     const cgroup = this.#partCgroup(part);
     if (cgroup !== null) await mkdir(cgroup, { recursive: true });
@@ -291,7 +294,7 @@ export class ProcessExecutor implements Executor {
         user: as.kind === "user" ? as.user : null,
         userPidsMax: this.#limits.controllers.includes("pids") ? null : defaultPidsMax(),
         inside,
-        readable: record.setup.readable ?? [],
+        readable: [...accountMounts(this.#folder(part).accountFolder), ...(record.setup.readable ?? [])],
         deniedDevices: record.setup.deniedDevices,
         view: record.setup.view,
         grafts: record.setup.grafts && { mounts: record.setup.grafts, scratch: folder.path },

@@ -1,5 +1,10 @@
-import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { findPasswdEntry, type PasswdEntry } from "../../runtime/passwd.ts";
+import {
+  formatAccount,
+  isMeshUid,
+  parseMeshAccount,
+  type Account,
+} from "../../scheduler/model/users/account.ts";
 import { needProgram } from "./processes/system-programs.ts";
 
 /** The user that the commands of a part run as. */
@@ -10,14 +15,12 @@ export type RunAs =
   /** The commands cannot run, for this reason. */
   | { readonly kind: "refused"; readonly reason: string };
 
-export interface User {
-  readonly name: string;
-  readonly uid: number;
-  readonly gid: number;
-  readonly home: string;
+export interface User extends PasswdEntry {
+  /** The mesh has made the account. It gets none of the groups that a user of the node with the same name has. */
+  readonly isOfMesh?: true;
 }
 
-/** Finds a user by name or number. Only root may run commands as another user. */
+/** Finds a user as `findUser` does. Only root may run commands as another user. */
 export function runAs(name: string | undefined): RunAs {
   if (name === undefined) return { kind: "daemon" };
   const user = findUser(name);
@@ -25,7 +28,7 @@ export function runAs(name: string | undefined): RunAs {
   const own = process.getuid?.();
   if (user.uid === own) return { kind: "daemon" };
   if (own === 0) return { kind: "user", user };
-  const reason = `the daemon of this node is not root, so it cannot run commands as ${name}`;
+  const reason = `the daemon of this node is not root, so it cannot run commands as ${user.name}`;
   return { kind: "refused", reason };
 }
 
@@ -35,10 +38,19 @@ export function runAs(name: string | undefined): RunAs {
  * @param byDefault the user for jobs that name none; undefined for the daemon's own
  */
 export function userOfJob(
-  { runAs: named, confined }: { readonly runAs?: string; readonly confined?: boolean },
+  {
+    runAs: named,
+    account,
+    confined,
+  }: { readonly runAs?: string; readonly account?: Account; readonly confined?: boolean },
   byDefault: string | undefined,
 ): string | undefined {
-  return named ?? byDefault ?? (confined === true && process.getuid?.() === 0 ? "nobody" : undefined);
+  return (
+    named ??
+    (account && formatAccount(account)) ??
+    byDefault ??
+    (confined === true && process.getuid?.() === 0 ? "nobody" : undefined)
+  );
 }
 
 /** Whether commands of this user have the rights of the daemon or of root. */
@@ -49,9 +61,23 @@ export function hasDaemonRights(name: string | undefined): boolean {
 }
 
 /** The command line that runs another one with the rights of this user. Only root may use it. */
-export function asUser({ uid, gid }: User, argv: readonly string[]): readonly string[] {
+export function asUser(user: User, argv: readonly string[]): readonly string[] {
   const setpriv = needProgram("setpriv", "util-linux");
-  return [setpriv, "--reuid", String(uid), "--regid", String(gid), "--init-groups", "--", ...argv];
+  return [
+    setpriv,
+    "--reuid",
+    String(user.uid),
+    "--regid",
+    String(user.gid),
+    groupsOption(user),
+    "--",
+    ...argv,
+  ];
+}
+
+/** The option of setpriv(1) for the user's supplementary groups; null is root. */
+export function groupsOption(user: User | null): string {
+  return user?.isOfMesh === true ? "--clear-groups" : "--init-groups";
 }
 
 /** As `findUser`; without a name, the daemon's own user. */
@@ -59,24 +85,17 @@ export function findAccount(name: string | undefined): User | undefined {
   return findUser(name ?? String(process.getuid?.()));
 }
 
-/** Undefined for a user that this machine does not know. */
+/** By name, by uid, or as `formatAccount` writes it. Undefined for a user that neither the machine nor the mesh has. */
 export function findUser(name: string): User | undefined {
-  const local = readFileSync("/etc/passwd", "utf8").split("\n").map(parseUser);
-  const found = local.find((user) => user?.name === name || String(user?.uid) === name);
-  return found ?? parseUser(lookUp(name));
+  const account = parseMeshAccount(name);
+  if (account !== undefined) return meshUser(account.name, account.uid);
+  return (
+    findPasswdEntry(name) ??
+    (/^\d+$/.test(name) && isMeshUid(Number(name)) ? meshUser(name, Number(name)) : undefined)
+  );
 }
 
-/** Only the system's resolver knows the users of a directory service. */
-function lookUp(name: string): string {
-  const answer = spawnSync("getent", ["passwd", name], { encoding: "utf8", timeout: LOOK_UP_MS_MAX });
-  return answer.status === 0 ? answer.stdout : "";
-}
-
-const LOOK_UP_MS_MAX = 2_000;
-
-/** A line of passwd(5). */
-function parseUser(line: string): User | undefined {
-  const [name, , uid, gid, , home] = line.trim().split(":");
-  if (!name || !/^\d+$/.test(uid ?? "") || !/^\d+$/.test(gid ?? "")) return undefined;
-  return { name, uid: Number(uid), gid: Number(gid), home: home || "/" };
+/** Its home depends on the data folder: see `PartSetup.home`. */
+function meshUser(name: string, uid: number): User {
+  return { name, uid, gid: uid, home: "/nonexistent", isOfMesh: true };
 }

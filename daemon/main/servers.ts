@@ -30,7 +30,7 @@ import { answerPings } from "../mesh/witness/witness.ts";
 import type { Witness } from "../mesh/witness/witness.ts";
 import { heldLog } from "../node/held-logs.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
-import { isConfinedCaller } from "../api/middleware/roles.ts";
+import { accountOfCaller, isConfinedCaller } from "../api/middleware/roles.ts";
 import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import { audited } from "../api/middleware/audited.ts";
@@ -92,7 +92,10 @@ export function createServers(options: ServersOptions): {
     leaderName,
     heldLogs,
     localCalls: {
-      ...contentCalls(options, context.peers, (call) => isConfinedCaller(context.directory, call)),
+      ...contentCalls(options, context.peers, (call) => ({
+        confined: isConfinedCaller(context.directory, call),
+        account: accountOfCaller(context.directory, call),
+      })),
       ...auditCalls({ ...context, self, trail: options.trail }),
     },
     self,

@@ -8,6 +8,7 @@ import { shortPaths, shortPathTo } from "../executor/short-path.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { installNodeProgram } from "./node-program.ts";
 import { readNcclConf } from "../hardware/nccl-files.ts";
+import { canMount } from "../executor/processes/own-mounts.ts";
 
 /** Daemons of a development mesh whose containers can run MPI jobs together. */
 const DAEMONS_OF_MACHINE_MAX = 8;
@@ -39,6 +40,7 @@ export function jobPaths(
     ...(isWritable("/run") && { viewRoot: join("/run", `${name}-jobs`) }),
     home: homedir(),
     dataSets: folder.dataSets,
+    ...(canMount() && { dataMounts: join(folder.path, "data-mounts") }),
     topologyFile,
     // Read for each attempt, because the pool's set-up task may write the file.
     get ncclConf() {

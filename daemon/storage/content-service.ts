@@ -29,7 +29,10 @@ export function contentCalls(
     self,
   }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly self: string },
   peers: Peers,
-  isConfined: (call: Parameters<ApiHandlers["FindFolder"]>[0]) => boolean,
+  confinementOf: (call: Parameters<ApiHandlers["FindFolder"]>[0]) => {
+    readonly confined: boolean;
+    readonly account: string | undefined;
+  },
 ): Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder"> {
   return {
     PutTree: (call) => {
@@ -61,7 +64,8 @@ export function contentCalls(
         callback(new CallError(status.INVALID_ARGUMENT, limit));
         return;
       }
-      const request = { path, runAs, confined: isConfined(call) };
+      const { confined, account = "" } = confinementOf(call);
+      const request = { path, runAs: runAs || account, confined };
       const asked = nodes.map(async (name) => ((await isThere(peers, name, request)) ? [] : [name]));
       void Promise.all(asked).then((lacking) =>
         callback(null, { lacking: lacking.flat().slice(0, LACKING_NAMED_MAX) }),

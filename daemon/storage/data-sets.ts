@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
@@ -45,8 +45,8 @@ export class DataSets {
 
   /** Unpacks a data set unless it is here. Several callers share one download. */
   async bring(wanted: WantedData, signal: AbortSignal): Promise<Readiness> {
-    const { content, owner, onBytes } = wanted;
-    const place = join(this.#folder, owner === undefined ? "" : PRIVATE_FOLDER_NAME, content.id);
+    const { content, owner, isPrivate = owner !== undefined, onBytes } = wanted;
+    const place = join(this.#folder, isPrivate ? PRIVATE_FOLDER_NAME : "", content.id);
     for (;;) {
       const coming = this.#coming.get(content.id);
       if (coming === undefined) break;
@@ -104,6 +104,11 @@ export class DataSets {
     }
   }
 
+  async #makeParents(place: string): Promise<void> {
+    await mkdir(this.#folder, { recursive: true, mode: 0o711 });
+    await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+  }
+
   async #bringTree(
     { name, content: { id, nodes: from }, owner, gang, onBytes }: WantedData,
     folder: string,
@@ -111,7 +116,7 @@ export class DataSets {
   ): Promise<Readiness> {
     const subject = `the ${owner === undefined ? "data set" : "environment"} ${name}`;
     try {
-      await mkdir(this.#folder, { recursive: true, mode: 0o711 });
+      await this.#makeParents(folder);
       const fault = await fetchAndUse(
         () => this.#transfers.fetch({ id, from, gang }, { signal, onBytes }),
         () => this.#transfers.unpack({ id, owner, folder }, { signal }),
@@ -145,7 +150,7 @@ export class DataSets {
     const draft = `${place}.new`;
     try {
       await removeFolder(draft);
-      await mkdir(this.#folder, { recursive: true, mode: 0o711 });
+      await this.#makeParents(place);
       await mkdir(draft, { mode: 0o755 });
       await unpack(chunks, draft, signal);
       await rename(draft, place);

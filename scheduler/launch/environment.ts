@@ -1,4 +1,4 @@
-import { dataVariable, placeOfData } from "../model/data/data-set.ts";
+import { dataVariable } from "../model/data/data-set.ts";
 import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
 import { expander } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
@@ -8,7 +8,7 @@ import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
-import { CODE_FOLDER_NAME, dataFolderOf, hasCodeFolder, layoutOf } from "./layout.ts";
+import { CODE_FOLDER_NAME, hasCodeFolder, layoutOf } from "./layout.ts";
 import type { Layout } from "./layout.ts";
 import { mpiEnvironment } from "./mpi.ts";
 import { ncclEnvironment } from "./nccl.ts";
@@ -18,6 +18,7 @@ import { sharedFolder } from "./shared-folder.ts";
 import { tensorFlowEnvironment } from "./tensorflow.ts";
 import { batchAiTorchEnvironment, nodeRank, rendezvousEnvironment } from "./torch.ts";
 import { threadSettings } from "./threads.ts";
+import { placeOfData } from "./data-places.ts";
 
 /** Every process of the attempt carries the attempt's token in this variable. */
 const ATTEMPT_TOKEN_VARIABLE = "GPUMESH_ATTEMPT_TOKEN";
@@ -220,8 +221,7 @@ function arrayFacts({ member }: JobSpec): Readonly<Record<string, string>> {
 }
 
 function dataFacts({ spec: { data = [] }, paths }: LaunchInput): Readonly<Record<string, string>> {
-  const folder = dataFolderOf(paths);
-  return Object.fromEntries(data.map((one) => [dataVariable(one.name), placeOfData(one, folder).target]));
+  return Object.fromEntries(data.map((one) => [dataVariable(one.name), placeOfData(one, paths).target]));
 }
 
 const LOG_VARIABLE = "AZ_BATCHAI_STDOUTERR_DIR";

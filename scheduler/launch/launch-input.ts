@@ -35,6 +35,8 @@ export interface NodePaths {
   readonly pythonModules?: string;
   /** The folder with the data sets of the node, for all jobs. */
   readonly dataSets?: string;
+  /** The folder with the mount points of private data sets; absent if the node cannot mount. */
+  readonly dataMounts?: string;
   /** A file that tells NCCL how GPUs and network adapters are linked; undefined if the node has none. */
   readonly topologyFile?: string | undefined;
   /** The variables in the node's /etc/nccl.conf. */

@@ -55,7 +55,7 @@ export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
 }
 
-/** In the folder of data sets: the uploaded environments. Only root can enter it, and mounts them for their jobs. */
+/** In the folder of data sets: private ones, and uploaded environments. Only root can enter it, and mounts them for their jobs. */
 export const PRIVATE_FOLDER_NAME = "private";
 
 /** Where the node has its data sets. */

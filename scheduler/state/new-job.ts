@@ -29,7 +29,11 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
     // A rerun comes with the version that the earlier job read.
     if (formatOf({ mesh }) >= 3 && one.content !== undefined && one.content.id !== found.id) return one;
     const { id, bytes, nodes, tree } = found;
-    return { ...one, content: { id, bytes, nodes, ...(tree && { tree }) } };
+    return {
+      ...one,
+      content: { id, bytes, nodes, ...(tree && { tree }) },
+      ...(found.workspace !== undefined && { isPrivate: true as const }),
+    };
   });
   return { ...placed, data };
 }

@@ -54,6 +54,27 @@ it.each<[string, Partial<MeshPicture>, string, RegExp]>([
     "warning",
     /0\.1\.0 on 1, 0\.2\.0 on 2/,
   ],
+  [
+    "shared accounts",
+    { status: { ...good.status, userIsolation: false, confinedUsers: 2 } },
+    "warning",
+    /user isolation is off/,
+  ],
+  [
+    "an account that would be shared",
+    { status: { ...good.status, userIsolation: false } },
+    "note",
+    /user isolation is off/,
+  ],
+  [
+    "daemons that cannot isolate",
+    {
+      status: { ...good.status, userIsolation: true, confinedUsers: 1 },
+      nodes: with1({ state: "idle", canMount: false }),
+    },
+    "warning",
+    /not root.* on n1/,
+  ],
   ["few voters", { voters: { members: named("n1"), doing: "" } }, "note", /one voter/],
   [
     "absent voters",

@@ -28,6 +28,8 @@ export interface WantedData extends Wanted {
   readonly content: Code;
   /** For an environment: the user who must have uploaded it. It is unpacked in the folder `private` of the data sets. */
   readonly owner?: string;
+  /** For a data set: it is unpacked in that folder too. */
+  readonly isPrivate?: boolean;
 }
 
 export interface WrittenFolder {

@@ -28,6 +28,18 @@ it.skipIf(process.getuid?.() !== 0).each([
   });
 });
 
+it.skipIf(process.getuid?.() !== 0).each<readonly [Partial<JobSpec>, string]>([
+  [{ account: { kind: "node", name: "daemon" } }, "is a system account"],
+  [{ account: { kind: "mesh", name: "daemon", uid: 2_040_000_000 }, runAs: "daemon" }, "is a system account"],
+  [{ account: { kind: "node", name: "root", system: true } }, "only operators"],
+  [{ account: { kind: "node", name: "not-here" } }, "there is no user not-here"],
+])("refuses a contributor's job with %j (as root)", async (more, reason) => {
+  const paths = { rshProgram: "/rsh", path: "/bin", home: "/root" };
+  const entry = await assignedEntry({ spec: { ...jobSpec(1), confined: true, ...more } });
+  const { launch } = planPart({ jobsDir: "/data/jobs", paths, runAs: undefined }, entry);
+  expect(launch).toHaveProperty("reason", expect.stringContaining(reason));
+});
+
 const withInputs = { inputsFrom: [jobId(1)] };
 
 it.each<readonly [string, Partial<JobSpec>, { readonly format?: number }, string]>([

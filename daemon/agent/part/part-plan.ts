@@ -4,18 +4,20 @@ import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
-import { placeOfData } from "../../../scheduler/model/data/data-set.ts";
+import { isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { GANG_FOLDER, isOfPool, POOL_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
 import type { PartHandle, PartSetup } from "../../executor/executor.ts";
-import { mountFor } from "../../executor/containers/folder-mount.ts";
-import { findUser, hasDaemonRights, userOfJob } from "../../executor/run-as.ts";
+import { mountFor, type FolderMount } from "../../executor/containers/folder-mount.ts";
+import { findUser, hasDaemonRights, runAs, userOfJob } from "../../executor/run-as.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
 import type { PartContext } from "./part-context.ts";
 import { planStablePaths, type StablePaths } from "./stable-paths.ts";
 import { constrainGpus } from "./constrain-gpus.ts";
+import { isSystemAccount } from "../../../runtime/passwd.ts";
+import type { NodePaths } from "../../../scheduler/launch/launch-input.ts";
 
 /** What a part is on this node, and what it starts. */
 export interface PartPlan extends Omit<StablePaths, "view"> {
@@ -50,8 +52,12 @@ export function planPart(
   const { memoryMiB, cpus, processes } = spec.limits ?? {};
   const found = user === undefined ? undefined : findUser(user);
   const owner = found === undefined || found.uid === process.getuid?.() ? null : found.uid;
+  const meshHome =
+    found?.isOfMesh && spec.container === undefined
+      ? join(dirname(context.jobsDir), "homes", String(found.uid))
+      : undefined;
   // On most systems nobody has no folder.
-  const home = user === "nobody" ? dir : (found?.home ?? context.paths.home);
+  const home = user === "nobody" ? dir : (meshHome ?? found?.home ?? context.paths.home);
   const { previous } = attempt;
   const previousDir = previous === null ? null : join(context.jobsDir, attemptKey(job, previous));
   const volumes = volumesOf(entry);
@@ -77,20 +83,16 @@ export function planPart(
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot);
-  const readable = (spec.data ?? []).map((one) => placeOfData(one, dataFolderOf(paths)));
+  const { readable, grafts } = planReadOnlyMounts(spec, paths);
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
   const setup = {
     user,
+    home: meshHome,
     limits: { memoryMiB, cpus, pids: processes },
     readable,
     view,
     deniedDevices,
-    grafts: spec.uploadedEnvironment?.folders
-      .map(({ path, content }) => ({
-        source: join(dataFolderOf(paths), PRIVATE_FOLDER_NAME, content.id),
-        target: path,
-      }))
-      .toSorted((one, other) => one.target.length - other.target.length),
+    grafts,
     container: spec.container && {
       ...(view && { view }),
       readable,
@@ -126,6 +128,23 @@ export function planPart(
   };
 }
 
+/** The job's data sets and uploaded environment. */
+function planReadOnlyMounts(
+  spec: JobSpec,
+  paths: NodePaths,
+): { readonly readable: readonly FolderMount[] } & Pick<PartSetup, "grafts"> {
+  const { data = [], uploadedEnvironment } = spec;
+  const grafts = [
+    ...data.filter((one) => isGrafted(one, spec)).map((one) => placeOfData(one, paths)),
+    ...(uploadedEnvironment?.folders ?? []).map(({ path, content }) => ({
+      source: join(dataFolderOf(paths), PRIVATE_FOLDER_NAME, content.id),
+      target: path,
+    })),
+  ].toSorted((one, other) => one.target.length - other.target.length);
+  const readable = data.filter((one) => !isGrafted(one, spec)).map((one) => placeOfData(one, paths));
+  return { readable, grafts: grafts.length === 0 ? undefined : grafts };
+}
+
 /** Those of the job and its pool, and the folder of the first node that this one shares. */
 function volumesOf({ job, spec, attempt, partIndex }: AssignedEntry): readonly Volume[] {
   const { volumes = [] } = spec;
@@ -136,12 +155,19 @@ function volumesOf({ job, spec, attempt, partIndex }: AssignedEntry): readonly V
 
 /** Why this node may not run the job as this user; null if it may. */
 function whyForbidden(
-  { confined }: Pick<JobSpec, "confined">,
+  { confined, account }: Pick<JobSpec, "confined" | "account">,
   byDefault: string | undefined,
   user: string | undefined,
 ): string | null {
   if (confined === true && hasDaemonRights(user))
     return `this node would run it as ${user ?? "its daemon"}, and only operators may do that`;
+  if (account !== undefined && user !== undefined) {
+    const as = runAs(user);
+    if (as.kind === "refused") return as.reason;
+    const isAllowed = account.kind === "node" && account.system === true;
+    if (user === account.name && !isAllowed && isSystemAccount(user))
+      return `${user} is a system account on this node; an owner can allow it: gpumesh user set USER --account ${user} --allow-system-account`;
+  }
   return byDefault !== undefined && user !== undefined && findUser(user)?.uid === 0
     ? "this node runs no job as root"
     : null;

@@ -60,6 +60,12 @@ export function isConfinedCaller(directory: Directory, call: IncomingCall): bool
   return caller !== null && (!access || whyNotEnough(access, COMMAND_ON_NODE) !== null);
 }
 
+/** The account of the caller's jobs; undefined if each node decides. */
+export function accountOfCaller(directory: Directory, call: IncomingCall): string | undefined {
+  const caller = callerOf(call);
+  return directory.people().find(({ name }) => name === caller?.name)?.account;
+}
+
 /** Null for a daemon, and for a caller without a certificate, who is refused where its name is read. */
 function callerOf(call: IncomingCall): Caller | null {
   const identity = peerIdentity(call);

@@ -1,14 +1,14 @@
 #!/bin/sh
 # Mounts folders read-only at paths that need not exist, then becomes the command. It runs as root in a mount namespace
 # that passes no mount on, and creates files only in SCRATCH, which only root can reach.
-# usage: graft.sh SCRATCH UID GID HOME [SOURCE TARGET]... -- COMMAND...
+# usage: graft.sh SCRATCH UID GID GROUPS_OPTION HOME [SOURCE TARGET]... -- COMMAND...
 #
 # The job's user chooses the targets and the files, and may own folders on the way. So each mount is built in SCRATCH,
 # and is then moved onto the working directory, which no link can redirect.
 set -eu
-uid=$2 gid=$3 home=$4 cwd=$PWD
+uid=$2 gid=$3 groups_option=$4 home=$5 cwd=$PWD
 exec 8<"$(mktemp -d "$1/grafts.XXXXXX")"
-shift 4
+shift 5
 scratch=/proc/self/fd/8
 original=.gpumesh-node
 mask=$(umask)
@@ -16,7 +16,7 @@ umask 022
 
 mount() { command mount --no-mtab --no-canonicalize "$@"; }
 make_read_only() { mount -o remount,bind,ro,nosuid,nodev none "$1"; }
-user_may_enter() { setpriv --reuid "$uid" --regid "$gid" --init-groups -- test -x .; }
+user_may_enter() { setpriv --reuid "$uid" --regid "$gid" "$groups_option" -- test -x .; }
 only_root_writes() { [ -n "$(find . -maxdepth 0 -uid 0 -perm -001 ! -perm /022)" ]; }
 
 # Root still runs programs here, so no target may hold their files, libraries or user databases.
@@ -79,7 +79,7 @@ cover() {
   # New entries would be lost, so only folders in which programs keep caches take any.
   # shellcheck disable=SC3065 # dash, bash and busybox all have -k.
   if [ "$PWD" = "$home" ]; then
-    echo "gpumesh: warning: new files and folders directly in $home are temporary, because the uploaded environment is mounted there" >&2
+    echo "gpumesh: warning: new files and folders directly in $home are temporary, because an uploaded environment or data set is mounted there" >&2
   elif [ ! -k . ]; then
     make_read_only "$stand_in"
   fi

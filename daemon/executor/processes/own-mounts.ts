@@ -6,7 +6,7 @@ import { mountOf, readMounts } from "../../files/mount-location.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import type { JobView } from "../job-view.ts";
 import { needProgram, systemPath } from "./system-programs.ts";
-import type { User } from "../run-as.ts";
+import { groupsOption, type User } from "../run-as.ts";
 
 const GRAFT_SCRIPT = readFileSync(new URL("./graft.sh", import.meta.url), "utf8");
 
@@ -58,7 +58,17 @@ export interface Grafts {
 export function withGrafts(grafts: Grafts | undefined, cwd: string, user: User | null): readonly string[] {
   if (grafts === undefined) return [];
   const { uid, gid, home } = user ?? { uid: 0, gid: 0, home: userInfo().homedir };
-  const script = ["/bin/sh", "-c", GRAFT_SCRIPT, "graft.sh", grafts.scratch, String(uid), String(gid), home];
+  const script = [
+    "/bin/sh",
+    "-c",
+    GRAFT_SCRIPT,
+    "graft.sh",
+    grafts.scratch,
+    String(uid),
+    String(gid),
+    groupsOption(user),
+    home,
+  ];
   return [
     ...inOwnNamespace("slave", [], cwd),
     ...script,

@@ -8,8 +8,9 @@ let acting: number | null = null;
  * than the job itself gets. Its real user stays root, so that user can neither signal nor trace it (kill(2), ptrace(2)).
  * The change holds for all threads: such a worker makes only synchronous calls.
  */
-export function actAs({ name, uid, gid }: User): void {
-  (process as unknown as { initgroups(user: string, group: number): void }).initgroups(name, gid);
+export function actAs({ name, uid, gid, isOfMesh }: User): void {
+  if (isOfMesh === true) process.setgroups?.([gid]);
+  else (process as unknown as { initgroups(user: string, group: number): void }).initgroups(name, gid);
   process.setegid?.(gid);
   process.seteuid?.(uid);
   acting = uid;

@@ -1,4 +1,4 @@
-import type { Code, JobData } from "../job/job.ts";
+import type { Code } from "../job/job.ts";
 
 /** A folder that users have put into the mesh, for jobs to read. A job gets the version that is there when it is submitted. */
 export interface DataSet extends Code {
@@ -39,13 +39,4 @@ export function findDataSet(
 /** The variable that tells a job where a data set is. */
 export function dataVariable(name: string): string {
   return `GPUMESH_DATA_${name.replaceAll(/\W/g, "_")}`;
-}
-
-/** Where a job finds a data set on a node that unpacks all of them in one folder. */
-export function placeOfData(
-  { name, path, content }: JobData,
-  folder: string,
-): { readonly source: string; readonly target: string } {
-  const source = `${folder}/${content?.id ?? name}`;
-  return { source, target: path ?? source };
 }

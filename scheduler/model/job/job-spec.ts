@@ -161,6 +161,7 @@ const jobData: z.ZodType<JobData> = z.object({
   name,
   path: text.exactOptional(),
   content: stored.extend({ tree: z.literal(true).exactOptional() }).exactOptional(),
+  isPrivate: z.literal(true).exactOptional(),
 });
 
 /** A job's uploaded Python environment. */

@@ -223,6 +223,8 @@ export interface JobData {
   readonly path?: string;
   /** The version that the mesh had at submit; absent until then. */
   readonly content?: Code;
+  /** It belongs to a workspace, so nodes close their copy to other jobs. Only from format 3 on. */
+  readonly isPrivate?: true;
 }
 
 /**

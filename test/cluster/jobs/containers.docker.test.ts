@@ -77,7 +77,7 @@ describe("a job in containers", () => {
   });
 
   it("of a contributor cannot read the daemon's files, though they are mounted", async () => {
-    const { token } = await mesh.client.setPerson("carl", { role: "contributor", login: true });
+    const { token, person: user } = await mesh.client.setPerson("carl", { role: "contributor", login: true });
     const context = join(mesh.dir, "carl");
     await promisify(execFile)(process.execPath, [cliProgram, "login", token, "--context-dir", context]);
     const carl = await connectMesh({ context });
@@ -92,7 +92,7 @@ describe("a job in containers", () => {
     if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
     await carl.wait(submitted.jobId);
     carl.close();
-    expect(await mesh.log(submitted.jobId)).toBe(`${findUser("nobody")?.uid}\n`);
+    expect(await mesh.log(submitted.jobId)).toBe(`${user?.uid}\n`);
     expect(await mesh.log(submitted.jobId, "stderr")).toMatch(/daemon.json'?: Permission denied/);
   });
 

@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
+import { mkdir } from "node:fs/promises";
 import { promisify } from "node:util";
 import { errorMessage } from "../../../../runtime/errors.ts";
-import type { JobData } from "../../../../scheduler/model/job/job.ts";
+import type { JobData, JobSpec } from "../../../../scheduler/model/job/job.ts";
 import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
@@ -9,27 +10,32 @@ import { files } from "../../../files/files.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
+import { isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
 
 const LOOK_MS_MAX = 5_000;
 
 /** Brings the data sets that the job reads. */
-export function dataOf({ storage }: Pick<PartContext, "storage">): PreparationHook {
+export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths">): PreparationHook {
   let activity: string | null = null;
   return {
-    begin: async ({ spec: { data = [], container }, attempt }, signal) => {
+    begin: async ({ spec, attempt }, signal) => {
+      const { data = [], container } = spec;
       const gang = attempt.parts.map(({ node }) => node);
       try {
         for (const one of data) {
           const { name, content } = one;
-          const obstacle = container === undefined ? await obstacleAt(one) : null;
+          const obstacle = container === undefined ? await obstacleAt(one, spec) : null;
           if (content === undefined) return readyUnless(`the mesh has no data set ${name} any more`);
           if (obstacle !== null) return readyUnless(obstacle);
+          const mountPoint = privateMountPoint(one, paths);
+          const isPrivate = mountPoint !== undefined;
+          if (isPrivate) await mkdir(mountPoint, { recursive: true, mode: 0o711 });
           let bytes = 0;
           const onBytes = (more: number): void => {
             bytes += more;
             activity = `gets data set ${name}: ${formatBytes(bytes)} of ${formatBytes(content.bytes)}`;
           };
-          const result = await storage.bringData({ name, content, gang, onBytes }, signal);
+          const result = await storage.bringData({ name, content, isPrivate, gang, onBytes }, signal);
           if (result.kind === "refused") return result;
         }
         return READY;
@@ -42,13 +48,15 @@ export function dataOf({ storage }: Pick<PartContext, "storage">): PreparationHo
 }
 
 /** Why the data set cannot be at its path outside a container; null if it can. */
-async function obstacleAt({ name, path }: JobData): Promise<string | null> {
+async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> {
+  const { name, path } = data;
   if (path === undefined) return null;
   const instead = `leave out its path and use $${dataVariable(name)}`;
   if (!canMount()) {
     const why = "the daemon of this node may not mount";
     return `the data set ${name} can be at ${path} only in a container, because ${why}: ${instead}`;
   }
+  if (isGrafted(data, spec)) return null;
   try {
     await files.makeFolder(path);
     const options = { env: { PATH: systemPath }, timeout: LOOK_MS_MAX };

@@ -16,7 +16,8 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
 import { cleanUp } from "./clean-up.ts";
-import { READY, type PreparationHook } from "./hook.ts";
+import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { whyUnusable } from "../../../executor/mesh-account.ts";
 
 /** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
 export function filesOf(
@@ -29,16 +30,20 @@ export function filesOf(
     if (jobFolder !== undefined) moveFromJobFolder(handle.dir, jobFolder);
   };
   return {
-    begin: async (_, signal) => {
+    begin: async ({ spec, job }, signal) => {
       try {
+        const as = runAs(setup.user);
+        const unusable = as.kind === "user" && as.user.isOfMesh ? await whyUnusable(as.user) : null;
+        if (unusable !== null) return readyUnless(unusable);
         await executor.openPart(handle, setup);
         if (jobFolder !== undefined) moveToJobFolder(handle.dir, jobFolder);
         if (launch.setup !== null) await makeSetupsFolder(dirname(dirname(handle.dir)), owner);
-        const as = runAs(setup.user);
         const home = as.kind === "user" ? [as.user.home] : [];
         // A command that starts on a file system that hangs could be neither watched nor ended.
         for (const path of [launch.workingDirectory, ...home, ...launch.directories])
           await files.mustAnswer(path);
+        if (as.kind === "user" && spec.account !== undefined)
+          await makeCommonFolders(as.user, launch, `/${spec.workspace}/${spec.experiment}`, job);
         if (as.kind === "user") await makeFor(as.user, launch);
         else await make(launch);
         if (setup.container !== undefined) await executor.openContainer(handle, signal, login());
@@ -66,6 +71,35 @@ export function filesOf(
 async function make({ directories, files: own }: PartLaunch): Promise<void> {
   await Promise.all(directories.map((directory) => files.makeFolder(directory)));
   await Promise.all(own.map(({ path, content, mode }) => writeFile(path, content, { mode })));
+}
+
+/** Makes $0 and its parents. Each gets the mode of the folder that it is in, if others may write there. */
+const INHERIT_MODE = `make() {
+  [ ! -d "$1/" ] || return
+  make "\${1%/*}"
+  mode=$(find "\${1%/*}/" -maxdepth 0 -perm /022 -printf %m)
+  mkdir \${mode:+-m "$mode"} -- "$1"
+}
+make "$0" 2>/dev/null; exec "$@"`;
+
+/**
+ * Jobs of several users write below PREFIX/WORKSPACE/EXPERIMENT, so the first must not close that folder to the others.
+ * `makeFor` explains a folder that cannot be made.
+ */
+async function makeCommonFolders(
+  user: User,
+  { directories }: PartLaunch,
+  common: string,
+  job: number,
+): Promise<void> {
+  const folders = directories.flatMap((path) => {
+    const start = path.indexOf(`${common}/${job}/`);
+    return start < 0 ? [] : [path.slice(0, start) + common];
+  });
+  for (const folder of new Set(folders))
+    await files
+      .makeFolder(folder, asUser(user, ["/bin/sh", "-c", INHERIT_MODE, folder]))
+      .catch(() => undefined);
 }
 
 /**

@@ -1,0 +1,56 @@
+/** Gives an account of the mesh a home and a name on this node, and leaves the node's user database as it is. */
+import { existsSync, readFileSync } from "node:fs";
+import { chmod, copyFile, lchown, mkdir, rename } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { findPasswdEntry } from "../../runtime/passwd.ts";
+import { addAccount, findGroupNames, findGroups } from "./accounts.ts";
+import type { FolderMount } from "./containers/folder-mount.ts";
+import type { User } from "./run-as.ts";
+
+const DATABASES = ["/etc/passwd", "/etc/group"];
+/** glibc asks the cache daemon first, which knows only the node's files (nscd(8)). */
+const NSCD_FOLDER = "/var/run/nscd";
+
+/** Why this node cannot run commands under the account; null if it can. */
+export async function whyUnusable({ name, uid, gid }: User): Promise<string | null> {
+  const cure = `an owner can name an existing account instead: gpumesh user set ${name} --account NAME`;
+  if (!isMapped(uid)) return `the user namespace of this node lacks uid ${uid} of ${name}; ${cure}`;
+  const holders = [findPasswdEntry(String(uid))?.name, (await findGroupNames([gid])).get(gid)];
+  const other = holders.find((holder) => holder !== undefined && holder !== name);
+  return other === undefined ? null : `the id ${uid} of ${name} belongs to ${other} on this node; ${cure}`;
+}
+
+/** Makes the home, and in `folder` a copy of the node's user database that has the account. Safe to repeat. */
+export async function prepareAccount(folder: string, user: User): Promise<void> {
+  if (existsSync(folder)) return;
+  await mkdir(dirname(user.home), { recursive: true });
+  await chmod(dirname(user.home), 0o711);
+  await mkdir(user.home, { recursive: true });
+  await chmod(user.home, 0o700);
+  await lchown(user.home, user.uid, user.gid);
+
+  const draft = `${folder}.new`;
+  for (const path of ["/etc", NSCD_FOLDER]) await mkdir(join(draft, path), { recursive: true });
+  for (const path of DATABASES) await copyFile(path, join(draft, path));
+  await addAccount(draft, user, await findGroups(user));
+  await rename(draft, folder);
+}
+
+/**
+ * The mounts that show that copy to a command; none if there is no copy. The command must not gain privileges: sudo would
+ * take it for the node's user of the same name.
+ */
+export function accountMounts(folder: string): readonly FolderMount[] {
+  return [...DATABASES, NSCD_FOLDER]
+    .map((target) => ({ source: join(folder, target), target }))
+    .filter(({ source, target }) => existsSync(source) && existsSync(target));
+}
+
+/** An unprivileged container often has only 65536 ids (user_namespaces(7)). */
+function isMapped(uid: number): boolean {
+  const path = "/proc/self/uid_map";
+  if (!existsSync(path)) return true;
+  return [...readFileSync(path, "utf8").matchAll(/(\d+) +\d+ +(\d+)/g)].some(
+    ([, first, count]) => uid >= Number(first) && uid < Number(first) + Number(count),
+  );
+}
