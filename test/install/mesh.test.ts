@@ -47,10 +47,13 @@ it("puts what one machine runs in on all others, under a running job", async () 
   await first.does(`echo '${job}' | gpumesh job submit -f -`);
   await first.does("until gpumesh job list | grep -q running; do sleep 0.2; done");
   await first.does("sudo sh /srv/newer/install.sh upgrade");
-  const told = await first.does("gpumesh mesh upgrade");
+  expect((await first.type("gpumesh mesh upgrade --except host-4")).code).toBe(2);
+  const told = await first.does("gpumesh mesh upgrade --except host-3");
   expect(told).toMatch(/^host-1 +9\.0\.0 +runs it already$/m);
-  for (const name of ["host-2", "host-3"])
-    expect(told).toMatch(new RegExp(`^${name} +9\\.0\\.0 +upgraded in`, "m"));
+  expect(told).toMatch(/^host-2 +9\.0\.0 +upgraded in/m);
+  expect(told).toMatch(/^host-3 +keeps its version$/m);
+  expect((await builds()).at(-1)).toBe(before);
+  expect(await first.does("gpumesh mesh upgrade")).toMatch(/^host-3 +9\.0\.0 +upgraded in/m);
   expect(await builds()).toEqual(Array.from({ length: 3 }, () => "9.0.0-newer\n"));
   for (const machine of all.machines.slice(1))
     expect(await machine.does("ls /opt/gpumesh")).not.toContain(before.trim());
