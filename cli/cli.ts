@@ -125,6 +125,7 @@ export async function withMesh<T>(
   const mesh = await connectMesh({
     ...cli.agent?.connection,
     context,
+    renewIn: folder,
     onAddresses: (told) => void (addresses = told),
     retryForMs: (options.timeout ?? timeouts.answered) * 1_000,
     unansweredForMs: (options.timeout ?? timeouts.unanswered) * 1_000,

@@ -119,6 +119,9 @@ const API_CALLS = {
   TransferLeader: { role: "operator", scope: "mesh" },
 
   ConfigureMesh: { role: "owner", scope: "mesh" },
+  GetCaRotation: { role: "owner", scope: "mesh", audit: false, tokens: false },
+  BeginCaRotation: { role: "owner", scope: "mesh", tokens: false },
+  FinishCaRotation: { role: "owner", scope: "mesh", tokens: false },
   CreatePool: { role: "owner", scope: "mesh" },
   DeletePool: { role: "owner", scope: "mesh" },
   SetProvider: { role: "owner", scope: "mesh" },

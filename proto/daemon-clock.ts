@@ -1,6 +1,6 @@
-import { X509Certificate } from "node:crypto";
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { certificatesIn, isIssuedBy } from "../runtime/certificate-chain.ts";
 
 const TIMEOUT_MS = 3_000;
 
@@ -61,6 +61,5 @@ export function clockAdvice(now: Date, theirs: Date, whose: string): string | nu
 
 function isOfMesh(socket: TLSSocket, authorityPem: string): boolean {
   const certificate = socket.getPeerX509Certificate();
-  const authority = new X509Certificate(authorityPem);
-  return certificate?.checkIssued(authority) === true && certificate.verify(authority.publicKey);
+  return certificate !== undefined && isIssuedBy(certificate, certificatesIn(authorityPem));
 }

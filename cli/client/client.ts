@@ -16,6 +16,7 @@ import type { Share__Output } from "../../proto/gen/gpumesh/v1/Share.ts";
 import type { Sweep__Output } from "../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
 import type { Fault } from "../../scheduler/model/fault.ts";
+import { caRotationCalls, type CaRotationCalls } from "./calls/ca-rotation-calls.ts";
 import { Connection } from "./connection.ts";
 import { contextFolder, holderOf, readContext, type ClientContext } from "./context.ts";
 import { contentCalls, type ContentCalls } from "./calls/content-calls.ts";
@@ -101,6 +102,11 @@ export interface ConnectOptions {
    * also uses these addresses; without it, only those of its context.
    */
   readonly onAddresses?: (addresses: readonly string[]) => void;
+  /**
+   * The folder in which the credentials are renewed when the mesh rotates its CA key. By default the folder of `context`,
+   * and none if that is an object.
+   */
+  readonly renewIn?: string;
   /** Closes the connection when aborted. */
   readonly signal?: AbortSignal;
 }
@@ -129,6 +135,7 @@ export interface Mesh
     FileCalls,
     FileServerCalls,
     MembershipCalls,
+    CaRotationCalls,
     NodeCalls,
     PeopleCalls,
     PoolCalls,
@@ -227,7 +234,8 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
   const { context, retryForMs = RETRY_FOR_MS_DEFAULT } = options;
   const found =
     typeof context === "object" ? context : await readContext(contextFolder(context, process.env));
-  const connection = new Connection(found, { ...options, retryForMs });
+  const renewIn = typeof context === "object" ? undefined : contextFolder(context, process.env);
+  const connection = new Connection(found, { renewIn, ...options, retryForMs });
 
   const job = (jobId: number): Promise<Job> =>
     connection.unary<Job>((api, call, done) => api.getJob({ jobId }, call, done));
@@ -279,6 +287,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     ...fileServerCalls(connection),
     ...fileCalls(connection),
     ...membershipCalls(connection),
+    ...caRotationCalls(connection),
     ...nodeCalls(connection),
     ...peopleCalls(connection),
     ...poolCalls(connection),

@@ -6,11 +6,14 @@ import type {
   requestCallback,
 } from "@grpc/grpc-js";
 import { addressesIn } from "../../proto/address-header.ts";
+import { RETIRED_KEY, TRUST_HEADER, trustDigest } from "../../runtime/certificate-chain.ts";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
+import { ApiError } from "./api-error.ts";
 import { BrokenCall, callErrorOf } from "./broken-call.ts";
-import { usableAddresses, type ClientContext } from "./context.ts";
+import { readContext, usableAddresses, type ClientContext } from "./context.ts";
 import { openDaemonChannel, type DaemonChannel } from "./daemon-channel.ts";
 import { abortReason } from "./pause.ts";
+import { renewNow } from "./renew-context.ts";
 import { Retrying } from "./retrying.ts";
 
 /** Starts one unary call. */
@@ -26,6 +29,7 @@ export type Open<Message> = (api: ApiClient, options: CallOptions) => ClientRead
 export interface ConnectionOptions {
   /** Lets the CLI agent lend its connections. It is no part of the public `ConnectOptions`. */
   readonly openLine?: typeof openDaemonChannel;
+  readonly renewIn?: string | undefined;
   readonly retryForMs: number;
   readonly unansweredForMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -48,6 +52,7 @@ const HEAD_START_MS = 250;
 /** The longest time that one daemon may take for a unary call before the client asks another one. */
 const TRY_TIMEOUT_MS = 5_000;
 const TRY_TIMEOUT_LEAST_MS = 500;
+const RENEW_AGAIN_MS = 10_000;
 
 /**
  * Connections to all daemons of one mesh. Calls go to the current daemon. After a failure the next daemon becomes the
@@ -57,7 +62,12 @@ export class Connection {
   readonly meshId: string;
   readonly retryForMs: number;
   readonly unansweredForMs: number;
-  readonly #context: ClientContext;
+  #context: ClientContext;
+  readonly #renewIn: string | undefined;
+  /** The newest renewal that a daemon has asked for, with its time on the monotonic clock. */
+  #renewal: { readonly trust: string; readonly at: number; readonly done: Promise<void> } | null = null;
+  /** The certificate that each line presents. */
+  readonly #presented = new WeakMap<DaemonChannel, string>();
   readonly #lines = new Map<string, DaemonChannel>();
   readonly #openLine: typeof openDaemonChannel;
   readonly #stopped = new AbortController();
@@ -75,6 +85,7 @@ export class Connection {
       retryForMs,
       unansweredForMs = retryForMs,
       signal,
+      renewIn,
       onTrouble,
       onAddresses,
       openLine: open = openDaemonChannel,
@@ -88,6 +99,7 @@ export class Connection {
     this.retryForMs = retryForMs;
     this.unansweredForMs = unansweredForMs;
     this.#context = context;
+    this.#renewIn = renewIn;
     const abort = (): void => this.close(signal === undefined ? undefined : abortReason(signal));
     signal?.addEventListener("abort", abort, { once: true });
     this.#unlink = () => signal?.removeEventListener("abort", abort);
@@ -147,10 +159,15 @@ export class Connection {
     const retrying = new Retrying(this, signal);
     for (;;) {
       const { address } = this;
+      if (signal.aborted) throw abortReason(signal);
+      const line = this.#line(address);
       try {
-        return await this.#tryOnce(address, send, retrying.remainingMs);
-      } catch (error) {
+        const reply = await this.#tryOnce(address, send, retrying.remainingMs);
+        await this.#renewal?.done;
+        return reply;
+      } catch (failure) {
         if (signal.aborted) throw abortReason(signal);
+        const error = await this.#unlessRenewed(address, line, failure);
         if (!(error instanceof BrokenCall)) throw error;
         await retrying.after(address, error);
       }
@@ -175,7 +192,7 @@ export class Connection {
       for await (const message of call as AsyncIterable<Message>) yield message;
     } catch (error) {
       if (signal.aborted) throw abortReason(signal);
-      throw connecting.failure ?? callErrorOf(error, "stream");
+      throw connecting.failure ?? (await this.#unlessRenewed(address, line, callErrorOf(error, "stream")));
     } finally {
       connecting.stop();
       signal.removeEventListener("abort", hangUp);
@@ -194,7 +211,6 @@ export class Connection {
 
   #tryOnce<Reply>(address: string, send: Send<Reply>, remainingMs: number): Promise<Reply> {
     const signal = this.#stopped.signal;
-    if (signal.aborted) throw abortReason(signal);
     const line = this.#line(address);
     const timeoutMs = Math.min(TRY_TIMEOUT_MS, Math.max(TRY_TIMEOUT_LEAST_MS, remainingMs));
     return new Promise((resolve, reject) => {
@@ -212,7 +228,10 @@ export class Connection {
       });
       const hangUp = (): void => call.cancel();
       const connecting = this.#watchConnecting(address, hangUp);
-      call.once("metadata", (header: Metadata) => this.#learn(address, addressesIn(header)));
+      call.once("metadata", (header: Metadata) => {
+        this.#learn(address, addressesIn(header));
+        this.#followTrust(address, header.get(TRUST_HEADER)[0]?.toString());
+      });
       signal.addEventListener("abort", hangUp, { once: true });
     });
   }
@@ -246,6 +265,38 @@ export class Connection {
     return connecting;
   }
 
+  /** Renews the context if a daemon trusts other authorities, which means that the mesh rotates its key. */
+  #followTrust(address: string, trust: string | undefined): void {
+    const [folder, last, at] = [this.#renewIn, this.#renewal, performance.now()];
+    if (folder === undefined || trust === undefined || trust === trustDigest(this.#context.ca)) return;
+    if (last?.trust === trust && at - last.at < RENEW_AGAIN_MS) return;
+    const renew = async (): Promise<void> => {
+      await last?.done;
+      await this.#reread();
+      if (trust === trustDigest(this.#context.ca)) return;
+      await renewNow(folder, { ...this.#context, addresses: [address] }, TRY_TIMEOUT_MS);
+      await this.#reread();
+    };
+    this.#renewal = { trust, at, done: renew() };
+  }
+
+  /** Makes the refusal of an old certificate a reason to try again, if this or another process has renewed it. */
+  async #unlessRenewed(address: string, line: DaemonChannel, error: unknown): Promise<unknown> {
+    if (!(error instanceof ApiError) || !error.message.startsWith(RETIRED_KEY)) return error;
+    await this.#reread();
+    if (this.#presented.get(line) === this.#context.certificate) return error;
+    if (this.#lines.get(address) === line) {
+      this.#lines.delete(address);
+      line.close();
+    }
+    return new BrokenCall("UNAVAILABLE", error.message);
+  }
+
+  async #reread(): Promise<void> {
+    const found = this.#renewIn === undefined ? null : await readContext(this.#renewIn).catch(() => null);
+    if (found?.key === this.#context.key) this.#context = found;
+  }
+
   #learn(from: string, told: readonly string[]): void {
     if (this.#onAddresses === undefined) return;
     this.#addresses = usableAddresses([...this.#addresses, ...told]);
@@ -272,6 +323,7 @@ export class Connection {
     if (known !== undefined) return known;
     const line = this.#openLine(address, this.#context);
     this.#lines.set(address, line);
+    this.#presented.set(line, this.#context.certificate);
     return line;
   }
 }

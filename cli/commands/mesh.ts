@@ -3,13 +3,14 @@ import type { VoteWish, Voters } from "../client/client.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { addOfflineCommands } from "./daemon-program.ts";
 import { addFindCommand } from "./find-mesh.ts";
+import { addRotateCaCommand } from "./rotate-ca.ts";
 import { addUpgradeCommand } from "./upgrade/upgrade-command.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant, span } from "../output/times.ts";
 import { spanOf } from "./time-flags.ts";
 
-/** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|find|upgrade|recover|record` */
+/** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|rotate-ca|find|upgrade|recover|record` */
 export function addMeshCommands(program: Command, bind: Bind): void {
   const group = program.command("mesh").description("the voters of the mesh, and its settings");
   addVotersCommand(group, bind);
@@ -33,6 +34,7 @@ export function addMeshCommands(program: Command, bind: Bind): void {
   });
   addTransferCommand(group, bind);
   addSetCommand(group, bind);
+  addRotateCaCommand(group, bind);
   addFindCommand(group, bind);
   addUpgradeCommand(group, bind);
   addOfflineCommands(group);

@@ -1,6 +1,7 @@
 import { propagate, status } from "@grpc/grpc-js";
 import type { CallOptions, handleUnaryCall, Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import { leaderCallNames, methodName, type LeaderCallName } from "../../proto/api-calls.ts";
+import { TRUST_HEADER } from "../../runtime/certificate-chain.ts";
 import { nodeId } from "../../scheduler/model/ids.ts";
 import { whyLeftBehind } from "../../scheduler/model/node/left-behind.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
@@ -38,6 +39,8 @@ export interface ApiOptions extends ApiContext {
   readonly leaderName: () => string | null;
   /** The logs on this daemon's disk. */
   readonly heldLogs: HeldLogs;
+  /** The value of `TRUST_HEADER`, if replies have one. */
+  readonly trust?: () => string | null;
   /** The calls that any daemon answers by itself. */
   readonly localCalls: Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder" | "ListAudit">;
   readonly self: string;
@@ -89,8 +92,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
     return (call, callback) => {
       answer(call).then(
         (reply) => {
-          if (forwardedUser(call.metadata) === null)
-            call.sendMetadata(addressHeader(entryAddresses(options.directory)));
+          if (forwardedUser(call.metadata) === null) call.sendMetadata(replyHeader(options));
           callback(null, reply);
         },
         (error: unknown) => callback(callErrorOf(error)),
@@ -190,6 +192,14 @@ export function apiService(options: ApiOptions): ApiHandlers {
         openTunnel(options.peers, place, { ...open, ownPortsOnly: job?.isolated === true }, user, call);
       }),
   });
+}
+
+/** Tells a client where else it reaches the mesh, and whether it must renew its certificate. */
+function replyHeader({ directory, trust }: ApiOptions): Metadata {
+  const header = addressHeader(entryAddresses(directory));
+  const digest = trust?.() ?? null;
+  if (digest !== null) header.set(TRUST_HEADER, digest);
+  return header;
 }
 
 function answerStream(

@@ -29,6 +29,7 @@ import * as voterCalls from "./nodes/voter-calls.ts";
 import * as planCalls from "./pools/plan-calls.ts";
 import * as poolCalls from "./pools/pool-calls.ts";
 import * as providerCalls from "./pools/provider-calls.ts";
+import * as caRotationCalls from "./secrets/ca-rotation-calls.ts";
 import * as secretCalls from "./secrets/secret-calls.ts";
 import * as apiTokenCalls from "./users/api-token-calls.ts";
 import * as quotaCalls from "./users/quota-calls.ts";
@@ -74,6 +75,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...planCalls,
     ...poolCalls,
     ...providerCalls,
+    ...caRotationCalls,
     ...secretCalls,
     ...apiTokenCalls,
     ...quotaCalls,

@@ -35,13 +35,13 @@ async function logIn(text: string, contextDir: string): Promise<string> {
   if (parsed.kind === "fault") throw new SetupError(parsed.message);
   const { address, digest, id: tokenId, secret: tokenSecret } = parsed.token;
   await mustBeWritable(contextDir);
-  if (!(await wantsContext(contextDir, digest)))
-    throw new SetupError(
-      `${contextDir} already has valid credentials of this mesh, and nothing was changed; for others, give another --context-dir`,
-    );
   const authorityPem = await fetchAuthority(address, digest).catch((error: unknown) => {
     throw error instanceof ChannelError ? new SetupError(error.message) : error;
   });
+  if (!(await wantsContext(contextDir, digest, authorityPem)))
+    throw new SetupError(
+      `${contextDir} already has valid credentials of this mesh, and nothing was changed; for others, give another --context-dir`,
+    );
   const { requestPem: certificateRequest, privateKeyPem } = await createKeyAndRequest("person");
   const channel = openJoiningChannel(address, authorityPem);
   const certificates = new (loadMesh().Certificates)(address, unusedCredentials, {
@@ -52,7 +52,11 @@ async function logIn(text: string, contextDir: string): Promise<string> {
     certificates.logIn(request, call, done),
   );
   await writeClientContext(contextDir, {
-    credentials: { authorityPem, certificatePem: reply.certificate, privateKeyPem },
+    credentials: {
+      authorityPem: reply.authorities || authorityPem,
+      certificatePem: reply.certificate,
+      privateKeyPem,
+    },
     meshId: reply.meshId,
     addresses: [...new Set([address, ...reply.addresses])],
   });

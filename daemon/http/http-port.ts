@@ -59,6 +59,7 @@ export class HttpPort {
   readonly #desk: RequestLimiter;
   #retry: NodeJS.Timeout | null = null;
   #isClosed = false;
+  #authorityPem: string;
   #operators: OperatorCertificate | null = null;
   /** Settles once the port shows a certificate of the mesh's authority. */
   readonly #signed: Promise<void>;
@@ -83,6 +84,7 @@ export class HttpPort {
     this.#options = options;
     this.#place = { url: urlOf(options.host, options.port), pin };
     this.#keyPem = identity.key;
+    this.#authorityPem = options.authorityPem;
     this.#desk = new RequestLimiter(options.ask, options.log);
     const routes = new Map([
       ...installerRoutes(options.installedFolder, this.#place, options.log),
@@ -124,6 +126,13 @@ export class HttpPort {
     return isSigned && this.#server.listening ? this.#place.url : null;
   }
 
+  /** The port keeps its certificate until that one's authority is retired, so callers have time to get the new one. */
+  trust(authorityPem: string): void {
+    if (authorityPem === this.#authorityPem) return;
+    this.#authorityPem = authorityPem;
+    void this.#untilSigned();
+  }
+
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#renewal);
@@ -162,9 +171,9 @@ export class HttpPort {
   }
 
   async #sign(): Promise<void> {
-    const { host, authorityPem, certify, now } = this.#options;
+    const { host, certify, now } = this.#options;
     const keyPem = this.#keyPem;
-    const wish = { keyPem, authorityPem, hosts: ownHosts(host), now: now() };
+    const wish = { keyPem, authorityPem: this.#authorityPem, hosts: ownHosts(host), now: now() };
     const cert = await signedCertificate(signedFolder(this.#options), wish, certify);
     this.#server.setSecureContext({ key: keyPem, cert, minVersion: MIN_VERSION });
   }

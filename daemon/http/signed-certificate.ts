@@ -2,6 +2,7 @@ import { createPublicKey, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join } from "node:path";
+import { certificatesIn, isIssuedBy, leadsTo } from "../../runtime/certificate-chain.ts";
 import { replaceFiles } from "../security/atomic-files.ts";
 
 /** Has the mesh's authority sign a certificate for this key and these hosts. Resolves to PEM, rejects if it cannot now. */
@@ -22,7 +23,7 @@ export async function keptCertificate(
     const names = (host: string): boolean =>
       (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
     const fits =
-      certificate.verify(new X509Certificate(authorityPem).publicKey) &&
+      isIssuedBy(certificate, certificatesIn(authorityPem)) &&
       certificate.publicKey.equals(createPublicKey(keyPem)) &&
       certificate.validToDate.getTime() > now + RENEW_MS &&
       hosts.every(names);
@@ -49,6 +50,7 @@ export async function signedCertificate(
   if (kept !== null) return kept;
   const publicKey = createPublicKey(wish.keyPem).export({ type: "spki", format: "der" });
   const made = await certify(publicKey, wish.hosts);
+  if (!leadsTo(made, certificatesIn(wish.authorityPem))) throw new Error("a retired key has signed it");
   await replaceFiles(folder, { [SIGNED_FILE]: made });
   return made;
 }

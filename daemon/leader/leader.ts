@@ -4,6 +4,7 @@ import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Leadership, Store } from "../store/store.ts";
+import { startCaRotation } from "./ca-rotation.ts";
 import { startEvictions } from "./evictions.ts";
 import { startBootstrap } from "./bootstrap.ts";
 import type { Answers } from "./inquiry.ts";
@@ -107,6 +108,7 @@ export class Leader {
       startSweeping({ store, now, log }),
       startVoters({ store, now, log }),
       startRemovals({ store, now, log }),
+      ...(peers === undefined ? [] : [startCaRotation({ store, peers, now, log })]),
       startEvictions({ store, now, log }),
       startHangs({ store, sessions, now, log }),
       ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),

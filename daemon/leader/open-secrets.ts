@@ -10,14 +10,13 @@ import {
 } from "../../scheduler/model/secrets/secret.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
-import { KEPT_OWNER, unseal } from "../security/sealing.ts";
+import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
 
 /** The present values of the job's secrets, for its nodes only; null for a job without secrets. */
 export function secretsOfJob(view: StateView, { requestId, spec }: JobRecord): Secrets | null {
   const secrets = secretsIn(spec);
   if (secrets.length === 0) return null;
-  // The jobs of an array share the secrets of the request that submitted them all.
-  const [owner = ""] = requestId.split("/", 1);
+  const owner = ownerOfJob(requestId);
   const values: Record<string, string> = {};
   for (const secret of secrets) {
     const value = valueOf(view, secret, owner);
@@ -63,10 +62,9 @@ export function secretsOfProvider(
 }
 
 function valueOf({ mesh }: StateView, secret: Secret, owner: string): string | null {
-  const key = mesh?.authority.privateKeyPem ?? "";
-  if ("sealed" in secret) return unseal(key, { owner, name: secret.name }, secret.sealed);
+  if ("sealed" in secret) return unsealInMesh(mesh, { owner, name: secret.name }, secret.sealed);
   const kept = mesh?.secrets?.find(({ name }) => name === secret.kept);
-  return kept === undefined ? null : unseal(key, { owner: KEPT_OWNER, name: kept.name }, kept.sealed);
+  return kept === undefined ? null : unsealInMesh(mesh, { owner: KEPT_OWNER, name: kept.name }, kept.sealed);
 }
 
 function whyMissing(secret: Secret): string {

@@ -33,6 +33,7 @@ import type { Credentials } from "../security/credentials-store.ts";
 import { readDaemonCredentials } from "../security/credentials-store.ts";
 import { formatJoinToken } from "../security/join-token.ts";
 import { spkiDigestOf } from "../security/ca.ts";
+import { isAboutReplaced } from "../security/retired-keys.ts";
 import type { DaemonConfig, DataFolder } from "../setup/data-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { KeptDirectory } from "../setup/kept-directory.ts";
@@ -80,7 +81,11 @@ export class Daemon {
   readonly #facts: OwnFacts;
   readonly #trail: AuditTrail;
   readonly #raft: RaftMember;
-  readonly #events = new EventEmitter<{ certificate: [Credentials]; directory: [] }>();
+  readonly #events = new EventEmitter<{
+    certificate: [Credentials];
+    retired: [ReadonlySet<string>];
+    directory: [];
+  }>();
   /** Stop functions of the started parts. The servers outlive the replica, which hands over the lead through them. */
   readonly #stopBeforeRaft: (() => void)[] = [];
   readonly #stopAfterRaft: (() => Promise<void> | void)[] = [];
@@ -100,11 +105,10 @@ export class Daemon {
     this.#trail = new AuditTrail(join(options.folder.path, "audit"), options.log);
     this.#directory = options.folder.readDirectory() ?? new Directory(config.meshId, []);
     this.#kept = new KeptDirectory(this.#directory, options.folder, options.log);
-    const self = { name: config.name, authorityPem: credentials.authorityPem };
     this.#certificate = new OwnCertificate({
       credentials,
       folder: options.folder.identity,
-      renew: renewalBy(self, this.#directory, () => this.#raft.replica?.store ?? null),
+      renew: renewalBy(config.name, this.#directory, () => this.#raft.replica?.store ?? null),
       onRenewed: (renewed) => {
         this.#events.emit("certificate", renewed);
         this.#peers.credentialsChanged();
@@ -274,7 +278,10 @@ export class Daemon {
       paths: jobs.paths,
       runAs: this.#config.runAs,
       bootClockMs,
-      onLeftBehind: (reason) => this.#options.onFatal(new NodeRefused(reason)),
+      onLeftBehind: (reason) => {
+        if (!isAboutReplaced(reason, this.#certificate.credentials))
+          this.#options.onFatal(new NodeRefused(reason));
+      },
       onWelcome: () => this.#welcomed(),
       onLeaderClock: (nowMs) => this.#facts.leaderClock(nowMs),
       onPoolSettings: (settingsJson) => void this.#facts.followPool(settingsJson),
@@ -324,6 +331,8 @@ export class Daemon {
       replica: () => this.#raft.replica,
       witness: this.#witness,
       peerDiscovery: this.#peerDiscovery,
+      certificate: this.#certificate,
+      onRetired: (kept) => this.#events.emit("retired", kept),
       ...mesh,
     });
     this.#stopAfterRaft.push(() => {
@@ -348,6 +357,7 @@ export class Daemon {
       whyRevoked: (identity) => whyRevoked(this.#directory, identity),
     });
     this.#events.on("certificate", (renewed) => listener.renew(renewed));
+    this.#events.on("retired", (kept) => listener.disconnectRetired(kept));
     this.#events.on("directory", () => listener.disconnectRevoked());
     await listener.start().catch((error: unknown) => {
       throw new SetupError(`cannot listen on ${advertise}: ${errorMessage(error)}`);
@@ -360,6 +370,8 @@ export class Daemon {
     const { authorityPem } = this.#certificate.credentials;
     const port = await openHttp(this.#config, folder, service, { authorityPem, log });
     this.#http = port;
+    port?.trust(this.#certificate.credentials.authorityPem);
+    this.#events.on("certificate", (renewed) => port?.trust(renewed.authorityPem));
     this.#stopBeforeRaft.push(() => port?.close());
   }
 
@@ -387,7 +399,10 @@ export class Daemon {
   }
 
   #apiContext(): ApiContext {
-    const digest = spkiDigestOf(new X509Certificate(this.#certificate.credentials.authorityPem));
+    const digest = (): string => {
+      const signer = this.#raft.replica?.store.view().mesh?.authority.certificatePem;
+      return spkiDigestOf(new X509Certificate(signer ?? this.#certificate.credentials.authorityPem));
+    };
     return {
       store: () => this.#raft.replica?.store ?? null,
       directory: this.#directory,
@@ -396,7 +411,7 @@ export class Daemon {
       silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
       activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,
       version: VERSION,
-      joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest, ...parts }),
+      joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest: digest(), ...parts }),
       installer: () => this.#http?.installer() ?? null,
       httpUrl: async () => (await this.#http?.url()) ?? null,
       ownProviders: ownProviders(this.#config),

@@ -28,7 +28,9 @@ import { peerIdentity, SERVER_OPTIONS } from "../mesh/tls/channels.ts";
 import { serveRelay } from "../mesh/relay.ts";
 import { answerPings } from "../mesh/witness/witness.ts";
 import type { Witness } from "../mesh/witness/witness.ts";
+import { nodeCertificateService } from "../node/certificate-service.ts";
 import { heldLog } from "../node/held-logs.ts";
+import type { OwnCertificate } from "../node/own-certificate.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
 import { accountOfCaller, isConfinedCaller } from "../api/middleware/roles.ts";
 import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
@@ -66,6 +68,9 @@ export interface ServersOptions {
   readonly replica: () => Replica | null;
   readonly witness: Witness;
   readonly peerDiscovery: PeerDiscovery;
+  readonly certificate: OwnCertificate;
+  /** See `Listener.disconnectRetired`. */
+  readonly onRetired: (keptHolders: ReadonlySet<string>) => void;
   readonly leaderName: () => string | null;
   readonly log: Logger;
 }
@@ -91,6 +96,7 @@ export function createServers(options: ServersOptions): {
     leaderCalls,
     leaderName,
     heldLogs,
+    trust: () => options.certificate.trust,
     localCalls: {
       ...contentCalls(options, context.peers, (call) => ({
         confined: isConfinedCaller(context.directory, call),
@@ -120,6 +126,10 @@ export function createServers(options: ServersOptions): {
   const certificates = certificatesService(context, leaderName);
   for (const server of [mutual, joining]) server.addService(mesh.Certificates.service, certificates);
   mutual.addService(mesh.UserCertificates.service, userCertificates(context, leaderName));
+  mutual.addService(
+    mesh.NodeCertificate.service,
+    daemonsOnly(nodeCertificateService(options.certificate, options.onRetired)),
+  );
   mutual.addService(mesh.Acquaintance.service, options.peerDiscovery.handlers);
   return { mutual, joining, connectionEnded: raft.connectionEnded };
 }

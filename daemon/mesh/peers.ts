@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import type { NodeCertificateClient } from "../../proto/gen/gpumesh/v1/NodeCertificate.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { CertificatesClient } from "../../proto/gen/gpumesh/v1/Certificates.ts";
@@ -20,6 +21,7 @@ export interface PeerConnection {
   readonly peer: PeerClient;
   readonly api: ApiClient;
   readonly certificates: CertificatesClient;
+  readonly nodeCertificate: NodeCertificateClient;
   readonly userCertificates: UserCertificatesClient;
 }
 
@@ -31,8 +33,8 @@ export interface OwnedConnection extends PeerConnection {
 interface OpenConnection extends OwnedConnection {
   readonly address: string;
   readonly channel: grpc.Channel;
-  /** Its channel would present a certificate that has been replaced when it connects again. */
-  isOutdated: boolean;
+  /** Its channel would connect again with a certificate that has been replaced. */
+  isSpent: boolean;
 }
 
 /**
@@ -55,7 +57,7 @@ export class Peers {
   connection(name: string): PeerConnection | null {
     const address = this.#directory.byName(name)?.address ?? "";
     const known = this.#connections.get(name);
-    if (known !== undefined && known.address === address && !isSpent(known)) return known;
+    if (known !== undefined && known.address === address && !known.isSpent) return known;
     known?.close();
     this.#connections.delete(name);
     if (address === "") return null;
@@ -100,7 +102,7 @@ export class Peers {
    * is replaced by one with the new certificate.
    */
   credentialsChanged(): void {
-    for (const connection of this.#connections.values()) connection.isOutdated = true;
+    for (const connection of this.#connections.values()) spendOnBreak(connection);
   }
 
   stop(): void {
@@ -118,7 +120,7 @@ export class Peers {
       close();
       if (this.#connections.get(name)?.close === close) this.#connections.delete(name);
     });
-    return { address, channel, isOutdated: false, close, ...this.#clients(address, channel) };
+    return { address, channel, isSpent: false, close, ...this.#clients(address, channel) };
   }
 
   #clients(address: string, channel: grpc.Channel): PeerConnection {
@@ -127,11 +129,15 @@ export class Peers {
       peer: new this.#mesh.Peer(address, unusedCredentials, options),
       api: new this.#api.Api(address, unusedCredentials, options),
       certificates: new this.#mesh.Certificates(address, unusedCredentials, options),
+      nodeCertificate: new this.#mesh.NodeCertificate(address, unusedCredentials, options),
       userCertificates: new this.#mesh.UserCertificates(address, unusedCredentials, options),
     };
   }
 }
 
-function isSpent({ isOutdated, channel }: OpenConnection): boolean {
-  return isOutdated && channel.getConnectivityState(false) !== grpc.connectivityState.READY;
+function spendOnBreak(connection: OpenConnection): void {
+  const { READY, CONNECTING } = grpc.connectivityState;
+  const state = connection.channel.getConnectivityState(false);
+  if (state !== READY && state !== CONNECTING) connection.isSpent = true;
+  else connection.channel.watchConnectivityState(state, Infinity, () => spendOnBreak(connection));
 }

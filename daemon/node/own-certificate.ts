@@ -1,7 +1,9 @@
 import type { Channel } from "@grpc/grpc-js";
+import { certificatesIn, trustDigest, type Certified } from "../../runtime/certificate-chain.ts";
 import { lifeOf } from "../../proto/renewal-due.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { trustedAuthorities } from "../../scheduler/model/secrets/ca-rotation.ts";
 import { renewFrom } from "../api/nodes/renew-service.ts";
 import { askForRenewal, type RenewalAnswer } from "../mesh/tls/ask-renewal.ts";
 import { openChannel } from "../mesh/tls/channels.ts";
@@ -17,22 +19,22 @@ const CHECK_INTERVAL_MS = 10_000;
 const RETRY_MS = 600_000;
 
 /** Gets a new certificate (PEM) for the present one. */
-export type Renew = (certificatePem: string) => Promise<RenewalAnswer>;
+export type Renew = (certificatePem: string, authorityPem: string) => Promise<RenewalAnswer>;
 
 /**
  * A voter signs its new certificate itself, because the state holds the key of the mesh's authority. So a mesh whose
  * certificates have all ended comes back. Other daemons ask the mesh.
  */
-export function renewalBy(
-  self: { readonly name: string; readonly authorityPem: string },
-  directory: Directory,
-  store: () => Store | null,
-): Renew {
-  return async (certificatePem) => {
+export function renewalBy(name: string, directory: Directory, store: () => Store | null): Renew {
+  return async (certificatePem, authorityPem) => {
     const view = store()?.view();
     if (view?.mesh)
-      return { kind: "renewed", certificatePem: await renewFrom(view, certificatePem, Date.now()) };
-    return askForRenewal(certificatePem, directory, self);
+      return {
+        kind: "renewed",
+        authorities: trustedAuthorities(view.mesh),
+        certificatePem: await renewFrom(view, certificatePem, Date.now()),
+      };
+    return askForRenewal(certificatePem, directory, { name, authorityPem });
   };
 }
 
@@ -60,16 +62,34 @@ export class OwnCertificate {
   /** On the monotonic clock: nothing is tried before. */
   #pauseEndsAt = 0;
   #told = "";
+  /** Ends after the last write to disk. */
+  #written: Promise<unknown> = Promise.resolve();
+  #trust: string | null;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: OwnCertificateOptions) {
     this.#options = options;
     this.#credentials = options.credentials;
     this.#life = lifeOf(options.credentials.certificatePem);
+    this.#trust = trustOf(options.credentials);
   }
 
   get credentials(): Credentials {
     return this.#credentials;
+  }
+
+  /** The value of `TRUST_HEADER`; null while the mesh has its first key. */
+  get trust(): string | null {
+    return this.#trust;
+  }
+
+  /** Takes a certificate that the leader has renewed. Rejects if it does not fit, or is not on disk. */
+  async install({ certificate, authorities }: Certified): Promise<void> {
+    const credentials = withRenewed(this.#credentials, certificate, authorities);
+    if (credentials === null)
+      throw new Error("that certificate is not for this daemon, or of an earlier CA key");
+    this.#use(credentials);
+    await this.#write();
   }
 
   /** Opens a channel that presents the newest certificate. */
@@ -105,33 +125,46 @@ export class OwnCertificate {
 
   /** Resolves with the pause before the next try, in ms. */
   async #renew(): Promise<number> {
-    const { renew, onRenewed, now } = this.#options;
-    const answer = await renew(this.#credentials.certificatePem).catch((error: unknown) => ({
-      kind: "failed" as const,
-      reasons: [errorMessage(error)],
-    }));
+    const { renew, now } = this.#options;
+    const answer = await renew(this.#credentials.certificatePem, this.#credentials.authorityPem).catch(
+      (error: unknown) => ({
+        kind: "failed" as const,
+        reasons: [errorMessage(error)],
+      }),
+    );
     if (answer.kind === "failed") {
       this.#failed(answer.reasons);
       return now() < this.#life.endsAt ? RETRY_MS : 0;
     }
-    const credentials = withRenewed(this.#credentials, answer.certificatePem);
+    const credentials = withRenewed(this.#credentials, answer.certificatePem, answer.authorities);
     if (credentials === null) {
       this.#failed(["the answer is no certificate of this daemon"]);
       return RETRY_MS;
     }
-    this.#credentials = credentials;
-    this.#life = lifeOf(credentials.certificatePem);
-    onRenewed(credentials);
-    this.#deliver(`this daemon has a new certificate, valid until ${this.#end}`);
+    this.#use(credentials);
     await this.#keep();
     // If the new certificate is due at once, this machine's clock is wrong.
     return this.#isDue ? RETRY_MS : 0;
   }
 
+  #use(credentials: Credentials): void {
+    this.#credentials = credentials;
+    this.#life = lifeOf(credentials.certificatePem);
+    this.#trust = trustOf(credentials);
+    this.#options.onRenewed(credentials);
+    this.#deliver(`this daemon has a new certificate, valid until ${this.#end}`);
+  }
+
+  #write(): Promise<void> {
+    const writing = this.#written.then(() => writeDaemonCredentials(this.#options.folder, this.#credentials));
+    this.#written = writing.catch(() => undefined);
+    return writing;
+  }
+
   /** Without its new certificate on disk, the next daemon of this node begins with the old one, and renews that. */
   async #keep(): Promise<void> {
     try {
-      await writeDaemonCredentials(this.#options.folder, this.#credentials);
+      await this.#write();
     } catch (error) {
       this.#deliver(`the new certificate could not be written to disk: ${String(error)}`);
     }
@@ -154,4 +187,8 @@ export class OwnCertificate {
     this.#told = line;
     this.#options.log(line);
   }
+}
+
+function trustOf({ certificatePem, authorityPem }: Credentials): string | null {
+  return certificatesIn(certificatePem).length > 1 ? trustDigest(authorityPem) : null;
 }

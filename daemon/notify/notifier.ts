@@ -1,7 +1,7 @@
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import type { Subscription } from "../../scheduler/model/events/subscription.ts";
-import { SUBSCRIPTION_OWNER, unseal } from "../security/sealing.ts";
+import { SUBSCRIPTION_OWNER, unsealInMesh } from "../security/sealing.ts";
 import type { EventTrail } from "../store/event-trail.ts";
 import type { Store } from "../store/store.ts";
 import { messageFor, type Message } from "./message.ts";
@@ -34,12 +34,12 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
 
   const send = async (subscription: Subscription, message: Message): Promise<void> => {
     const { name, way, sealed } = subscription;
-    const { id = "", authority } = store.view().mesh ?? {};
-    const place = unseal(authority?.privateKeyPem ?? "", { owner: SUBSCRIPTION_OWNER, name }, sealed);
+    const { mesh } = store.view();
+    const place = unsealInMesh(mesh, { owner: SUBSCRIPTION_OWNER, name }, sealed);
     const failure = await (
       place === null
         ? Promise.reject(new Error("add it again"))
-        : deliver(way, place, { ...message, mesh: id })
+        : deliver(way, place, { ...message, mesh: mesh?.id ?? "" })
     ).then(
       () => null,
       (error: unknown) => errorMessage(error),

@@ -31,16 +31,16 @@ export async function replaceFiles(folder: string, files: Readonly<Record<string
   await finishReplacement(folder);
 }
 
-/** Moves a committed replacement into place, if there is one. Safe to call at any time and repeatedly. */
+/** Moves a committed replacement into place, if there is one. Safe to call at any time, also by two processes. */
 export async function finishReplacement(folder: string): Promise<void> {
   const decided = join(folder, DECIDED_FOLDER);
   const names = await ifExists(readdir(decided));
   if (names === null) return;
-  for (const name of names) await rename(join(decided, name), join(folder, name));
+  for (const name of names) await ifExists(rename(join(decided, name), join(folder, name)));
   // The moves must be on disk before the folder is removed. Otherwise a crash could leave some old files without the
   // commit mark.
   await syncToDisk(folder);
-  await rmdir(decided);
+  await ifExists(rmdir(decided));
   await syncToDisk(folder);
 }
 

@@ -8,6 +8,8 @@ import {
 } from "node:crypto";
 import { isIP } from "node:net";
 import type * as X509 from "@peculiar/x509";
+import { certificatesIn } from "../../runtime/certificate-chain.ts";
+import type { MeshAuthority } from "../../scheduler/model/secrets/ca-rotation.ts";
 import {
   ANY_DAEMON_SERVER_NAME,
   daemonServerName,
@@ -29,8 +31,6 @@ export type Authority = {
   /** SHA-256 of the SubjectPublicKeyInfo in base64url (43 characters). Join tokens contain it. */
   readonly spkiDigest: string;
 };
-
-type Signer = Pick<Authority, "certificatePem" | "privateKeyPem">;
 
 /** A new key (PKCS#8), and the PKCS#10 request that proves its possession. Only the request leaves the machine. */
 export type KeyAndRequest = {
@@ -55,6 +55,8 @@ export type IssueResult = Issued | { readonly kind: "fault"; readonly message: s
 /** How long the certificates of daemons and clients are valid. They renew themselves long before, see `renewal.ts`. */
 export const CERTIFICATE_DAYS = 365;
 const AUTHORITY_YEARS = 20;
+/** A member that has missed more rotations is taken for one of another mesh. */
+const EARLIER_KEYS_MAX = 4;
 const REQUEST_CHARACTERS_MAX = 8192;
 const HOSTS_MAX = 64;
 const HOST_PATTERN = /^(?=.{1,253}$)[A-Za-z0-9](?:[-.A-Za-z0-9]*[A-Za-z0-9])?$/;
@@ -102,13 +104,45 @@ export async function createAuthority(meshId: string, now = new Date()): Promise
 }
 
 /**
+ * Creates the authority that replaces `previous`, which cross-signs it. So members that trust only the previous one accept
+ * its certificates. Both have the same name: authorities have a path length of 0, which allows only self-issued
+ * certificates between them and a member's (RFC 5280, 4.2.1.9).
+ */
+export async function createSuccessor(
+  meshId: string,
+  previous: MeshAuthority,
+  now: Date,
+): Promise<MeshAuthority> {
+  const x509 = await loadX509();
+  const { certificatePem, privateKeyPem } = await createAuthority(meshId, now);
+  const { subject, publicKey, notBefore, notAfter, extensions } = new x509.X509Certificate(certificatePem);
+  const signer = new x509.X509Certificate(previous.certificatePem);
+  const crossSigned = await x509.X509CertificateGenerator.create({
+    subject,
+    issuer: signer.subject,
+    publicKey,
+    signingKey: await importPrivateKey(previous.privateKeyPem),
+    signingAlgorithm: SIGNING,
+    serialNumber: randomSerial(),
+    notBefore,
+    notAfter,
+    extensions: [...extensions, await x509.AuthorityKeyIdentifierExtension.create(signer.publicKey)],
+  });
+  const earlier = certificatesIn(previous.chainPem ?? previous.certificatePem).slice(0, EARLIER_KEYS_MAX);
+  return { certificatePem, privateKeyPem, chainPem: pemOf(crossSigned) + earlier.map(String).join("") };
+}
+
+/**
  * Issues a certificate for the key of a request, valid for `days` days from `now`, and for the hour before it.
  *
  * A daemon may serve and call: it gets the DNS names `<name>.daemon.gpumesh` and `daemon.gpumesh`, and both extended
  * key usages. A client may only call. Name, role and mesh come from the caller. From the request only the key is used,
  * and its self-signature must prove the possession of that key. A fault is one line for the sender of the request.
  */
-export async function issueCertificate(authority: Authority, options: IssueOptions): Promise<IssueResult> {
+export async function issueCertificate(
+  authority: MeshAuthority,
+  options: IssueOptions,
+): Promise<IssueResult> {
   const named = nodeNameSchema.safeParse(options.name);
   if (!named.success)
     return fault(
@@ -123,7 +157,7 @@ export async function issueCertificate(authority: Authority, options: IssueOptio
  * P-256 key and who has it.
  */
 export async function certifyKey(
-  authority: Signer,
+  authority: MeshAuthority,
   publicKey: Uint8Array,
   { meshId, name, role, member, person: user, days, now }: Grant,
 ): Promise<Issued> {
@@ -146,7 +180,7 @@ export async function certifyKey(
  * @param publicKey SPKI in DER, a P-256 key
  */
 export async function certifyServer(
-  authority: Signer,
+  authority: MeshAuthority,
   publicKey: Uint8Array,
   { hosts, days, now }: { readonly hosts: readonly string[]; readonly days: number; readonly now: Date },
 ): Promise<IssueResult> {
@@ -167,7 +201,7 @@ interface Content extends Pick<Grant, "name" | "days" | "now"> {
   readonly usages: readonly ("clientAuth" | "serverAuth")[];
 }
 
-async function sign(authority: Signer, spki: Uint8Array, content: Content): Promise<Issued> {
+async function sign(authority: MeshAuthority, spki: Uint8Array, content: Content): Promise<Issued> {
   const { name, names, usages, days, now } = content;
   const x509 = await loadX509();
   if (lastIssuer?.of !== authority.certificatePem + authority.privateKeyPem)
@@ -191,7 +225,7 @@ async function sign(authority: Signer, spki: Uint8Array, content: Content): Prom
       await x509.SubjectKeyIdentifierExtension.create(publicKey),
     ],
   });
-  return { kind: "issued", certificatePem: pemOf(certificate), notAfter };
+  return { kind: "issued", certificatePem: pemOf(certificate) + (authority.chainPem ?? ""), notAfter };
 }
 
 /** What all certificates of one authority share. */
@@ -205,7 +239,7 @@ interface Issuer {
 /** Kept, because reading it takes as long as the rest of a certificate. */
 let lastIssuer: Issuer | null = null;
 
-async function readIssuer({ certificatePem, privateKeyPem }: Signer): Promise<Issuer> {
+async function readIssuer({ certificatePem, privateKeyPem }: MeshAuthority): Promise<Issuer> {
   const x509 = await loadX509();
   const { subject, publicKey } = new x509.X509Certificate(certificatePem);
   return {

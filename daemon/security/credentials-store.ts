@@ -2,14 +2,15 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import { certificatesIn, leadsTo } from "../../runtime/certificate-chain.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
 import { finishReplacement, replaceFiles } from "./atomic-files.ts";
 import { identityOf, type Identity, type Role } from "./identity.ts";
 import { meshIdSchema } from "./names.ts";
 
 /**
- * The credentials of one member: its certificate and key, and the authority that it trusts. All are PEM, and the
- * certificate has no chain.
+ * The credentials of one member: its certificate and key, and the authorities that it trusts, the newest first. All
+ * are PEM. The certificate has a chain only if the mesh has rotated its key.
  */
 export type Credentials = {
   readonly authorityPem: string;
@@ -148,7 +149,7 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
   }
   if (!leaf.checkPrivateKey(key))
     return storeFault(keyPath, `it is not the key of ${certificatePath}`, ADVICE[role]);
-  if (!leaf.checkIssued(authority) || !leaf.verify(authority.publicKey)) {
+  if (parseOrNull(() => leadsTo(certificatePem, certificatesIn(authorityPem))) !== true) {
     return storeFault(certificatePath, `the authority in ${authorityPath} did not sign it`, ADVICE[role]);
   }
   const identity = identityOf(leaf);

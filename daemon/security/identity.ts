@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import { createHash, X509Certificate } from "node:crypto";
 import { meshIdSchema, nodeNameSchema } from "./names.ts";
 
 export type Role = "daemon" | "client";
@@ -67,6 +67,12 @@ export function identityOf(certificate: X509Certificate | Uint8Array): Identity 
     ...(member !== undefined && { member: Number(member) }),
     ...(user !== undefined && { person: Number(user) }),
   };
+}
+
+/** Identifies a certificate's key together with its identity, in 128 bits. A renewal changes neither. */
+export function holderDigest({ publicKey, subjectAltName = "" }: X509Certificate): string {
+  const key = publicKey.export({ type: "spki", format: "der" });
+  return createHash("sha256").update(key).update(subjectAltName).digest().toString("base64url", 0, 16);
 }
 
 function parseDer(der: Uint8Array): X509Certificate | null {

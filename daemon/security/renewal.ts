@@ -1,5 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { CERTIFICATE_DAYS, certifyKey, type Authority } from "./ca.ts";
+import { certificatesIn, isIssuedBy, nextTrust } from "../../runtime/certificate-chain.ts";
+import type { MeshAuthority } from "../../scheduler/model/secrets/ca-rotation.ts";
+import { CERTIFICATE_DAYS, certifyKey } from "./ca.ts";
 import type { Credentials } from "./credentials-store.ts";
 import { identityOf, type Identity } from "./identity.ts";
 
@@ -12,14 +14,13 @@ export type OwnCertificate = {
 /** Longer texts are not read: strangers may send anything. */
 const CERTIFICATE_CHARACTERS_MAX = 8192;
 
-/** Reads a certificate in PEM. Null if the authority did not issue it. */
+/** Reads a certificate in PEM. Null if none of the authorities has issued it. */
 export function readIssued(authorityPem: string, certificatePem: string): OwnCertificate | null {
   if (certificatePem.length > CERTIFICATE_CHARACTERS_MAX) return null;
   try {
     const certificate = new X509Certificate(certificatePem);
-    const authority = new X509Certificate(authorityPem);
     const identity = identityOf(certificate);
-    const isIssued = certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
+    const isIssued = isIssuedBy(certificate, certificatesIn(authorityPem));
     return isIssued && identity !== null ? { certificate, identity } : null;
   } catch {
     return null;
@@ -27,13 +28,20 @@ export function readIssued(authorityPem: string, certificatePem: string): OwnCer
 }
 
 /** The credentials with the certificate (PEM) that somebody has renewed; null if it does not belong to them. */
-export function withRenewed(present: Credentials, certificatePem: string): Credentials | null {
-  const next = readIssued(present.authorityPem, certificatePem);
+export function withRenewed(
+  present: Credentials,
+  certificatePem: string,
+  authorities = "",
+): Credentials | null {
+  const next = readIssued(authorities || present.authorityPem, certificatePem);
   const before = readIssued(present.authorityPem, present.certificatePem);
   const fits =
     next?.certificate.checkPrivateKey(createPrivateKey(present.privateKeyPem)) === true &&
     next.certificate.subjectAltName === before?.certificate.subjectAltName;
-  return fits ? { ...present, certificatePem } : null;
+  const authorityPem = fits
+    ? nextTrust(present.authorityPem, { certificate: certificatePem, authorities })
+    : null;
+  return authorityPem === null ? null : { ...present, authorityPem, certificatePem };
 }
 
 /**
@@ -41,7 +49,7 @@ export function withRenewed(present: Credentials, certificatePem: string): Crede
  * certificate is worth nothing without it.
  */
 export async function renewed(
-  authority: Pick<Authority, "certificatePem" | "privateKeyPem">,
+  authority: MeshAuthority,
   { certificate, identity }: OwnCertificate,
   now: Date,
 ): Promise<string> {

@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
+import type { MeshKeys } from "../../scheduler/model/secrets/ca-rotation.ts";
 
 /** The owner and the name of a sealed value. It can only be opened with the same owner and name. */
 export interface Label {
@@ -11,6 +12,11 @@ export interface Label {
 export const KEPT_OWNER = "mesh";
 /** The owner of the destinations of notifications. */
 export const SUBSCRIPTION_OWNER = "events";
+
+/** The owner of a job's secrets. The jobs of an array share those of the request that submitted them all. */
+export function ownerOfJob(requestId: string): string {
+  return requestId.split("/", 1)[0] ?? "";
+}
 
 const ALGORITHM = "aes-256-gcm";
 const NONCE_BYTES = 12;
@@ -42,15 +48,24 @@ export function unseal(authorityKeyPem: string, label: Label, sealed: string): s
   }
 }
 
-/** A daemon has one authority, and a job may have thousands of secrets. */
-let derived: { readonly from: string; readonly key: Uint8Array } | undefined;
+/** As `unseal`, with the mesh's key or the one before it. */
+export function unsealInMesh(keys: MeshKeys | null, label: Label, sealed: string): string | null {
+  if (keys === null) return null;
+  const text = unseal(keys.authority.privateKeyPem, label, sealed);
+  return (
+    text ?? (keys.rotation === undefined ? null : unseal(keys.rotation.previous.privateKeyPem, label, sealed))
+  );
+}
+
+/** A mesh has at most two keys, and a job may have thousands of secrets. */
+let derived: readonly { readonly from: string; readonly key: Uint8Array }[] = [];
 
 function keyOf(authorityKeyPem: string): Uint8Array {
-  if (derived?.from !== authorityKeyPem) {
-    const key = new Uint8Array(hkdfSync("sha256", authorityKeyPem, "", "gpumesh secrets", 32));
-    derived = { from: authorityKeyPem, key };
-  }
-  return derived.key;
+  const known = derived.find(({ from }) => from === authorityKeyPem);
+  if (known !== undefined) return known.key;
+  const key = new Uint8Array(hkdfSync("sha256", authorityKeyPem, "", "gpumesh secrets", 32));
+  derived = [{ from: authorityKeyPem, key }, ...derived.slice(0, 1)];
+  return key;
 }
 
 function bytesOf({ owner, name }: Label): Buffer {

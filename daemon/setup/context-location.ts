@@ -1,7 +1,8 @@
-import { X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
 import { lstat, mkdtemp, readFile, rmdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { getSystemErrorMessage } from "node:util";
+import { certificatesIn } from "../../runtime/certificate-chain.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { spkiDigestOf } from "../security/ca.ts";
@@ -17,13 +18,20 @@ const ADDRESSES_MAX = 16;
  * mesh. Throws a SetupError if it has those of another mesh.
  *
  * @param digest the digest of the key of the mesh's authority; null for a mesh that does not exist yet
+ * @param authorityPem that authority, if it is at hand: credentials of its retired predecessors are then replaced
  */
-export async function wantsContext(folder: string, digest: string | null): Promise<boolean> {
+export async function wantsContext(
+  folder: string,
+  digest: string | null,
+  authorityPem = "",
+): Promise<boolean> {
   const found = await readClientContext(folder);
-  const authority = await authorityIn(folder);
-  if (authority === null) return true;
-  if (digest !== null && spkiDigestOf(authority) === digest)
+  const trusted = await authoritiesIn(folder);
+  if (trusted.length === 0) return true;
+  if (trusted.some((authority) => spkiDigestOf(authority) === digest))
     return found.kind !== "found" || found.notAfter.getTime() <= Date.now();
+  // All authorities of a mesh have one name, which contains its id.
+  if (certificatesIn(authorityPem)[0]?.subject === trusted[0]?.subject) return true;
   const path = resolve(folder);
   const mesh = found.kind === "found" ? `mesh ${found.identity.meshId}` : "another mesh";
   throw new SetupError(
@@ -58,12 +66,11 @@ export function contextAddresses(first: readonly string[], directory: Directory 
   return [...new Set([...first, ...known])].filter((address) => address !== "").slice(0, ADDRESSES_MAX);
 }
 
-async function authorityIn(folder: string): Promise<X509Certificate | null> {
+async function authoritiesIn(folder: string): Promise<readonly X509Certificate[]> {
   const pem = await ifExists(readFile(join(folder, "ca.pem"), "utf8"));
-  if (pem === null) return null;
   try {
-    return new X509Certificate(pem);
+    return certificatesIn(pem ?? "");
   } catch {
-    return null;
+    return [];
   }
 }

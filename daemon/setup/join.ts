@@ -1,5 +1,6 @@
-import { randomUUID, X509Certificate } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { certificatesIn } from "../../runtime/certificate-chain.ts";
 import { loadMesh } from "../../proto/load.ts";
 import type { JoinReply__Output } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
 import { ChannelError, fetchAuthority, openJoiningChannel, unusedCredentials } from "../mesh/tls/channels.ts";
@@ -43,11 +44,11 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   const { token } = parsed;
   const existing = folder.readConfig();
   if (existing !== null) return goOn(folder, existing, rest, token.digest);
-  const newContext = contextDir !== null && (await wantsContext(contextDir, token.digest));
-  if (newContext) await mustBeWritable(contextDir);
   const authorityPem = await fetchAuthority(token.address, token.digest).catch((error: unknown) => {
     throw error instanceof ChannelError ? new SetupError(error.message) : error;
   });
+  const newContext = contextDir !== null && (await wantsContext(contextDir, token.digest, authorityPem));
+  if (newContext) await mustBeWritable(contextDir);
   const daemon = await createKeyAndRequest(rest.name);
   const client = await createKeyAndRequest(rest.name);
   const request = {
@@ -67,7 +68,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   // An interrupted init may have left this file.
   await folder.removeBootstrap();
   await writeDaemonCredentials(folder.identity, {
-    authorityPem,
+    authorityPem: reply.authorities || authorityPem,
     certificatePem: reply.certificate,
     privateKeyPem: daemon.privateKeyPem,
   });
@@ -80,7 +81,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   if (newContext)
     await writeClientContext(contextDir, {
       credentials: {
-        authorityPem,
+        authorityPem: reply.authorities || authorityPem,
         certificatePem: reply.clientCertificate,
         privateKeyPem: client.privateKeyPem,
       },
@@ -105,7 +106,9 @@ async function goOn(
   const identity = await readDaemonCredentials(folder.identity);
   const sameMesh =
     identity.kind === "found" &&
-    spkiDigestOf(new X509Certificate(identity.credentials.authorityPem)) === digest;
+    certificatesIn(identity.credentials.authorityPem + identity.credentials.certificatePem).some(
+      (one) => spkiDigestOf(one) === digest,
+    );
   if (!sameMesh || made.name !== wanted.name) throw alreadyOf(folder, existing);
   if (isDeepStrictEqual(made, wanted)) return { meshId };
   if (folder.readWelcomedBoot() !== null || daemonOf(folder) !== null) throw alreadyOf(folder, existing);

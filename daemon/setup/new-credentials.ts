@@ -31,7 +31,7 @@ export async function newCredentials(
   const daemon = await readOwnDaemon(folder);
   const { authorityPem } = daemon.credentials;
   const digest = spkiDigestOf(new X509Certificate(authorityPem));
-  const isWanted = await wantsContext(owner.contextDir, digest);
+  const isWanted = await wantsContext(owner.contextDir, digest, authorityPem);
   const present = await readClientContext(owner.contextDir);
   if (!isWanted && present.kind === "found")
     return { user: present.identity.name, endsAt: present.notAfter, isNew: false };
@@ -42,11 +42,13 @@ export async function newCredentials(
     channelOverride: channel,
   });
   const request = { name, certificateRequest: requestPem };
-  const { certificate } = await askMesh<IssueToUserReply__Output>(address, channel, (options, done) =>
-    certificates.issue(request, options, done),
+  const { certificate, authorities } = await askMesh<IssueToUserReply__Output>(
+    address,
+    channel,
+    (options, done) => certificates.issue(request, options, done),
   );
   const context = {
-    credentials: { authorityPem, certificatePem: certificate, privateKeyPem },
+    credentials: { authorityPem: authorities || authorityPem, certificatePem: certificate, privateKeyPem },
     meshId: daemon.config.meshId,
     addresses: contextAddresses([address], folder.readDirectory()),
   };

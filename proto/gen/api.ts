@@ -9,6 +9,8 @@ import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Outp
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
 import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpumesh_v1_AuditEntry__Output } from './gpumesh/v1/AuditEntry.ts';
 import type { AzureAccount as _gpumesh_v1_AzureAccount, AzureAccount__Output as _gpumesh_v1_AzureAccount__Output } from './gpumesh/v1/AzureAccount.ts';
+import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, BeginCaRotationRequest__Output as _gpumesh_v1_BeginCaRotationRequest__Output } from './gpumesh/v1/BeginCaRotationRequest.ts';
+import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from './gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from './gpumesh/v1/CaptureDirectoryReply.ts';
@@ -54,7 +56,9 @@ import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJob
 import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEndedJobsRequest__Output as _gpumesh_v1_FindEndedJobsRequest__Output } from './gpumesh/v1/FindEndedJobsRequest.ts';
 import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__Output as _gpumesh_v1_FindFolderReply__Output } from './gpumesh/v1/FindFolderReply.ts';
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from './gpumesh/v1/FindFolderRequest.ts';
+import type { FinishCaRotationRequest as _gpumesh_v1_FinishCaRotationRequest, FinishCaRotationRequest__Output as _gpumesh_v1_FinishCaRotationRequest__Output } from './gpumesh/v1/FinishCaRotationRequest.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
+import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRotationRequest__Output as _gpumesh_v1_GetCaRotationRequest__Output } from './gpumesh/v1/GetCaRotationRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
@@ -137,6 +141,7 @@ import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckp
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
 import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from './gpumesh/v1/OpenLinkReply.ts';
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from './gpumesh/v1/OpenLinkRequest.ts';
+import type { PendingInRotation as _gpumesh_v1_PendingInRotation, PendingInRotation__Output as _gpumesh_v1_PendingInRotation__Output } from './gpumesh/v1/PendingInRotation.ts';
 import type { Person as _gpumesh_v1_Person, Person__Output as _gpumesh_v1_Person__Output } from './gpumesh/v1/Person.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from './gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from './gpumesh/v1/PlanPoolRequest.ts';
@@ -247,6 +252,8 @@ export interface ProtoGrpcType {
       AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
       AuditEntry: MessageTypeDefinition<_gpumesh_v1_AuditEntry, _gpumesh_v1_AuditEntry__Output>
       AzureAccount: MessageTypeDefinition<_gpumesh_v1_AzureAccount, _gpumesh_v1_AzureAccount__Output>
+      BeginCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_BeginCaRotationRequest, _gpumesh_v1_BeginCaRotationRequest__Output>
+      CaRotation: MessageTypeDefinition<_gpumesh_v1_CaRotation, _gpumesh_v1_CaRotation__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
       CaptureDirectoryReply: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryReply__Output>
@@ -292,7 +299,9 @@ export interface ProtoGrpcType {
       FindEndedJobsRequest: MessageTypeDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsRequest__Output>
       FindFolderReply: MessageTypeDefinition<_gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderReply__Output>
       FindFolderRequest: MessageTypeDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderRequest__Output>
+      FinishCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_FinishCaRotationRequest__Output>
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
+      GetCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_GetCaRotationRequest, _gpumesh_v1_GetCaRotationRequest__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
@@ -376,6 +385,7 @@ export interface ProtoGrpcType {
       NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
       OpenLinkReply: MessageTypeDefinition<_gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkReply__Output>
       OpenLinkRequest: MessageTypeDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkRequest__Output>
+      PendingInRotation: MessageTypeDefinition<_gpumesh_v1_PendingInRotation, _gpumesh_v1_PendingInRotation__Output>
       Person: MessageTypeDefinition<_gpumesh_v1_Person, _gpumesh_v1_Person__Output>
       PlanPoolReply: MessageTypeDefinition<_gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolReply__Output>
       PlanPoolRequest: MessageTypeDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolRequest__Output>

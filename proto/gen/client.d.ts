@@ -863,50 +863,45 @@ interface Fault {
   readonly found: string;
   readonly allowed: string;
 }
-/** How a client reaches a mesh: the authority that it trusts, its own credentials, and the daemons to try. */
-interface ClientContext {
-  readonly meshId: string;
-  /** `host:port`, 1 to 64 of them. */
-  readonly addresses: readonly string[];
-  /** PEM, as the two below. */
-  readonly ca: string;
-  readonly certificate: string;
-  readonly key: string;
-}
-/** A context that cannot be used. The message names the file and the next command. */
-export declare class ContextError extends Error {
-  readonly name = "ContextError";
-}
-/** The folder of the context: the one given, else `$GPUMESH_CONTEXT`, else `~/.config/gpumesh`. */
-export declare function contextFolder(given: string | undefined, environment: Readonly<Record<string, string | undefined>>): string;
 /**
- * Reads `ca.pem`, `client.pem`, `client.key` and `context.json` of a folder. Rejects with a `ContextError`.
- *
- * @param now the time for which the certificate must be valid
+ * Something that still depends on the old key.
  */
-export declare function readContext(folder: string, now?: Date): Promise<ClientContext>;
-/**
- * Replaces the addresses of a folder's context, so that clients still find the mesh when the first daemons are gone.
- * Keeps the first 64 addresses. An empty list changes nothing. A crash leaves the old file or the new one.
- *
- * @returns whether the file was written
- */
-export declare function updateAddresses(folder: string, addresses: readonly string[]): Promise<boolean>;
-/** What `addressesOf` needs to know about a node. */
-interface KnownNode {
-  readonly address: string;
-  readonly state: string;
-  readonly raftRole: string;
+interface PendingInRotation__Output {
+  /**
+   * node, machine, user or api-token.
+   */
+  'kind': (string);
+  'name': (string);
+  /**
+   * The leader is about to update it, and nobody has to act.
+   */
+  'automatic': (boolean);
+  /**
+   * The next step, as text for users.
+   */
+  'advice': (string);
 }
-/** The nodes' addresses, the ones that most likely answer first. Lost nodes come last, and voters before others. */
-export declare function addressesOf(nodes: readonly KnownNode[]): readonly string[];
-/** A file, link or folder to upload. Its parents need not be listed. */
-interface TreeFile {
-  readonly type: "file" | "symlink" | "directory";
-  /** Relative to the uploaded folder. */
-  readonly path: string;
-  /** Of a link. */
-  readonly target?: string;
+/**
+ * The newest rotation.
+ */
+interface CaRotation__Output {
+  /**
+   * 1 for the first rotation of a mesh; 0 before it.
+   */
+  'number': (number);
+  /**
+   * none, rotating (both keys are trusted) or retired (the old key is refused).
+   */
+  'stage': (string);
+  /**
+   * When this stage began.
+   */
+  'sinceMs': (number);
+  'pending': (PendingInRotation__Output)[];
+  /**
+   * The user of each client key that got a certificate while both keys were trusted.
+   */
+  'certifiedUsers': (string)[];
 }
 interface PoolPlan {
   /**
@@ -1468,6 +1463,61 @@ interface CommandEnd__Output {
    */
   'code': (number);
   'reason': (string);
+}
+/** How a client reaches a mesh: the authority that it trusts, its own credentials, and the daemons to try. */
+interface ClientContext {
+  readonly meshId: string;
+  /** `host:port`, 1 to 64 of them. */
+  readonly addresses: readonly string[];
+  /** PEM, as the two below. */
+  readonly ca: string;
+  readonly certificate: string;
+  readonly key: string;
+}
+/** A context that cannot be used. The message names the file and the next command. */
+export declare class ContextError extends Error {
+  readonly name = "ContextError";
+}
+/** The folder of the context: the one given, else `$GPUMESH_CONTEXT`, else `~/.config/gpumesh`. */
+export declare function contextFolder(given: string | undefined, environment: Readonly<Record<string, string | undefined>>): string;
+/**
+ * Reads `ca.pem`, `client.pem`, `client.key` and `context.json` of a folder. Rejects with a `ContextError`.
+ *
+ * @param now the time for which the certificate must be valid
+ */
+export declare function readContext(folder: string, now?: Date): Promise<ClientContext>;
+/**
+ * Replaces the addresses of a folder's context, so that clients still find the mesh when the first daemons are gone.
+ * Keeps the first 64 addresses. An empty list changes nothing. A crash leaves the old file or the new one.
+ *
+ * @returns whether the file was written
+ */
+export declare function updateAddresses(folder: string, addresses: readonly string[]): Promise<boolean>;
+/** What `addressesOf` needs to know about a node. */
+interface KnownNode {
+  readonly address: string;
+  readonly state: string;
+  readonly raftRole: string;
+}
+/** The nodes' addresses, the ones that most likely answer first. Lost nodes come last, and voters before others. */
+export declare function addressesOf(nodes: readonly KnownNode[]): readonly string[];
+interface CaRotationCalls {
+  /** The newest rotation of the CA key, with everything that still depends on the old key. */
+  caRotation(): Promise<CaRotation__Output>;
+  /** Makes a new key, which is trusted beside the old one. `number` is one more than that of the newest rotation. */
+  beginCaRotation(number: number): Promise<CaRotation__Output>;
+  /** Retires the old key. Without `force`, it is refused while anything is pending. */
+  finishCaRotation(number: number, options?: {
+    readonly force?: boolean;
+  }): Promise<CaRotation__Output>;
+}
+/** A file, link or folder to upload. Its parents need not be listed. */
+interface TreeFile {
+  readonly type: "file" | "symlink" | "directory";
+  /** Relative to the uploaded folder. */
+  readonly path: string;
+  /** Of a link. */
+  readonly target?: string;
 }
 interface PutProgress {
   /** Bytes of the content that the mesh has now, whether or not they were sent. */
@@ -2121,6 +2171,11 @@ export interface ConnectOptions {
    * also uses these addresses; without it, only those of its context.
    */
   readonly onAddresses?: (addresses: readonly string[]) => void;
+  /**
+   * The folder in which the credentials are renewed when the mesh rotates its CA key. By default the folder of `context`,
+   * and none if that is an object.
+   */
+  readonly renewIn?: string;
   /** Closes the connection when aborted. */
   readonly signal?: AbortSignal;
 }
@@ -2139,7 +2194,7 @@ export interface QuotaLimits {
  * call, with `MeshUnreachable` if no daemon could carry it out in time, and with the signal's reason if a signal was
  * aborted.
  */
-export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
+export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
   readonly meshId: string;
   /** The name by which the mesh knows the caller, as in `Job.submittedBy`. */
   readonly user: string;

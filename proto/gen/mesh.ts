@@ -40,6 +40,8 @@ import type { HoldPing as _gpumesh_v1_HoldPing, HoldPing__Output as _gpumesh_v1_
 import type { HttpPiece as _gpumesh_v1_HttpPiece, HttpPiece__Output as _gpumesh_v1_HttpPiece__Output } from './gpumesh/v1/HttpPiece.ts';
 import type { HttpRequest as _gpumesh_v1_HttpRequest, HttpRequest__Output as _gpumesh_v1_HttpRequest__Output } from './gpumesh/v1/HttpRequest.ts';
 import type { IndexRun as _gpumesh_v1_IndexRun, IndexRun__Output as _gpumesh_v1_IndexRun__Output } from './gpumesh/v1/IndexRun.ts';
+import type { InstallCertificateReply as _gpumesh_v1_InstallCertificateReply, InstallCertificateReply__Output as _gpumesh_v1_InstallCertificateReply__Output } from './gpumesh/v1/InstallCertificateReply.ts';
+import type { InstallCertificateRequest as _gpumesh_v1_InstallCertificateRequest, InstallCertificateRequest__Output as _gpumesh_v1_InstallCertificateRequest__Output } from './gpumesh/v1/InstallCertificateRequest.ts';
 import type { Introduction as _gpumesh_v1_Introduction, Introduction__Output as _gpumesh_v1_Introduction__Output } from './gpumesh/v1/Introduction.ts';
 import type { IssueToUserReply as _gpumesh_v1_IssueToUserReply, IssueToUserReply__Output as _gpumesh_v1_IssueToUserReply__Output } from './gpumesh/v1/IssueToUserReply.ts';
 import type { IssueToUserRequest as _gpumesh_v1_IssueToUserRequest, IssueToUserRequest__Output as _gpumesh_v1_IssueToUserRequest__Output } from './gpumesh/v1/IssueToUserRequest.ts';
@@ -71,6 +73,7 @@ import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as 
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
+import type { NodeCertificateClient as _gpumesh_v1_NodeCertificateClient, NodeCertificateDefinition as _gpumesh_v1_NodeCertificateDefinition } from './gpumesh/v1/NodeCertificate.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
@@ -129,6 +132,8 @@ import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpume
 import type { ShellOpen as _gpumesh_v1_ShellOpen, ShellOpen__Output as _gpumesh_v1_ShellOpen__Output } from './gpumesh/v1/ShellOpen.ts';
 import type { ShellOutput as _gpumesh_v1_ShellOutput, ShellOutput__Output as _gpumesh_v1_ShellOutput__Output } from './gpumesh/v1/ShellOutput.ts';
 import type { ShellStop as _gpumesh_v1_ShellStop, ShellStop__Output as _gpumesh_v1_ShellStop__Output } from './gpumesh/v1/ShellStop.ts';
+import type { ShowCertificateReply as _gpumesh_v1_ShowCertificateReply, ShowCertificateReply__Output as _gpumesh_v1_ShowCertificateReply__Output } from './gpumesh/v1/ShowCertificateReply.ts';
+import type { ShowCertificateRequest as _gpumesh_v1_ShowCertificateRequest, ShowCertificateRequest__Output as _gpumesh_v1_ShowCertificateRequest__Output } from './gpumesh/v1/ShowCertificateRequest.ts';
 import type { SnapshotChunk as _gpumesh_v1_SnapshotChunk, SnapshotChunk__Output as _gpumesh_v1_SnapshotChunk__Output } from './gpumesh/v1/SnapshotChunk.ts';
 import type { SnapshotHeader as _gpumesh_v1_SnapshotHeader, SnapshotHeader__Output as _gpumesh_v1_SnapshotHeader__Output } from './gpumesh/v1/SnapshotHeader.ts';
 import type { SnapshotPart as _gpumesh_v1_SnapshotPart, SnapshotPart__Output as _gpumesh_v1_SnapshotPart__Output } from './gpumesh/v1/SnapshotPart.ts';
@@ -204,6 +209,8 @@ export interface ProtoGrpcType {
       HttpPiece: MessageTypeDefinition<_gpumesh_v1_HttpPiece, _gpumesh_v1_HttpPiece__Output>
       HttpRequest: MessageTypeDefinition<_gpumesh_v1_HttpRequest, _gpumesh_v1_HttpRequest__Output>
       IndexRun: MessageTypeDefinition<_gpumesh_v1_IndexRun, _gpumesh_v1_IndexRun__Output>
+      InstallCertificateReply: MessageTypeDefinition<_gpumesh_v1_InstallCertificateReply, _gpumesh_v1_InstallCertificateReply__Output>
+      InstallCertificateRequest: MessageTypeDefinition<_gpumesh_v1_InstallCertificateRequest, _gpumesh_v1_InstallCertificateRequest__Output>
       Introduction: MessageTypeDefinition<_gpumesh_v1_Introduction, _gpumesh_v1_Introduction__Output>
       IssueToUserReply: MessageTypeDefinition<_gpumesh_v1_IssueToUserReply, _gpumesh_v1_IssueToUserReply__Output>
       IssueToUserRequest: MessageTypeDefinition<_gpumesh_v1_IssueToUserRequest, _gpumesh_v1_IssueToUserRequest__Output>
@@ -236,6 +243,10 @@ export interface ProtoGrpcType {
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
+      /**
+       * The leader calls this on each node during a rotation of the CA key. Only daemons may call it.
+       */
+      NodeCertificate: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_NodeCertificateClient> & { service: _gpumesh_v1_NodeCertificateDefinition }
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
       NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
@@ -301,6 +312,8 @@ export interface ProtoGrpcType {
       ShellOpen: MessageTypeDefinition<_gpumesh_v1_ShellOpen, _gpumesh_v1_ShellOpen__Output>
       ShellOutput: MessageTypeDefinition<_gpumesh_v1_ShellOutput, _gpumesh_v1_ShellOutput__Output>
       ShellStop: MessageTypeDefinition<_gpumesh_v1_ShellStop, _gpumesh_v1_ShellStop__Output>
+      ShowCertificateReply: MessageTypeDefinition<_gpumesh_v1_ShowCertificateReply, _gpumesh_v1_ShowCertificateReply__Output>
+      ShowCertificateRequest: MessageTypeDefinition<_gpumesh_v1_ShowCertificateRequest, _gpumesh_v1_ShowCertificateRequest__Output>
       SnapshotChunk: MessageTypeDefinition<_gpumesh_v1_SnapshotChunk, _gpumesh_v1_SnapshotChunk__Output>
       SnapshotHeader: MessageTypeDefinition<_gpumesh_v1_SnapshotHeader, _gpumesh_v1_SnapshotHeader__Output>
       SnapshotPart: MessageTypeDefinition<_gpumesh_v1_SnapshotPart, _gpumesh_v1_SnapshotPart__Output>

@@ -1,3 +1,4 @@
+import type { CaRotationCommand } from "./secrets/ca-rotation.ts";
 import type { ApiTokenCommand } from "./tokens/api-token.ts";
 import type { QueueOrder } from "./queueing/need.ts";
 import type { CloudCommand } from "./pool/cloud-command.ts";
@@ -51,6 +52,7 @@ export type Command =
   | ForgetNode
   | UserAccessCommand
   | ApiTokenCommand
+  | CaRotationCommand
   | ResourceCommand
   | ConfirmDead
   | ChangeWitnesses

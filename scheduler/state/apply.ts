@@ -1,6 +1,7 @@
 import type { ApplyResult, Command } from "../model/command.ts";
 import { WHY_OUTDATED } from "../model/format.ts";
 import { createApiToken, openLink, revokeApiToken } from "./apply/api-tokens.ts";
+import { applyCaRotation } from "./apply/ca-rotation.ts";
 import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
@@ -90,6 +91,11 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return openLink(state, command);
     case "revokeApiToken":
       return revokeApiToken(state, command);
+    case "beginCaRotation":
+    case "noteCertified":
+    case "resealSecrets":
+    case "retireCa":
+      return applyCaRotation(state, command);
     case "putResource":
       return putResource(state, command);
     case "deleteResource":

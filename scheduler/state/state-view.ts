@@ -1,4 +1,5 @@
 import type { Account } from "../model/queueing/account.ts";
+import type { MeshKeys } from "../model/secrets/ca-rotation.ts";
 import type { ApiToken } from "../model/tokens/api-token.ts";
 import type { ApplyResult, VotersMax } from "../model/command.ts";
 import type { JobId, NodeId, PoolId } from "../model/ids.ts";
@@ -32,9 +33,8 @@ import type { FreeCapacity } from "./planning/free-capacity.ts";
 import type { FileView } from "./files/file-records.ts";
 
 /** The mesh's identity, and the authority that signs its certificates. */
-export interface Mesh {
+export interface Mesh extends MeshKeys {
   readonly id: string;
-  readonly authority: { readonly certificatePem: string; readonly privateKeyPem: string };
   readonly founder: NodeId;
   /** How many times the mesh was recovered after a majority of its voters was lost for good. */
   readonly recoveryEpoch: number;

@@ -97,7 +97,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/launch",
     "scheduler/model",
   ]),
-  layer("daemon/security", []),
+  layer("daemon/security", ["scheduler/model"]),
   layer("daemon/http", ["daemon/security", "package"]),
   layer("daemon/http/batch-ai", [
     "daemon/http",

@@ -25,7 +25,10 @@ function farewell(node: string, holdsKey: boolean): string {
   return [
     `${node} is removed: every daemon refuses it, and a new machine may join under its name.`,
     ...(holdsKey
-      ? [`Its disk holds the key of the mesh: wipe it, or whoever reads it can join and see all secrets.`]
+      ? [
+          `Its disk holds the key of the mesh: wipe it, or whoever reads it can join and see all secrets.`,
+          "If you cannot wipe it, replace the key: gpumesh mesh rotate-ca",
+        ]
       : []),
     `To clean up its machine, run there: sudo sh /opt/gpumesh/current/install.sh uninstall --purge`,
     "",

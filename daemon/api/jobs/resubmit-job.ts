@@ -9,7 +9,7 @@ import { retainedUntil } from "../../../scheduler/model/job/retention.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { isConfined } from "../../../scheduler/model/users/confinement.ts";
-import { seal, unseal } from "../../security/sealing.ts";
+import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
 import type { Store } from "../../store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, needFormat, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
@@ -120,7 +120,11 @@ function reseal(store: Store, earlier: JobRecord, requestId: string): JobSpec {
   return withValues(earlier.spec, (secret) => {
     if ("kept" in secret) return secret;
     const { name } = secret;
-    const value = unseal(key, { owner: earlier.requestId, name }, secret.sealed);
+    const value = unsealInMesh(
+      store.view().mesh,
+      { owner: ownerOfJob(earlier.requestId), name },
+      secret.sealed,
+    );
     if (value === null) throw refusal(earlier.id, `has a secret ${name} that cannot be read`);
     return { sealed: seal(key, { owner: requestId, name }, value) };
   });

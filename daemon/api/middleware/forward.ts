@@ -6,6 +6,7 @@ import type {
   ServerWritableStream,
   ServiceError,
 } from "@grpc/grpc-js";
+import { RETIRED_KEY } from "../../../runtime/certificate-chain.ts";
 import { pump } from "../../../runtime/streams.ts";
 import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { Peers } from "../../mesh/peers.ts";
@@ -67,6 +68,7 @@ export class Forwarder {
 
 /** If the leader refuses this daemon and not the user, another daemon can still forward the call. */
 function errorOfLeader(error: ServiceError): CallError {
+  if (error.details.startsWith(RETIRED_KEY)) return new CallError(status.UNAVAILABLE, error.details);
   const isAboutDaemon = error.code === status.PERMISSION_DENIED && saysRemoved(error.details);
   return isAboutDaemon
     ? new CallError(status.UNAVAILABLE, "this daemon was removed from the mesh; ask another daemon")

@@ -1,6 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
 import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
+import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { whyNotValid, whyUsedUp } from "../../../scheduler/model/tokens/join-token.ts";
 import type { JoinReply } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinReply__Output } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
@@ -94,6 +95,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
     meshId: mesh.id,
     certificate: await issue("daemon", daemonKey),
     clientCertificate: clientKey === null ? "" : await issue("client", clientKey),
+    authorities: trustedAuthorities(mesh),
     directory: directoryMessage(context.directory, first),
     pool,
     spot,

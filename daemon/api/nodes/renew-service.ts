@@ -1,17 +1,21 @@
 import { status } from "@grpc/grpc-js";
+import { certificatesIn } from "../../../runtime/certificate-chain.ts";
 import type { CertificatesHandlers } from "../../../proto/gen/gpumesh/v1/Certificates.ts";
 import type { RenewCertificateReply } from "../../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
 import type { RenewCertificateReply__Output } from "../../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
 import type { RenewCertificateRequest__Output } from "../../../proto/gen/gpumesh/v1/RenewCertificateRequest.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { whyLeftBehind } from "../../../scheduler/model/node/left-behind.ts";
+import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import type { Identity } from "../../security/ca.ts";
 import { NOBODY, whyRemoved } from "../../mesh/members/removed.ts";
 import { readIssued, renewed } from "../../security/renewal.ts";
+import { whyRetired } from "../../security/retired-keys.ts";
 import type { Store } from "../../store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { callErrorOf, CallError } from "../call-error.ts";
 import { logIn } from "../users/log-in.ts";
+import { noteCertified } from "../users/note-certified.ts";
 
 const FORWARD_TIMEOUT_MS = 10_000;
 
@@ -50,7 +54,10 @@ async function renew(
     // Checked before the raft round, so that strangers cannot make the voters work.
     issuedCertificate(known.view(), request.certificate);
     const store = await freshStore(context);
-    return { certificate: await renewFrom(store.view(), request.certificate, context.now()) };
+    const { mesh } = issuedCertificate(store.view(), request.certificate);
+    const certificate = await renewFrom(store.view(), request.certificate, context.now());
+    await noteCertified(context, mesh, certificate);
+    return { certificate, authorities: trustedAuthorities(mesh) };
   }
   const line = leaderName === null ? null : context.peers.connection(leaderName);
   if (line === null)
@@ -69,7 +76,7 @@ async function renew(
  * The new certificate (PEM), signed with the authority's key in this state. Throws a CallError if the member gets none.
  */
 export async function renewFrom(view: StateView, certificatePem: string, now: number): Promise<string> {
-  const { present, authority } = issuedCertificate(view, certificatePem);
+  const { present, mesh } = issuedCertificate(view, certificatePem);
   const { identity } = present;
   const refusal =
     whyRemoved(view.mesh?.removed ?? NOBODY, identity) ??
@@ -77,16 +84,19 @@ export async function renewFrom(view: StateView, certificatePem: string, now: nu
       ? refusalOfClient(present.certificate.validToDate, now)
       : refusalOfNode(view, identity));
   if (refusal !== null) throw new CallError(status.PERMISSION_DENIED, refusal);
-  return renewed(authority, present, new Date(now));
+  return renewed(mesh.authority, present, new Date(now));
 }
 
 function issuedCertificate(view: StateView, certificatePem: string) {
   if (view.mesh === null)
     throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
-  const { authority } = view.mesh;
-  const present = readIssued(authority.certificatePem, certificatePem);
-  if (present !== null) return { present, authority };
-  throw new CallError(status.PERMISSION_DENIED, "this mesh has not issued that certificate");
+  const { mesh } = view;
+  const present = readIssued(trustedAuthorities(mesh), certificatePem);
+  if (present !== null) return { present, mesh };
+  const { chainPem = "" } = mesh.authority;
+  const earlier = readIssued(chainPem, certificatePem);
+  const why = earlier && whyRetired(certificatesIn(chainPem), earlier.certificate);
+  throw new CallError(status.PERMISSION_DENIED, why ?? "this mesh has not issued that certificate");
 }
 
 /** A forgotten copy of a context, such as one in a backup, is worth nothing after a year. */

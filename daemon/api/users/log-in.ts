@@ -1,11 +1,13 @@
 import { status } from "@grpc/grpc-js";
 import type { LogInReply, LogInReply__Output } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
 import type { LogInRequest__Output } from "../../../proto/gen/gpumesh/v1/LogInRequest.ts";
+import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { whyNotForLogin } from "../../../scheduler/model/tokens/join-token.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
 import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { CallError, callErrorOf } from "../call-error.ts";
+import { noteCertified } from "./note-certified.ts";
 
 const FORWARD_TIMEOUT_MS = 10_000;
 const ADDRESSES_MAX = 16;
@@ -45,16 +47,28 @@ async function admit(context: ApiContext, request: LogInRequest__Output): Promis
   if (fault !== null || token.person === undefined) throw forbidden(fault ?? "");
   const { name, number } = token.person;
   const now = new Date(context.now());
-  const issued = await issueCertificate(
-    { ...mesh.authority, spkiDigest: "" },
-    { meshId: mesh.id, role: "client", name, person: number, requestPem, days: CERTIFICATE_DAYS, now },
-  );
+  const issued = await issueCertificate(mesh.authority, {
+    meshId: mesh.id,
+    role: "client",
+    name,
+    person: number,
+    requestPem,
+    days: CERTIFICATE_DAYS,
+    now,
+  });
   if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
   const secretHash = hashSecret(tokenSecret);
   await resultOf(store.propose({ kind: "logIn", at: context.now(), requestId, tokenId, secretHash }));
+  await noteCertified(context, mesh, issued.certificatePem);
   const known = context.directory.members().map(({ address }) => address);
   const addresses = known.filter((address) => address !== "").slice(0, ADDRESSES_MAX);
-  return { meshId: mesh.id, name, certificate: issued.certificatePem, addresses };
+  return {
+    meshId: mesh.id,
+    name,
+    certificate: issued.certificatePem,
+    authorities: trustedAuthorities(mesh),
+    addresses,
+  };
 }
 
 function forbidden(why: string): CallError {

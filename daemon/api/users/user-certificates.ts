@@ -5,11 +5,13 @@ import type {
 } from "../../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
 import type { IssueToUserRequest__Output } from "../../../proto/gen/gpumesh/v1/IssueToUserRequest.ts";
 import type { UserCertificatesHandlers } from "../../../proto/gen/gpumesh/v1/UserCertificates.ts";
+import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { peerIdentity } from "../../mesh/tls/channels.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import { callErrorOf, CallError } from "../call-error.ts";
+import { noteCertified } from "./note-certified.ts";
 
 /**
  * Issues certificates to users. Only daemons may ask: who controls a machine of the mesh may use the mesh. A daemon that
@@ -42,17 +44,15 @@ export function userCertificates(
 async function issue(context: ApiContext, request: IssueToUserRequest__Output): Promise<IssueToUserReply> {
   const { mesh } = (await freshStore(context)).view();
   if (mesh === null) throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
-  const issued = await issueCertificate(
-    { ...mesh.authority, spkiDigest: "" },
-    {
-      meshId: mesh.id,
-      role: "client",
-      name: request.name,
-      requestPem: request.certificateRequest,
-      days: CERTIFICATE_DAYS,
-      now: new Date(context.now()),
-    },
-  );
+  const issued = await issueCertificate(mesh.authority, {
+    meshId: mesh.id,
+    role: "client",
+    name: request.name,
+    requestPem: request.certificateRequest,
+    days: CERTIFICATE_DAYS,
+    now: new Date(context.now()),
+  });
   if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
-  return { certificate: issued.certificatePem };
+  await noteCertified(context, mesh, issued.certificatePem);
+  return { certificate: issued.certificatePem, authorities: trustedAuthorities(mesh) };
 }

@@ -7,7 +7,7 @@ import type { Directory } from "../members/directory.ts";
 const CALL_TIMEOUT_MS = 10_000;
 
 export type RenewalAnswer =
-  | { readonly kind: "renewed"; readonly certificatePem: string }
+  | { readonly kind: "renewed"; readonly certificatePem: string; readonly authorities?: string }
   /** One line for each member that was asked. */
   | { readonly kind: "failed"; readonly reasons: readonly string[] };
 
@@ -25,7 +25,7 @@ export async function askForRenewal(
   const reasons: string[] = [];
   for (const { name, address } of [...others.filter(isVoter), ...others.filter((other) => !isVoter(other))]) {
     try {
-      return { kind: "renewed", certificatePem: await ask(certificate, address, self.authorityPem) };
+      return { kind: "renewed", ...(await ask(certificate, address, self.authorityPem)) };
     } catch (error) {
       reasons.push(`${name}: ${reasonOf(error, address)}`);
     }
@@ -33,7 +33,7 @@ export async function askForRenewal(
   return { kind: "failed", reasons };
 }
 
-async function ask(certificate: string, address: string, authorityPem: string): Promise<string> {
+async function ask(certificate: string, address: string, authorityPem: string) {
   const channel = openJoiningChannel(address, authorityPem);
   const certificates = new (loadMesh().Certificates)(address, unusedCredentials, {
     channelOverride: channel,
@@ -44,7 +44,7 @@ async function ask(certificate: string, address: string, authorityPem: string): 
         error === null ? resolve(answer) : reject(error),
       );
     });
-    return reply?.certificate ?? "";
+    return { certificatePem: reply?.certificate ?? "", authorities: reply?.authorities ?? "" };
   } finally {
     channel.close();
   }

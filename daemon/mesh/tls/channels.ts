@@ -7,6 +7,7 @@ import {
   type TLSSocket,
 } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
+import { unbroken } from "../../../runtime/certificate-chain.ts";
 import { identityOf, spkiDigestOf, type Identity } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { ANY_DAEMON_SERVER_NAME, daemonServerName } from "../../security/identity.ts";
@@ -27,6 +28,7 @@ const RECONNECT_INITIAL_MS = 50;
 const RECONNECT_MAX_MS = 1_000;
 const RESOLVE_AGAIN_MS = 1_000;
 const FETCH_AUTHORITY_TIMEOUT_MS = 10_000;
+const CHAIN_LENGTH_MAX = 8;
 const HANG_UP_TIMEOUT_MS = 1_000;
 /**
  * How much of a stream may be in flight to a reader: 5 MB/s for 50 ms. With more, a user would wait longer between
@@ -113,7 +115,12 @@ export function openChannel(target: ChannelTarget): grpc.Channel {
  * certificate.
  */
 export function openJoiningChannel(address: string, authorityPem: string): grpc.Channel {
-  const context = createSecureContext({ ca: authorityPem, minVersion: "TLSv1.3" });
+  // After a rotation, `fetchAuthority` returns a cross-signed certificate.
+  const context = createSecureContext({
+    ca: authorityPem,
+    allowPartialTrustChain: true,
+    minVersion: "TLSv1.3",
+  });
   return new grpc.Channel(
     grpcTarget(address),
     grpc.ChannelCredentials.createFromSecureContext(context, {
@@ -126,8 +133,8 @@ export function openJoiningChannel(address: string, authorityPem: string): grpc.
 /**
  * Fetches the authority's certificate (PEM) from the daemon at `address`, before sending anything to it.
  *
- * The daemon must prove that it has the key of a currently valid daemon certificate, issued by an authority whose SPKI
- * digest is `digest`. An attacker can therefore only make this fail. Rejects with a `ChannelError`.
+ * The daemon must prove that it has the key of a currently valid daemon certificate, whose chain has an authority whose
+ * SPKI digest is `digest`. An attacker can therefore only make this fail. Rejects with a `ChannelError`.
  */
 export async function fetchAuthority(
   address: string,
@@ -225,24 +232,27 @@ function hangUp(socket: TLSSocket): void {
   socket.resume().end();
 }
 
+interface PresentedChain {
+  readonly raw?: Buffer;
+  readonly issuerCertificate?: PresentedChain;
+}
+
+/** Node makes a self-signed certificate its own issuer. */
+function linksOf(chain: PresentedChain | undefined, most = CHAIN_LENGTH_MAX): readonly X509Certificate[] {
+  if (chain?.raw === undefined || most === 0) return [];
+  const issuers = chain.issuerCertificate === chain ? [] : linksOf(chain.issuerCertificate, most - 1);
+  return [new X509Certificate(chain.raw), ...issuers];
+}
+
 function verifiedAuthority(
-  chain: { readonly raw?: Buffer; readonly issuerCertificate?: { readonly raw?: Buffer } },
+  chain: PresentedChain,
   address: string,
   digest: string,
   now: Date,
 ): X509Certificate {
-  const leaf = chain.raw === undefined ? null : new X509Certificate(chain.raw);
-  const issuer = chain.issuerCertificate?.raw;
-  const authority = issuer === undefined ? null : new X509Certificate(issuer);
-  const genuine =
-    leaf !== null &&
-    authority !== null &&
-    spkiDigestOf(authority) === digest &&
-    authority.ca &&
-    leaf.checkIssued(authority) &&
-    leaf.verify(authority.publicKey) &&
-    identityOf(leaf)?.role === "daemon";
-  if (!genuine) {
+  const [leaf, ...issuers] = unbroken(linksOf(chain));
+  const authority = issuers.find((issuer) => spkiDigestOf(issuer) === digest);
+  if (leaf === undefined || authority === undefined || identityOf(leaf)?.role !== "daemon") {
     throw new ChannelError(
       "other-mesh",
       `the daemon at ${address} answers with another mesh's certificate than the join token names; check the address, or make a new token on a daemon of the mesh`,

@@ -7,9 +7,12 @@ import {
   type TLSSocket,
 } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
+import { certificatesIn, isIssuedBy, RETIRED_KEY } from "../../../runtime/certificate-chain.ts";
 import { TRANSFER_SERVER_NAME } from "../../../transfer/stream.ts";
 import { identityOf, type Identity } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
+import { holderDigest } from "../../security/identity.ts";
+import { retiredAuthorities, whyRetired } from "../../security/retired-keys.ts";
 import { JOIN_SERVER_NAME } from "./channels.ts";
 import { peekHello } from "./listener-hello.ts";
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from "./listener-limits.ts";
@@ -62,6 +65,11 @@ export type Listener = {
   stop(): Promise<void>;
   /** Cuts the open connections of members that `whyRevoked` names by now. */
   disconnectRevoked(): void;
+  /**
+   * Cuts the open connections whose certificate no trusted authority has issued, except those with a `holderDigest` in
+   * `kept`. These have proven a key that has a new certificate, and may carry a job's remote shells and folders.
+   */
+  disconnectRetired(kept: ReadonlySet<string>): void;
   /** Uses renewed credentials for new connections. Open connections keep the old ones. */
   renew(identity: Credentials): void;
   /** How many connections were refused since the start. */
@@ -87,6 +95,8 @@ type Connection = {
   stage: "hello" | "handshake" | "open" | "closing";
   /** From the certificate of a member, once the handshake is finished. */
   identity?: Identity | null;
+  /** That certificate in DER. */
+  certificate?: Buffer | undefined;
 };
 
 class TwoEndpointListener implements Listener {
@@ -100,11 +110,15 @@ class TwoEndpointListener implements Listener {
   readonly #joining = new Set<Connection>();
   #refusedCount = 0;
   #meshId: string;
+  #credentials: Credentials;
+  #retired: readonly X509Certificate[];
 
   constructor(options: ListenerOptions) {
     this.#options = options;
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#meshId = meshIdOf(options.identity);
+    this.#credentials = options.identity;
+    this.#retired = retiredAuthorities(options.identity);
     this.#endpoints = {
       mutual: this.#makeEndpoint("mutual", options.mutual),
       joining: this.#makeEndpoint("joining", options.joining),
@@ -166,12 +180,24 @@ class TwoEndpointListener implements Listener {
     }
   }
 
+  disconnectRetired(kept: ReadonlySet<string>): void {
+    const trusted = certificatesIn(this.#credentials.authorityPem);
+    for (const connection of this.#connections.values()) {
+      if (connection.stage !== "open" || connection.certificate === undefined) continue;
+      const certificate = new X509Certificate(connection.certificate);
+      if (!kept.has(holderDigest(certificate)) && !isIssuedBy(certificate, trusted))
+        this.#refuse(connection, RETIRED_KEY);
+    }
+  }
+
   #whyRevoked({ identity }: Connection): string | null {
     return identity ? (this.#options.whyRevoked?.(identity) ?? null) : null;
   }
 
   renew(identity: Credentials): void {
     this.#meshId = meshIdOf(identity);
+    this.#credentials = identity;
+    this.#retired = retiredAuthorities(identity);
     for (const endpoint of Object.values(this.#endpoints))
       endpoint.tls.setSecureContext(secureContextOptions(identity));
   }
@@ -247,11 +273,13 @@ class TwoEndpointListener implements Listener {
       return;
     }
     connection.socket = socket;
-    const refusal = kind === "mutual" ? refusalOfMember(socket, this.#meshId) : this.#refusalOfJoining();
-    if (refusal !== null) return this.#refuse(connection, refusal);
     const certificate = kind === "mutual" ? socket.getPeerX509Certificate() : undefined;
+    const retired = certificate === undefined ? null : whyRetired(this.#retired, certificate);
+    const refusal = kind === "mutual" ? refusalOfMember(socket, this.#meshId) : this.#refusalOfJoining();
+    if (refusal !== null && retired === null) return this.#refuse(connection, refusal);
+    connection.certificate = certificate?.raw;
     connection.identity = certificate === undefined ? null : identityOf(certificate);
-    const revoked = this.#whyRevoked(connection);
+    const revoked = this.#whyRevoked(connection) ?? retired;
     if (revoked !== null) {
       connection.stage = "closing";
       this.#handshaking.delete(connection);
@@ -330,9 +358,10 @@ function meshIdOf(identity: Credentials): string {
  * tickets: with a resumed session, a certificate that has expired since would not be checked.
  */
 export function secureContextOptions(identity: Credentials): SecureContextOptions {
+  const hasChain = certificatesIn(identity.certificatePem).length > 1;
   return {
     ca: identity.authorityPem,
-    cert: `${identity.certificatePem}\n${identity.authorityPem}`,
+    cert: hasChain ? identity.certificatePem : `${identity.certificatePem}\n${identity.authorityPem}`,
     key: identity.privateKeyPem,
     minVersion: "TLSv1.3",
     secureOptions: constants.SSL_OP_NO_TICKET,

@@ -40,9 +40,10 @@ export async function handOverContext(folder: DataFolder, owner: ContextOwner): 
   const found = await readClientContext(pending);
   if (found.kind === "fault") throw new SetupError(found.message);
   if (found.kind === "absent") return;
-  const digest = spkiDigestOf(new X509Certificate(found.context.credentials.authorityPem));
+  const { authorityPem } = found.context.credentials;
+  const digest = spkiDigestOf(new X509Certificate(authorityPem));
   await asOwner(owner, async () => {
-    if (await wantsContext(owner.contextDir, digest))
+    if (await wantsContext(owner.contextDir, digest, authorityPem))
       await writeClientContext(owner.contextDir, found.context);
   });
   rmSync(pending, { recursive: true });

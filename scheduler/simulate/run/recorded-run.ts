@@ -52,6 +52,7 @@ function entryOf(line: string, number: number): CommittedCommand & { readonly su
 function withoutSecrets(command: Command): Command {
   switch (command.kind) {
     case "initialiseMesh":
+    case "beginCaRotation":
       return { ...command, authority: { ...command.authority, privateKeyPem: "" } };
     case "placeGang":
       return { ...command, launch: { ...command.launch, token: "" } };

@@ -2,6 +2,8 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, BeginCaRotationRequest__Output as _gpumesh_v1_BeginCaRotationRequest__Output } from '../../gpumesh/v1/BeginCaRotationRequest.ts';
+import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from '../../gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from '../../gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from '../../gpumesh/v1/CancelJobRequest.ts';
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from '../../gpumesh/v1/ChangePoolReply.ts';
@@ -28,6 +30,8 @@ import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJob
 import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEndedJobsRequest__Output as _gpumesh_v1_FindEndedJobsRequest__Output } from '../../gpumesh/v1/FindEndedJobsRequest.ts';
 import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__Output as _gpumesh_v1_FindFolderReply__Output } from '../../gpumesh/v1/FindFolderReply.ts';
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from '../../gpumesh/v1/FindFolderRequest.ts';
+import type { FinishCaRotationRequest as _gpumesh_v1_FinishCaRotationRequest, FinishCaRotationRequest__Output as _gpumesh_v1_FinishCaRotationRequest__Output } from '../../gpumesh/v1/FinishCaRotationRequest.ts';
+import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRotationRequest__Output as _gpumesh_v1_GetCaRotationRequest__Output } from '../../gpumesh/v1/GetCaRotationRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from '../../gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from '../../gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from '../../gpumesh/v1/GetMeshRequest.ts';
@@ -141,6 +145,21 @@ import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedConten
 import type { WatchMeshRequest as _gpumesh_v1_WatchMeshRequest, WatchMeshRequest__Output as _gpumesh_v1_WatchMeshRequest__Output } from '../../gpumesh/v1/WatchMeshRequest.ts';
 
 export interface ApiClient extends grpc.Client {
+  /**
+   * Makes a new CA key, which is trusted beside the old one. Refused while a voter is down. Safe to repeat.
+   */
+  BeginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  BeginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  BeginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  BeginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  /**
+   * Makes a new CA key, which is trusted beside the old one. Refused while a voter is down. Safe to repeat.
+   */
+  beginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  beginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  beginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  beginCaRotation(argument: _gpumesh_v1_BeginCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  
   /**
    * Ends a job, or all tasks of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
    * runs.
@@ -366,6 +385,36 @@ export interface ApiClient extends grpc.Client {
   findFolder(argument: _gpumesh_v1_FindFolderRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_FindFolderReply__Output>): grpc.ClientUnaryCall;
   findFolder(argument: _gpumesh_v1_FindFolderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_FindFolderReply__Output>): grpc.ClientUnaryCall;
   findFolder(argument: _gpumesh_v1_FindFolderRequest, callback: grpc.requestCallback<_gpumesh_v1_FindFolderReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Seals all secrets with the new CA key, and retires the old key with its certificates and tokens. Safe to repeat.
+   */
+  FinishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  FinishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  FinishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  FinishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  /**
+   * Seals all secrets with the new CA key, and retires the old key with its certificates and tokens. Safe to repeat.
+   */
+  finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The newest rotation of the CA key, with everything that still depends on the old key.
+   */
+  GetCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  GetCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  GetCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  GetCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  /**
+   * The newest rotation of the CA key, with everything that still depends on the old key.
+   */
+  getCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  getCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  getCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  getCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
   
   /**
    * One job, with its state and attempts.
@@ -1298,6 +1347,11 @@ export interface ApiClient extends grpc.Client {
 
 export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   /**
+   * Makes a new CA key, which is trusted beside the old one. Refused while a voter is down. Safe to repeat.
+   */
+  BeginCaRotation: grpc.handleUnaryCall<_gpumesh_v1_BeginCaRotationRequest__Output, _gpumesh_v1_CaRotation>;
+  
+  /**
    * Ends a job, or all tasks of an array. The job is `cancelled` once each of its nodes has proven that nothing of it
    * runs.
    */
@@ -1374,6 +1428,16 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * Finds out which nodes have a folder that the job's user may enter.
    */
   FindFolder: grpc.handleUnaryCall<_gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply>;
+  
+  /**
+   * Seals all secrets with the new CA key, and retires the old key with its certificates and tokens. Safe to repeat.
+   */
+  FinishCaRotation: grpc.handleUnaryCall<_gpumesh_v1_FinishCaRotationRequest__Output, _gpumesh_v1_CaRotation>;
+  
+  /**
+   * The newest rotation of the CA key, with everything that still depends on the old key.
+   */
+  GetCaRotation: grpc.handleUnaryCall<_gpumesh_v1_GetCaRotationRequest__Output, _gpumesh_v1_CaRotation>;
   
   /**
    * One job, with its state and attempts.
@@ -1702,6 +1766,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface ApiDefinition extends grpc.ServiceDefinition {
+  BeginCaRotation: MethodDefinition<_gpumesh_v1_BeginCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_BeginCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
   CancelJob: MethodDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply__Output>
   ChangePool: MethodDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolRequest__Output, _gpumesh_v1_ChangePoolReply__Output>
   ClearNodes: MethodDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ClearNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
@@ -1716,6 +1781,8 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ExplainJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Explanation__Output>
   FindEndedJobs: MethodDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply__Output>
   FindFolder: MethodDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply__Output>
+  FinishCaRotation: MethodDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_FinishCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
+  GetCaRotation: MethodDefinition<_gpumesh_v1_GetCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_GetCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
   GetJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Job, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job__Output>
   GetJobSchema: MethodDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_JobSchema, _gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema__Output>
   GetLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>

@@ -6,6 +6,10 @@ export interface IssueToUserReply {
    * PEM.
    */
   'certificate'?: (string);
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities'?: (string);
 }
 
 export interface IssueToUserReply__Output {
@@ -13,4 +17,8 @@ export interface IssueToUserReply__Output {
    * PEM.
    */
   'certificate': (string);
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities': (string);
 }

@@ -12,6 +12,10 @@ export interface JoinReply {
    */
   'pool'?: (string);
   'spot'?: (boolean);
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities'?: (string);
 }
 
 export interface JoinReply__Output {
@@ -24,4 +28,8 @@ export interface JoinReply__Output {
    */
   'pool': (string);
   'spot': (boolean);
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities': (string);
 }

@@ -12,6 +12,10 @@ export interface LogInReply {
    * `host:port` of daemons.
    */
   'addresses'?: (string)[];
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities'?: (string);
 }
 
 export interface LogInReply__Output {
@@ -25,4 +29,8 @@ export interface LogInReply__Output {
    * `host:port` of daemons.
    */
   'addresses': (string)[];
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities': (string);
 }

@@ -6,6 +6,10 @@ export interface RenewCertificateReply {
    * PEM.
    */
   'certificate'?: (string);
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities'?: (string);
 }
 
 export interface RenewCertificateReply__Output {
@@ -13,4 +17,8 @@ export interface RenewCertificateReply__Output {
    * PEM.
    */
   'certificate': (string);
+  /**
+   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   */
+  'authorities': (string);
 }
