@@ -273,7 +273,7 @@ describe("join", () => {
     }
   });
 
-  it("leaves the credentials of another mesh alone, and does not call the mesh then", async () => {
+  it("leaves the credentials of another mesh alone, and does not join then", async () => {
     const { contextDir } = options();
     const other = { ...options(), folder: new DataFolder(join(dir, "other")), contextDir, now };
     const { meshId: otherMesh } = await initMesh(other);

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { recordsOf } from "../../../scheduler/state/records.ts";
-import { secretsOfJob } from "../../leader/open-secrets.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
-import { SUBSCRIPTION_OWNER, unseal } from "../../security/sealing.ts";
+import { KEPT_OWNER, ownerOfJob, SUBSCRIPTION_OWNER, unseal, unsealInMesh } from "../../security/sealing.ts";
 import type { MemoryStore } from "../../store/testing/memory-store.ts";
 import { authorityKeyOf, type ApiContext } from "../api-context.ts";
 import {
@@ -43,6 +43,18 @@ function certify(number = 1): Promise<void> {
   return propose(store, { kind: "noteCertified", at: NOW, number, stage: "rotating", holders });
 }
 
+function valuesOf({ requestId, spec: { secrets = [] } }: JobRecord): Record<string, string | null> {
+  const keys = store.view().mesh;
+  return Object.fromEntries(
+    secrets.map((secret) => [
+      secret.name,
+      "sealed" in secret
+        ? unsealInMesh(keys, { owner: ownerOfJob(requestId), name: secret.name }, secret.sealed)
+        : unsealInMesh(keys, { owner: KEPT_OWNER, name: secret.kept }, keys?.secrets?.[0]?.sealed ?? ""),
+    ]),
+  );
+}
+
 function addApiToken(name: string): Promise<void> {
   const token = { id: name, name, secretHash: "", role: "reader", expiresAt: NOW + 1, by: "ann" } as const;
   return propose(store, { kind: "createApiToken", at: NOW, requestId: name, token });
@@ -67,10 +79,7 @@ it("seals every value again, also more than one command holds, and opens them at
   }
   for (const job of [jobId(1), jobId(31)])
     await propose(store, { kind: "cancelJob", at: NOW, requestId: `cancel-${job}`, job, by: "ann" });
-  const opened = () =>
-    [1, 29, 31, 32]
-      .flatMap((id) => store.view().job(jobId(id)) ?? [])
-      .map((job) => secretsOfJob(store.view(), job)?.values);
+  const opened = () => [1, 29, 31, 32].flatMap((id) => store.view().job(jobId(id)) ?? []).map(valuesOf);
   const wanted = Array.from({ length: 4 }, () => ({ TEAM: "kept", OWN: own }));
   const sealed = (): ReadonlySet<string> => new Set(records().match(/"sealed":"[^"]+"/g));
   for (const number of [1, 2]) {
