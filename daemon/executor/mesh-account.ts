@@ -30,10 +30,15 @@ export async function prepareAccount(folder: string, user: User): Promise<void> 
   await lchown(user.home, user.uid, user.gid);
 
   const draft = `${folder}.new`;
-  for (const path of ["/etc", NSCD_FOLDER]) await mkdir(join(draft, path), { recursive: true });
-  for (const path of DATABASES) await copyFile(path, join(draft, path));
-  await addAccount(draft, user, await findGroups(user));
+  await copyUserDatabase(draft, user);
   await rename(draft, folder);
+}
+
+/** Copies the node's user database to `folder`, and adds the account there. */
+export async function copyUserDatabase(folder: string, user: User): Promise<void> {
+  for (const path of ["/etc", NSCD_FOLDER]) await mkdir(join(folder, path), { recursive: true });
+  for (const path of DATABASES) await copyFile(path, join(folder, path));
+  await addAccount(folder, user, await findGroups(user));
 }
 
 /**

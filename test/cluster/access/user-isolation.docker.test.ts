@@ -120,6 +120,11 @@ it("ranks under mpirun have the same account on every node", async () => {
   expect(await bob.run({ nodeCount: 2, customMpiSettings })).toBe(line + line);
 });
 
+it("another node serves a folder under the same account", async () => {
+  const commandLine = 'cd "$GPUMESH_SHARED_JOB_TEMP" && touch $GPUMESH_NODE && test -O $GPUMESH_NODE';
+  await bob.run({ nodeCount: 2, launch: { everyNode: { commandLine } } });
+});
+
 it("only the job's user reaches its volumes", async () => {
   const command = 'cd $AZ_BATCHAI_JOB_MOUNT_ROOT && ls && stat -c "%a %U %G" .';
   expect(await ann.run({ volumes: { tools: "/usr/share" }, command })).toBe("tools\n750 root ann\n");
