@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { Duplex } from "node:stream";
+import { status, type ServiceError } from "@grpc/grpc-js";
 import { Command } from "commander";
 import { loadMesh } from "../../proto/load.ts";
 import { openChannel, unusedCredentials } from "../mesh/tls/channels.ts";
@@ -47,8 +48,10 @@ async function mountFolder({ data, source, target, user, readOnly }: MountedFold
   if (address === "") throw new SetupError(`this mesh has no node ${node} with a known address`);
   const channel = openChannel({ address, peerName: node, identity: credentials });
   const call = new (loadMesh().Peer)(address, unusedCredentials, { channelOverride: channel }).shareFolder();
-  call.on("error", ({ details }: { readonly details?: string }) => {
-    if (details !== undefined && details !== "") process.stderr.write(`${node}: ${details}\n`);
+  let cause = "";
+  call.on("error", ({ code, details }: ServiceError) => {
+    const isRefusal = code === status.FAILED_PRECONDITION || code === status.UNIMPLEMENTED;
+    cause = `${node}${isRefusal ? "" : " does not answer"}: ${details}\n`;
   });
   call.write({ open: { user, shared: path.startsWith("/") ? "" : path } });
   const more = [...(isRoot ? ["allow_other", "default_permissions"] : []), ...(readOnly ? ["ro"] : [])];
@@ -58,6 +61,8 @@ async function mountFolder({ data, source, target, user, readOnly }: MountedFold
     data: bytes,
   }));
   const [code] = (await once(sshfs, "exit")) as [number | null];
+  // The daemon takes the last line for the cause. That of sshfs says only "remote host has disconnected".
+  process.stderr.write(cause);
   channel.close();
   return code ?? 1;
 }

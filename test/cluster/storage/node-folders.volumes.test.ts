@@ -73,3 +73,17 @@ it("a node that does not exist is named when the job starts", async () => {
   const job = await mesh.client.wait(await mesh.submit(document));
   expect(job.reason).toContain("this mesh has no node n7");
 });
+
+it("a job waits for the node that serves its volume", async () => {
+  await mesh.client.drain(["n2"]);
+  await mesh.daemon("n2").stop();
+  const id = await mesh.submit({
+    volumes: { team: `node://n2${mesh.dir}` },
+    customToolkitSettings: { commandLine: "true" },
+  });
+  const firstReason = async () => (await mesh.client.job(id)).attempts[0]?.reason ?? "";
+  await mesh.until(async () => (await firstReason()) !== "", "the end of the first attempt");
+  expect(await firstReason()).toContain("n2 does not answer");
+  await mesh.daemon("n2").start();
+  await mesh.succeeded(id);
+});
