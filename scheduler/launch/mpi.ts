@@ -251,8 +251,12 @@ exec mpirun "$@"`;
  * Only a rank that dies of a signal ends the job. PMI_RANK is set by Hydra. Hydra also gives the head's HYDRA_IFACE
  * to all ranks, as the interface for MPICH's device ch3 (src/pm/hydra, where MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE is
  * set). Its ranks write to pipes, where Python would hold its output back.
+ *
+ * On a full disk a rank waits until it can write its mark, so that the job does not fail for a file of the mesh.
  */
-const RANK_SCRIPT = `echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}" || exit
+const RANK_SCRIPT = `until echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"; do
+  [ -w "$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}" ] && sleep 1 || exit
+done
 [ "$HWLOC_PLUGINS_PATH" != ${NO_PLUGINS} ] || unset HWLOC_PLUGINS_PATH
 [ -z "$GPUMESH_OPEN_FILES" ] || ulimit -S -n "$GPUMESH_OPEN_FILES" 2>/dev/null
 cd "$GPUMESH_WORKING_DIRECTORY" || exit

@@ -85,6 +85,15 @@ describe.skipIf(!openMpi.includes("Open MPI"))("mpirun (skipped where no Open MP
     },
   );
 
+  it("lets a rank wait while the disk has no space for its mark", () => {
+    // The rank's first pause frees the disk.
+    const script = `ln -sf /dev/full ranks; echo "rm $PWD/ranks" >../bin/sleep; chmod +x ../bin/sleep
+      exec mpirun -x PATH="$PWD/../bin:$PATH" "$@"`;
+    const { status, stdout, stderr } = run(root, ["gm1"], "echo ran", { mpirun: `sh -c '${script}' sh` });
+    expect(stderr).toContain("error");
+    expect([status, stdout]).toEqual([0, "ran\n"]);
+  });
+
   it("makes each rank use its own node's interface, although mpirun tells it the head's", () => {
     const interfaces = ["eth0", "ens5", "ib0"];
     const networks = interfaces.map((name, index) => network(name, `fd09::${index + 1}`, "fd09::/64"));

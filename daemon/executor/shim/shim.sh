@@ -35,8 +35,9 @@ main() {
   shim_start=$stat_start
   # With noclobber only one process can make the file. So of two shims only one goes on.
   set -C
-  echo "$boot_id $$ $shim_start" >"$dir/shim" || return 0
+  true >"$dir/shim" || return 0
   set +C
+  write_record shim "$boot_id $$ $shim_start"
 
   deadline=
   read_deadline
@@ -79,10 +80,12 @@ main() {
   kill -s KILL "$guard"
   ended_by=
   [ -e "$dir/ending" ] && read -r ended_by <"$dir/ending"
-  # The file is empty if the guard was killed while it wrote, or missing if the daemon's own KILL was faster than the
-  # guard.
+  # The file is empty if the disk was full or the guard was killed while it wrote, or missing if the daemon's own KILL was
+  # faster than the guard.
   if [ -z "$ended_by" ]; then
-    if [ -e "$dir/stop" ]; then ended_by=stopped; else ended_by=itself; fi
+    ended_by=itself
+    [ ! -e "$dir/ending" ] || ended_by=deadline
+    [ ! -e "$dir/stop" ] || ended_by=stopped
   fi
   reason=
   [ "$code" = 0 ] || look_for_limits
@@ -99,6 +102,11 @@ main() {
 # redirection of true may fail; that of : would end the shell.
 report() {
   until record_exit "$@" || ! [ -d "$dir" ]; do sleep 0.5; done
+}
+
+# write_record FILE TEXT: waits until the disk has space, because the daemon waits for a record that is empty.
+write_record() {
+  until echo "$2" >"$dir/$1" || ! [ -d "$dir" ]; do sleep 0.5; done
 }
 
 # The command's user may not do all that root may. So if the user is another one, the user's own rights decide.
@@ -138,7 +146,7 @@ command_child() {
   [ -z "$user_processes_max" ] || ulimit -p "$user_processes_max" 2>/dev/null || ulimit -u "$user_processes_max"
   echo "$oom_score" >/proc/self/oom_score_adj
   read_clock
-  echo "$boot_id $guard $guard_start $stat_pid $stat_start $now" >"$dir/started"
+  write_record started "$boot_id $guard $guard_start $stat_pid $stat_start $now"
   if [ -e "$dir/lost" ] || [ -e "$part/ended" ]; then exit 126; fi
   cd -- "$work_dir" || exit 126
   exec </dev/null >>"$out_file" 2>>"$err_file"

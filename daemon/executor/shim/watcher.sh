@@ -32,7 +32,7 @@ look() {
     unfinished=0
     claim_boot=
     read -r claim_boot shim_pid shim_start <"$claim"
-    # The claim is written at once, so an empty one is a second old at most.
+    # The shim starts nothing before its claim is written.
     [ -n "$claim_boot" ] || continue
     if [ "$claim_boot" != "$boot_id" ] || ! is_alive "$shim_pid" "$shim_start"; then
       (end_lost) 9>&-
