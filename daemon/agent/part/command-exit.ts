@@ -1,10 +1,12 @@
+import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import type { CommandExit } from "../../executor/executor.ts";
+import { OutageError } from "../../executor/containers/outage.ts";
+import { ExecutorError, type CommandExit } from "../../executor/executor.ts";
 import { causeIn } from "./cause-in.ts";
 import { openOutput, type CommandLog } from "../output/output-file.ts";
 
 /** The code with which `docker run` says that it could not start a command. */
-export const EXIT_NOT_STARTED = 125;
+const EXIT_NOT_STARTED = 125;
 
 /** The exit code EX_IOERR of sysexits.h. */
 const NOT_SAVED = 74;
@@ -34,6 +36,15 @@ export async function reportedExit(
   const tail = await readTail(log).catch(() => "");
   const cause = couldNotRun ? complaintIn(tail) : causeIn(tail, exit.signal);
   return { command, code, endedBy, reason: cause?.slice(0, REASON_LENGTH_MAX) ?? null };
+}
+
+/** The exit of a task whose start has thrown. A fault of the node counts as a lost shim, so the job is requeued. */
+export function notStarted(command: string, error: unknown): ReportedExit {
+  const cause = error instanceof ExecutorError ? error.code : null;
+  const isNodesFault =
+    error instanceof OutageError || cause === "shim-failed" || hasErrorCode(error, "ENOSPC");
+  const endedBy = cause === "no-deadline-ahead" ? "deadline" : isNodesFault ? "shim-lost" : "itself";
+  return { command, code: EXIT_NOT_STARTED, endedBy, reason: errorMessage(error) };
 }
 
 /** Makes the job fail, because what it has written is not where it belongs. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import type { Executor } from "../../executor/executor.ts";
+import { OutageError } from "../../executor/containers/outage.ts";
 import { ExecutorError } from "../../executor/executor.ts";
 import type { FakeExecutor, FakeProgram } from "../../executor/testing/fake-executor.ts";
 import {
@@ -187,6 +188,19 @@ describe("a part", () => {
       exits: [{ command: "task-1", code: 125, endedBy: "itself", reason: "task-1 cannot be started" }],
     });
     expect(await commandsOf(node.executor, "7.1")).toEqual(["programs", "task-0"]);
+  });
+
+  it.each([
+    new OutageError("engine", "Docker is down"),
+    Object.assign(new Error("the disk is full"), { code: "ENOSPC" }),
+  ])("does not blame the job for a start that fails because $message", async (error) => {
+    const through = (executor: FakeExecutor): Executor =>
+      startingWith(executor, ({ name }) => {
+        if (name === "task-0") throw error;
+      });
+    const node = await nodeWith({ through });
+    await node.part.start();
+    expect(node.part.report()).toMatchObject({ exits: [{ endedBy: "shim-lost", reason: error.message }] });
   });
 
   it("reports that the lease ended a task that was too late to start", async () => {

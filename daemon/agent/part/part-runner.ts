@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { errorMessage } from "../../../runtime/errors.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
@@ -11,9 +10,9 @@ import { REMOTE_FOLDER_NAME, STOP_FILE_NAME } from "../../../scheduler/launch/la
 import { onItsNetwork } from "../../../scheduler/launch/gang.ts";
 import { partOfHost } from "../../../scheduler/launch/mpi.ts";
 import { partOfSetup } from "../../../scheduler/model/job/setup-command.ts";
-import { ExecutorError, type PartHandle } from "../../executor/executor.ts";
+import type { PartHandle } from "../../executor/executor.ts";
 import { CheckpointWatch } from "./checkpoint-watch.ts";
-import { EXIT_NOT_STARTED, notSaved } from "./command-exit.ts";
+import { notSaved, notStarted } from "./command-exit.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
@@ -328,10 +327,7 @@ export class PartRunner implements GpuHolder {
       await this.#commands.run(name, argv, environment, launch);
       return true;
     } catch (error) {
-      const reason = errorMessage(error);
-      const late = error instanceof ExecutorError && error.code === "no-deadline-ahead";
-      const endedBy = late ? "deadline" : "itself";
-      this.#exited({ command: name, code: EXIT_NOT_STARTED, endedBy, reason });
+      this.#exited(notStarted(name, error));
       return false;
     }
   }
