@@ -49,7 +49,7 @@ it("lets a command of any user read a file of the node, but not change it", asyn
   expect(readFileSync(file, "utf8")).toBe("topology");
 });
 
-it("removes the container of a forgotten part, or does so with the next one if the engine is down", async (context) => {
+it("removes the container of a forgotten part, also if the engine is down at first", async (context) => {
   const harness = new ContainerHarness("auto");
   context.onTestFinished(() => harness.close());
   const { executor } = harness;
@@ -63,6 +63,7 @@ it("removes the container of a forgotten part, or does so with the next one if t
   await engine.stop();
   await executor.forgetPart(first);
   await engine.start();
+  await expect.poll(left, { timeout: 60_000 }).toBe(1);
   await executor.forgetPart(second);
   await expect.poll(left).toBe(0);
 });

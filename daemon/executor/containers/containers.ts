@@ -1,4 +1,4 @@
-import { readlinkSync } from "node:fs";
+import { existsSync, readlinkSync } from "node:fs";
 import { ExecutorError, type ContainerSetup, type ImageConfig, type RegistryLogin } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
 import { findTaggedProcesses } from "../processes/tagged-processes.ts";
@@ -22,6 +22,8 @@ interface ContainersOptions {
   readonly containerFolders?: readonly string[];
 }
 
+const CLEAR_RETRY_MS = 5_000;
+
 type Entered = Inside & { readonly startTime: number };
 
 /**
@@ -34,6 +36,7 @@ export class Containers {
   readonly #entered = new Map<string, Promise<Entered>>();
   readonly #pulls = new Map<string, string>();
   #clearing: Promise<void> = Promise.resolve();
+  #retry: NodeJS.Timeout | undefined;
 
   constructor(options: ContainersOptions) {
     this.#options = options;
@@ -63,10 +66,11 @@ export class Containers {
   }
 
   /**
-   * Removes the containers of forgotten parts, which takes long if a job has written much. What the engine does not
-   * remove now goes with the next call.
+   * Removes the containers of forgotten parts, which takes long if a job has written much. If the engine fails, this
+   * is repeated for as long as the node has its records.
    */
   clear(): void {
+    clearTimeout(this.#retry);
     this.#clearing = this.#clearing.then(() => this.#clear());
   }
 
@@ -75,7 +79,10 @@ export class Containers {
     const isForgotten = (id: string): boolean => new PartFolder(stateDir, id).record() === undefined;
     for (const id of this.#entered.keys()) if (isForgotten(id)) this.#entered.delete(id);
     const { removeContainers } = await import("./engine.ts");
-    await removeContainers(cgroupBaseName, isForgotten).catch(() => undefined);
+    await removeContainers(cgroupBaseName, isForgotten).catch(() => {
+      clearTimeout(this.#retry);
+      this.#retry = setTimeout(() => existsSync(stateDir) && this.clear(), CLEAR_RETRY_MS).unref();
+    });
   }
 
   async #open(
