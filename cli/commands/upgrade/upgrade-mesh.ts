@@ -88,7 +88,7 @@ interface Outcome {
   readonly reason: string;
 }
 
-class Upgrade {
+export class Upgrade {
   readonly #cli: Cli;
   readonly #options: GlobalOptions & UpgradeOptions;
   readonly #mesh: Mesh;
@@ -178,7 +178,8 @@ class Upgrade {
         await this.#tell({ node: name, result, reason: "" }, `${version}  ${result}`);
         continue;
       }
-      const source = sources.get(step.arch);
+      const newest = sources.get(step.arch);
+      const source = newest && (await this.#hasLeft(newest.name)) ? origins.get(step.arch) : newest;
       if (source === undefined) continue;
       if (this.#isStopping || this.#outcomes.some(({ result }) => result === "failed")) {
         await this.#tell({ node: name, result: "not tried", reason: "" }, "not upgraded yet");
@@ -198,6 +199,10 @@ class Upgrade {
         const took = span(performance.now() - begun);
         await this.#tell({ node: name, result: "upgraded", reason: "" }, `${version}  upgraded in ${took}`);
       } catch (error) {
+        if (await this.#hasLeft(name)) {
+          note(this.#cli, `${name} has left the mesh.`);
+          continue;
+        }
         const reason = errorMessage(error);
         await this.#tell({ node: name, result: "failed", reason }, `failed: ${reason}`);
         note(
@@ -211,6 +216,12 @@ class Upgrade {
       await this.#tell({ node: step.name, result: "left", reason: step.why }, `not upgraded: ${step.why}`);
   }
 
+  /** A pool may delete a machine during the rollout. */
+  async #hasLeft(name: string): Promise<boolean> {
+    const nodes = await this.#mesh.nodes().catch(() => null);
+    return nodes?.every((node) => node.name !== name) ?? false;
+  }
+
   /** Waits until the leader hears the node again, and until its log is complete if it votes. */
   async #untilBack(name: string, version: string): Promise<void> {
     for (let waited = 0; ; waited += LOOK_INTERVAL_MS) {
@@ -219,7 +230,7 @@ class Upgrade {
       const voter = voters.members.find((each) => each.name === name);
       const isHeard = node !== undefined && node.silentMs >= 0 && node.silentMs <= SILENT_MS_MAX;
       if (isHeard && node.version === version && (voter?.behind ?? 0) <= BEHIND_MAX) return;
-      if (waited >= BACK_MS_MAX)
+      if (node === undefined || waited >= BACK_MS_MAX)
         throw new Error(
           `it runs ${version}, but the leader does not hear it: ${node?.reason || "no reason is known"}`,
         );
