@@ -1,3 +1,5 @@
+import { CHAOS_NEEDS } from "./chaos/options.ts";
+import { PLANTED_BUGS } from "./chaos/planted-bugs.ts";
 import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
@@ -36,7 +38,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: [
       "{scheduler,daemon,dashboard,cli,proto,runtime,transfer}/**/*.test.ts",
       "test/*.test.ts",
-      "test/{tidy,runner,bench}/**/*.test.ts",
+      "test/{tidy,runner,bench,chaos}/**/*.test.ts",
     ],
     exclude: [
       PROCESS_FILES,
@@ -389,7 +391,22 @@ export const suites: readonly Suite[] = [
   program("commands through the agent", "long", "test:agent", [], 10),
   program("plans", "long", "test:plans", [], 30),
   program("planted bugs", "long", "sim:mutants", [], 90),
+  chaos("chaos", "ci", 1, 1),
+  ...PLANTED_BUGS.map(({ bug }) => chaos(`chaos with ${bug}`, "long", 1.5, 1, "--plant", bug)),
+  ...Array.from({ length: 10 }, (_, run) => chaos(`chaos ${run + 1}`, "long", 3, today + run)),
+  chaos("long chaos", "long", 20, today + 10),
 ];
+
+function chaos(
+  name: string,
+  stage: Stage,
+  minutes: number,
+  seed: number,
+  ...more: readonly string[]
+): Program {
+  const args = ["--minutes", String(minutes), "--seed", String(seed), ...more];
+  return program(name, stage, "chaos", args, minutes + 20, CHAOS_NEEDS);
+}
 
 function seeded(simulator: Program): Program {
   return { ...simulator, sampleUnit: "seeds" };

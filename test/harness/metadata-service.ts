@@ -32,7 +32,7 @@ const QUIET: Readonly<Record<string, string>> = {
   "/computeMetadata/v1/instance/upcoming-maintenance?alt=json": "{}",
 };
 
-/** The metadata service of one machine in a cloud, on loopback. */
+/** The metadata service of one machine in a cloud, by default on loopback. */
 export class MetadataService {
   readonly #server: Server;
   readonly #cloud: CloudName;
@@ -52,14 +52,15 @@ export class MetadataService {
     });
   }
 
-  static async start(cloud: CloudName): Promise<MetadataService> {
+  static async start(cloud: CloudName, host = "127.0.0.1"): Promise<MetadataService> {
     const service = new MetadataService(cloud);
-    await new Promise<void>((done) => service.#server.listen(0, "127.0.0.1", done));
+    await new Promise<void>((done) => service.#server.listen(0, host, done));
     return service;
   }
 
   get url(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    const { address, port } = this.#server.address() as AddressInfo;
+    return `http://${address}:${port}`;
   }
 
   /** Says that the machine is taken away at this time; null calls it off. */

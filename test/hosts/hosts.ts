@@ -74,6 +74,20 @@ export class Hosts {
     run("ip", "-n", this.#host(from), "neighbour", "replace", ...neighbour);
   }
 
+  /** Undoes one `cut`. */
+  mend(from: number, to: number): void {
+    tryToRun("ip", "-n", this.#host(from), "neighbour", "delete", this.address(to), "dev", "eth0");
+  }
+
+  /** Connects this process to the hosts, with the address of that number. It must have a network namespace of its own. */
+  attach(number: number): void {
+    const switches = `${this.#prefix}-br`;
+    run("ip", "link", "add", "hosts", "type", "veth", "peer", "name", "test", "netns", switches);
+    run("ip", "address", "add", `${this.address(number)}/24`, "dev", "hosts");
+    for (const link of ["lo", "hosts"]) run("ip", "link", "set", link, "up");
+    run("ip", "-n", switches, "link", "set", "test", "master", "br0", "up");
+  }
+
   /** Limits the rate at which the host sends. */
   throttle(number: number, megabitsPerSecond: number): void {
     const bucket = ["tbf", "rate", `${megabitsPerSecond}mbit`, "burst", "32kb", "latency", "500ms"];
@@ -82,11 +96,8 @@ export class Hosts {
 
   /** Removes all cuts. */
   heal(): void {
-    for (const host of this.#names.slice(1)) {
-      for (const other of this.#names.keys()) {
-        tryToRun("ip", "-n", host, "neighbour", "delete", this.address(other), "dev", "eth0");
-      }
-    }
+    const numbers = [...this.#names.keys()].slice(1);
+    for (const from of numbers) for (const to of numbers) this.mend(from, to);
   }
 
   /** Allows new connections between the hosts only on this port from now on. */

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { repositoryRoot } from "../machine.ts";
 import type { CleanMachine } from "./clean-machines.ts";
 
-/** Makes the unpacked archive of this checkout in a new folder. */
-export function makeArchive(): string {
-  const folder = mkdtempSync("/var/tmp/gm-archive-");
-  run(process.execPath, ["package/main.ts", "--folder", folder], { cwd: repositoryRoot });
+/** Makes the unpacked archive of a checkout in a new folder below `parent`. */
+export function makeArchive(checkout = repositoryRoot, parent = "/var/tmp"): string {
+  const folder = mkdtempSync(join(parent, "gm-archive-"));
+  run(process.execPath, ["package/main.ts", "--folder", folder], { cwd: checkout });
   return folder;
 }
 

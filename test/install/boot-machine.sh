@@ -2,6 +2,7 @@
 # The first process of a test machine, in namespaces of its own.
 # usage: boot-machine.sh SYSTEM FOLDER shell|systemd [LENT...]
 # SYSTEM is read only; changes go to FOLDER/changes. The machine can read each folder LENT, at the same path.
+# It can also write to one that is given as SOURCE:TARGET.
 set -eu
 root=$2/root
 mkdir -p "$2/changes" "$2/work" "$root"
@@ -24,8 +25,9 @@ grep -qs "$(hostname)" "$root/etc/hosts" || echo "127.0.1.1 $(hostname)" >>"$roo
 init=$3
 shift 3
 for lent; do
-  mkdir -p "$root$lent"
-  mount --bind -o ro "$lent" "$root$lent"
+  case $lent in *:*) access=rw ;; *) access=ro ;; esac
+  mkdir -p "$root${lent#*:}"
+  mount --bind -o "$access" "${lent%:*}" "$root${lent#*:}"
 done
 if [ "$init" = systemd ]; then
   hostname >"$root/etc/hostname"

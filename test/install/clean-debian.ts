@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
+const run = promisify(execFile);
 const FOLDER = "/var/cache/gpumesh-tests/debian-systemd";
 /** What the images of clouds have too. They have neither Node nor npm. */
 const PACKAGES = "curl,dbus,libpam-systemd,openssh-client,openssh-server,sudo,systemd-sysv";
@@ -15,7 +16,6 @@ export const USER_NAME = "ann";
  */
 export async function cleanDebian(): Promise<string> {
   if (existsSync(FOLDER)) return FOLDER;
-  const run = promisify(execFile);
   const next = `${FOLDER}.next`;
   rmSync(next, { recursive: true, force: true });
   mkdirSync(next, { recursive: true });
@@ -26,4 +26,25 @@ export async function cleanDebian(): Promise<string> {
   });
   renameSync(next, FOLDER);
   return FOLDER;
+}
+
+/** A copy of `cleanDebian` with further packages, which is also made once. */
+export async function debianWith(packages: readonly string[]): Promise<string> {
+  const folder = [FOLDER, ...packages].join("+");
+  if (existsSync(folder)) return folder;
+  const clean = await cleanDebian();
+  const next = mkdtempSync(`${folder}.next-`);
+  try {
+    await run("cp", ["-aT", clean, next]);
+    // Exit code 101 keeps packages from starting their services: see invoke-rc.d(8).
+    writeFileSync(join(next, "usr/sbin/policy-rc.d"), "#!/bin/sh\nexit 101\n", { mode: 0o755 });
+    const apt = [next, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qy"];
+    const lean = ["--no-install-recommends", "-o", "Dpkg::Options::=--force-unsafe-io"];
+    await run("chroot", [...apt, "update"]);
+    await run("chroot", [...apt, ...lean, "install", ...packages]);
+    if (!existsSync(folder)) renameSync(next, folder);
+    return folder;
+  } finally {
+    rmSync(next, { recursive: true, force: true });
+  }
 }

@@ -7,7 +7,7 @@ import { Hosts } from "../hosts/hosts.ts";
 import { cleanDebian, USER_NAME } from "./clean-debian.ts";
 
 const bootScript = join(import.meta.dirname, "boot-machine.sh");
-const BOOT_MS_MAX = 20_000;
+const BOOT_MS_MAX = 120_000;
 
 export interface Ended {
   readonly code: number | null;
@@ -100,6 +100,12 @@ export class CleanMachine {
     await this.whenBooted();
   }
 
+  /** Switches the machine off, and discards all changes to its files. */
+  async wipe(): Promise<void> {
+    await this.off();
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
   /** Ends all its processes. */
   async off(): Promise<void> {
     const pid = this.#pid();
@@ -125,10 +131,19 @@ export class CleanMachine {
   }
 }
 
+interface Disks {
+  /** The layers of the root file system, the top one first. Default: `cleanDebian` alone. */
+  readonly layers?: readonly string[];
+  /** The folder that takes the machines' changes. */
+  readonly parent?: string;
+  /** Folders of the test's machine to which the machine of this number can write, each as SOURCE:TARGET. */
+  readonly mounts?: (number: number) => readonly string[];
+}
+
 /** Several clean machines in one network. */
 export class CleanMachines {
   readonly machines: readonly CleanMachine[];
-  readonly #hosts: Hosts;
+  readonly hosts: Hosts;
   readonly #folder: string;
   readonly #groups: string[] = [];
 
@@ -140,9 +155,10 @@ export class CleanMachines {
     count: number,
     init: "shell" | "systemd" = "shell",
     lent: readonly string[] = [],
+    disks: Disks = {},
   ): Promise<CleanMachines> {
-    const system = await cleanDebian();
-    const all = new CleanMachines(count, system, init, lent);
+    const system = disks.layers?.join(":") ?? (await cleanDebian());
+    const all = new CleanMachines(count, system, init, lent, disks);
     try {
       await Promise.all(all.machines.map((machine) => machine.whenBooted()));
       return all;
@@ -152,14 +168,20 @@ export class CleanMachines {
     }
   }
 
-  private constructor(count: number, system: string, init: "shell" | "systemd", lent: readonly string[]) {
-    this.#folder = mkdtempSync("/var/tmp/gm-machines-");
-    this.#hosts = Hosts.make(count);
+  private constructor(
+    count: number,
+    system: string,
+    init: "shell" | "systemd",
+    lent: readonly string[],
+    { parent = "/var/tmp", mounts = () => [] }: Disks,
+  ) {
+    this.#folder = mkdtempSync(join(parent, "gm-machines-"));
+    this.hosts = Hosts.make(count);
     this.machines = Array.from({ length: count }, (_, index) => {
       const folder = join(this.#folder, String(index + 1));
       const [program, ...words] = [
         ...(init === "systemd" ? this.#inOwnGroup(index + 1) : []),
-        ...this.#hosts.wrap(index + 1),
+        ...this.hosts.wrap(index + 1),
         "unshare",
         ...(init === "systemd" ? ["--cgroup", "--ipc"] : []),
         "--mount",
@@ -172,25 +194,29 @@ export class CleanMachines {
         folder,
         init,
         ...lent,
+        ...mounts(index + 1),
       ];
       const boot = (): ChildProcess => spawn(program, words, { stdio: ["ignore", "inherit", "inherit"] });
-      return new CleanMachine(this.#hosts.address(index + 1), system, folder, boot);
+      return new CleanMachine(this.hosts.address(index + 1), system, folder, boot);
     });
+  }
+
+  /** The control group with all processes of a machine that runs systemd. */
+  cgroup(number: number): string {
+    const root = findCgroup2(readFileSync("/proc/mounts", "utf8")) ?? "";
+    return join(root, `${basename(this.#folder)}-${number}`);
   }
 
   /** systemd needs a tree of control groups for itself. */
   #inOwnGroup(number: number): readonly [string, ...string[]] {
-    const group = join(
-      findCgroup2(readFileSync("/proc/mounts", "utf8")) ?? "",
-      `${basename(this.#folder)}-${number}`,
-    );
+    const group = this.cgroup(number);
     this.#groups.push(group);
     return ["sh", "-c", 'mkdir -p "$0" && echo $$ >"$0/cgroup.procs" && exec "$@"', group];
   }
 
   async remove(): Promise<void> {
     await Promise.all(this.machines.map((machine) => machine.off()));
-    this.#hosts.remove();
+    this.hosts.remove();
     for (const group of this.#groups) await removeCgroup(group);
     rmSync(this.#folder, { recursive: true });
   }

@@ -52,6 +52,11 @@ export class Random {
     const left = [...list];
     return list.flatMap(() => left.splice(this.below(left.length), 1));
   }
+
+  /** Yields all items in a random order, again and again. */
+  *deal<T>(list: readonly T[]): Generator<T, never> {
+    for (;;) yield* this.shuffled(list);
+  }
 }
 
 /** FNV-1a over the UTF-16 units, 32 bits, continuing from `from`. */

@@ -1,3 +1,6 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
 /** One place of a mutation: this text, which stands exactly once in the file, becomes the other. */
 interface Edit {
   readonly file: string;
@@ -12,4 +15,14 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The unit tests that must find it, where no simulated run can show it because the rest of the product makes up for it. */
   readonly unitTests?: string;
+}
+
+/** Makes the edits in a copy of the project. */
+export function plant(copy: string, edits: readonly Edit[]): void {
+  for (const { file, find, put } of edits) {
+    const path = join(copy, file);
+    const pieces = readFileSync(path, "utf8").split(find);
+    if (pieces.length !== 2) throw new Error(`${path} should have this text once: ${find}`);
+    writeFileSync(path, pieces.join(put));
+  }
 }

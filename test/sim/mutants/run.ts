@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { MUTANTS } from "./mutants.ts";
-import type { Mutant } from "./mutant.ts";
+import { plant, type Mutant } from "./mutant.ts";
 
 /**
  * Plants each bug of the table in a copy of the project and lets the simulator look for it, from three first seeds.
@@ -78,7 +78,7 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
     // Else they would fail with any bug, and without one.
     if (unitTests !== undefined && !(await pass(copy, unitTests)))
       throw new Error(`${unitTests} fails without the bug ${bug}`);
-    for (const { file, find, put } of edits) plant(join(copy, file), find, put);
+    plant(copy, edits);
     if (unitTests !== undefined) {
       const median = (await pass(copy, unitTests)) ? null : 0;
       return { bug, what, seeds: [], median, invariants: [unitTests] };
@@ -92,15 +92,6 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
   } finally {
     rmSync(copy, { recursive: true });
   }
-}
-
-function plant(path: string, find: string, put: string): void {
-  const text = readFileSync(path, "utf8");
-  const [before, after, ...more] = text.split(find);
-  if (before === undefined || after === undefined || more.length > 0) {
-    throw new Error(`${path} should have this text once: ${find}`);
-  }
-  writeFileSync(path, before + put + after);
 }
 
 function pass(copy: string, unitTests: string): Promise<boolean> {

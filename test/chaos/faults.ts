@@ -1,0 +1,189 @@
+import type { Random } from "../sim/random.ts";
+import type { Disturbance } from "./history.ts";
+import type { Host } from "./host.ts";
+import { DOCKER_HOSTS } from "./image.ts";
+import type { Observer } from "./observer.ts";
+import type { Site } from "./site.ts";
+import { eventually, now, say, sleep } from "./time.ts";
+
+interface Fault {
+  readonly effect: Disturbance["effect"];
+  /** The number of its hosts; 1 by default. */
+  readonly count?: number;
+  readonly fits?: (host: Host, scene: Scene) => boolean;
+  /** Breaks one of the hosts, and repairs it again. */
+  readonly strike: (host: Host, scene: Scene, all: readonly Host[]) => Promise<void>;
+}
+
+interface Scene {
+  readonly site: Site;
+  readonly observer: Observer;
+  readonly random: Random;
+  /** Aborted at the end of the run. */
+  readonly signal: AbortSignal;
+}
+
+const LANES = 2;
+/** A voter and a worker whose daemons are never killed, so that a leak has time to show. */
+const LONG_LIVED = ["host-1", "host-4"];
+/** Without a quorum or enough witnesses, no node is declared lost. */
+const LOSS_SECONDS_MAX = 20;
+
+const isMortal = ({ name }: Host): boolean => !LONG_LIVED.includes(name);
+const findNode = (host: Host, { observer }: Scene) => observer.nodes.find(({ name }) => name === host.name);
+
+export const FAULTS: Readonly<Record<string, Fault>> = {
+  "daemon kill": {
+    effect: "silence",
+    fits: isMortal,
+    async strike(host, scene) {
+      await eventually(() => host.signalDaemon("SIGKILL"));
+      await linger(scene, 3, 5);
+    },
+  },
+  "short pause": { effect: "silence", strike: (host, scene) => pause(host, () => linger(scene, 1, 2)) },
+  "long pause": { effect: "loss", strike: (host, scene) => pause(host, () => untilLost(host, scene)) },
+  "leader pause": {
+    effect: "loss",
+    fits: (host, scene) => findNode(host, scene)?.leader === true,
+    strike: (host, scene) => pause(host, () => linger(scene, 3, 10)),
+  },
+  "loss of all voters": {
+    effect: "loss",
+    count: 3,
+    fits: (host, scene) => findNode(host, scene)?.raftRole === "voter",
+    strike: (host, scene) => pause(host, () => linger(scene, 8, 12)),
+  },
+  "machine freeze": {
+    effect: "standstill",
+    async strike(host, scene) {
+      host.setFrozen(true);
+      await linger(scene, 4, 14);
+      host.setFrozen(false);
+    },
+  },
+  "machine death": { effect: "loss", fits: isMortal, strike: powerCut },
+  partition: {
+    effect: "loss",
+    count: 2,
+    strike(host, scene, all) {
+      const others = scene.site.hosts.filter((other) => !all.includes(other));
+      return cut(host, others, scene, () => untilLost(host, scene));
+    },
+  },
+  "one-way link": {
+    effect: "silence",
+    count: 2,
+    strike: (host, scene, all) =>
+      cut(host, all.slice(all.indexOf(host) + 1), scene, () => linger(scene, 8, 12)),
+  },
+  "full disk": {
+    effect: "silence",
+    async strike(host, scene) {
+      host.fillDisk();
+      await linger(scene, 6, 14);
+      host.freeDisk();
+    },
+  },
+  "slow disk": {
+    effect: "silence",
+    async strike(host, scene) {
+      host.delaySyncs(200 + scene.random.below(800));
+      await linger(scene, 6, 14);
+      host.delaySyncs(0);
+    },
+  },
+  "clock jump": {
+    effect: "none",
+    async strike(host, scene) {
+      host.clock.set(scene.random.pick([-3_600, -90, 90, 3_600]) / 86_400);
+      await linger(scene, 6, 14);
+      host.clock.set(0);
+    },
+  },
+  "spot notice": {
+    effect: "loss",
+    fits: (host, { site }) => isMortal(host) && site.metadata.has(host),
+    async strike(host, scene) {
+      const [service, seconds] = [scene.site.metadata.get(host), scene.random.between(7, 12)];
+      service?.announce(new Date(Date.now() + seconds * 1_000));
+      await sleep(seconds, scene.signal);
+      service?.announce(null);
+      await powerCut(host, scene);
+    },
+  },
+  "Docker restart": {
+    effect: "none",
+    fits: ({ name }) => DOCKER_HOSTS.includes(name),
+    strike: async ({ machine }) => void (await machine.does("sudo systemctl restart docker")),
+  },
+};
+
+/** Injects faults until the signal, two at a time and on different hosts. Resolves once all are repaired. */
+export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]> {
+  const { random, signal } = scene;
+  const deck = random.deal(Object.entries(FAULTS));
+  const struck = new Set<Host>();
+  const disturbances: Disturbance[] = [];
+  let drawn = 0;
+
+  const inject = async (kind: string, fault: Fault, own: Scene): Promise<void> => {
+    const { effect, count = 1, fits = () => true, strike } = fault;
+    const order = own.random.shuffled(scene.site.hosts);
+    const isIdle = (host: Host): boolean => (findNode(host, own)?.jobs.length ?? 0) === 0;
+    const choose = (): readonly Host[] =>
+      order
+        .filter((host) => !struck.has(host) && fits(host, own))
+        .toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)))
+        .slice(0, count);
+    await linger(own, 1, 5);
+    while (!signal.aborted && choose().length < count) await sleep(0.5);
+    if (signal.aborted) return;
+    const [hosts, from] = [choose(), now()];
+    const nodes = hosts.map(({ name }) => name);
+    say(`${kind}: ${nodes.join(", ")}`);
+    for (const host of hosts) struck.add(host);
+    await Promise.all(hosts.map((host) => strike(host, own, hosts)));
+    for (const host of hosts) struck.delete(host);
+    disturbances.push({ kind, nodes, from, to: now(), effect });
+  };
+  const lane = async (): Promise<void> => {
+    while (!signal.aborted)
+      await inject(...deck.next().value, { ...scene, random: random.fork(String(drawn++)) });
+  };
+  await Promise.all(Array.from({ length: LANES }, lane));
+  return disturbances;
+}
+
+function linger({ random, signal }: Scene, secondsMin: number, secondsMax: number): Promise<void> {
+  return sleep(random.between(secondsMin, secondsMax), signal);
+}
+
+/** Lasts until the host's jobs have had time to start elsewhere. */
+async function untilLost(host: Host, scene: Scene): Promise<void> {
+  await eventually(() => scene.signal.aborted || findNode(host, scene)?.state === "lost", LOSS_SECONDS_MAX);
+  await linger(scene, 4, 8);
+}
+
+async function pause(host: Host, meanwhile: () => Promise<void>): Promise<void> {
+  await eventually(() => host.signalDaemon("SIGSTOP"));
+  await meanwhile();
+  host.signalDaemon("SIGCONT");
+}
+
+async function cut(
+  from: Host,
+  others: readonly Host[],
+  { site }: Scene,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
+  for (const to of others) site.network.cut(from.number, to.number);
+  await meanwhile();
+  for (const to of others) site.network.mend(from.number, to.number);
+}
+
+async function powerCut(host: Host, scene: Scene): Promise<void> {
+  await host.machine.off();
+  await linger(scene, 0, 14);
+  await host.powerOn();
+}

@@ -1,0 +1,48 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { cgroupMembers } from "../../daemon/executor/processes/cgroup.ts";
+import { commandOf } from "../harness/test-daemon.ts";
+import { readProc, type Host } from "./host.ts";
+import type { Site } from "./site.ts";
+
+const JOB_PROCESS =
+  /rank\.sh|shim\.sh|gpumesh-rsh|mpirun|orted|(^|\/)sshfs |sftp-server|containerd-shim|worker-main\.js (checkpoint|unpack)/;
+
+/** All that remains of jobs and faults, once the jobs are removed and the pool is deleted. */
+export async function findLeftovers({ owner, hosts, cloud }: Site): Promise<readonly string[]> {
+  const nodes = await owner.nodes();
+  return [
+    ...(cloud.machine === null ? [] : [`the cloud still has ${cloud.machine}`]),
+    ...hosts.flatMap((host) => {
+      const node = nodes.find(({ name }) => name === host.name);
+      const held = node?.gpus.filter(({ jobIds, withheld }) => jobIds.length > 0 || withheld !== "") ?? [];
+      return [
+        ...(node?.state === "idle" ? [] : [`state ${node?.state}: ${node?.reason}`]),
+        ...held.map(({ uuid }) => `${uuid} is not free`),
+        ...inspect(host),
+      ].map((text) => `${host.name}: ${text}`);
+    }),
+  ];
+}
+
+function inspect(host: Host): readonly string[] {
+  const daemon = host.findDaemon();
+  if (daemon === undefined) return ["no daemon runs"];
+  const commands = cgroupMembers(host.cgroup).map((pid) => commandOf(pid).replaceAll("\0", " "));
+  const mounts = readProc(daemon, "mounts").match(/(?<= )\/(var\/lib\/gpumesh\/|run\/gm-)\S+/g) ?? [];
+  const groups = list(host.cgroup).filter((name) => name.startsWith("gpumesh"));
+  const parts = groups
+    .flatMap((name) => list(join(host.cgroup, name)))
+    .filter((name) => name.startsWith("part-"));
+  return [
+    ...commands.filter((command) => JOB_PROCESS.test(command)).map((command) => `process ${command}`),
+    ...mounts.map((path) => `mount ${path}`),
+    ...parts.map((name) => `cgroup ${name}`),
+    ...list(`/proc/${daemon}/root/var/lib/docker/containers`).map((id) => `container ${id}`),
+    ...list(join(host.data.path, "jobs")).map((name) => `folder jobs/${name}`),
+  ];
+}
+
+function list(folder: string): readonly string[] {
+  return existsSync(folder) ? readdirSync(folder) : [];
+}

@@ -1,0 +1,33 @@
+import { uptime } from "node:os";
+import { setTimeout } from "node:timers/promises";
+
+/** Longer than the mesh's longest back-off, 5 minutes. Only something that hangs takes this long. */
+export const RECOVERY_SECONDS_MAX = 360;
+
+/** Seconds of the boot clock, as the ranks read it. */
+export function now(): number {
+  return uptime();
+}
+
+/** Ends early if the signal is aborted. */
+export async function sleep(seconds: number, signal?: AbortSignal): Promise<void> {
+  await setTimeout(seconds * 1_000, null, signal && { signal }).catch(() => null);
+}
+
+/** Looks each second, and says whether the condition came true in time. */
+export async function eventually(
+  holds: () => boolean | Promise<boolean>,
+  seconds = RECOVERY_SECONDS_MAX,
+): Promise<boolean> {
+  for (const deadline = now() + seconds; !(await holds()); await sleep(1)) if (now() > deadline) return false;
+  return true;
+}
+
+export async function waitFor(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
+  if (!(await eventually(holds))) throw new Error(`not within ${RECOVERY_SECONDS_MAX} s: ${what}`);
+}
+
+/** Prints a line with the time of the daemons' logs and that of the journal. */
+export function say(text: string): void {
+  console.log(`${new Date().toISOString().slice(11, 19)} ${now().toFixed(0)}  ${text}`);
+}
