@@ -4,6 +4,7 @@
 #   sudo sh install.sh join TOKEN              on a further machine, if it has the archive too
 #   sh install.sh init --ssh hosts.txt         sets up all machines of a list, with your own ssh and without sudo
 #   sudo sh install.sh upgrade                 puts this version in; jobs run on
+#   sudo sh install.sh restore FILE            after the loss of all voters, from gpumesh mesh backup
 #   sudo sh install.sh uninstall [--purge]     --purge also removes the node's data
 #   ./install.sh demo                          three daemons and a training job on this machine
 # init and join --help name the options.
@@ -32,8 +33,8 @@ main() {
       digest_of "$here"
       return
       ;;
-    init | join | upgrade | uninstall) ;;
-    *) fail "give one of these: init, join TOKEN, upgrade, uninstall, uninstall --purge, demo" ;;
+    init | join | upgrade | restore | uninstall) ;;
+    *) fail "give one of these: init, join TOKEN, upgrade, restore FILE, uninstall, uninstall --purge, demo" ;;
   esac
   for word; do
     case $word in --ssh | --ssh=*) over_ssh "$@" ;; esac

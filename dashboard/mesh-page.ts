@@ -8,7 +8,7 @@ import { stateMark } from "./job-table.ts";
 import { linksTo, linkTo } from "./links.ts";
 import { readNodes } from "./node-list.ts";
 import { facts, tableSection, type Column } from "./table.ts";
-import { count, span, time } from "./words.ts";
+import { span, time } from "./words.ts";
 
 /** Who decides in the mesh, and whether all machines run the same version. */
 export class MeshPage {
@@ -39,10 +39,7 @@ export class MeshPage {
         ["Leader", linkTo("node", leader)],
         ["Term", term],
         ["Witnesses", linksTo("node", witnesses)],
-        [
-          "Recovered",
-          recoveryEpoch === 0 ? "" : `${count(recoveryEpoch, "time")}, last ${time(recoveredAtMs)}`,
-        ],
+        ["Recovered", recoveryEpoch === 0 ? "" : `${time(recoveredAtMs)}, epoch ${recoveryEpoch}`],
         ["Excluded then", leftBehind.join(", ")],
       ]),
       tableSection("Voters", voterColumns, members),

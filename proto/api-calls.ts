@@ -85,6 +85,7 @@ const API_CALLS = {
   SubmitJob: { role: "contributor", scope: "handler" },
   SubmitJobs: { role: "contributor", scope: "handler" },
   CancelJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
+  ChangeJob: { role: "contributor", scope: { jobId: "job" } },
   RemoveJobs: { role: "contributor", scope: { jobIds: "job" } },
   NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false },
   // An upload is audited through the call that uses it.
@@ -116,6 +117,7 @@ const API_CALLS = {
   SetVote: { role: "operator", scope: "mesh" },
   ListAudit: { role: "operator", scope: "mesh", route: "local" },
   ListSubscriptions: { role: "operator", scope: "mesh" },
+  GetBackupSchedule: { role: "operator", scope: "mesh", audit: false },
   TransferLeader: { role: "operator", scope: "mesh" },
 
   ConfigureMesh: { role: "owner", scope: "mesh" },
@@ -123,6 +125,9 @@ const API_CALLS = {
   BeginCaRotation: { role: "owner", scope: "mesh", tokens: false },
   FinishCaRotation: { role: "owner", scope: "mesh", tokens: false },
   CreatePool: { role: "owner", scope: "mesh" },
+  // A backup holds the authority's key, which outlasts any token.
+  TakeBackup: { role: "owner", scope: "mesh", route: "watch", tokens: false },
+  SetBackupSchedule: { role: "owner", scope: "mesh", tokens: false },
   DeletePool: { role: "owner", scope: "mesh" },
   SetProvider: { role: "owner", scope: "mesh" },
   // It can run a command as the daemon.

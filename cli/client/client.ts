@@ -19,6 +19,8 @@ import type { Fault } from "../../scheduler/model/fault.ts";
 import { caRotationCalls, type CaRotationCalls } from "./calls/ca-rotation-calls.ts";
 import { Connection } from "./connection.ts";
 import { contextFolder, holderOf, readContext, type ClientContext } from "./context.ts";
+import { backupCalls, type BackupCalls } from "./calls/backup-calls.ts";
+import { changeCalls, type ChangeCalls } from "./calls/change-calls.ts";
 import { contentCalls, type ContentCalls } from "./calls/content-calls.ts";
 import { eventCalls, type EventCalls } from "./calls/event-calls.ts";
 import { fileCalls, type FileCalls } from "./calls/file-calls.ts";
@@ -129,6 +131,8 @@ export interface QuotaLimits {
  */
 export interface Mesh
   extends
+    BackupCalls,
+    ChangeCalls,
     ContentCalls,
     DataCalls,
     EventCalls,
@@ -281,6 +285,8 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       );
       return reply.lines;
     },
+    ...backupCalls(connection),
+    ...changeCalls(connection),
     ...contentCalls(connection),
     ...dataCalls(connection),
     ...eventCalls(connection),

@@ -16,6 +16,7 @@ const DAEMON_COMMANDS: Readonly<Record<string, string>> = {
 /** The commands of the group `mesh` that work on the data folder of a stopped daemon. */
 const MESH_COMMANDS: Readonly<Record<string, string>> = {
   recover: "continue with one voter after a majority was lost for good: recover --data DIR",
+  restore: "continue from a backup after all voters were lost: restore FILE",
   record: "print everything that a stopped voter has in its log: record --data DIR >run.jsonl",
 };
 

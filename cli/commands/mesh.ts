@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { VoteWish, Voters } from "../client/client.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
+import { addBackupCommands } from "./backup.ts";
 import { addOfflineCommands } from "./daemon-program.ts";
 import { addFindCommand } from "./find-mesh.ts";
 import { addRotateCaCommand } from "./rotate-ca.ts";
@@ -10,7 +11,7 @@ import { table } from "../output/table.ts";
 import { instant, span } from "../output/times.ts";
 import { spanOf } from "./time-flags.ts";
 
-/** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|rotate-ca|find|upgrade|recover|record` */
+/** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|rotate-ca|find|upgrade|backup|backup-schedule|restore|recover|record` */
 export function addMeshCommands(program: Command, bind: Bind): void {
   const group = program.command("mesh").description("the voters of the mesh, and its settings");
   addVotersCommand(group, bind);
@@ -37,6 +38,7 @@ export function addMeshCommands(program: Command, bind: Bind): void {
   addRotateCaCommand(group, bind);
   addFindCommand(group, bind);
   addUpgradeCommand(group, bind);
+  addBackupCommands(group, bind);
   addOfflineCommands(group);
 }
 

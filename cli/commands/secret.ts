@@ -1,7 +1,6 @@
-import { createInterface } from "node:readline/promises";
 import { ReadStream } from "node:tty";
-import { Writable } from "node:stream";
 import type { Command } from "commander";
+import { readHiddenLine } from "../../runtime/hidden-input.ts";
 import { note, present, withMesh, type Bind, type Cli } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
@@ -64,11 +63,7 @@ export function addSecretCommands(program: Command, bind: Bind): void {
 }
 
 /** Reads a value from the terminal without showing it. */
-async function typedValue(cli: Cli, name: string): Promise<string> {
+function typedValue(cli: Cli, name: string): Promise<string> {
   note(cli, `Type or paste the value of ${name}, then press Enter. It is not shown:`);
-  const output = new Writable({ write: (_, __, done) => done() });
-  const lines = createInterface({ input: cli.stdin, output, terminal: true });
-  const { value } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  return value ?? "";
+  return readHiddenLine(cli.stdin);
 }

@@ -150,6 +150,14 @@ export function apiService(options: ApiOptions): ApiHandlers {
         if (calls !== null) return calls.watchMesh(options, call);
         return forwarder.stream(call, user, (api, metadata) => api.watchMesh({}, metadata));
       }),
+    TakeBackup: (call) =>
+      answerStream(call, async () => {
+        const user = userOf(call, options.store);
+        await leaderWait.settled(null, heldUntil(call));
+        const calls = ownCalls();
+        if (calls !== null) return calls.takeBackup(options, call);
+        return forwarder.stream(call, user, (api, metadata) => api.takeBackup(call.request, metadata));
+      }),
     ReadLog: (call) =>
       answerStream(call, async () =>
         readLog(

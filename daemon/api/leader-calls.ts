@@ -13,6 +13,9 @@ import * as contentCalls from "./data/content-calls.ts";
 import * as dataCalls from "./data/data-calls.ts";
 import * as fileServerCalls from "./data/file-server-calls.ts";
 import * as subscriptionCalls from "./events/subscription-calls.ts";
+import { takeBackup } from "./backups/take-backup.ts";
+import * as scheduleCalls from "./backups/schedule-calls.ts";
+import * as changeJob from "./jobs/change-job.ts";
 import * as jobCalls from "./jobs/job-calls.ts";
 import * as removalCalls from "./jobs/removal-calls.ts";
 import * as resubmitJob from "./jobs/resubmit-job.ts";
@@ -59,6 +62,8 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...dataCalls,
     ...fileServerCalls,
     ...subscriptionCalls,
+    ...scheduleCalls,
+    ...changeJob,
     ...jobCalls,
     ...removalCalls,
     ...resubmitJob,
@@ -87,6 +92,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
   }),
   watchJob,
   watchMesh,
+  takeBackup,
 });
 
 export type LeaderCalls = ReturnType<typeof leaderCalls>;

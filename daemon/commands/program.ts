@@ -15,6 +15,7 @@ import { keepLogShort } from "../node/own-log.ts";
 import { probeCommand } from "./probe-command.ts";
 import { EXIT_REFUSED, isRefusal } from "../main/refusal.ts";
 import type { RecoverOptions } from "./recover-command.ts";
+import { restoreCommand } from "./restore/restore-command.ts";
 import { LogError } from "../raft/log/raft-log.ts";
 import { parseJoinToken } from "../security/join-token.ts";
 import { DataFolder, SetupError } from "../setup/data-folder.ts";
@@ -26,6 +27,7 @@ import { adviceToJoin } from "../setup/installer-endpoint.ts";
 import { joinMesh } from "../setup/join.ts";
 import { daemonOf } from "../setup/lock.ts";
 import { newJoinToken } from "../setup/new-token.ts";
+import { Installation } from "../setup/service/installation.ts";
 import { startInBackground } from "../setup/start.ts";
 import { leaveSurroundings } from "../node/surroundings.ts";
 import { VERSION } from "../setup/version.ts";
@@ -204,6 +206,15 @@ program
     const { recover } = await import("./recover-command.ts");
     process.stdout.write(await recover(options, () => Date.now()));
   });
+
+// On an installed machine, the restored node becomes the service.
+program.addCommand(
+  process.argv[2] === "restore" &&
+    process.getuid?.() === 0 &&
+    new Installation().versionOf(process.execPath) !== null
+    ? (await import("./service-command.ts")).restoreServiceCommand()
+    : restoreCommand(nodeCommand("restore").option(...NO_START), started),
+);
 
 program
   .command("record")

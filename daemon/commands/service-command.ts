@@ -30,6 +30,7 @@ import {
 } from "./node-options.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
 import { overSshCommand } from "./over-ssh-command.ts";
+import { restoreCommand } from "./restore/restore-command.ts";
 
 const HTTP_PORT = 7481;
 /** The daemons that are asked to remove this node. One is enough. */
@@ -78,8 +79,32 @@ export function serviceCommand(): Command {
     .command("show")
     .description("what is installed here, as JSON for gpumesh mesh upgrade")
     .action(show);
+  command.addCommand(restoreServiceCommand());
   command.addCommand(overSshCommand());
   return command;
+}
+
+/** Restores a backup, and runs its node as this machine's service. */
+export function restoreServiceCommand(): Command {
+  const known = new Installation().readNode();
+  const contextDir = known?.contextDir ?? defaultContextDir(caller().home);
+  const command = nodeCommand("restore", { contextDir, httpPort: HTTP_PORT });
+  if (known !== null) command.setOptionValueWithSource("data", known.data, "default");
+  command.hook("preAction", () => {
+    if (known !== null && new DataFolder(command.opts<NodeOptions>().data).path !== known.data)
+      throw new SetupError(`this machine's service uses ${known.data}: leave out --data`);
+  });
+  return restoreCommand(command, async (options, folder) => {
+    const { installation, version } = installed();
+    const service = serviceFor(installation, folder);
+    // It has been failing since its data folder was lost.
+    if (known !== null) await service.stop();
+    await loadLateModules();
+    await bringUp({ installation, service, folder, version });
+    installation.writeNode({ data: folder.path, contextDir: options.contextDir });
+    const { name = "", advertise = "" } = folder.readConfig() ?? {};
+    say(summary("started", name, advertise, service));
+  });
 }
 
 async function setUp(command: Command, token: string | null, user: User): Promise<void> {

@@ -5,6 +5,7 @@ import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Leadership, Store } from "../store/store.ts";
 import { startCaRotation } from "./ca-rotation.ts";
+import { startBackups } from "../backup/schedule.ts";
 import { startEvictions } from "./evictions.ts";
 import { startBootstrap } from "./bootstrap.ts";
 import type { Answers } from "./inquiry.ts";
@@ -68,9 +69,9 @@ export class Leader {
     this.#end();
   }
 
-  /** Accepts a daemon's session, or redirects the daemon to the leader. `name` is the name in its certificate. */
-  acceptSession(stream: SessionStream, name: string): void {
-    if (this.#term !== null) return this.#term.sessions.accept(stream, name);
+  /** Accepts a daemon's session, or redirects the daemon to the leader. `name` and `member` are from its certificate. */
+  acceptSession(stream: SessionStream, name: string, member?: number): void {
+    if (this.#term !== null) return this.#term.sessions.accept(stream, name, member);
     const { directory, store } = this.#options;
     const leader = directory.members().find((member) => member.number === store.leadership().leader);
     stream.write({ notLeader: { leader: leader?.name ?? "", address: leader?.address ?? "" } });
@@ -109,6 +110,7 @@ export class Leader {
       startVoters({ store, now, log }),
       startRemovals({ store, now, log }),
       ...(peers === undefined ? [] : [startCaRotation({ store, peers, now, log })]),
+      startBackups({ store, now, log }),
       startEvictions({ store, now, log }),
       startHangs({ store, sessions, now, log }),
       ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),

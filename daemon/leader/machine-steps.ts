@@ -39,7 +39,8 @@ export function machineSteps(look: Look): readonly MachineStep[] {
   const found = new Map(listed.map((machine) => [machine.name, machine]));
   const steps: MachineStep[] = [];
   for (const machine of machines.values()) {
-    if (plans.get(machine.pool)?.provider !== provider) continue;
+    const plan = plans.get(machine.pool);
+    if (plan?.provider !== provider || plan.paused === true) continue;
     const there = found.get(machine.name);
     if (there !== undefined) missed.set(machine.name, 0);
     // A list can show a failure a minute before `create` reports its reason.
@@ -47,7 +48,9 @@ export function machineSteps(look: Look): readonly MachineStep[] {
     steps.push(...(there === undefined ? withoutMachine(look, machine) : withMachine(look, machine, there)));
   }
   const { id = "", newestMachine = 0 } = view.mesh ?? {};
-  for (const { name, state } of listed) {
+  // A machine without a record may belong to any pool.
+  const isPaused = plans.values().some(({ paused }) => paused);
+  for (const { name, state } of isPaused ? [] : listed) {
     const number = machineNumber(id, name);
     // A higher number was given by a newer leader, and any other name by somebody else.
     const isGivenUp = number !== null && number <= newestMachine && !machines.has(name as Machine["name"]);

@@ -94,7 +94,9 @@ class Rounds {
 
   #own(): readonly Machine[] {
     const { plans, machines } = this.#options.store.view().cloud;
-    return [...machines.values()].filter(({ pool }) => plans.get(pool)?.provider === this.#name);
+    return [...machines.values()].filter(
+      ({ pool }) => plans.get(pool)?.provider === this.#name && !plans.get(pool)?.paused,
+    );
   }
 
   #start(): void {

@@ -43,7 +43,7 @@ export function removedFrom(view: StateView, raft: Members): Removed {
   return { numbers: indexSet(all), names: [...names, ...unnumbered] };
 }
 
-function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
+export function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
   return (mesh?.people ?? []).map(({ name, number, role, workspace, removed }) => {
     const account = accountOf(mesh, name);
     return {

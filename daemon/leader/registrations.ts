@@ -23,10 +23,12 @@ export class Registrations {
   /**
    * For the first hello on a connection. After an election all nodes come at once, and nearly all say what the state has.
    * They need no entry in the log.
+   *
+   * @param member the number in the node's certificate
    */
-  async open(name: string, factsJson: string): Promise<Session> {
+  async open(name: string, factsJson: string, member?: number): Promise<Session> {
     const facts = factsOf(name, factsJson);
-    if (this.#unchangedSession(facts) === null) return this.#commit(facts);
+    if (this.#unchangedSession(facts) === null) return this.#commit(facts, member);
     await this.#store.readBarrier();
     const session = this.#unchangedSession(facts);
     if (session === null) throw new Error("its record has just changed; it will call again");
@@ -49,8 +51,15 @@ export class Registrations {
     return JSON.stringify(node.facts) === JSON.stringify(facts) ? node.session : null;
   }
 
-  async #commit(facts: NodeFacts): Promise<Session> {
-    const command = { kind: "registerNode", at: this.#now(), facts } as const;
+  async #commit(facts: NodeFacts, member?: number): Promise<Session> {
+    const { mesh, nodes } = this.#store.view();
+    const isForgotten = member !== undefined && mesh?.restoreEpoch !== undefined && !nodes.has(facts.id);
+    const command = {
+      kind: "registerNode",
+      at: this.#now(),
+      facts,
+      ...(isForgotten && { readmitAs: member }),
+    } as const;
     this.#proposed.set(facts.id, command);
     const result = await this.#store.propose(command);
     if (this.#proposed.get(facts.id) === command) this.#proposed.delete(facts.id);

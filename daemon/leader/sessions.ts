@@ -75,8 +75,8 @@ export class Sessions {
     for (const stream of this.#streams) stream.end();
   }
 
-  /** Accepts a daemon's call. `name` is the name in its certificate. */
-  accept(stream: SessionStream, name: string): void {
+  /** Accepts a daemon's call. `name` and `member` are from its certificate. */
+  accept(stream: SessionStream, name: string, member?: number): void {
     let line: NodeConnection | null = null;
     let greeted = false;
     this.#streams.add(stream);
@@ -94,7 +94,7 @@ export class Sessions {
       } else if (message.hello && !greeted) {
         greeted = true;
         clearTimeout(impatience);
-        this.#greet(stream, name, message.hello).then(
+        this.#greet(stream, name, message.hello, member).then(
           (opened) => (line = opened),
           (error: unknown) => this.#refuse(stream, name, error),
         );
@@ -143,9 +143,14 @@ export class Sessions {
     this.#options.leases.renewed(line.node, line.session, witnessGeneration, acknowledge);
   }
 
-  async #greet(stream: SessionStream, name: string, hello: Hello__Output): Promise<NodeConnection> {
+  async #greet(
+    stream: SessionStream,
+    name: string,
+    hello: Hello__Output,
+    member?: number,
+  ): Promise<NodeConnection> {
     const { store, term } = this.#options;
-    const session = await this.#registrations.open(name, hello.factsJson);
+    const session = await this.#registrations.open(name, hello.factsJson, member);
     if (this.#stopped) throw new Error("the leadership ended");
     if (!this.#streams.has(stream)) throw new Error("it closed the connection");
     const quiet = { registering: null, activities: {} };

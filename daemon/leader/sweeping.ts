@@ -108,5 +108,7 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
 
 /** Whether another trial of the sweep may be submitted now. */
 function hasNext(store: Store, sweep: Sweep): boolean {
-  return hasTrialsLeft(sweep) && store.view().openTrialsOf(sweep.id) < sweep.atOnce;
+  return (
+    sweep.held === undefined && hasTrialsLeft(sweep) && store.view().openTrialsOf(sweep.id) < sweep.atOnce
+  );
 }

@@ -140,7 +140,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     Session: (call) => {
       const name = callingDaemon(call);
       const replica = options.replica();
-      if (replica !== null) return replica.leader.acceptSession(call, name);
+      if (replica !== null) return replica.leader.acceptSession(call, name, peerIdentity(call)?.member);
       const leader = leaderName() ?? "";
       call.write({ notLeader: { leader, address: context.directory.byName(leader)?.address ?? "" } });
       return call.end();

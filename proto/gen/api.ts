@@ -9,12 +9,17 @@ import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Outp
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
 import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpumesh_v1_AuditEntry__Output } from './gpumesh/v1/AuditEntry.ts';
 import type { AzureAccount as _gpumesh_v1_AzureAccount, AzureAccount__Output as _gpumesh_v1_AzureAccount__Output } from './gpumesh/v1/AzureAccount.ts';
+import type { BackupKey as _gpumesh_v1_BackupKey, BackupKey__Output as _gpumesh_v1_BackupKey__Output } from './gpumesh/v1/BackupKey.ts';
+import type { BackupPiece as _gpumesh_v1_BackupPiece, BackupPiece__Output as _gpumesh_v1_BackupPiece__Output } from './gpumesh/v1/BackupPiece.ts';
+import type { BackupSchedule as _gpumesh_v1_BackupSchedule, BackupSchedule__Output as _gpumesh_v1_BackupSchedule__Output } from './gpumesh/v1/BackupSchedule.ts';
 import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, BeginCaRotationRequest__Output as _gpumesh_v1_BeginCaRotationRequest__Output } from './gpumesh/v1/BeginCaRotationRequest.ts';
 import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from './gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from './gpumesh/v1/CaptureDirectoryReply.ts';
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from './gpumesh/v1/CaptureDirectoryRequest.ts';
+import type { ChangeJobReply as _gpumesh_v1_ChangeJobReply, ChangeJobReply__Output as _gpumesh_v1_ChangeJobReply__Output } from './gpumesh/v1/ChangeJobReply.ts';
+import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest__Output as _gpumesh_v1_ChangeJobRequest__Output } from './gpumesh/v1/ChangeJobRequest.ts';
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from './gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from './gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
@@ -58,6 +63,7 @@ import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__O
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from './gpumesh/v1/FindFolderRequest.ts';
 import type { FinishCaRotationRequest as _gpumesh_v1_FinishCaRotationRequest, FinishCaRotationRequest__Output as _gpumesh_v1_FinishCaRotationRequest__Output } from './gpumesh/v1/FinishCaRotationRequest.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
+import type { GetBackupScheduleRequest as _gpumesh_v1_GetBackupScheduleRequest, GetBackupScheduleRequest__Output as _gpumesh_v1_GetBackupScheduleRequest__Output } from './gpumesh/v1/GetBackupScheduleRequest.ts';
 import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRotationRequest__Output as _gpumesh_v1_GetCaRotationRequest__Output } from './gpumesh/v1/GetCaRotationRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
@@ -183,6 +189,8 @@ import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, Revoke
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from './gpumesh/v1/RevokeJoinTokenReply.ts';
 import type { RevokeJoinTokenRequest as _gpumesh_v1_RevokeJoinTokenRequest, RevokeJoinTokenRequest__Output as _gpumesh_v1_RevokeJoinTokenRequest__Output } from './gpumesh/v1/RevokeJoinTokenRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
+import type { SetBackupScheduleReply as _gpumesh_v1_SetBackupScheduleReply, SetBackupScheduleReply__Output as _gpumesh_v1_SetBackupScheduleReply__Output } from './gpumesh/v1/SetBackupScheduleReply.ts';
+import type { SetBackupScheduleRequest as _gpumesh_v1_SetBackupScheduleRequest, SetBackupScheduleRequest__Output as _gpumesh_v1_SetBackupScheduleRequest__Output } from './gpumesh/v1/SetBackupScheduleRequest.ts';
 import type { SetDataSetReply as _gpumesh_v1_SetDataSetReply, SetDataSetReply__Output as _gpumesh_v1_SetDataSetReply__Output } from './gpumesh/v1/SetDataSetReply.ts';
 import type { SetDataSetRequest as _gpumesh_v1_SetDataSetRequest, SetDataSetRequest__Output as _gpumesh_v1_SetDataSetRequest__Output } from './gpumesh/v1/SetDataSetRequest.ts';
 import type { SetFileServerReply as _gpumesh_v1_SetFileServerReply, SetFileServerReply__Output as _gpumesh_v1_SetFileServerReply__Output } from './gpumesh/v1/SetFileServerReply.ts';
@@ -215,6 +223,7 @@ import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__O
 import type { SubmitJobsRequest as _gpumesh_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _gpumesh_v1_SubmitJobsRequest__Output } from './gpumesh/v1/SubmitJobsRequest.ts';
 import type { Subscription as _gpumesh_v1_Subscription, Subscription__Output as _gpumesh_v1_Subscription__Output } from './gpumesh/v1/Subscription.ts';
 import type { Sweep as _gpumesh_v1_Sweep, Sweep__Output as _gpumesh_v1_Sweep__Output } from './gpumesh/v1/Sweep.ts';
+import type { TakeBackupRequest as _gpumesh_v1_TakeBackupRequest, TakeBackupRequest__Output as _gpumesh_v1_TakeBackupRequest__Output } from './gpumesh/v1/TakeBackupRequest.ts';
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from './gpumesh/v1/TransferGrant.ts';
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from './gpumesh/v1/TransferLeaderReply.ts';
@@ -252,12 +261,17 @@ export interface ProtoGrpcType {
       AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
       AuditEntry: MessageTypeDefinition<_gpumesh_v1_AuditEntry, _gpumesh_v1_AuditEntry__Output>
       AzureAccount: MessageTypeDefinition<_gpumesh_v1_AzureAccount, _gpumesh_v1_AzureAccount__Output>
+      BackupKey: MessageTypeDefinition<_gpumesh_v1_BackupKey, _gpumesh_v1_BackupKey__Output>
+      BackupPiece: MessageTypeDefinition<_gpumesh_v1_BackupPiece, _gpumesh_v1_BackupPiece__Output>
+      BackupSchedule: MessageTypeDefinition<_gpumesh_v1_BackupSchedule, _gpumesh_v1_BackupSchedule__Output>
       BeginCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_BeginCaRotationRequest, _gpumesh_v1_BeginCaRotationRequest__Output>
       CaRotation: MessageTypeDefinition<_gpumesh_v1_CaRotation, _gpumesh_v1_CaRotation__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
       CaptureDirectoryReply: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryReply__Output>
       CaptureDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryRequest__Output>
+      ChangeJobReply: MessageTypeDefinition<_gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobReply__Output>
+      ChangeJobRequest: MessageTypeDefinition<_gpumesh_v1_ChangeJobRequest, _gpumesh_v1_ChangeJobRequest__Output>
       ChangePoolReply: MessageTypeDefinition<_gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolReply__Output>
       ChangePoolRequest: MessageTypeDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolRequest__Output>
       ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
@@ -301,6 +315,7 @@ export interface ProtoGrpcType {
       FindFolderRequest: MessageTypeDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderRequest__Output>
       FinishCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_FinishCaRotationRequest__Output>
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
+      GetBackupScheduleRequest: MessageTypeDefinition<_gpumesh_v1_GetBackupScheduleRequest, _gpumesh_v1_GetBackupScheduleRequest__Output>
       GetCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_GetCaRotationRequest, _gpumesh_v1_GetCaRotationRequest__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
@@ -427,6 +442,8 @@ export interface ProtoGrpcType {
       RevokeJoinTokenReply: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenReply__Output>
       RevokeJoinTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenRequest, _gpumesh_v1_RevokeJoinTokenRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>
+      SetBackupScheduleReply: MessageTypeDefinition<_gpumesh_v1_SetBackupScheduleReply, _gpumesh_v1_SetBackupScheduleReply__Output>
+      SetBackupScheduleRequest: MessageTypeDefinition<_gpumesh_v1_SetBackupScheduleRequest, _gpumesh_v1_SetBackupScheduleRequest__Output>
       SetDataSetReply: MessageTypeDefinition<_gpumesh_v1_SetDataSetReply, _gpumesh_v1_SetDataSetReply__Output>
       SetDataSetRequest: MessageTypeDefinition<_gpumesh_v1_SetDataSetRequest, _gpumesh_v1_SetDataSetRequest__Output>
       SetFileServerReply: MessageTypeDefinition<_gpumesh_v1_SetFileServerReply, _gpumesh_v1_SetFileServerReply__Output>
@@ -459,6 +476,7 @@ export interface ProtoGrpcType {
       SubmitJobsRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobsRequest, _gpumesh_v1_SubmitJobsRequest__Output>
       Subscription: MessageTypeDefinition<_gpumesh_v1_Subscription, _gpumesh_v1_Subscription__Output>
       Sweep: MessageTypeDefinition<_gpumesh_v1_Sweep, _gpumesh_v1_Sweep__Output>
+      TakeBackupRequest: MessageTypeDefinition<_gpumesh_v1_TakeBackupRequest, _gpumesh_v1_TakeBackupRequest__Output>
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
       TransferGrant: MessageTypeDefinition<_gpumesh_v1_TransferGrant, _gpumesh_v1_TransferGrant__Output>
       TransferLeaderReply: MessageTypeDefinition<_gpumesh_v1_TransferLeaderReply, _gpumesh_v1_TransferLeaderReply__Output>

@@ -424,11 +424,16 @@ interface Job__Output {
    */
   'lostFiles'?: (string);
   /**
+   * The user who holds the job, or `mesh restore`; absent unless it is held. For an array, that of its next task.
+   */
+  'heldBy'?: (string);
+  /**
    * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
    */
   'isolated'?: (boolean);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
+  '_heldBy'?: "heldBy";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -495,7 +500,7 @@ interface ListVotersReply__Output {
    */
   'voterReplaceAfterMs': (number);
   /**
-   * How often the mesh was recovered after the permanent loss of a majority, and when it last was (0 for never).
+   * Rises by one with each recovery, and jumps with each restore; then the time of the last one (0 for never).
    */
   'recoveryEpoch': (number);
   'recoveredAtMs': (number);
@@ -841,6 +846,11 @@ interface Sweep__Output {
    */
   'stopped': (string);
   'sweepFile': (string);
+  /**
+   * As in Job.
+   */
+  'heldBy'?: (string);
+  '_heldBy'?: "heldBy";
 }
 /**
  * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
@@ -902,6 +912,23 @@ interface CaRotation__Output {
    * The user of each client key that got a certificate while both keys were trusted.
    */
   'certifiedUsers': (string)[];
+}
+interface BackupSchedule__Output {
+  /**
+   * Empty if there is no schedule.
+   */
+  'folder': (string);
+  'everyMs': (number);
+  'keep': (number);
+  /**
+   * When the newest backup was written, and on which node; 0 and empty before the first.
+   */
+  'writtenAtMs': (number);
+  'writtenOn': (string);
+  /**
+   * Why the newest try failed; empty if it did not.
+   */
+  'failure': (string);
 }
 interface PoolPlan {
   /**
@@ -1510,6 +1537,29 @@ interface CaRotationCalls {
   finishCaRotation(number: number, options?: {
     readonly force?: boolean;
   }): Promise<CaRotation__Output>;
+}
+/** The passphrase never leaves this process. */
+interface BackupCalls {
+  /** The content of a file for `gpumesh mesh restore`. */
+  backup(passphrase: string): Promise<Uint8Array>;
+  /** Has the leader write backups into a folder of its machine; null ends that. */
+  scheduleBackups(schedule: {
+    readonly folder: string;
+    readonly everyMs: number;
+    readonly keep: number;
+    readonly passphrase: string;
+  } | null): Promise<void>;
+  backupSchedule(): Promise<BackupSchedule__Output>;
+}
+/** Each takes the number of a job, an array or a sweep. */
+interface ChangeCalls {
+  /** Keeps queued jobs from starting. They keep their position in the queue. */
+  holdJob(id: number, options?: {
+    readonly requestId?: string;
+  }): Promise<void>;
+  releaseJob(id: number, options?: {
+    readonly requestId?: string;
+  }): Promise<void>;
 }
 /** A file, link or folder to upload. Its parents need not be listed. */
 interface TreeFile {
@@ -2194,7 +2244,7 @@ export interface QuotaLimits {
  * call, with `MeshUnreachable` if no daemon could carry it out in time, and with the signal's reason if a signal was
  * aborted.
  */
-export interface Mesh extends ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
+export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
   readonly meshId: string;
   /** The name by which the mesh knows the caller, as in `Job.submittedBy`. */
   readonly user: string;

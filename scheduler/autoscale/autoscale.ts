@@ -38,6 +38,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   }));
   const commands: AutoscaleCommand[] = [...asks];
   for (const plan of plans.values()) {
+    if (plan.paused === true) continue;
     const own = [...machines.values()].filter(
       ({ pool, state }) => pool === plan.pool && state.kind !== "unwanted",
     );

@@ -89,6 +89,7 @@ function reservationBeingFreed(view: PlanView, draft: Draft, job: JobRecord): re
 
 /** Whether the mesh may ask for such machines of the pool now. */
 export function isOpen(plan: PoolPlan, spot: boolean, now: number): boolean {
+  if (plan.paused === true) return false;
   const { trouble, drained, leaving } = plan;
   const others = spot ? "dedicated" : "spot";
   const isTroubled = trouble !== undefined && trouble.until > now && trouble.only !== others;

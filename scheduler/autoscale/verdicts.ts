@@ -10,6 +10,7 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
   for (const machine of view.cloud.machines.values()) {
     const { name, state, probation } = machine;
     if (probation === undefined || state.kind === "unwanted") continue;
+    if (view.cloud.plans.get(machine.pool)?.paused === true) continue;
     const note = { kind: "noteMachine", at: now, machine: name } as const;
     const [node, cause] = [view.nodes.get(name), findDefect(view, machine)];
     if (cause !== null) {
@@ -43,6 +44,7 @@ export function unservedJob(
   { probation, pool, askedAt = 0 }: Machine,
 ): JobId | null {
   const job = probation?.job === undefined ? undefined : jobs.get(probation.job);
-  if (job?.state.kind !== "queued" || cloud.plans.get(pool)?.trouble !== undefined) return null;
+  if (job?.state.kind !== "queued" || job.held !== undefined || cloud.plans.get(pool)?.trouble !== undefined)
+    return null;
   return job.history.some(({ placedAt }) => placedAt >= askedAt) ? null : job.id;
 }

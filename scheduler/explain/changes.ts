@@ -47,6 +47,7 @@ const TRIES_MAX = 20;
 export function changesThatStart(forecast: Forecast, job: JobRecord): readonly Change[] {
   const { state } = job;
   if (
+    job.held !== undefined ||
     isHeldBack(forecast.view, job) ||
     backoffUntil(job, forecast.now) !== null ||
     (state.kind === "queued" && state.waitsFor !== undefined)

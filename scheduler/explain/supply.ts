@@ -61,6 +61,8 @@ function roughly(ms: number): string {
 /** Why the pool gets no machines; empty if it does. */
 export function describeTrouble(plan: PoolPlan, now: number): string {
   const { pool, provider, trouble, drained, dedicated, spot } = plan;
+  if (plan.paused === true)
+    return `pool ${pool} buys and deletes nothing since the mesh was restored; to end that: gpumesh pool resume ${pool}`;
   if (drained !== undefined) {
     const why = drained.reason === "" ? "" : `: ${drained.reason}`;
     return `pool ${pool} was drained by ${drained.by}${why}; to end that: gpumesh pool resume ${pool}`;

@@ -6,6 +6,8 @@ export type WaitReason =
   | { readonly kind: "rest"; readonly summary: string; readonly until: number }
   /** Queued, because its workspace or its user has used up a quota of the pool. */
   | { readonly kind: "quota"; readonly summary: string }
+  /** Queued until a user releases it. */
+  | { readonly kind: "held"; readonly summary: string }
   /** Queued until other jobs have ended. */
   | { readonly kind: "dependency"; readonly summary: string }
   /** Queued, because as many tasks of its array are running as may run at one time. */

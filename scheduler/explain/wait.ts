@@ -11,6 +11,7 @@ import type {
   ReservedPart,
   PartProgress,
 } from "../model/job/job.ts";
+import { RESTORE_HOLD, type JobHold } from "../model/job/job-change.ts";
 import { startsBefore } from "../model/job/time-limits.ts";
 import {
   describeHolder,
@@ -111,6 +112,7 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
 }
 
 function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: number): WaitReason {
+  if (job.held !== undefined) return waitsForRelease(job, job.held);
   if (state.waitsFor !== undefined) return waitsForOthers(state.waitsFor);
   const quota = quotaInTheWay(view, job);
   if (quota !== null) return quota;
@@ -126,6 +128,13 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
       ? `${next}: ${job.interruptions} in a row were interrupted, the last one because ${state.because}`
       : `waits for ${AWAITED[outage.of]}, ${next}: ${state.because}`;
   return { kind: "rest", summary, until };
+}
+
+function waitsForRelease({ id, spec }: JobRecord, { by, byOperator }: JobHold): WaitReason {
+  const why = by === RESTORE_HOLD.by ? ": it may have run since the backup" : "";
+  const who = byOperator === true ? "an operator can" : "to";
+  const whole = spec.member?.array ?? spec.trial?.sweep ?? id;
+  return { kind: "held", summary: `is held by ${by}${why}; ${who} release it: gpumesh job release ${whole}` };
 }
 
 function isLost(view: StateView, node: NodeId): boolean {

@@ -27,6 +27,8 @@ import type { CheckpointChange, CheckpointRecord } from "./job/checkpoint.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./job/sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
 import type { NoteHang } from "./job/hang.ts";
+import type { ChangeJob } from "./job/job-change.ts";
+import type { NoteBackup, SetBackupSchedule } from "./backup.ts";
 
 /**
  * Every change of the replicated state is one of these commands. A command carries the time (`at`, Unix ms), random
@@ -39,6 +41,8 @@ export type Command =
   | AdmitNode
   | ConfigureMesh
   | RecoverMesh
+  | SetBackupSchedule
+  | NoteBackup
   | SetVote
   | DrainNodes
   | ResumeNodes
@@ -59,6 +63,7 @@ export type Command =
   | RetireWitnesses
   | SubmitJob
   | CancelJob
+  | ChangeJob
   | CancelLate
   | LeaveSpot
   | RemoveJobs
@@ -146,6 +151,8 @@ export interface RecoverMesh {
   readonly survivor: NodeId;
   /** The numbers of all other members. */
   readonly leftBehind: readonly number[];
+  /** Set if the state comes from a backup, see `restoreEpochAt`. Only from format 3 on. */
+  readonly restoreEpoch?: number;
 }
 
 /** Says whether users want the node as a voter. */
@@ -165,6 +172,8 @@ export interface RegisterNode {
   readonly kind: "registerNode";
   readonly at: number;
   readonly facts: NodeFacts;
+  /** The number in the certificate of a node that a restored mesh does not know. Only from format 3 on. */
+  readonly readmitAs?: number;
 }
 
 /** The leader no longer hears the session and cannot prove its ranks dead, or it hears the session again. */

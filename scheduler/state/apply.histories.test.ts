@@ -37,6 +37,7 @@ describe("any history", () => {
       "removeNode",
       "forgetNode",
       "cancelJob",
+      "changeJob",
       "cancelLate",
       "askMachine",
       "noteMachine",

@@ -5,6 +5,8 @@ import { applyCaRotation } from "./apply/ca-rotation.ts";
 import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
+import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
+import { changeJob } from "./apply/job-changes.ts";
 import { removeJobs } from "./apply/job-removal.ts";
 import { addJoinToken, admitNode, initialiseMesh, revokeJoinToken } from "./apply/mesh.ts";
 import { confirmDead, expireNode, noteSilence, registerNode } from "./apply/nodes.ts";
@@ -51,6 +53,10 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return configureMesh(state, command);
     case "recoverMesh":
       return recoverMesh(state, command);
+    case "setBackupSchedule":
+      return setBackupSchedule(state, command);
+    case "noteBackup":
+      return noteBackup(state, command);
     case "setVote":
       return setVote(state, command);
     case "drainNodes":
@@ -128,6 +134,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return resubmitSweep(state, command);
     case "cancelJob":
       return cancelJob(state, command);
+    case "changeJob":
+      return changeJob(state, command);
     case "cancelLate":
       return cancelLate(state, command);
     case "leaveSpot":

@@ -13,7 +13,8 @@ const JOBS_LEFT_OUT = NUMBERS_LEFT_OUT * (ARRAY_INDEX_MAX + 2);
 
 /** Jobs submitted after a recovery at this moment get numbers above this one. */
 export function jobFloorOfRecovery(view: StateView): number {
-  return view.newestJob + JOBS_LEFT_OUT;
+  const restoredFloor = view.mesh?.restoreEpoch === undefined ? 0 : view.mesh.jobFloor;
+  return Math.max(view.newestJob, restoredFloor) + JOBS_LEFT_OUT;
 }
 
 /** The same for machines. Those that the survivor does not know are then given up, and deleted. */
@@ -27,7 +28,7 @@ export function nextJob(view: StateView): JobId {
 
 /** The number of the job's next attempt. */
 export function nextAttempt(view: Pick<StateView, "mesh">, job: JobRecord): number {
-  const { recoveryEpoch = 0, jobFloor = 0 } = view.mesh ?? {};
-  const floor = job.id <= jobFloor ? recoveryEpoch * NUMBERS_LEFT_OUT : 0;
+  const { recoveryEpoch = 0, restoreEpoch = 0, jobFloor = 0 } = view.mesh ?? {};
+  const floor = job.id <= jobFloor ? restoreEpoch + (recoveryEpoch - restoreEpoch) * NUMBERS_LEFT_OUT : 0;
   return Math.max(job.attempts, floor) + 1;
 }

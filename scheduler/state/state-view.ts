@@ -31,13 +31,17 @@ import type { RequestedShapes } from "./indexes/shape-index.ts";
 import type { PreemptionCost } from "./planning/preemption-cost.ts";
 import type { FreeCapacity } from "./planning/free-capacity.ts";
 import type { FileView } from "./files/file-records.ts";
+import type { BackupSchedule } from "../model/backup.ts";
 
 /** The mesh's identity, and the authority that signs its certificates. */
 export interface Mesh extends MeshKeys {
   readonly id: string;
   readonly founder: NodeId;
-  /** How many times the mesh was recovered after a majority of its voters was lost for good. */
+  /** Rises by one with each recovery from the loss of a majority, and jumps with each restore. */
   readonly recoveryEpoch: number;
+  /** The epoch of the newest restore; absent without one. Later nodes, users and attempts get higher numbers. */
+  readonly restoreEpoch?: number;
+  readonly backups?: BackupSchedule;
   /** When the mesh was last recovered (Unix ms). */
   readonly recoveredAt: number | null;
   /** Jobs up to this number were submitted before the last recovery; 0 without one. */

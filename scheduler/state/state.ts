@@ -10,7 +10,7 @@ import {
 } from "../model/job/job.ts";
 import type { JoinToken } from "../model/tokens/join-token.ts";
 import { contains, without } from "../model/index-set.ts";
-import { lastMemberId, type JobArray } from "../model/job/job-array.ts";
+import { holdsWithout, lastMemberId, withHolds, type JobArray } from "../model/job/job-array.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { holderKey, type Account } from "../model/queueing/account.ts";
 import { quotaKey, type Quota, type Usage } from "../model/queueing/quota.ts";
@@ -343,7 +343,10 @@ export class State implements StateView {
     const array = this.#arrayIndex.get(id);
     // While records are restored, a member may come before its array. The stored array already leaves it out.
     if (array !== undefined && contains(array.together, index))
-      this.putArray({ ...array, together: without(array.together, index) });
+      this.putArray({
+        ...withHolds(array, holdsWithout(array, index)),
+        together: without(array.together, index),
+      });
   }
 
   putJob(job: JobRecord): void {

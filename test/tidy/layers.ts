@@ -45,6 +45,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/mesh", ["daemon/security", "proto", "transfer", "scheduler/model"]),
   pure("daemon/voters", ["scheduler/model", "scheduler/state"]),
   layer("daemon/store", ["daemon/raft", "daemon/voters", "scheduler/model", "scheduler/state"]),
+  layer("daemon/backup", ["daemon/files", "daemon/store", "scheduler/model", "scheduler/state"]),
   layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "scheduler/model"]),
   layer("daemon/notify", [
     "daemon/executor",
@@ -54,6 +55,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/state",
   ]),
   layer("daemon/leader", [
+    "daemon/backup",
     "daemon/notify",
     "daemon/cloud",
     "daemon/store",
@@ -75,6 +77,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/launch",
   ]),
   layer("daemon/api", [
+    "daemon/backup",
     "daemon/http",
     "daemon/store",
     "daemon/voters",

@@ -22,8 +22,9 @@ import { lastWords } from "./last-words.ts";
 import { addRerunCommand } from "./rerun.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
+import { addHoldCommands } from "./hold.ts";
 
-/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|cancel|remove` */
+/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
   const group = program.command("job").description("submit, follow and end jobs");
   addJobFileCommands(group, bind);
@@ -40,6 +41,7 @@ export function addJobCommands(program: Command, bind: Bind): void {
   addStacksCommand(group, bind);
   addWaitCommand(group, bind);
   addCheckpointedCommand(group, bind);
+  addHoldCommands(group, bind);
   addCancelCommand(group, bind);
   addRemoveCommand(group, bind);
 }
@@ -169,7 +171,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
     .option("--now", "end them at once, even while they save their work");
   bind<ChoiceFlags & { readonly now?: true }>(addChoice(command), (cli, options, words) =>
     answerForJobs(cli, options, words, {
-      ends: true,
+      changes: true,
       ask: async (mesh, id) => {
         await mesh.cancel(id, options);
         const text = `job ${id} is being cancelled; to wait for its end: gpumesh job wait ${id}\n`;

@@ -200,6 +200,9 @@ function describeSweep(sweep: Sweep, trials: readonly Job[]): string {
     ["trials", trialsOf(sweep)],
     ["at once", String(sweep.atOnce)],
     ["submitted", `${instant(sweep.submittedAtMs)} by ${sweep.submittedBy}`],
+    ...(sweep.heldBy
+      ? [["held", `by ${sweep.heldBy}; to release it: gpumesh job release ${sweep.id}`] as const]
+      : []),
     ...(sweep.stopped === "" ? [] : [["stopped", sweep.stopped] as const]),
   ]);
   if (trials.length === 0) return summary;

@@ -57,6 +57,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     invocation: presentInvocation(array),
     secrets: namesOfSecrets(array.spec),
     ...presentRemoval(array),
+    ...(next?.held && { heldBy: next.held.by }),
     array: {
       indexes: formatIndexes(array.indexes),
       members: countIndexes(array.indexes),

@@ -4,7 +4,7 @@ import { describeGpuPart, gpuPartOf } from "../../../scheduler/model/job/gpu-par
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { NodeId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord, JobSpec, Outcome, PastAttempt } from "../../../scheduler/model/job/job.ts";
-import { activeAttempt } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, isTerminal } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
@@ -56,6 +56,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     alternative: writtenNumber(spec, spec.alternative),
     secrets: namesOfSecrets(spec),
     ...presentRemoval(record),
+    ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
     ...presentLosses(view, record),
     ...pastOf(record, now),
     lostMs: record.lostRunMs ?? 0,

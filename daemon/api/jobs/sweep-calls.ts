@@ -160,6 +160,7 @@ function presentSweep(view: StateView, sweep: SweepRecord): Sweep {
     submittedAtMs: sweep.submittedAt,
     submittedBy: sweep.submittedBy,
     stopped: sweep.stopped ?? "",
+    ...(sweep.held && { heldBy: sweep.held.by }),
     sweepFile: sweep.file,
   };
 }

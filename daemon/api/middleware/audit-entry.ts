@@ -5,6 +5,7 @@ import type { AuditNote, AuditTrail } from "../audit/audit-trail.ts";
 
 const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);
 const SUBJECTS = [
+  ["action", ""],
   ["jobId", "job"],
   ["sweepId", "sweep"],
   ["node", "node"],

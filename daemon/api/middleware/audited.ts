@@ -35,6 +35,8 @@ export function audited(trail: AuditTrail, handlers: ApiHandlers, now: () => num
         });
       if (name === "Tunnel") call.once("data", ({ open }) => note(subjectOf(open ?? {}), null));
       else call.once("error", (error) => note(subjectOf(call.request ?? {}), error));
+      // A backup is noted when it is asked for, because even a part of it may hold the key.
+      if (name === "TakeBackup") note("requested", null);
       return handle(call);
     };
     noting[name] = handler as never;

@@ -1,6 +1,7 @@
 import { jobId, type JobId } from "../ids.ts";
-import { contains, indexesOf, lastOf, type IndexSet } from "../index-set.ts";
+import { contains, countIndexes, indexesOf, lastOf, without, type IndexSet } from "../index-set.ts";
 import { UNTRIED, type ArrayShape, type Dependency, type JobRecord, type Submission } from "./job.ts";
+import type { JobHold } from "./job-change.ts";
 
 /** The highest index of a member. */
 export const ARRAY_INDEX_MAX = 99_999;
@@ -12,10 +13,17 @@ export const ARRAY_INDEX_MAX = 99_999;
 export interface JobArray extends Submission, ArrayShape {
   /** The members that have no record of their own. */
   readonly together: IndexSet;
+  /** The held tasks of `together`, each in one entry; absent for none. Only from format 3 on. */
+  readonly holds?: readonly HeldTasks[];
   /** As in a queued job. */
   readonly waitsFor?: readonly Dependency[];
   /** Set once the members in `together` will never run. `skipped` is as in a cancelled job. */
   readonly cancelled: { readonly at: number; readonly reason: string; readonly skipped?: true } | null;
+}
+
+export interface HeldTasks {
+  readonly held: JobHold;
+  readonly indexes: IndexSet;
 }
 
 /** The job number of a member. If the array leaves an index out, no job gets its number. */
@@ -34,9 +42,29 @@ export function memberOf(array: JobArray, id: JobId): JobRecord | null {
   return contains(array.together, index) ? memberAt(array, index) : null;
 }
 
-/** All members without a record of their own, by ascending number. */
+/** The members without a record of their own that are not held, by ascending number. */
 export function* membersTogether(array: JobArray): Generator<JobRecord> {
-  for (const index of indexesOf(array.together)) yield memberAt(array, index);
+  for (const index of indexesOf(array.together))
+    if (holdOfTask(array, index) === undefined) yield memberAt(array, index);
+}
+
+/** The length of `membersTogether`. */
+export function countUnheld({ together, holds = [] }: JobArray): number {
+  return holds.reduce((left, { indexes }) => left - countIndexes(indexes), countIndexes(together));
+}
+
+export function withHolds(before: JobArray, all: readonly HeldTasks[]): JobArray {
+  const { holds: _, ...array } = before;
+  const holds = all.filter(({ indexes }) => indexes.length > 0);
+  return holds.length === 0 ? array : { ...array, holds };
+}
+
+export function holdsWithout({ holds = [] }: JobArray, index: number): readonly HeldTasks[] {
+  return holds.map(({ held, indexes }) => ({ held, indexes: without(indexes, index) }));
+}
+
+function holdOfTask({ holds }: Pick<JobArray, "holds">, index: number): JobHold | undefined {
+  return holds?.find(({ indexes }) => contains(indexes, index))?.held;
 }
 
 function cancelledBy({ at, ...why }: NonNullable<JobArray["cancelled"]>): JobRecord["state"] {
@@ -45,6 +73,7 @@ function cancelledBy({ at, ...why }: NonNullable<JobArray["cancelled"]>): JobRec
 
 function memberAt({ id, requestId, spec, cancelled, waitsFor, ...rest }: JobArray, index: number): JobRecord {
   const { submittedAt, queuedFrom, submittedBy } = rest;
+  const held = holdOfTask(rest, index);
   return {
     id: memberId(id, index),
     requestId: `${requestId}/${index}`,
@@ -63,5 +92,6 @@ function memberAt({ id, requestId, spec, cancelled, waitsFor, ...rest }: JobArra
           }
         : cancelledBy(cancelled),
     ...UNTRIED,
+    ...(held && { held }),
   };
 }

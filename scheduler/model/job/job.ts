@@ -11,6 +11,7 @@ import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
 import type { JobResults } from "./results.ts";
 import type { Hang } from "./hang.ts";
 import type { JobSettings } from "../pool/job-settings.ts";
+import type { JobHold } from "./job-change.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -345,6 +346,8 @@ export interface Submission {
 
 export interface JobRecord extends Submission {
   readonly state: JobState;
+  /** While it is set, no further attempt begins. Only from format 3 on. */
+  readonly held?: JobHold;
   /** Number of the newest attempt; 0 before the first. */
   readonly attempts: number;
   /** Attempts that ended as failures of the job itself. */

@@ -2,6 +2,7 @@ import type { JobId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { Submission } from "./job.ts";
 import type { Confinement } from "../users/confinement.ts";
+import type { JobHold } from "./job-change.ts";
 
 /** A trial's value for each parameter, by name. */
 export type TrialParameters = Readonly<Record<string, string | number>>;
@@ -31,4 +32,6 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement {
   readonly again: IndexSet;
   /** Why no more are submitted; null while they are. */
   readonly stopped: string | null;
+  /** While it is set, no trial is submitted. Only from format 3 on. */
+  readonly held?: JobHold;
 }

@@ -24,6 +24,8 @@ export interface PoolPlan {
   readonly joinedAfterMs?: readonly number[];
   /** An operator has drained the pool: the mesh makes nothing for it, and takes away what no job uses. */
   readonly drained?: { readonly since: number; readonly by: string; readonly reason: string };
+  /** After a restore the pool buys and deletes nothing, until an operator resumes it. From format 3 on. */
+  readonly paused?: true;
   /** Why the pool gets no machines at present; absent if there is no trouble. */
   readonly trouble?: Trouble;
   /** Machines were made, and were of no use; absent once one has passed its probation. From format 3 on. */

@@ -41,8 +41,8 @@ export function resumeNodes(state: State, command: ResumeNodes): ApplyResult {
 function markPool(state: State, pool: PoolId, drained: PoolPlan["drained"] | null): void {
   const plan = state.cloud.plans.get(pool);
   if (plan === undefined) return;
-  const { drained: _, ...rest } = plan;
-  state.cloud.put({ kind: "plan", plan: { ...rest, ...(drained ? { drained } : {}) } });
+  const { drained: _, paused: __, ...resumed } = plan;
+  state.cloud.put({ kind: "plan", plan: drained ? { ...plan, drained } : resumed });
   if (drained === null) forgetFailures(state, pool);
 }
 

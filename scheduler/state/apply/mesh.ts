@@ -1,6 +1,7 @@
 import type { AddJoinToken, AdmitNode, ApplyResult, InitialiseMesh } from "../../model/command.ts";
-import { session } from "../../model/ids.ts";
-import { lastOf } from "../../model/index-set.ts";
+import { session, type NodeId } from "../../model/ids.ts";
+import { machineNumber } from "../../model/pool/machine.ts";
+import { contains, lastOf } from "../../model/index-set.ts";
 import { whyNotValid, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { RevokeJoinToken } from "../../model/node/membership-command.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -95,9 +96,27 @@ export function admitNode(state: State, command: AdmitNode): ApplyResult {
   return admit(state, command);
 }
 
+/**
+ * Takes back a node that joined after the backup from which the mesh was restored. Its certificate proves its name and
+ * number. A pool's machine has no record any more, and will be deleted, so it neither votes nor takes jobs.
+ */
+export function readmitNode(state: State, id: NodeId, number: number, at: number): void {
+  const { mesh } = state;
+  if (mesh?.restoreEpoch === undefined || state.nodes.has(id)) return;
+  if (state.nodeByNumber(number) !== null || contains(mesh.removed?.numbers ?? [], number)) return;
+  const drain = { since: at, by: "gpumesh", reason: "its pool bought it after the backup", deadline: null };
+  const isBought = machineNumber(mesh.id, id) !== null;
+  admit(
+    state,
+    { node: id, requestId: null, at, numbered: true },
+    { number, ...(isBought && { vote: "barred", drain }) },
+  );
+}
+
 function admit(
   state: State,
   admission: Pick<AdmitNode, "node" | "at" | "numbered"> & { readonly requestId: string | null },
+  known: Partial<NodeRecord> = {},
 ): ApplyResult {
   const { node: id, requestId, at, numbered } = admission;
   const node: NodeRecord = {
@@ -112,6 +131,7 @@ function admit(
     state: { kind: "joining", since: at },
     facts: null,
     ...(numbered && { numbered }),
+    ...known,
   };
   state.putNode(node);
   state.putAdmission(id, requestId);
@@ -122,7 +142,7 @@ function admit(
 function nextNumber({ nodes, mesh }: State): number {
   let last = lastOf(mesh?.removed?.numbers ?? []);
   for (const { number } of nodes.values()) last = Math.max(last, number);
-  return Math.max(last, 0) + 1;
+  return Math.max(last, mesh?.restoreEpoch ?? 0) + 1;
 }
 
 function nodeResult(node: NodeRecord): ApplyResult {

@@ -12,13 +12,16 @@ import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { withRdmaHistory } from "../nodes/rdma-history.ts";
+import { readmitNode } from "./mesh.ts";
 
 /**
  * A node keeps its session if it comes back on the same boot before the session has expired. A new boot id proves
  * that everything of the old session is dead. Its parts are then lost at once, without waiting for the lease.
  */
 export function registerNode(state: State, command: RegisterNode, index: number): ApplyResult {
-  const { facts, at } = command;
+  const { facts, at, readmitAs } = command;
+  const isOutdated = (facts.format ?? 0) < formatOf(state);
+  if (readmitAs !== undefined && !isOutdated) readmitNode(state, facts.id, readmitAs, at);
   const node = state.nodes.get(facts.id);
   if (node === undefined) {
     return refused(
@@ -30,7 +33,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (node.leftBehindAt !== null) {
     return refused("not-permitted", whyLeftBehind(node.id, node.leftBehindAt));
   }
-  if ((facts.format ?? 0) < formatOf(state)) return refused("not-permitted", WHY_OUTDATED);
+  if (isOutdated) return refused("not-permitted", WHY_OUTDATED);
 
   const isSameBoot = node.facts?.bootId === facts.bootId;
   const known = withGpuHistory(formatOf(state) >= 3 ? withRdmaHistory(node, facts, at) : node, facts, at);

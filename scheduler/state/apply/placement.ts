@@ -31,6 +31,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (asked === undefined) return stale(`there is no job ${command.job}`);
   const job = { ...asked, spec: specBy(asked.spec, command.alternative) };
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
+  if (job.held !== undefined) return stale(`job ${job.id} is held`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const backoffEnds = backoffUntil(job, command.at);

@@ -48,7 +48,8 @@ export function deletePool(state: State, { requestId, pool, at, atOnce }: Delete
     if (known === undefined) return noPlan(pool);
     const { since } = known.leaving ?? { since: at };
     const leaving = { since, atOnce: atOnce || known.leaving?.atOnce === true };
-    state.cloud.put({ kind: "plan", plan: { ...known, leaving } });
+    const { paused: _, ...resumed } = known;
+    state.cloud.put({ kind: "plan", plan: { ...resumed, leaving } });
     endPlan(state, pool);
     return APPLIED;
   });

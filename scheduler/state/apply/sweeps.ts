@@ -30,6 +30,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const sweep = trial === undefined ? undefined : state.sweeps.get(trial.sweep);
   if (trial === undefined || sweep === undefined) return stale("there is no such sweep");
   if (sweep.stopped !== null) return stale(`sweep ${sweep.id} has stopped`);
+  if (sweep.held !== undefined) return stale(`sweep ${sweep.id} is held`);
   const first = sweep.again[0]?.first ?? sweep.next;
   if (trial.index !== first || first >= sweep.trials)
     return stale(`trial ${trial.index} of sweep ${sweep.id} is not the next`);

@@ -22,7 +22,9 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
       );
     if (isNew && state.mesh.apiTokens?.some((one) => one.name === name && one.expiresAt > at) === true)
       return refused("already-exists", `${name} is the name of a token: gpumesh api-token revoke ${name}`);
-    const number = isNew ? Math.max(0, ...users.map((user) => user.number)) + 1 : known.number;
+    const number = isNew
+      ? Math.max(state.mesh.restoreEpoch ?? 0, ...users.map((user) => user.number)) + 1
+      : known.number;
     const before: UserRecord = isNew ? { name, number, role: "contributor", at, by } : known;
     const user = { ...mapped(within(before, workspace), command.account), role: role ?? before.role };
     if (token !== undefined) {

@@ -4,6 +4,7 @@ import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { withUids } from "../uids.ts";
+import { resumeFromBackup } from "./backups.ts";
 
 /** Long enough for a voter to reboot or upgrade. Short enough that a second voter is rarely lost in this time. */
 export const VOTER_REPLACE_AFTER_MS_DEFAULT = 5 * 60_000;
@@ -48,13 +49,15 @@ export function setVote(state: State, command: SetVote): ApplyResult {
 export function recoverMesh(state: State, command: RecoverMesh): ApplyResult {
   const { mesh } = state;
   if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
-  state.setMesh({
+  const recovered = {
     ...mesh,
     recoveryEpoch: mesh.recoveryEpoch + 1,
     recoveredAt: command.at,
     jobFloor: jobFloorOfRecovery(state),
     ...machineFloorOfRecovery(mesh),
-  });
+  };
+  if (command.restoreEpoch === undefined) state.setMesh(recovered);
+  else resumeFromBackup(state, recovered, command.restoreEpoch, command.at);
   for (const number of command.leftBehind) {
     const node = state.nodeByNumber(number);
     if (node !== null) state.putNode({ ...node, leftBehindAt: command.at, vote: "barred" });

@@ -1,7 +1,7 @@
 import sortedBTree from "sorted-btree";
 import { countIndexes } from "../../model/index-set.ts";
 import type { JobId } from "../../model/ids.ts";
-import { memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
+import { countUnheld, memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
 import { isTerminal, type JobRecord, type JobState } from "../../model/job/job.ts";
 import { requestOf, type JobClass } from "./job-index.ts";
 
@@ -30,7 +30,7 @@ export class ArrayIndex {
   put(array: JobArray): void {
     this.#arrays.set(array.id, array);
     const mayBegin = array.cancelled === null && array.waitsFor === undefined;
-    if (mayBegin && array.together.length > 0) this.#open.set(array.id, array);
+    if (mayBegin && countUnheld(array) > 0) this.#open.set(array.id, array);
     else this.#open.delete(array.id);
   }
 

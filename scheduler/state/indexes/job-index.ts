@@ -113,7 +113,7 @@ export class JobIndex {
     const [limit, newLimit] = [before === undefined ? null : limitOf(before), limitOf(job)];
     if (limit !== null) this.#limited.delete(limit);
     if (newLimit !== null) this.#limited.set(newLimit, job);
-    if (state.kind === "queued" && state.waitsFor === undefined) this.#queue(job);
+    if (state.kind === "queued" && state.waitsFor === undefined && job.held === undefined) this.#queue(job);
     keep(this.#active, id, activeAttempt(job) === null ? null : job);
     const isPrepared =
       state.kind === "starting" && state.attempt.parts.every(({ progress }) => progress.kind === "prepared");

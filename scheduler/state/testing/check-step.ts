@@ -13,6 +13,7 @@ export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView
     if (isTerminal(old.state))
       ensure(now === old || isRemoval(now, old), "J7 a terminal job never changes", `job ${id}`);
     ensure(now.attempts >= old.attempts, "J3 attempt numbers only rise", `job ${id}`);
+    ensure(!old.held || now.attempts === old.attempts, "a held job begins no attempt", `job ${id}`);
     const isSame =
       now.requestId === old.requestId && (isRemoval(now, old) || isSameRequest(now.spec, old.spec));
     ensure(isSame, "J2 a job keeps its request", `job ${id}`);

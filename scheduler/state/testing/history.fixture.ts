@@ -50,6 +50,7 @@ type Verb =
   | "quota"
   | "pool"
   | "cancel"
+  | "hold"
   | "late"
   | "remove"
   | "place"
@@ -77,6 +78,7 @@ export function histories(stepsMax: number): fc.Arbitrary<readonly HistoryAction
     { weight: 3, arbitrary: fc.constant<Verb>("overdue") },
     { weight: 4, arbitrary: fc.constant<Verb>("submit") },
     { weight: 1, arbitrary: fc.constant<Verb>("cancel") },
+    { weight: 2, arbitrary: fc.constant<Verb>("hold") },
     { weight: 1, arbitrary: fc.constant<Verb>("late") },
     { weight: 2, arbitrary: fc.constant<Verb>("remove") },
     { weight: 1, arbitrary: fc.constant<Verb>("quota") },
@@ -187,6 +189,13 @@ export function commandOf(cluster: TestCluster, { verb, a, b, c, d }: HistoryAct
     }
     case "cancel":
       return { kind: "cancelJob", at, requestId: `cancel-${at}`, job: someJob(cluster, a), by: "bob" };
+    case "hold": {
+      const change = { kind: pickFrom(["hold", "release"] as const, b) };
+      const held =
+        change.kind === "release" ? cluster.state.jobs.values().find((job) => job.held) : undefined;
+      const job = held?.id ?? someJob(cluster, a);
+      return { kind: "changeJob", at, requestId: `hold-${at}`, job, change, by: "bob" };
+    }
     case "late":
       return { kind: "cancelLate", at };
     case "remove":

@@ -5,7 +5,7 @@ import type { NodeId } from "../../model/ids.ts";
 import { isOffered } from "../../model/node/inventory.ts";
 import { memoryForJobs } from "../../model/node/node.ts";
 import { NO_USAGE, type Usage } from "../../model/queueing/quota.ts";
-import { contains, indexesOf, countIndexes } from "../../model/index-set.ts";
+import { contains, indexesOf } from "../../model/index-set.ts";
 import { memberId, type JobArray } from "../../model/job/job-array.ts";
 import {
   activeAttempt,
@@ -332,14 +332,15 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
   ensure(
     same(
       withOwnRecord,
-      jobs.filter(({ state }) => state.kind === "queued" && state.waitsFor === undefined),
+      jobs.filter(({ state, held }) => state.kind === "queued" && state.waitsFor === undefined && !held),
     ),
     "the queue has every queued job",
     `${jobs.length} jobs`,
   );
   const places = [...view.arrays()].map((array) => {
     const mayBegin = array.cancelled === null && array.waitsFor === undefined;
-    const waiting = mayBegin ? countIndexes(array.together) : 0;
+    const unheld = indexesOf(array.together).filter((index) => !view.job(memberId(array.id, index))?.held);
+    const waiting = mayBegin ? [...unheld].length : 0;
     return Math.min(waiting, view.placesLeft(array));
   });
   const expected = places.reduce((sum, count) => sum + count, 0);

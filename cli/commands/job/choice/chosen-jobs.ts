@@ -32,8 +32,8 @@ export interface Answer {
 }
 
 interface Work {
-  /** It ends jobs. So it leaves out those that have ended, and a name must leave no choice. */
-  readonly ends?: true;
+  /** It changes jobs. So it leaves out those that have ended, and a name must leave no choice. */
+  readonly changes?: true;
   /** @param name how the user called the job */
   readonly ask: (mesh: Mesh, id: number, name: string) => Promise<Answer>;
 }
@@ -49,11 +49,11 @@ export async function answerForJobs(
   cli: Cli,
   options: GlobalOptions & ChoiceFlags,
   words: readonly string[],
-  { ends, ask }: Work,
+  { changes, ask }: Work,
 ): Promise<number> {
   checkChoice(words, options);
   return withMesh(cli, options, async (mesh) => {
-    const ids = await chosenJobs(mesh, words, options, ends === true);
+    const ids = await chosenJobs(mesh, words, options, changes === true);
     const [word = "", ...others] = words;
     const [only] = ids;
     const kind = word === "" || others.length > 0 ? "several" : jobWord(word).kind;
@@ -114,11 +114,11 @@ async function chosenJobs(
   mesh: Mesh,
   words: readonly string[],
   { state, user = "me" }: ChoiceFlags,
-  ends: boolean,
+  changes: boolean,
 ): Promise<readonly number[]> {
-  const isMeant = (job: Job): boolean => !ends || isUnended(job);
+  const isMeant = (job: Job): boolean => !changes || isUnended(job);
   if (words.length === 0) {
-    const { jobs } = await jobsOfUser(mesh, user, { states: state ?? (ends ? UNENDED : []) });
+    const { jobs } = await jobsOfUser(mesh, user, { states: state ?? (changes ? UNENDED : []) });
     return jobs.filter(isMeant).map(({ id }) => id);
   }
   const ids = new Set<number>();
@@ -127,10 +127,10 @@ async function chosenJobs(
     if (word.kind === "range") {
       const jobs = (await jobsInRange(mesh, word)).filter(isMeant);
       if (jobs.length === 0)
-        throw new CliError(`there is no job ${text}${ends ? " that has not ended" : ""}`, EXIT.failed);
+        throw new CliError(`there is no job ${text}${changes ? " that has not ended" : ""}`, EXIT.failed);
       for (const { id } of jobs) ids.add(id);
     } else {
-      const only = ends && word.kind === "name" ? await onlyUnended(mesh, text) : null;
+      const only = changes && word.kind === "name" ? await onlyUnended(mesh, text) : null;
       ids.add(only ?? (await jobNamed(mesh, text)));
     }
   }

@@ -2,10 +2,14 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { BackupPiece as _gpumesh_v1_BackupPiece, BackupPiece__Output as _gpumesh_v1_BackupPiece__Output } from '../../gpumesh/v1/BackupPiece.ts';
+import type { BackupSchedule as _gpumesh_v1_BackupSchedule, BackupSchedule__Output as _gpumesh_v1_BackupSchedule__Output } from '../../gpumesh/v1/BackupSchedule.ts';
 import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, BeginCaRotationRequest__Output as _gpumesh_v1_BeginCaRotationRequest__Output } from '../../gpumesh/v1/BeginCaRotationRequest.ts';
 import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from '../../gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from '../../gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from '../../gpumesh/v1/CancelJobRequest.ts';
+import type { ChangeJobReply as _gpumesh_v1_ChangeJobReply, ChangeJobReply__Output as _gpumesh_v1_ChangeJobReply__Output } from '../../gpumesh/v1/ChangeJobReply.ts';
+import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest__Output as _gpumesh_v1_ChangeJobRequest__Output } from '../../gpumesh/v1/ChangeJobRequest.ts';
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from '../../gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from '../../gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from '../../gpumesh/v1/ChangeSweepRequest.ts';
@@ -31,6 +35,7 @@ import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEnde
 import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__Output as _gpumesh_v1_FindFolderReply__Output } from '../../gpumesh/v1/FindFolderReply.ts';
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from '../../gpumesh/v1/FindFolderRequest.ts';
 import type { FinishCaRotationRequest as _gpumesh_v1_FinishCaRotationRequest, FinishCaRotationRequest__Output as _gpumesh_v1_FinishCaRotationRequest__Output } from '../../gpumesh/v1/FinishCaRotationRequest.ts';
+import type { GetBackupScheduleRequest as _gpumesh_v1_GetBackupScheduleRequest, GetBackupScheduleRequest__Output as _gpumesh_v1_GetBackupScheduleRequest__Output } from '../../gpumesh/v1/GetBackupScheduleRequest.ts';
 import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRotationRequest__Output as _gpumesh_v1_GetCaRotationRequest__Output } from '../../gpumesh/v1/GetCaRotationRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from '../../gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from '../../gpumesh/v1/GetJobSchemaRequest.ts';
@@ -110,6 +115,8 @@ import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiT
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from '../../gpumesh/v1/RevokeApiTokenRequest.ts';
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from '../../gpumesh/v1/RevokeJoinTokenReply.ts';
 import type { RevokeJoinTokenRequest as _gpumesh_v1_RevokeJoinTokenRequest, RevokeJoinTokenRequest__Output as _gpumesh_v1_RevokeJoinTokenRequest__Output } from '../../gpumesh/v1/RevokeJoinTokenRequest.ts';
+import type { SetBackupScheduleReply as _gpumesh_v1_SetBackupScheduleReply, SetBackupScheduleReply__Output as _gpumesh_v1_SetBackupScheduleReply__Output } from '../../gpumesh/v1/SetBackupScheduleReply.ts';
+import type { SetBackupScheduleRequest as _gpumesh_v1_SetBackupScheduleRequest, SetBackupScheduleRequest__Output as _gpumesh_v1_SetBackupScheduleRequest__Output } from '../../gpumesh/v1/SetBackupScheduleRequest.ts';
 import type { SetDataSetReply as _gpumesh_v1_SetDataSetReply, SetDataSetReply__Output as _gpumesh_v1_SetDataSetReply__Output } from '../../gpumesh/v1/SetDataSetReply.ts';
 import type { SetDataSetRequest as _gpumesh_v1_SetDataSetRequest, SetDataSetRequest__Output as _gpumesh_v1_SetDataSetRequest__Output } from '../../gpumesh/v1/SetDataSetRequest.ts';
 import type { SetFileServerReply as _gpumesh_v1_SetFileServerReply, SetFileServerReply__Output as _gpumesh_v1_SetFileServerReply__Output } from '../../gpumesh/v1/SetFileServerReply.ts';
@@ -135,6 +142,7 @@ import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from '../../gpumesh/v1/SubmitJobsReply.ts';
 import type { SubmitJobsRequest as _gpumesh_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _gpumesh_v1_SubmitJobsRequest__Output } from '../../gpumesh/v1/SubmitJobsRequest.ts';
 import type { Sweep as _gpumesh_v1_Sweep, Sweep__Output as _gpumesh_v1_Sweep__Output } from '../../gpumesh/v1/Sweep.ts';
+import type { TakeBackupRequest as _gpumesh_v1_TakeBackupRequest, TakeBackupRequest__Output as _gpumesh_v1_TakeBackupRequest__Output } from '../../gpumesh/v1/TakeBackupRequest.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from '../../gpumesh/v1/TransferGrant.ts';
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from '../../gpumesh/v1/TransferLeaderReply.ts';
 import type { TransferLeaderRequest as _gpumesh_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _gpumesh_v1_TransferLeaderRequest__Output } from '../../gpumesh/v1/TransferLeaderRequest.ts';
@@ -176,6 +184,21 @@ export interface ApiClient extends grpc.Client {
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Holds or releases a job, or all that has not ended of an array or a sweep. A held job stays `queued`.
+   */
+  ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Holds or releases a job, or all that has not ended of an array or a sweep. A held job stays `queued`.
+   */
+  changeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  changeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  changeJob(argument: _gpumesh_v1_ChangeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
+  changeJob(argument: _gpumesh_v1_ChangeJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Changes a pool whose machines the mesh makes. Absent fields stay as they are.
@@ -400,6 +423,21 @@ export interface ApiClient extends grpc.Client {
   finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
   finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
   finishCaRotation(argument: _gpumesh_v1_FinishCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The schedule of backups, and its newest result.
+   */
+  GetBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  GetBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  GetBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  GetBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  /**
+   * The schedule of backups, and its newest result.
+   */
+  getBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  getBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  getBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
+  getBackupSchedule(argument: _gpumesh_v1_GetBackupScheduleRequest, callback: grpc.requestCallback<_gpumesh_v1_BackupSchedule__Output>): grpc.ClientUnaryCall;
   
   /**
    * The newest rotation of the CA key, with everything that still depends on the old key.
@@ -1078,6 +1116,21 @@ export interface ApiClient extends grpc.Client {
   revokeJoinToken(argument: _gpumesh_v1_RevokeJoinTokenRequest, callback: grpc.requestCallback<_gpumesh_v1_RevokeJoinTokenReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Has the leader write backups at an interval, or ends that.
+   */
+  SetBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  SetBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  SetBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  SetBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Has the leader write backups at an interval, or ends that.
+   */
+  setBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  setBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  setBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  setBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Names a stored folder as a data set for jobs, or removes it.
    */
   SetDataSet(argument: _gpumesh_v1_SetDataSetRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetDataSetReply__Output>): grpc.ClientUnaryCall;
@@ -1279,6 +1332,17 @@ export interface ApiClient extends grpc.Client {
   submitJobs(argument: _gpumesh_v1_SubmitJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobsReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * A backup file with the state of one moment, which includes everything acknowledged before the call.
+   */
+  TakeBackup(argument: _gpumesh_v1_TakeBackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_BackupPiece__Output>;
+  TakeBackup(argument: _gpumesh_v1_TakeBackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_BackupPiece__Output>;
+  /**
+   * A backup file with the state of one moment, which includes everything acknowledged before the call.
+   */
+  takeBackup(argument: _gpumesh_v1_TakeBackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_BackupPiece__Output>;
+  takeBackup(argument: _gpumesh_v1_TakeBackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_BackupPiece__Output>;
+  
+  /**
    * Makes another voter the leader. Safe to repeat with the same term.
    */
   TransferLeader(argument: _gpumesh_v1_TransferLeaderRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferLeaderReply__Output>): grpc.ClientUnaryCall;
@@ -1358,6 +1422,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   CancelJob: grpc.handleUnaryCall<_gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply>;
   
   /**
+   * Holds or releases a job, or all that has not ended of an array or a sweep. A held job stays `queued`.
+   */
+  ChangeJob: grpc.handleUnaryCall<_gpumesh_v1_ChangeJobRequest__Output, _gpumesh_v1_ChangeJobReply>;
+  
+  /**
    * Changes a pool whose machines the mesh makes. Absent fields stay as they are.
    */
   ChangePool: grpc.handleUnaryCall<_gpumesh_v1_ChangePoolRequest__Output, _gpumesh_v1_ChangePoolReply>;
@@ -1433,6 +1502,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * Seals all secrets with the new CA key, and retires the old key with its certificates and tokens. Safe to repeat.
    */
   FinishCaRotation: grpc.handleUnaryCall<_gpumesh_v1_FinishCaRotationRequest__Output, _gpumesh_v1_CaRotation>;
+  
+  /**
+   * The schedule of backups, and its newest result.
+   */
+  GetBackupSchedule: grpc.handleUnaryCall<_gpumesh_v1_GetBackupScheduleRequest__Output, _gpumesh_v1_BackupSchedule>;
   
   /**
    * The newest rotation of the CA key, with everything that still depends on the old key.
@@ -1670,6 +1744,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   RevokeJoinToken: grpc.handleUnaryCall<_gpumesh_v1_RevokeJoinTokenRequest__Output, _gpumesh_v1_RevokeJoinTokenReply>;
   
   /**
+   * Has the leader write backups at an interval, or ends that.
+   */
+  SetBackupSchedule: grpc.handleUnaryCall<_gpumesh_v1_SetBackupScheduleRequest__Output, _gpumesh_v1_SetBackupScheduleReply>;
+  
+  /**
    * Names a stored folder as a data set for jobs, or removes it.
    */
   SetDataSet: grpc.handleUnaryCall<_gpumesh_v1_SetDataSetRequest__Output, _gpumesh_v1_SetDataSetReply>;
@@ -1738,6 +1817,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   SubmitJobs: grpc.handleUnaryCall<_gpumesh_v1_SubmitJobsRequest__Output, _gpumesh_v1_SubmitJobsReply>;
   
   /**
+   * A backup file with the state of one moment, which includes everything acknowledged before the call.
+   */
+  TakeBackup: grpc.handleServerStreamingCall<_gpumesh_v1_TakeBackupRequest__Output, _gpumesh_v1_BackupPiece>;
+  
+  /**
    * Makes another voter the leader. Safe to repeat with the same term.
    */
   TransferLeader: grpc.handleUnaryCall<_gpumesh_v1_TransferLeaderRequest__Output, _gpumesh_v1_TransferLeaderReply>;
@@ -1768,6 +1852,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
 export interface ApiDefinition extends grpc.ServiceDefinition {
   BeginCaRotation: MethodDefinition<_gpumesh_v1_BeginCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_BeginCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
   CancelJob: MethodDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply__Output>
+  ChangeJob: MethodDefinition<_gpumesh_v1_ChangeJobRequest, _gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobRequest__Output, _gpumesh_v1_ChangeJobReply__Output>
   ChangePool: MethodDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolRequest__Output, _gpumesh_v1_ChangePoolReply__Output>
   ClearNodes: MethodDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ClearNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   ConfigureMesh: MethodDefinition<_gpumesh_v1_ConfigureMeshRequest, _gpumesh_v1_ConfigureMeshReply, _gpumesh_v1_ConfigureMeshRequest__Output, _gpumesh_v1_ConfigureMeshReply__Output>
@@ -1782,6 +1867,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   FindEndedJobs: MethodDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply__Output>
   FindFolder: MethodDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply__Output>
   FinishCaRotation: MethodDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_FinishCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
+  GetBackupSchedule: MethodDefinition<_gpumesh_v1_GetBackupScheduleRequest, _gpumesh_v1_BackupSchedule, _gpumesh_v1_GetBackupScheduleRequest__Output, _gpumesh_v1_BackupSchedule__Output>
   GetCaRotation: MethodDefinition<_gpumesh_v1_GetCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_GetCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
   GetJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Job, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job__Output>
   GetJobSchema: MethodDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_JobSchema, _gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema__Output>
@@ -1828,6 +1914,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ResumeNodes: MethodDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ResumeNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   RevokeApiToken: MethodDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenReply, _gpumesh_v1_RevokeApiTokenRequest__Output, _gpumesh_v1_RevokeApiTokenReply__Output>
   RevokeJoinToken: MethodDefinition<_gpumesh_v1_RevokeJoinTokenRequest, _gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenRequest__Output, _gpumesh_v1_RevokeJoinTokenReply__Output>
+  SetBackupSchedule: MethodDefinition<_gpumesh_v1_SetBackupScheduleRequest, _gpumesh_v1_SetBackupScheduleReply, _gpumesh_v1_SetBackupScheduleRequest__Output, _gpumesh_v1_SetBackupScheduleReply__Output>
   SetDataSet: MethodDefinition<_gpumesh_v1_SetDataSetRequest, _gpumesh_v1_SetDataSetReply, _gpumesh_v1_SetDataSetRequest__Output, _gpumesh_v1_SetDataSetReply__Output>
   SetFileServer: MethodDefinition<_gpumesh_v1_SetFileServerRequest, _gpumesh_v1_SetFileServerReply, _gpumesh_v1_SetFileServerRequest__Output, _gpumesh_v1_SetFileServerReply__Output>
   SetPerson: MethodDefinition<_gpumesh_v1_SetPersonRequest, _gpumesh_v1_SetPersonReply, _gpumesh_v1_SetPersonRequest__Output, _gpumesh_v1_SetPersonReply__Output>
@@ -1841,6 +1928,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   StopSweep: MethodDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_ChangeSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   SubmitJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   SubmitJobs: MethodDefinition<_gpumesh_v1_SubmitJobsRequest, _gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsRequest__Output, _gpumesh_v1_SubmitJobsReply__Output>
+  TakeBackup: MethodDefinition<_gpumesh_v1_TakeBackupRequest, _gpumesh_v1_BackupPiece, _gpumesh_v1_TakeBackupRequest__Output, _gpumesh_v1_BackupPiece__Output>
   TransferLeader: MethodDefinition<_gpumesh_v1_TransferLeaderRequest, _gpumesh_v1_TransferLeaderReply, _gpumesh_v1_TransferLeaderRequest__Output, _gpumesh_v1_TransferLeaderReply__Output>
   Tunnel: MethodDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput__Output>
   UsedContents: MethodDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsRequest__Output, _gpumesh_v1_UsedContentsReply__Output>

@@ -113,11 +113,16 @@ export interface Job {
    */
   'lostFiles'?: (string);
   /**
+   * The user who holds the job, or `mesh restore`; absent unless it is held. For an array, that of its next task.
+   */
+  'heldBy'?: (string);
+  /**
    * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
    */
   'isolated'?: (boolean);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
+  '_heldBy'?: "heldBy";
 }
 
 export interface Job__Output {
@@ -224,9 +229,14 @@ export interface Job__Output {
    */
   'lostFiles'?: (string);
   /**
+   * The user who holds the job, or `mesh restore`; absent unless it is held. For an array, that of its next task.
+   */
+  'heldBy'?: (string);
+  /**
    * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
    */
   'isolated'?: (boolean);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
+  '_heldBy'?: "heldBy";
 }

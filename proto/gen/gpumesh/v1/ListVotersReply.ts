@@ -26,7 +26,7 @@ export interface ListVotersReply {
    */
   'voterReplaceAfterMs'?: (number | string | Long);
   /**
-   * How often the mesh was recovered after the permanent loss of a majority, and when it last was (0 for never).
+   * Rises by one with each recovery, and jumps with each restore; then the time of the last one (0 for never).
    */
   'recoveryEpoch'?: (number);
   'recoveredAtMs'?: (number | string | Long);
@@ -63,7 +63,7 @@ export interface ListVotersReply__Output {
    */
   'voterReplaceAfterMs': (number);
   /**
-   * How often the mesh was recovered after the permanent loss of a majority, and when it last was (0 for never).
+   * Rises by one with each recovery, and jumps with each restore; then the time of the last one (0 for never).
    */
   'recoveryEpoch': (number);
   'recoveredAtMs': (number);

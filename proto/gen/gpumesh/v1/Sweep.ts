@@ -21,6 +21,11 @@ export interface Sweep {
    */
   'stopped'?: (string);
   'sweepFile'?: (string);
+  /**
+   * As in Job.
+   */
+  'heldBy'?: (string);
+  '_heldBy'?: "heldBy";
 }
 
 export interface Sweep__Output {
@@ -42,4 +47,9 @@ export interface Sweep__Output {
    */
   'stopped': (string);
   'sweepFile': (string);
+  /**
+   * As in Job.
+   */
+  'heldBy'?: (string);
+  '_heldBy'?: "heldBy";
 }

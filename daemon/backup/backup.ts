@@ -1,0 +1,59 @@
+import type { PassphraseKey } from "../../runtime/passphrase-key.ts";
+import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import { formatOf } from "../../scheduler/state/format.ts";
+import { recordKey, recordsOf, type StateRecord } from "../../scheduler/state/records.ts";
+import type { Mesh, StateView } from "../../scheduler/state/state-view.ts";
+import { ReplicatedState } from "../store/replicated-state.ts";
+import type { Members, Store } from "../store/store.ts";
+import { BackupError, decryptBackup, encryptBackup } from "./backup-file.ts";
+
+/** The first document of a backup. The state's records follow. */
+interface Manifest {
+  /** Unix ms. */
+  readonly takenAt: number;
+  readonly members: Members;
+}
+
+export interface Backup extends Manifest {
+  readonly view: StateView;
+  readonly mesh: Mesh;
+  /** As the raft log stores them. */
+  readonly records: readonly { readonly key: string; readonly value: Uint8Array }[];
+}
+
+type Source = Pick<Store, "view" | "members" | "wholeJob">;
+
+/** The bytes of a backup of the state at this call. Records are immutable, so the state may change while they are read. */
+export function createBackup(store: Source, key: PassphraseKey, takenAt: number): AsyncGenerator<Buffer> {
+  const manifest: Manifest = { takenAt, members: store.members() };
+  const records = [...recordsOf(store.view())];
+  async function* documents(): AsyncGenerator<Manifest | StateRecord> {
+    yield manifest;
+    for (const record of records)
+      yield record.kind === "job" ? { ...record, job: await withDetails(store, record.job) } : record;
+  }
+  return encryptBackup(documents(), key, formatOf(store.view()));
+}
+
+/** Rejects with a BackupError. */
+export async function openBackup(path: string, passphrase: () => Promise<string>): Promise<Backup> {
+  const lines = decryptBackup(path, passphrase);
+  const manifest = JSON.parse(String((await lines.next()).value)) as Manifest;
+  const records = [];
+  for await (const line of lines)
+    records.push({ key: recordKey(JSON.parse(line) as StateRecord), value: Buffer.from(line) });
+  const state = new ReplicatedState();
+  const restoration = state.restore();
+  for (const { key, value } of records) restoration.put(key, value);
+  restoration.finish();
+  const { view } = state;
+  if (view.mesh === null) throw new BackupError(`${path} holds no mesh: take another backup`);
+  return { ...manifest, view, mesh: view.mesh, records };
+}
+
+/** A job that was removed meanwhile keeps its summary, because the backup's sums of usage do not count it yet. */
+async function withDetails(store: Source, job: JobRecord): Promise<JobRecord> {
+  const whole = await store.wholeJob(job);
+  const { isShort: _, ...summary } = job;
+  return whole.removed === undefined ? whole : summary;
+}

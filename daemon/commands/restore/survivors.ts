@@ -1,0 +1,77 @@
+import * as grpc from "@grpc/grpc-js";
+import { loadApi, loadMesh } from "../../../proto/load.ts";
+import type { Member } from "../../mesh/members/directory.ts";
+import { channelErrorOf, openChannel, peerIdentity, unusedCredentials } from "../../mesh/tls/channels.ts";
+import type { Credentials } from "../../security/credentials-store.ts";
+
+const CALL_TIMEOUT_MS = 10_000;
+/** Any node that answers knows whether there is a leader, so a large mesh needs only a sample. */
+const ADDRESSES_MAX = 64;
+
+/** The daemon at an address from the backup. */
+type Survivor =
+  | { readonly kind: "member"; readonly address: string; readonly name: string; readonly hasLeader: boolean }
+  /** `foreign` has another authority. `refusing` has retired the backup's key, or knows that the node was removed. */
+  | { readonly kind: "foreign" | "refusing"; readonly address: string };
+
+/** Calls the members of the backup, voters first. */
+export async function findSurvivors(
+  members: readonly Member[],
+  identity: Credentials,
+): Promise<readonly Survivor[]> {
+  const asked = members
+    .filter(({ address }) => address !== "")
+    .toSorted((a, b) => Number(b.raftRole === "voter") - Number(a.raftRole === "voter"))
+    .slice(0, ADDRESSES_MAX);
+  const found = await Promise.all(asked.map(({ address }) => probe(address, identity)));
+  return found.filter((one) => one !== null);
+}
+
+/**
+ * Why a restore would split or miss the mesh; null if nothing speaks against it.
+ *
+ * @param replaced the nodes that the restore replaces or excludes
+ */
+export function whyNotRestore(survivors: readonly Survivor[], replaced: readonly string[]): string | null {
+  const members = survivors.filter((one) => one.kind === "member");
+  const led = members.find(({ hasLeader }) => hasLeader);
+  if (led !== undefined)
+    return `the mesh is running: ${led.name} (${led.address}) has a leader. To go back to the backup, first stop the daemons of all voters`;
+  const voter = members.find(({ name }) => replaced.includes(name));
+  if (voter !== undefined)
+    return `${voter.name} (${voter.address}) still runs, and may have a newer state than the backup. Stop it, and try there first: gpumesh mesh recover`;
+  // Beside members, a foreign daemon has only inherited an address.
+  const stranger = survivors.find(({ kind }) => kind === "refusing" || members.length === 0);
+  if (stranger === undefined) return null;
+  return (
+    `the daemon at ${stranger.address} refuses a certificate from this backup, which is older than a gpumesh mesh rotate-ca or the removal of this voter. ` +
+    "Restore a newer one; or stop all daemons, restore this one, and join every node again"
+  );
+}
+
+async function probe(address: string, identity: Credentials): Promise<Survivor | null> {
+  const channel = openChannel({ address, peerName: null, identity });
+  const client = [address, unusedCredentials, { channelOverride: channel }] as const;
+  const limit = (): grpc.CallOptions => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
+  try {
+    const name = await new Promise<string>((resolve, reject) => {
+      // An introduction without addresses changes nothing.
+      const call = new (loadMesh().Acquaintance)(...client).meet({}, limit(), (error) => {
+        const context = call.getAuthContext();
+        if (error !== null) reject(error);
+        else resolve((context && peerIdentity({ getAuthContext: () => context }))?.name ?? "");
+      });
+    });
+    const hasLeader = await new Promise<boolean>((resolve) => {
+      new (loadApi().Api)(...client).listVoters({}, limit(), (error) => resolve(error === null));
+    });
+    return { kind: "member", address, name, hasLeader };
+  } catch (error) {
+    if ((error as grpc.ServiceError).code === grpc.status.PERMISSION_DENIED)
+      return { kind: "refusing", address };
+    const { code } = channelErrorOf(error, address);
+    return code === "other-mesh" || code === "turned-away" ? { kind: "foreign", address } : null;
+  } finally {
+    channel.close();
+  }
+}
