@@ -119,7 +119,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** Injects faults until the signal, two at a time and on different hosts. Resolves once all are repaired. */
+/** Injects faults until the signal, up to two at a time and on different hosts. Resolves once all are repaired. */
 export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]> {
   const { random, signal } = scene;
   const deck = random.deal(Object.entries(FAULTS));
@@ -136,7 +136,7 @@ export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]
         .filter((host) => !struck.has(host) && fits(host, own))
         .toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)))
         .slice(0, count);
-    await linger(own, 1, 5);
+    await linger(own, 2, 12);
     while (!signal.aborted && choose().length < count) await sleep(0.5);
     if (signal.aborted) return;
     const [hosts, from] = [choose(), now()];
