@@ -1,5 +1,5 @@
 import type { Random } from "../sim/random.ts";
-import type { Disturbance } from "./history.ts";
+import type { Disturbance, Entry } from "./history.ts";
 import type { Host } from "./host.ts";
 import { DOCKER_HOSTS } from "./image.ts";
 import type { Observer } from "./observer.ts";
@@ -119,6 +119,23 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
+/**
+ * Each run begins with this fault alone, so that even a short one fences a rank while its job starts elsewhere. Without
+ * Docker, only the ranks of the recipe `long` have no GPU.
+ */
+const OPENING: Fault = {
+  effect: "loss",
+  fits: (host, scene) => !DOCKER_HOSTS.includes(host.name) && findRankWithoutGpu(host, scene) !== undefined,
+  strike(host, scene) {
+    const rank = findRankWithoutGpu(host, scene);
+    const runsElsewhere = (): boolean =>
+      scene.site
+        .readJournal()
+        .some(({ job, attempt, step }) => job === rank?.job && attempt > rank.attempt && step > 1);
+    return pause(host, async () => void (await eventually(runsElsewhere, 2 * LOSS_SECONDS_MAX)));
+  },
+};
+
 /** Injects faults until the signal, up to two at a time and on different hosts. Resolves once all are repaired. */
 export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]> {
   const { random, signal } = scene;
@@ -136,7 +153,7 @@ export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]
         .filter((host) => !struck.has(host) && fits(host, own))
         .toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)))
         .slice(0, count);
-    await linger(own, 2, 12);
+    if (fault !== OPENING) await linger(own, 2, 12);
     while (!signal.aborted && choose().length < count) await sleep(0.5);
     if (signal.aborted) return;
     const [hosts, from] = [choose(), now()];
@@ -151,8 +168,13 @@ export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]
     while (!signal.aborted)
       await inject(...deck.next().value, { ...scene, random: random.fork(String(drawn++)) });
   };
+  await inject("long pause", OPENING, { ...scene, random: random.fork("opening") });
   await Promise.all(Array.from({ length: LANES }, lane));
   return disturbances;
+}
+
+function findRankWithoutGpu({ name }: Host, { site }: Scene): Entry | undefined {
+  return site.readJournal().findLast(({ node, gpus }) => node === name && gpus.length === 0);
 }
 
 function linger({ random, signal }: Scene, secondsMin: number, secondsMax: number): Promise<void> {
