@@ -6,7 +6,7 @@ import type { Disturbance } from "./history.ts";
 import { NEXT_VERSION } from "./image.ts";
 import type { Options } from "./options.ts";
 import { USERS, type Site } from "./site.ts";
-import { now, say, sleep, waitFor } from "./time.ts";
+import { now, say, sleep, TASK_SECONDS_MAX, waitFor } from "./time.ts";
 
 export const MAINTENANCE = { "rolling upgrade": upgrade, "key rotation": rotateKey };
 
@@ -34,9 +34,9 @@ export function maintain(
 }
 
 async function upgrade(site: Site): Promise<void> {
-  // To save CPU time, only the hosts that are off now have to download the archive.
-  const copy = `sudo cp -RT /srv/next /opt/next && sudo mv /opt/next /opt/gpumesh/${NEXT_VERSION}-next`;
-  await Promise.all(site.hosts.slice(1).map(({ machine }) => machine.type(copy)));
+  // To save CPU time, the hosts need not download the archive. test/install covers that.
+  const copy = `sudo cp -RT /srv/next /opt/gpumesh/${NEXT_VERSION}-next`;
+  await Promise.all(site.hosts.slice(1).map(({ machine }) => insist("cp", () => machine.does(copy))));
   await insist("install.sh upgrade", () => site.first.machine.does("sudo sh /srv/next/install.sh upgrade"));
   await insist("mesh upgrade", async () => {
     await site.gpumesh("owner", "mesh", "upgrade");
@@ -62,7 +62,7 @@ async function rotateKey(site: Site): Promise<void> {
 
 /** Repeats a command that a fault may stop, as the manual tells operators to. */
 function insist(what: string, command: () => Promise<unknown>): Promise<void> {
-  return waitFor(what, async () => {
+  const succeeds = async () => {
     try {
       await command();
       return true;
@@ -71,5 +71,6 @@ function insist(what: string, command: () => Promise<unknown>): Promise<void> {
       await sleep(8);
       return false;
     }
-  });
+  };
+  return waitFor(what, succeeds, TASK_SECONDS_MAX);
 }

@@ -13,7 +13,7 @@ import { Cloud } from "./cloud.ts";
 import { parseJournal, type Entry } from "./history.ts";
 import { DISK_SIZE, Host } from "./host.ts";
 import { baseImage, DOCKER_HOSTS, writeLayer } from "./image.ts";
-import { RECOVERY_SECONDS_MAX, waitFor } from "./time.ts";
+import { RECOVERY_SECONDS_MAX, TASK_SECONDS_MAX, waitFor } from "./time.ts";
 
 export const USERS = ["ada", "vera"] as const;
 export type User = "owner" | (typeof USERS)[number];
@@ -128,7 +128,7 @@ export class Site {
   async gpumesh(user: User, ...words: readonly string[]): Promise<string> {
     const program = join(this.#layer, "srv/gpumesh/lib/cli/main.cjs");
     const env = { HOME: this.common, GPUMESH_CONTEXT: this.context(user), GPUMESH_AGENT: "off" };
-    const timeout = RECOVERY_SECONDS_MAX * 1_000;
+    const timeout = TASK_SECONDS_MAX * 1_000;
     return (await promisify(execFile)(process.execPath, [program, ...words], { env, timeout })).stdout;
   }
 

@@ -4,6 +4,9 @@ import { setTimeout } from "node:timers/promises";
 /** Longer than the mesh's longest back-off, 5 minutes. Only something that hangs takes this long. */
 export const RECOVERY_SECONDS_MAX = 360;
 
+/** For an operator's task, which goes from host to host and waits for the faults on each. */
+export const TASK_SECONDS_MAX = 1_500;
+
 /** Seconds of the boot clock, as the ranks read it. */
 export function now(): number {
   return uptime();
@@ -23,8 +26,12 @@ export async function eventually(
   return true;
 }
 
-export async function waitFor(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  if (!(await eventually(holds))) throw new Error(`not within ${RECOVERY_SECONDS_MAX} s: ${what}`);
+export async function waitFor(
+  what: string,
+  holds: () => boolean | Promise<boolean>,
+  seconds = RECOVERY_SECONDS_MAX,
+): Promise<void> {
+  if (!(await eventually(holds, seconds))) throw new Error(`not within ${seconds} s: ${what}`);
 }
 
 /** Prints a line with the time of the daemons' logs and that of the journal. */
