@@ -170,6 +170,7 @@ export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]
   };
   await inject("long pause", OPENING, { ...scene, random: random.fork("opening") });
   await Promise.all(Array.from({ length: LANES }, lane));
+  if (disturbances.length === 0) throw new Error("no fault was injected, because no long job ran");
   return disturbances;
 }
 

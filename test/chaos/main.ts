@@ -54,7 +54,9 @@ async function record(site: Site): Promise<History> {
   const [chaos, observation] = [new AbortController(), new AbortController()];
   const observed = observer.run(site, observation.signal);
   const worked = workload.run(random.fork("workload"), chaos.signal);
-  await waitFor("a rank runs", () => site.readJournal().length > 0);
+  await waitFor("a long job runs", () =>
+    observer.jobs.some(({ name, state }) => name.includes("long") && state === "running"),
+  );
 
   say(`faults for ${minutes} min`);
   setTimeout(() => chaos.abort(), minutes * 60_000);

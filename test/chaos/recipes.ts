@@ -65,7 +65,13 @@ export const LANES: readonly (readonly Recipe[])[] = [
     { features: ["bug", "data"], steps: 25, file: { gpus: 1 } },
   ],
   // No neighbour's end makes these ranks crash, so only fencing stops them on a lost node. They always fit elsewhere.
-  [{ features: ["array", "long"], steps: 60, file: { slotsPerNode: 1, spread: true, array: `1-${TASKS}` } }],
+  [
+    {
+      features: ["array", "long"],
+      steps: 60,
+      file: { slotsPerNode: 1, spread: true, nodeLabels: { docker: "false" }, array: `1-${TASKS}` },
+    },
+  ],
 ];
 
 /** The job that follows a `producer`. */
