@@ -21,7 +21,8 @@ export function parseOptions(args: readonly string[]): Options {
   });
   const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
   const planted = PLANTED_BUGS.find(({ bug }) => bug === values.plant);
-  if (!(minutes >= 0.5 && minutes <= 120)) throw new Error("--minutes takes a number from 0.5 to 120");
+  // In an hour of faults, a job may reach its documented limit of 20 interruptions in a row.
+  if (!(minutes >= 0.5 && minutes <= 45)) throw new Error("--minutes takes a number from 0.5 to 45");
   if (!Number.isSafeInteger(seed)) throw new Error("--seed takes a whole number");
   if (values.plant !== undefined && planted === undefined)
     throw new Error(`--plant takes ${PLANTED_BUGS.map(({ bug }) => bug).join(" or ")}`);
