@@ -146,6 +146,7 @@ export class CleanMachines {
   readonly hosts: Hosts;
   readonly #folder: string;
   readonly #groups: string[] = [];
+  #areRemoved = false;
 
   /**
    * @param init what the machines run first: systemd, or a shell that only waits
@@ -196,7 +197,10 @@ export class CleanMachines {
         ...lent,
         ...mounts(index + 1),
       ];
-      const boot = (): ChildProcess => spawn(program, words, { stdio: ["ignore", "inherit", "inherit"] });
+      const boot = (): ChildProcess => {
+        if (this.#areRemoved) throw new Error("a machine cannot boot after its removal");
+        return spawn(program, words, { stdio: ["ignore", "inherit", "inherit"] });
+      };
       return new CleanMachine(this.hosts.address(index + 1), system, folder, boot);
     });
   }
@@ -215,6 +219,7 @@ export class CleanMachines {
   }
 
   async remove(): Promise<void> {
+    this.#areRemoved = true;
     await Promise.all(this.machines.map((machine) => machine.off()));
     this.hosts.remove();
     for (const group of this.#groups) await removeCgroup(group);
