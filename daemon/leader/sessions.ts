@@ -4,7 +4,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
-import { parsePartReport } from "../../scheduler/model/schemas.ts";
+import { parseMetricReading, parsePartReport } from "../../scheduler/model/schemas.ts";
 import type { FromAgent__Output } from "../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { Hello__Output } from "../../proto/gen/gpumesh/v1/Hello.ts";
@@ -18,6 +18,7 @@ import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { LeftBehind, Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
+import { reachesRung } from "../../scheduler/state/apply/early-stopping.ts";
 
 /** A connection without a hello is ended after this time. */
 const HELLO_TIMEOUT_MS = 5_000;
@@ -138,9 +139,29 @@ export class Sessions {
     );
     line.activities = activities;
     if (hasChanged) this.#dispatchAll();
+    this.#noteRungs(line);
     const acknowledge = (): void =>
       this.#send(line, { renewalAccepted: { sequence, nowMs: this.#options.now() } });
     this.#options.leases.renewed(line.node, line.session, witnessGeneration, acknowledge);
+  }
+
+  /** Every renewal repeats the readings of the node's trials, so a rung that was not committed comes again. */
+  #noteRungs({ node, activities }: NodeConnection): void {
+    const { store, now, log } = this.#options;
+    for (const allocation of store.view().allocationsOf(node)) {
+      const job = store.view().jobs.get(allocation.job);
+      if (job?.spec.trial?.earlyStopping === undefined) continue;
+      const attempt = job.attempts;
+      const parsed = parseMetricReading(activities[`${job.id}.${attempt}`]?.readingJson ?? "");
+      if (parsed.kind === "malformed") continue;
+      const command = { kind: "noteRungs", at: now(), job: job.id, attempt, reading: parsed.value } as const;
+      if (!reachesRung(job, command)) continue;
+      store
+        .propose(command)
+        .catch((error: unknown) =>
+          log(`a rung of job ${job.id} was not committed: ${String(error)}`, "warn"),
+        );
+    }
   }
 
   async #greet(

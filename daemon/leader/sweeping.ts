@@ -7,6 +7,7 @@ import { describeFault } from "../../scheduler/model/fault.ts";
 import type { Sweep } from "../../scheduler/model/job/sweep.ts";
 import { StoreError, type Store } from "../store/store.ts";
 import { hasTrialsLeft, SweepFiles } from "./sweep-files.ts";
+import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
 
 export interface SweepingOptions {
   readonly store: Store;
@@ -46,7 +47,11 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
       return false;
     }
     const { parameters, spec } = trial;
-    const numbered = { ...spec, trial: { sweep: sweep.id, index, parameters } };
+    const numbered = {
+      ...spec,
+      ...sweep.attached,
+      trial: { sweep: sweep.id, index, parameters, ...rulesOfTrial(sweep, parameters) },
+    };
     const result = await store
       .propose({ kind: "submitTrial", at: now(), spec: numbered })
       .catch(async (error: unknown) => {

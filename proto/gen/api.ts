@@ -50,6 +50,7 @@ import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, Director
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
 import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Output } from './gpumesh/v1/Drain.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
+import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from './gpumesh/v1/EarlyStopping.ts';
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
 import type { Event as _gpumesh_v1_Event, Event__Output as _gpumesh_v1_Event__Output } from './gpumesh/v1/Event.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
@@ -162,6 +163,7 @@ import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output 
 import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Output as _gpumesh_v1_PutTreeRequest__Output } from './gpumesh/v1/PutTreeRequest.ts';
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from './gpumesh/v1/PythonEnvironment.ts';
 import type { Quota as _gpumesh_v1_Quota, Quota__Output as _gpumesh_v1_Quota__Output } from './gpumesh/v1/Quota.ts';
+import type { RankedTrial as _gpumesh_v1_RankedTrial, RankedTrial__Output as _gpumesh_v1_RankedTrial__Output } from './gpumesh/v1/RankedTrial.ts';
 import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_RdmaPort__Output } from './gpumesh/v1/RdmaPort.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
@@ -223,6 +225,7 @@ import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__O
 import type { SubmitJobsRequest as _gpumesh_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _gpumesh_v1_SubmitJobsRequest__Output } from './gpumesh/v1/SubmitJobsRequest.ts';
 import type { Subscription as _gpumesh_v1_Subscription, Subscription__Output as _gpumesh_v1_Subscription__Output } from './gpumesh/v1/Subscription.ts';
 import type { Sweep as _gpumesh_v1_Sweep, Sweep__Output as _gpumesh_v1_Sweep__Output } from './gpumesh/v1/Sweep.ts';
+import type { SweepMetric as _gpumesh_v1_SweepMetric, SweepMetric__Output as _gpumesh_v1_SweepMetric__Output } from './gpumesh/v1/SweepMetric.ts';
 import type { TakeBackupRequest as _gpumesh_v1_TakeBackupRequest, TakeBackupRequest__Output as _gpumesh_v1_TakeBackupRequest__Output } from './gpumesh/v1/TakeBackupRequest.ts';
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from './gpumesh/v1/TransferGrant.ts';
@@ -302,6 +305,7 @@ export interface ProtoGrpcType {
       DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
       Drain: MessageTypeDefinition<_gpumesh_v1_Drain, _gpumesh_v1_Drain__Output>
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
+      EarlyStopping: MessageTypeDefinition<_gpumesh_v1_EarlyStopping, _gpumesh_v1_EarlyStopping__Output>
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
       Event: MessageTypeDefinition<_gpumesh_v1_Event, _gpumesh_v1_Event__Output>
       Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
@@ -415,6 +419,7 @@ export interface ProtoGrpcType {
       PutTreeRequest: MessageTypeDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeRequest__Output>
       PythonEnvironment: MessageTypeDefinition<_gpumesh_v1_PythonEnvironment, _gpumesh_v1_PythonEnvironment__Output>
       Quota: MessageTypeDefinition<_gpumesh_v1_Quota, _gpumesh_v1_Quota__Output>
+      RankedTrial: MessageTypeDefinition<_gpumesh_v1_RankedTrial, _gpumesh_v1_RankedTrial__Output>
       RdmaPort: MessageTypeDefinition<_gpumesh_v1_RdmaPort, _gpumesh_v1_RdmaPort__Output>
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
@@ -476,6 +481,7 @@ export interface ProtoGrpcType {
       SubmitJobsRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobsRequest, _gpumesh_v1_SubmitJobsRequest__Output>
       Subscription: MessageTypeDefinition<_gpumesh_v1_Subscription, _gpumesh_v1_Subscription__Output>
       Sweep: MessageTypeDefinition<_gpumesh_v1_Sweep, _gpumesh_v1_Sweep__Output>
+      SweepMetric: MessageTypeDefinition<_gpumesh_v1_SweepMetric, _gpumesh_v1_SweepMetric__Output>
       TakeBackupRequest: MessageTypeDefinition<_gpumesh_v1_TakeBackupRequest, _gpumesh_v1_TakeBackupRequest__Output>
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
       TransferGrant: MessageTypeDefinition<_gpumesh_v1_TransferGrant, _gpumesh_v1_TransferGrant__Output>

@@ -231,6 +231,22 @@ interface Trial__Output {
   'parameters': ({
     [key: string]: string;
   });
+  /**
+   * The newest value of the sweep's metric; absent before the first. It is text, because it may be NaN or Infinity.
+   * The learning curve is the job's file usage/metric.csv.
+   */
+  'value'?: (string);
+  /**
+   * The step of that value.
+   */
+  'step'?: (number);
+  /**
+   * Early stopping ends the trial. Its state becomes cancelled, but it has not failed.
+   */
+  'stoppedEarly'?: (boolean);
+  '_value'?: "value";
+  '_step'?: "step";
+  '_stoppedEarly'?: "stoppedEarly";
 }
 interface PythonEnvironment__Output {
   /**
@@ -825,6 +841,44 @@ interface Share__Output {
   'holder'?: "workspace" | "user";
   '_exactSlots'?: "exactSlots";
 }
+interface SweepMetric__Output {
+  /**
+   * E.g. val_loss.
+   */
+  'name': (string);
+  /**
+   * minimize or maximize.
+   */
+  'goal': (string);
+}
+interface EarlyStopping__Output {
+  /**
+   * The step at which trials are first compared.
+   */
+  'firstRung': (number);
+  /**
+   * One in this many trials passes a rung. The next rung is at this many times the step.
+   */
+  'divisor': (number);
+}
+interface RankedTrial__Output {
+  /**
+   * The trial's newest job.
+   */
+  'jobId': (number);
+  /**
+   * As in Job.
+   */
+  'name': (string);
+  /**
+   * As in Job.
+   */
+  'state': (string);
+  /**
+   * Its parameters and its value.
+   */
+  'trial': (Trial__Output | null);
+}
 interface Sweep__Output {
   'id': (number);
   'name': (string);
@@ -850,7 +904,46 @@ interface Sweep__Output {
    * As in Job.
    */
   'heldBy'?: (string);
+  /**
+   * All submitted trials have ended, and no more will follow.
+   */
+  'ended'?: (boolean);
+  /**
+   * As in the sweep's file.
+   */
+  'metric'?: (SweepMetric__Output | null);
+  /**
+   * As in the sweep's file.
+   */
+  'earlyStopping'?: (EarlyStopping__Output | null);
+  /**
+   * As in the sweep's file.
+   */
+  'maxFailures'?: (number);
+  /**
+   * How many of the cancelled trials were stopped early.
+   */
+  'stoppedEarly'?: (number);
+  /**
+   * The best of the trials that succeeded with a finite value; absent for none.
+   */
+  'bestJobId'?: (number);
+  /**
+   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   */
+  'warning'?: (string);
+  /**
+   * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
+   */
+  'ranking': (RankedTrial__Output)[];
   '_heldBy'?: "heldBy";
+  '_ended'?: "ended";
+  '_metric'?: "metric";
+  '_earlyStopping'?: "earlyStopping";
+  '_maxFailures'?: "maxFailures";
+  '_stoppedEarly'?: "stoppedEarly";
+  '_bestJobId'?: "bestJobId";
+  '_warning'?: "warning";
 }
 /**
  * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
@@ -1137,6 +1230,30 @@ interface CreateJoinTokenReply__Output {
    * The token as the mesh keeps it. Leaders of older versions send none, and ignore pool, spot, uses and node.
    */
   'kept': (KeptJoinToken__Output | null);
+}
+interface EnvironmentFolder__Output {
+  /**
+   * The absolute path at which the job finds it.
+   */
+  'path': (string);
+  /**
+   * A private tree that the same user has stored.
+   */
+  'content': (Content__Output | null);
+}
+interface UploadedEnvironment__Output {
+  /**
+   * Of the machine that it comes from: x64 or arm64.
+   */
+  'architecture': (string);
+  /**
+   * The environment itself, a venv's base interpreter, and editable installs; at most 64.
+   */
+  'folders': (EnvironmentFolder__Output)[];
+  /**
+   * The import roots of editable installs that are in the job's code, relative to it.
+   */
+  'importPaths': (string)[];
 }
 interface AuditEntry__Output {
   'atMs': (number);
@@ -1451,30 +1568,6 @@ interface PlanPoolReply__Output {
    */
   'faults': (Fault__Output)[];
   '_pricePerHour'?: "pricePerHour";
-}
-interface EnvironmentFolder__Output {
-  /**
-   * The absolute path at which the job finds it.
-   */
-  'path': (string);
-  /**
-   * A private tree that the same user has stored.
-   */
-  'content': (Content__Output | null);
-}
-interface UploadedEnvironment__Output {
-  /**
-   * Of the machine that it comes from: x64 or arm64.
-   */
-  'architecture': (string);
-  /**
-   * The environment itself, a venv's base interpreter, and editable installs; at most 64.
-   */
-  'folders': (EnvironmentFolder__Output)[];
-  /**
-   * The import roots of editable installs that are in the job's code, relative to it.
-   */
-  'importPaths': (string)[];
 }
 interface SetPersonReply__Output {
   'person': (Person__Output | null);

@@ -24,7 +24,7 @@ import type { Quota } from "./queueing/quota.ts";
 import type { PutOfResource, ResourceCommand } from "./resource.ts";
 import type { NoteTold, SetSubscription } from "./events/subscription.ts";
 import type { CheckpointChange, CheckpointRecord } from "./job/checkpoint.ts";
-import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./job/sweep-command.ts";
+import type { NoteRungs, ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./job/sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
 import type { NoteHang } from "./job/hang.ts";
 import type { ChangeJob } from "./job/job-change.ts";
@@ -78,6 +78,7 @@ export type Command =
   | NoteTold
   | SubmitSweep
   | SubmitTrial
+  | NoteRungs
   | StopSweep
   | ResubmitSweep
   | PlaceGang

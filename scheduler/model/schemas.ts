@@ -12,6 +12,7 @@ import { count, GANG_NODES_MAX, LIST_ENTRIES_MAX, name, slotCount, text, time } 
 import { jobResults } from "./job/results.ts";
 import { RDMA_KINDS } from "./node/rdma.ts";
 import { jobSettings, poolCommand } from "./pool/job-settings.ts";
+import { metricReading, type MetricReading } from "./metrics/metric.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -165,7 +166,7 @@ const partReport = z.discriminatedUnion("kind", [
   }),
   z.object({ kind: z.literal("saved"), at: time, tookMs: count.exactOptional() }),
   z.object({ kind: z.literal("exited"), exits }),
-  stopped,
+  stopped.extend({ reading: metricReading.exactOptional() }),
 ]);
 
 const progress = z.discriminatedUnion("kind", [
@@ -236,4 +237,5 @@ export const parseJobSpec: (json: string) => Parsed<JobSpec> = parser(jobSpec);
 export const parseAttempt: (json: string) => Parsed<Attempt> = parser(attempt);
 export const parseCheckpointRecord: (json: string) => Parsed<CheckpointRecord> = parser(checkpointRecord);
 export const parseInterfaces: (json: string) => Parsed<readonly GangInterface[]> = parser(interfaces);
+export const parseMetricReading: (json: string) => Parsed<MetricReading> = parser(metricReading);
 export const parsePartReport: (json: string) => Parsed<PartReport> = parser(partReport);

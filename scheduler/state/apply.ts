@@ -30,6 +30,7 @@ import { changeWitnesses, retireWitnesses } from "./apply/witnesses.ts";
 import type { State } from "./state.ts";
 import { noteResultCopy } from "./files/results.ts";
 import { noteHang } from "./apply/hangs.ts";
+import { noteRungs } from "./apply/early-stopping.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -128,6 +129,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return submitSweep(state, command);
     case "submitTrial":
       return submitTrial(state, command);
+    case "noteRungs":
+      return noteRungs(state, command);
     case "stopSweep":
       return stopSweep(state, command);
     case "resubmitSweep":

@@ -28,7 +28,7 @@ import { NodeIndex } from "./indexes/node-index.ts";
 import { NumberIndex } from "./indexes/number-index.ts";
 import { PoolIndex } from "./indexes/pool-index.ts";
 import { ShapeIndex } from "./indexes/shape-index.ts";
-import { TrialIndex } from "./indexes/trial-index.ts";
+import { TrialIndex, type Standing } from "./indexes/trial-index.ts";
 import { UsageIndex } from "./indexes/usage-index.ts";
 import { afterGiving, freeCapacityOf, type FreeCapacity } from "./planning/free-capacity.ts";
 import { ANSWERS_MAX, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
@@ -149,6 +149,9 @@ export class State implements StateView {
   }
   trialsOf(sweep: JobId): ReadonlyMap<number, JobRecord> {
     return this.#trials.of(sweep);
+  }
+  standingAtRung(sweep: JobId, rung: number, cost: number): Standing {
+    return this.#trials.standing(sweep, rung, cost);
   }
   openTrialsOf(sweep: JobId): number {
     return this.#trials.open(sweep);

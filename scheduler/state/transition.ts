@@ -2,6 +2,7 @@ import { activeAttempt, type JobRecord, type JobState } from "../model/job/job.t
 import { letFollow } from "./dependencies.ts";
 import { nextAttempt } from "./numbering.ts";
 import type { State } from "./state.ts";
+import { countFailure } from "./failure-limit.ts";
 
 type Kind = JobState["kind"];
 
@@ -43,5 +44,7 @@ export function moveJob(state: State, next: JobRecord): void {
     throw new Error(`${move}: attempt ${after.number} took the place of active attempt ${before.number}`);
   }
   state.putJob(next);
+  if (next.state.kind === "failed")
+    for (const cancelled of countFailure(state, next, next.state.endedAt)) moveJob(state, cancelled);
   if ("endedAt" in next.state) letFollow(state, next, next.state.endedAt);
 }

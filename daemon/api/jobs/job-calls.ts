@@ -22,6 +22,7 @@ import { withActivity } from "./job-activity.ts";
 import { presentArray, stateOfArray } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";
 import { findSweep } from "./sweep-calls.ts";
+import { withLiveReading } from "./present-trials.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -143,7 +144,7 @@ export function presentAny(
   { now, activityOf }: Pick<ApiContext, "now" | "activityOf">,
 ): Job {
   if ("together" in found) return presentArray(view, found, now());
-  const job = presentJob(view, found, now());
+  const job = presentJob(view, withLiveReading(found, activityOf), now());
   const { id, state } = found;
   return state.kind === "starting" || state.kind === "running" || state.kind === "terminating"
     ? withActivity(job, state, (node) => activityOf(node, id, state.attempt.number))

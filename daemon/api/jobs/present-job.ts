@@ -13,7 +13,6 @@ import { explainWait } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
-import type { Trial } from "../../../scheduler/model/job/sweep.ts";
 import type { Store } from "../../store/store.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
 import type { AttemptNetwork } from "../../../proto/gen/gpumesh/v1/AttemptNetwork.ts";
@@ -23,6 +22,7 @@ import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
+import { describeMissingMetric, presentTrial } from "./present-trials.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -62,7 +62,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     lostMs: record.lostRunMs ?? 0,
     saveGapMs: record.saveGapMs ?? 0,
     saveMs: record.saveMs ?? 0,
-    trial: spec.trial === undefined ? null : presentTrial(spec.trial),
+    trial: presentTrial(record),
     member: spec.member === undefined ? null : { arrayId: spec.member.array, index: spec.member.index },
   };
 }
@@ -80,11 +80,6 @@ export function presentRemoval({
   removed,
 }: Pick<JobRecord, "removed">): Pick<Job, "removedAtMs" | "removedBy"> {
   return { removedAtMs: removed?.at ?? 0, removedBy: removed?.by ?? "" };
-}
-
-function presentTrial({ sweep, index, parameters }: Trial): NonNullable<Job["trial"]> {
-  const texts = Object.entries(parameters).map(([name, value]) => [name, String(value)] as const);
-  return { sweepId: sweep, index, parameters: Object.fromEntries(texts) };
 }
 
 export function presentWait({
@@ -137,8 +132,9 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
         .filter((text) => text !== "")
         .join("; ");
     }
-    case "starting":
     case "succeeded":
+      return describeMissingMetric(record);
+    case "starting":
       return "";
   }
 }

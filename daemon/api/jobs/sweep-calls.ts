@@ -25,6 +25,9 @@ import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../ap
 import { CallError } from "../call-error.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
+import { presentResults, withLiveReading } from "./present-trials.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
+import { whyNotRemovable } from "../../../scheduler/state/apply/job-removal.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -45,8 +48,10 @@ export async function createSweep(
       ? parsed.faults
       : await faultsOfJobs(context, { requestId, submittedBy }, parsed);
   if (parsed.kind === "faults" || faults.length > 0) return { jobId: 0, faults: [...faults] };
-  const { name, trials, atOnce } = parsed;
-  const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce } };
+  const { name, trials, atOnce, rules } = parsed;
+  if (Object.keys(rules).length > 0)
+    needFormat(context, "use metric, earlyStopping or maxFailures in a sweep", 3);
+  const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce, ...rules } };
   const result = await resultOf(
     storeOf(context).propose({ kind: "submitSweep", at: context.now(), ...asked }),
   );
@@ -84,9 +89,12 @@ async function faultsOfJobs(
   return [];
 }
 
-export async function getSweep(context: ApiContext, { sweepId }: GetSweepRequest__Output): Promise<Sweep> {
+export async function getSweep(
+  context: ApiContext,
+  { sweepId, ranked }: GetSweepRequest__Output,
+): Promise<Sweep> {
   const view = (await freshStore(context)).view();
-  return presentSweep(view, findSweep(view, sweepId));
+  return presentSweep(context, view, findSweep(view, sweepId), ranked);
 }
 
 export async function listSweeps(
@@ -103,7 +111,7 @@ export async function listSweeps(
   const shown = left.toSorted((a, b) => b.id - a.id).slice(0, most);
   const sweeps: Sweep[] = [];
   for (const sweep of shown) {
-    sweeps.push({ ...presentSweep(view, sweep), sweepFile: "" });
+    sweeps.push({ ...presentSweep(context, view, sweep), sweepFile: "" });
     await nextTurn();
   }
   const more = left.length - shown.length;
@@ -145,12 +153,17 @@ async function change(
   return getSweep(context, { sweepId });
 }
 
-function presentSweep(view: StateView, sweep: SweepRecord): Sweep {
+function presentSweep({ activityOf }: ApiContext, view: StateView, sweep: SweepRecord, ranked = 0): Sweep {
   const trialsByState: Record<string, number> = {};
   // A trial that will be submitted again counts as not yet submitted.
   const again = new Set(sweep.stopped === null ? indexesOf(sweep.again) : []);
   for (const [index, { state }] of view.trialsOf(sweep.id))
     if (!again.has(index)) trialsByState[state.kind] = (trialsByState[state.kind] ?? 0) + 1;
+  const { metric, earlyStopping, maxFailures } = sweep;
+  const trials = view
+    .trialsOf(sweep.id)
+    .values()
+    .map((job) => withLiveReading(job, activityOf));
   return {
     id: sweep.id,
     name: sweep.name,
@@ -162,5 +175,11 @@ function presentSweep(view: StateView, sweep: SweepRecord): Sweep {
     stopped: sweep.stopped ?? "",
     ...(sweep.held && { heldBy: sweep.held.by }),
     sweepFile: sweep.file,
+    ended: whyNotRemovable(view, sweep.id) === null,
+    ...defined({ earlyStopping, maxFailures }),
+    ...(metric && {
+      metric: { name: metric.name, goal: metric.goal },
+      ...presentResults([...trials], ranked),
+    }),
   };
 }

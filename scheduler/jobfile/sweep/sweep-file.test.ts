@@ -100,7 +100,7 @@ describe("a trial", () => {
       },
     });
     const names = [first, again, second].map((trial) => (trial.kind === "trial" ? trial.spec.name : ""));
-    expect(names[0]).toMatch(/^sizes_[0-9a-f]{16}$/);
+    expect(names[0]).toMatch(/^sizes_0_.*nodes-\d/);
     expect(names[1]).toBe(names[0]);
     expect(names[2]).not.toBe(names[0]);
   });

@@ -3,7 +3,7 @@ import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec, NamedValue } from "../../model/job/job.ts";
 import { placeOfSecret } from "../../model/secrets/secret.ts";
-import type { TrialParameters } from "../../model/job/sweep.ts";
+import type { SweepRules, TrialParameters } from "../../model/job/sweep.ts";
 import { asMeant } from "../text/as-meant.ts";
 import { faultOfKind } from "../text/file-kind.ts";
 import { DEFAULT_WORKSPACE } from "../normalise.ts";
@@ -24,13 +24,17 @@ import {
 } from "./sweep-space.ts";
 import { hasShorthands } from "../shorthands.ts";
 import { toJobSpec } from "../to-job-spec.ts";
+import { defined, given } from "../../model/defined.ts";
+import { METRIC_GOALS } from "../../model/metrics/metric.ts";
 
 /** The most trials of one sweep, unless the file says `allowManyTrials: true`. */
 export const TRIALS_MAX = 100_000;
 /** The most trials that any sweep may have. */
 const TRIALS_EVER = 10_000_000;
 const AT_ONCE_DEFAULT = 1_000;
-const HASH_LENGTH = 16;
+const DIVISOR_DEFAULT = 3;
+/** Leaves space in the names of trials for an index and some parameters. */
+const SWEEP_NAME_LENGTH_MAX = 47;
 /** How many trials of each of two kinds are checked before a sweep is accepted, see `trialsToCheck`. */
 const TRIALS_CHECKED_MAX = 150;
 
@@ -68,9 +72,42 @@ const parameter = record({
     .optional(),
 });
 
+const PRINTED_NAME = "a name as the trial prints it, such as val_loss: at most 100 characters, without =";
+const printedName = z.string(PRINTED_NAME).regex(/^(?!\s)[^=\p{Cc}]{1,100}(?<![\s:])$/u, PRINTED_NAME);
+
+const metricProperty = record({
+  name: printedName.describe(
+    "Its name in the output, as in `val_loss=0.31`, or its tag in TensorBoard's event files.",
+  ),
+  goal: z
+    .enum(METRIC_GOALS, "minimize or maximize")
+    .describe("Whether the lowest or the highest value is the best."),
+  step: printedName
+    .describe(
+      "The name of the step in the output. Default: epoch, else step or iteration, else the reports are counted.",
+    )
+    .optional(),
+  logDir: text("a path")
+    .describe(
+      "The folder with one trial's event files; it may contain `parameters['LR']`. Default: the job's own folders.",
+    )
+    .optional(),
+});
+
+const earlyStoppingProperty = record({
+  firstRung: finite
+    .positive("a number above 0")
+    .describe("The step at which trials are first compared. A tenth of the run is a cautious choice."),
+  divisor: wholeNumber(2, 100)
+    .describe(
+      `One in this many trials passes a rung, and the next rung is at this many times the step. Default: ${DIVISOR_DEFAULT}.`,
+    )
+    .optional(),
+});
+
 export const sweepFile = record({
   name: resourceName("the sweep's name")
-    .max(NAME_LENGTH_MAX - HASH_LENGTH - 1, `at most ${NAME_LENGTH_MAX - HASH_LENGTH - 1} characters`)
+    .max(SWEEP_NAME_LENGTH_MAX, `at most ${SWEEP_NAME_LENGTH_MAX} characters`)
     .describe("The sweep's name. Trials are named after it and their parameters."),
   parameters: z
     .record(parameterName, parameter, "a map of names to parameters")
@@ -87,6 +124,13 @@ export const sweepFile = record({
     .optional(),
   atOnce: wholeNumber(1, 100_000)
     .describe(`At most this many trials are queued or running at the same time. Default: ${AT_ONCE_DEFAULT}.`)
+    .optional(),
+  metric: metricProperty.describe("The number by which trials are ranked.").optional(),
+  earlyStopping: earlyStoppingProperty
+    .describe("Stops trials whose metric falls behind (ASHA). Needs metric.")
+    .optional(),
+  maxFailures: wholeNumber(0, TRIALS_EVER)
+    .describe("Once more trials than this have failed, no further trial starts. Default: no limit.")
     .optional(),
   allowManyTrials: z
     .boolean("true or false")
@@ -106,6 +150,7 @@ export interface ParsedSweep {
   readonly name: string;
   readonly trials: number;
   readonly atOnce: number;
+  readonly rules: SweepRules;
   /** Its job has a property that daemons before format 3 cannot read. */
   readonly hasShorthands: boolean;
   /** A selection of the trials. It contains each value of each parameter at least once, up to a limit. */
@@ -198,21 +243,40 @@ export function parseSweepFile(file: string): ParsedSweep | Faults {
     name: found.name,
     trials,
     atOnce: found.atOnce ?? AT_ONCE_DEFAULT,
+    rules: rulesOf(found),
     hasShorthands: hasShorthands(found.job),
     trialsToCheck: () =>
       trialsToCheck(
         trials,
         grids.map((grid) => grid.length),
       ),
-    trial: (index) => trialOf(found, parametersAt(space, grids, index)),
+    trial: (index) => trialOf(found, index, parametersAt(space, grids, index)),
   };
+}
+
+function rulesOf({ metric, earlyStopping, maxFailures }: SweepFile): SweepRules {
+  return defined({
+    metric: metric && defined(metric),
+    earlyStopping: earlyStopping && { ...earlyStopping, divisor: earlyStopping.divisor ?? DIVISOR_DEFAULT },
+    maxFailures,
+  });
+}
+
+/** The sweep's rules that the node of this trial needs. */
+export function rulesOfTrial(
+  { metric, earlyStopping }: SweepRules,
+  parameters: TrialParameters,
+): Omit<SweepRules, "maxFailures"> {
+  const logDir = given(metric?.logDir, (path) => String(fillIn(path, parameters)));
+  return defined({ metric: metric && defined({ ...metric, logDir }), earlyStopping });
 }
 
 function trialOf(
   { name: prefix, job }: SweepFile,
+  index: number,
   parameters: TrialParameters,
 ): ReturnType<ParsedSweep["trial"]> {
-  const document = { ...(fillIn(job, parameters) as object), name: `${prefix}_${hashOf(parameters)}` };
+  const document = { ...(fillIn(job, parameters) as object), name: trialName(prefix, index, parameters) };
   const parsed = parseJobDocument(document);
   const wrong = parsed.kind === "faults" ? parsed.faults : faultsOfJob(parsed);
   if (parsed.kind === "faults" || wrong.length > 0)
@@ -241,7 +305,7 @@ export function faultsOfTrial(parameters: TrialParameters, faults: readonly Faul
 const PLACEHOLDER = /parameters\['([A-Z0-9_]+)'\]/g;
 
 /** Replaces `parameters['NAME']` by the values. If it is the whole property, a number stays a number. */
-function fillIn(document: unknown, parameters: TrialParameters): unknown {
+export function fillIn(document: unknown, parameters: TrialParameters): unknown {
   if (typeof document === "string") {
     const [whole] = document.matchAll(PLACEHOLDER);
     const only = whole?.[0] === document ? parameters[whole[1] ?? ""] : undefined;
@@ -266,12 +330,21 @@ function faultsOfJob({
   return [...missing, ...shown];
 }
 
-function faultsOfSweep({ parameters, search = "grid", trials, job }: SweepFile): readonly Fault[] {
+function faultsOfSweep({
+  parameters,
+  search = "grid",
+  trials,
+  job,
+  metric,
+  earlyStopping,
+}: SweepFile): readonly Fault[] {
   const faults: Fault[] = [];
   const report = (path: string, found: string, allowed: string): void =>
     void faults.push({ path, found, allowed });
   const names = Object.keys(parameters);
   if (names.length === 0) report("parameters", "none", "one parameter or more");
+  if (earlyStopping !== undefined && metric === undefined)
+    report("metric", "nothing", "a metric for earlyStopping, such as {name: val_loss, goal: minimize}");
   if ("name" in job)
     report("job.name", "a name", "nothing: trials are named after the sweep and their parameters");
   for (const name of ["after", "inputsFrom"])
@@ -284,11 +357,11 @@ function faultsOfSweep({ parameters, search = "grid", trials, job }: SweepFile):
     report("trials", "trials with a grid", "only with search: random");
   for (const [key, { values, files, sets, start, end, step, count, scale }] of Object.entries(parameters)) {
     const path = `parameters.${key}`;
-    const given = [values, files, sets, start ?? end].filter((one) => one !== undefined).length;
-    if (given !== 1) report(path, `${given} kinds of values`, "one of values, files, sets, or start and end");
+    const kinds = [values, files, sets, start ?? end].filter((one) => one !== undefined).length;
+    if (kinds !== 1) report(path, `${kinds} kinds of values`, "one of values, files, sets, or start and end");
     else if (files !== undefined)
       report(`${path}.files`, files, "values; gpumesh sweep create makes them from the matching files");
-    if (given !== 1 || (start === undefined && end === undefined)) continue;
+    if (kinds !== 1 || (start === undefined && end === undefined)) continue;
     if (start === undefined || end === undefined || start >= end) {
       report(path, `${start ?? "nothing"} to ${end ?? "nothing"}`, "a start below the end");
       continue;
@@ -339,11 +412,18 @@ function trialsToCheck(trials: number, lengths: readonly number[]): Iterable<num
   return found;
 }
 
-/** FNV-1a of 64 bits: the same hash for the same parameters, on every machine. */
-function hashOf(parameters: TrialParameters): string {
-  let hash = 0xcbf29ce484222325n;
-  for (const letter of JSON.stringify(parameters)) {
-    hash = BigInt.asUintN(64, (hash ^ BigInt(letter.codePointAt(0) ?? 0)) * 0x100000001b3n);
-  }
-  return hash.toString(16).padStart(HASH_LENGTH, "0");
+/** `search_7_lr-0.001_net-vgg`: the index makes it unique, and the parameters that fit follow in short. */
+function trialName(sweep: string, index: number, parameters: TrialParameters): string {
+  return Object.entries(parameters)
+    .map(([key, one]) => `_${key.toLowerCase()}-${abbreviate(one).replaceAll(/[^-.\w]+/g, "-")}`)
+    .reduce(
+      (name, part) => (name.length + part.length > NAME_LENGTH_MAX ? name : name + part),
+      `${sweep}_${index}`,
+    );
+}
+
+/** Three digits of a fraction, or the last part of a path. */
+function abbreviate(one: string | number): string {
+  if (typeof one === "string") return one.split("/").findLast((part) => part !== "") ?? "";
+  return String(Number.isInteger(one) ? one : Number(one.toPrecision(3)));
 }

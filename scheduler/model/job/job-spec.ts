@@ -32,6 +32,7 @@ import { volume } from "./volume.ts";
 import { CHECKPOINT_SAVERS } from "./checkpoint.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 import type { Account } from "../users/account.ts";
+import { earlyStopping, metric } from "../metrics/metric.ts";
 
 const jobNumber = z.int().min(1).transform(jobId);
 const pythonScript = z.object({ interpreter: text, path: text, arguments: text });
@@ -194,6 +195,8 @@ const trial: z.ZodType<Trial> = z.object({
   sweep: jobNumber,
   index: count,
   parameters: z.record(name, z.union([text, z.number()])),
+  metric: metric.exactOptional(),
+  earlyStopping: earlyStopping.exactOptional(),
 });
 
 /** Everything in which the alternatives of one job may differ: what it runs on, and the processes that fit there. */

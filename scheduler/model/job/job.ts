@@ -12,6 +12,7 @@ import type { JobResults } from "./results.ts";
 import type { Hang } from "./hang.ts";
 import type { JobSettings } from "../pool/job-settings.ts";
 import type { JobHold } from "./job-change.ts";
+import type { MetricReading } from "../metrics/metric.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -102,6 +103,8 @@ export interface ArrayMember {
 export interface ArrayShape {
   readonly indexes: IndexSet;
   readonly atOnce: number | null;
+  /** Once more tasks have failed, those that wait are cancelled; absent for no limit. Only from format 3 on. */
+  readonly maxFailures?: number;
 }
 
 /** The grace period, from SIGTERM to SIGKILL, for ranks that must stop although nothing has failed. */
@@ -383,6 +386,10 @@ export interface JobRecord extends Submission {
   readonly checkpointProblem?: string;
   /** Absent if it never hung. */
   readonly hang?: Hang;
+  /** A trial's metric, as of its newest rung or the end of an attempt. Only from format 3 on. */
+  readonly reading?: MetricReading;
+  /** Early stopping cancels the trial, or has done so. */
+  readonly stoppedEarly?: true;
   /** Newest last, at most `HISTORY_LENGTH_MAX`. */
   readonly history: readonly PastAttempt[];
 }

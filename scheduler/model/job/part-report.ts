@@ -1,5 +1,6 @@
 import type { ReportedExit, Outage } from "./job.ts";
 import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
+import type { MetricReading } from "../metrics/metric.ts";
 
 /** What a node reports about its part of a gang. */
 export type PartReport =
@@ -22,7 +23,13 @@ export type PartReport =
   /** All tasks of the part ended by themselves. */
   | { readonly kind: "exited"; readonly exits: readonly ReportedExit[] }
   /** Nothing of the attempt runs here any more, and the ledger says so on disk. */
-  | { readonly kind: "stopped"; readonly exits: readonly ReportedExit[]; readonly noRankBegan?: true };
+  | {
+      readonly kind: "stopped";
+      readonly exits: readonly ReportedExit[];
+      readonly noRankBegan?: true;
+      /** From the first node of a trial that has a metric. */
+      readonly reading?: MetricReading;
+    };
 
 /**
  * Whether a part that first exited with success has failed since: its workers end, and its server crashes while

@@ -1,6 +1,7 @@
 import type { JobId } from "../ids.ts";
 import type { JobSpec } from "./job.ts";
-import type { Sweep } from "./sweep.ts";
+import type { Sweep, SweepRules } from "./sweep.ts";
+import type { MetricReading } from "../metrics/metric.ts";
 
 /* The commands about sweeps; see Command. */
 
@@ -9,7 +10,7 @@ export interface SubmitSweep {
   readonly at: number;
   readonly requestId: string;
   readonly submittedBy: string;
-  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce">;
+  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached"> & SweepRules;
 }
 
 /** The next trial of a sweep becomes a job. */
@@ -18,6 +19,15 @@ export interface SubmitTrial {
   readonly at: number;
   /** The job's spec, which names the sweep and the trial. */
   readonly spec: JobSpec;
+}
+
+/** A running trial has reached further rungs of early stopping. Only from format 3 on. */
+export interface NoteRungs {
+  readonly kind: "noteRungs";
+  readonly at: number;
+  readonly job: JobId;
+  readonly attempt: number;
+  readonly reading: MetricReading;
 }
 
 /** Submits no more trials, and ends those that have not ended. */

@@ -1,8 +1,9 @@
 import type { JobId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
-import type { Submission } from "./job.ts";
+import type { JobSpec, Submission } from "./job.ts";
 import type { Confinement } from "../users/confinement.ts";
 import type { JobHold } from "./job-change.ts";
+import type { EarlyStopping, Metric } from "../metrics/metric.ts";
 
 /** A trial's value for each parameter, by name. */
 export type TrialParameters = Readonly<Record<string, string | number>>;
@@ -12,13 +13,21 @@ export interface Trial {
   readonly sweep: JobId;
   readonly index: number;
   readonly parameters: TrialParameters;
+  /** As in the sweep's file. Both only from format 3 on. */
+  readonly metric?: Metric;
+  readonly earlyStopping?: EarlyStopping;
+}
+
+/** How a sweep judges its trials, as its file says. Only from format 3 on. */
+export interface SweepRules extends Pick<Trial, "metric" | "earlyStopping"> {
+  readonly maxFailures?: number;
 }
 
 /**
  * Jobs that are made from one file, each with other parameters. New ones are submitted as earlier ones end, so a
  * sweep of any size costs only what its current jobs cost.
  */
-export interface Sweep extends Omit<Submission, "spec">, Confinement {
+export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules {
   readonly name: string;
   /** The text from which the trials are made, already checked. */
   readonly file: string;
@@ -34,4 +43,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement {
   readonly stopped: string | null;
   /** While it is set, no trial is submitted. Only from format 3 on. */
   readonly held?: JobHold;
+  /** With `maxFailures`: the trials that failed since the sweep was submitted or resubmitted. */
+  readonly failures?: number;
+  /** Every trial gets these from the submitter. Only from format 3 on. */
+  readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
 }

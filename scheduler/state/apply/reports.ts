@@ -14,6 +14,7 @@ import { isProgress, withChange, withCheckpoint } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { startGang } from "./placement.ts";
+import { withFinalReading } from "./early-stopping.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -61,8 +62,14 @@ function take(context: Context, report: PartReport): ApplyResult {
       return takeSaved(context, report);
     case "exited":
       return takeExited(context, report.exits);
-    case "stopped":
-      return takeStopped(context, report);
+    case "stopped": {
+      const { reading, ...stopped } = report;
+      const { state, job, current } = context;
+      return takeStopped(
+        reading ? { ...context, job: withFinalReading(state, job, current, reading) } : context,
+        stopped,
+      );
+    }
   }
 }
 

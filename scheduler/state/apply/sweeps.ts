@@ -37,13 +37,17 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   if (state.openTrialsOf(sweep.id) >= sweep.atOnce)
     return stale(`sweep ${sweep.id} has as many trials as may run`);
 
-  const tries = state.trialsOf(sweep.id).get(trial.index)?.id ?? 0;
-  const requestId = `${sweep.requestId}/${trial.index}/${tries}`;
+  const earlier = state.trialsOf(sweep.id).get(trial.index);
+  const requestId = `${sweep.requestId}/${trial.index}/${earlier?.id ?? 0}`;
   const { submittedBy, queuedFrom } = sweep;
   const whole = confine(withVersions(state, spec), sweep);
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
-  enterJob(state, newJob(submission));
+  // A trial enters each rung once, however often it is submitted.
+  enterJob(state, {
+    ...newJob(submission),
+    ...(earlier?.reading && { reading: { rungs: earlier.reading.rungs } }),
+  });
   const next = sweep.again.length > 0 ? sweep.next : sweep.next + 1;
   state.putSweep({ ...sweep, next, again: without(sweep.again, first) });
   return { kind: "job", job: submission.id };
@@ -72,7 +76,7 @@ export function resubmitSweep(state: State, command: ResubmitSweep): ApplyResult
     if (sweep === undefined) return refused("not-found", `there is no sweep ${command.sweep}`);
     if (sweep.removed !== undefined)
       return refused("impossible", `the file of sweep ${sweep.id} was removed: submit it again`);
-    const newest = [...state.trialsOf(sweep.id)];
+    const newest = [...state.trialsOf(sweep.id)].filter(([, job]) => !job.stoppedEarly);
     const ending = newest.filter(([, job]) => willFail(job)).length;
     if (ending > 0)
       return refused(
@@ -83,7 +87,8 @@ export function resubmitSweep(state: State, command: ResubmitSweep): ApplyResult
     if (failed.length === 0 && sweep.again.length === 0 && sweep.stopped === null)
       return refused("impossible", `no trial of sweep ${sweep.id} has failed`);
     const again = new Set([...indexesOf(sweep.again), ...failed.map(([index]) => index)]);
-    state.putSweep({ ...sweep, again: indexSet([...again].toSorted((a, b) => a - b)), stopped: null });
+    const { failures: _, ...forgiven } = sweep;
+    state.putSweep({ ...forgiven, again: indexSet([...again].toSorted((a, b) => a - b)), stopped: null });
     return APPLIED;
   });
 }

@@ -1,10 +1,19 @@
 import type { JobId } from "../../model/ids.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { costOf } from "../../model/metrics/metric.ts";
+
+/** How many finite values a rung has, and how many of them are strictly better than a new one. */
+export interface Standing {
+  readonly others: number;
+  readonly better: number;
+}
 
 /** The jobs of sweeps, by trial. */
 export class TrialIndex {
   readonly #newest = new Map<JobId, Map<number, JobRecord>>();
   readonly #open = new Map<JobId, number>();
+  /** The finite costs at each rung of each sweep, ascending. */
+  readonly #rungs = new Map<JobId, number[][]>();
 
   of(sweep: JobId): ReadonlyMap<number, JobRecord> {
     return this.#newest.get(sweep) ?? new Map<number, JobRecord>();
@@ -12,6 +21,11 @@ export class TrialIndex {
 
   open(sweep: JobId): number {
     return this.#open.get(sweep) ?? 0;
+  }
+
+  standing(sweep: JobId, rung: number, cost: number): Standing {
+    const costs = this.#rungs.get(sweep)?.[rung] ?? [];
+    return { others: costs.length, better: countBelow(costs, cost) };
   }
 
   move(before: JobRecord | undefined, job: JobRecord): void {
@@ -22,6 +36,31 @@ export class TrialIndex {
     this.#open.set(trial.sweep, this.open(trial.sweep) + change);
     const trials = this.#newest.get(trial.sweep) ?? new Map<number, JobRecord>();
     this.#newest.set(trial.sweep, trials);
-    if ((trials.get(trial.index)?.id ?? 0) <= job.id) trials.set(trial.index, job);
+    const known = trials.get(trial.index);
+    if ((known?.id ?? 0) > job.id) return;
+    trials.set(trial.index, job);
+    this.#enter(job, known?.reading?.rungs.length ?? 0);
   }
+
+  /** A trial's list of values only grows, also from one of its jobs to the next. */
+  #enter({ spec: { trial }, reading }: JobRecord, fromRung: number): void {
+    if (trial?.metric === undefined || reading === undefined) return;
+    const rungs = this.#rungs.get(trial.sweep) ?? [];
+    this.#rungs.set(trial.sweep, rungs);
+    for (const [rung, value] of reading.rungs.entries().drop(fromRung)) {
+      const cost = costOf(value, trial.metric);
+      const costs = (rungs[rung] ??= []);
+      if (cost < Infinity) costs.splice(countBelow(costs, cost), 0, cost);
+    }
+  }
+}
+
+function countBelow(ascending: readonly number[], limit: number): number {
+  let [low, high] = [0, ascending.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((ascending[middle] ?? limit) < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

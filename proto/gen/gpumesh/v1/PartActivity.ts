@@ -24,6 +24,11 @@ export interface PartActivity {
    * for the ranks of the other nodes.
    */
   'ranksEnded'?: (boolean);
+  /**
+   * A MetricReading, from the first node of a trial that has reported its sweep's metric.
+   */
+  'readingJson'?: (string);
+  '_readingJson'?: "readingJson";
 }
 
 export interface PartActivity__Output {
@@ -48,4 +53,9 @@ export interface PartActivity__Output {
    * for the ranks of the other nodes.
    */
   'ranksEnded': (boolean);
+  /**
+   * A MetricReading, from the first node of a trial that has reported its sweep's metric.
+   */
+  'readingJson'?: (string);
+  '_readingJson'?: "readingJson";
 }

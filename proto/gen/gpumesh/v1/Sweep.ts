@@ -1,5 +1,8 @@
 // Original file: proto/gpumesh/v1/sweeps.proto
 
+import type { SweepMetric as _gpumesh_v1_SweepMetric, SweepMetric__Output as _gpumesh_v1_SweepMetric__Output } from '../../gpumesh/v1/SweepMetric.ts';
+import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from '../../gpumesh/v1/EarlyStopping.ts';
+import type { RankedTrial as _gpumesh_v1_RankedTrial, RankedTrial__Output as _gpumesh_v1_RankedTrial__Output } from '../../gpumesh/v1/RankedTrial.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Sweep {
@@ -25,7 +28,46 @@ export interface Sweep {
    * As in Job.
    */
   'heldBy'?: (string);
+  /**
+   * All submitted trials have ended, and no more will follow.
+   */
+  'ended'?: (boolean);
+  /**
+   * As in the sweep's file.
+   */
+  'metric'?: (_gpumesh_v1_SweepMetric | null);
+  /**
+   * As in the sweep's file.
+   */
+  'earlyStopping'?: (_gpumesh_v1_EarlyStopping | null);
+  /**
+   * As in the sweep's file.
+   */
+  'maxFailures'?: (number);
+  /**
+   * How many of the cancelled trials were stopped early.
+   */
+  'stoppedEarly'?: (number);
+  /**
+   * The best of the trials that succeeded with a finite value; absent for none.
+   */
+  'bestJobId'?: (number | string | Long);
+  /**
+   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   */
+  'warning'?: (string);
+  /**
+   * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
+   */
+  'ranking'?: (_gpumesh_v1_RankedTrial)[];
   '_heldBy'?: "heldBy";
+  '_ended'?: "ended";
+  '_metric'?: "metric";
+  '_earlyStopping'?: "earlyStopping";
+  '_maxFailures'?: "maxFailures";
+  '_stoppedEarly'?: "stoppedEarly";
+  '_bestJobId'?: "bestJobId";
+  '_warning'?: "warning";
 }
 
 export interface Sweep__Output {
@@ -51,5 +93,44 @@ export interface Sweep__Output {
    * As in Job.
    */
   'heldBy'?: (string);
+  /**
+   * All submitted trials have ended, and no more will follow.
+   */
+  'ended'?: (boolean);
+  /**
+   * As in the sweep's file.
+   */
+  'metric'?: (_gpumesh_v1_SweepMetric__Output | null);
+  /**
+   * As in the sweep's file.
+   */
+  'earlyStopping'?: (_gpumesh_v1_EarlyStopping__Output | null);
+  /**
+   * As in the sweep's file.
+   */
+  'maxFailures'?: (number);
+  /**
+   * How many of the cancelled trials were stopped early.
+   */
+  'stoppedEarly'?: (number);
+  /**
+   * The best of the trials that succeeded with a finite value; absent for none.
+   */
+  'bestJobId'?: (number);
+  /**
+   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   */
+  'warning'?: (string);
+  /**
+   * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
+   */
+  'ranking': (_gpumesh_v1_RankedTrial__Output)[];
   '_heldBy'?: "heldBy";
+  '_ended'?: "ended";
+  '_metric'?: "metric";
+  '_earlyStopping'?: "earlyStopping";
+  '_maxFailures'?: "maxFailures";
+  '_stoppedEarly'?: "stoppedEarly";
+  '_bestJobId'?: "bestJobId";
+  '_warning'?: "warning";
 }
