@@ -11,6 +11,7 @@ import type {
   ReservedPart,
   PartProgress,
 } from "../model/job/job.ts";
+import { describeNeed } from "../model/job/link.ts";
 import { RESTORE_HOLD, type JobHold } from "../model/job/job-change.ts";
 import { startsBefore } from "../model/job/time-limits.ts";
 import {
@@ -113,7 +114,7 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
 
 function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: number): WaitReason {
   if (job.held !== undefined) return waitsForRelease(job, job.held);
-  if (state.waitsFor !== undefined) return waitsForOthers(state.waitsFor);
+  if (state.waitsFor !== undefined) return waitsForOthers(view, state.waitsFor);
   const quota = quotaInTheWay(view, job);
   if (quota !== null) return quota;
   if (isHeldBack(view, job)) return waitsForSiblings(view, job);
@@ -150,10 +151,10 @@ function outOfTouch(nodes: readonly NodeId[]): string {
   );
 }
 
-const WORDS = { after: "end", afterok: "succeed", afternotok: "fail" } as const;
-
-function waitsForOthers(waitsFor: readonly Dependency[]): WaitReason {
-  const others = waitsFor.map(({ rule, job }) => `job ${job} to ${WORDS[rule]}`);
+function waitsForOthers(view: StateView, waitsFor: readonly Dependency[]): WaitReason {
+  const others = waitsFor.map(({ rule, job }) =>
+    describeNeed(`${view.sweeps.has(job) ? "sweep" : "job"} ${job}`, rule),
+  );
   return { kind: "dependency", summary: `needs ${listed(others)}` };
 }
 

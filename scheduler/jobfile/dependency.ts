@@ -21,9 +21,12 @@ export function fullDependency(text: string): string {
 }
 
 /** The rule and the name of a job that is not named by its number; null for one that is. */
-export function namedDependency(text: string): { readonly rule: string; readonly name: string } | null {
-  const [, rule = "", , , name] = DEPENDENCY_PATTERN.exec(fullDependency(text)) ?? [];
-  return name === undefined ? null : { rule, name };
+export function namedDependency(
+  text: string,
+): { readonly rule: Dependency["rule"]; readonly name: string } | null {
+  const [, word, , , name] = DEPENDENCY_PATTERN.exec(fullDependency(text)) ?? [];
+  const rule = DEPENDENCY_RULES.find((one) => one === word);
+  return rule === undefined || name === undefined ? null : { rule, name };
 }
 
 /** Throws for a text that has no job's number. */

@@ -3,6 +3,7 @@ import type { ApiTokenCommand } from "./tokens/api-token.ts";
 import type { QueueOrder } from "./queueing/need.ts";
 import type { CloudCommand } from "./pool/cloud-command.ts";
 import type { ArrayShape, Fence, JobSpec, ReservedPart, LaunchChoice } from "./job/job.ts";
+import type { Link } from "./job/link.ts";
 import type { JobId, NodeId, PoolId, Session } from "./ids.ts";
 import type { JoinTerms } from "./tokens/join-token.ts";
 import type { SetDataSet } from "./data/data-set.ts";
@@ -233,6 +234,8 @@ export interface SubmitJob {
   readonly array?: ArrayShape;
   /** The job's name in Batch AI's API, refused if it is taken; absent for other jobs. Only from format 2 on. */
   readonly resource?: PutOfResource;
+  /** More dependencies, on the jobs with these request ids. Only from format 3 on. */
+  readonly links?: readonly Link<string>[];
   readonly submittedBy: string;
 }
 

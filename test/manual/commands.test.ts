@@ -107,6 +107,8 @@ const files: Readonly<Record<string, string>> = {
   "home/job.yaml": JSON.stringify(small),
   "home/sweep.json": JSON.stringify({ name: "search", parameters: { LR: { values: [1, 2] } }, job: small }),
   "home/pool.yaml": "{}",
+  "home/fit.yaml": "{name: fit, slotsPerNode: 1, command: python3 train.py}",
+  "home/score.yaml": "{inputsFrom: [fit], slotsPerNode: 1, command: python3 eval.py}",
   "home/.gpumeshignore": ".*\nerrors\n",
   "home/.cache/huggingface/hub/models--gpt2/snapshots/607a30d/config.json": "{}",
   "home/train.py": "open('model.pt', 'w')",

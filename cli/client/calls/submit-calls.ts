@@ -47,7 +47,8 @@ export interface SubmitCalls {
   submit(jobFile: string, options?: SubmitOptions): Promise<Submitted>;
   /**
    * Queues 1 to 1000 jobs with one call, with at most 3 MiB of job files: all of them, or none if one has faults. The
-   * answers are in the order of the jobs. A job without a request id gets one here.
+   * answers are in the order of the jobs. A job without a request id gets one here. The jobs may name each other in
+   * `after` and `inputsFrom`.
    */
   submitAll(
     jobs: readonly (Omit<SubmitOptions, "array"> & { readonly jobFile: string })[],

@@ -1,22 +1,27 @@
 import type { Command } from "commander";
-import type { Explanation } from "../../client/client.ts";
-import { present, withMesh, type Bind } from "../../cli.ts";
-import { EXIT } from "../../exit-code.ts";
+import { describeNeed } from "../../../scheduler/model/job/link.ts";
+import type { Explanation, Mesh } from "../../client/client.ts";
+import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
 import { instant } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { describeWait } from "./describe-job.ts";
 import {
-  addFile,
+  addFiles,
   ARRAY_HELP,
   FILE_HELP,
   fileOf,
+  filesOf,
   printFaults,
+  printFileFaults,
   readJobFile,
+  readJobFiles,
   type FileOption,
 } from "../submit/job-file.ts";
-import { withJobNumbers } from "../submit/after-names.ts";
+import { withJobNumbers, withoutJobNames } from "../submit/after-names.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
+import { readPipeline, type PipelineFile } from "../submit/pipeline-files.ts";
 
 /** `gpumesh job why` and `gpumesh job plan` */
 export function addExplainCommands(group: Command, bind: Bind): void {
@@ -42,11 +47,16 @@ export function addWhyCommand(group: Command, bind: Bind): void {
 function addPlanCommand(group: Command, bind: Bind): void {
   const plan = group
     .command("plan")
-    .description("show what would happen to a job if you submitted it now; queues nothing")
+    .description("show what would happen to a job or a pipeline if you submitted it now; queues nothing")
     .option("--array <indexes>", ARRAY_HELP);
-  bind<FileOption & { readonly array?: string }>(addFile(plan, FILE_HELP), async (cli, options, words) => {
-    const text = await readJobFile(cli, fileOf(options, words));
+  bind<FileOption & { readonly array?: string }>(addFiles(plan, FILE_HELP), async (cli, options, words) => {
     const { array } = options;
+    const paths = filesOf(options, words);
+    if (paths.length > 1) {
+      if (array !== undefined) throw new CliError("--array is for one job file", EXIT.usage);
+      return planSeveral(cli, options, paths);
+    }
+    const text = await readJobFile(cli, fileOf(options, words));
     return withMesh(cli, options, async (mesh) => {
       const jobFile = await withJobNumbers(mesh, text);
       const secrets = await ownSecrets(cli, jobFile);
@@ -56,6 +66,38 @@ function addPlanCommand(group: Command, bind: Bind): void {
       return EXIT.ok;
     });
   });
+}
+
+/** Plans each job by itself: the others take no nodes from it. */
+async function planSeveral(cli: Cli, options: GlobalOptions, paths: readonly string[]): Promise<number> {
+  const texts = await readJobFiles(cli, paths);
+  const pipeline = await readPipeline(texts);
+  if (pipeline.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, pipeline);
+  return withMesh(cli, options, async (mesh) => {
+    const jobs: (Explanation & { readonly file: string })[] = [];
+    for (const [nth, file] of paths.entries())
+      jobs.push({ file, ...(await planLinked(cli, mesh, texts[nth] ?? "", pipeline[nth]?.links ?? [])) });
+    if (jobs.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, jobs);
+    await present(cli, options, { jobs }, (width) =>
+      jobs.map((job) => describeExplanation(job.file, job, width)).join(""),
+    );
+    return EXIT.ok;
+  });
+}
+
+/** For a job that waits for others of its submit, the mesh can only say whether it could ever run. */
+async function planLinked(
+  cli: Cli,
+  mesh: Mesh,
+  text: string,
+  links: PipelineFile["links"],
+): Promise<Explanation> {
+  const jobFile = await withoutJobNames(await withJobNumbers(mesh, text, links));
+  const alone = await mesh.plan(jobFile, { secrets: await ownSecrets(cli, jobFile) });
+  if (links.length === 0) return alone;
+  const needs = new Set(links.map(({ source, rule }) => describeNeed(source, rule)));
+  const unplaced = { nodes: [], preempts: [], wait: null, changes: [], alternative: 0, starts: null };
+  return { ...alone, ...unplaced, outcome: "waits", summary: `needs ${[...needs].join(", ")}` };
 }
 
 function describeExplanation(who: string, explanation: Explanation, width: number): string {

@@ -16,14 +16,22 @@ beforeEach(async () => {
         jobs: [job({ id: 9, name: "prepare", submittedBy: "bob" }), job({ id: 8, name: "prepare" })],
       }),
     SubmitJob: ({ request }, reply) => {
-      const parsed = parseJobFile(request.jobFile);
-      sent.push(parsed.kind === "job" ? parsed.job.after : parsed.faults);
+      sent.push(afterOf(request));
       reply(null, { jobId: 12, faults: [] });
+    },
+    SubmitJobs: ({ request: { jobs } }, reply) => {
+      sent.push(...jobs.map(afterOf));
+      reply(null, { jobs: jobs.map((_, nth) => ({ jobId: 12 + nth })) });
     },
     WatchJob: (call) => void call.write(job({ id: 12 })),
   });
 });
 afterEach(() => bench.end());
+
+function afterOf({ jobFile }: { readonly jobFile: string }): unknown {
+  const parsed = parseJobFile(jobFile);
+  return parsed.kind === "job" ? parsed.job.after : parsed.faults;
+}
 
 const toolkit = "customToolkitSettings: {commandLine: ls}";
 
@@ -35,14 +43,44 @@ describe("a job after another that has a name", () => {
     expect(sent).toEqual([["afternotok:8", "afterok:5"], ["afterok:8"]]);
   });
 
-  it("is not sent if there is none, or if that one is submitted with the same call", async () => {
+  it("is not sent if there is none", async () => {
     const unknown = await bench.run(["job", "submit", "-"], `{after: [clean], ${toolkit}}`);
     expect(unknown).toMatchObject({ exitCode: 1, stderr: "gpumesh: you have no job named clean\n" });
-    const prepare = join(bench.folder, "prepare.yaml");
-    writeFileSync(prepare, `{name: prepare, ${toolkit}}`);
-    const together = await bench.run(["job", "submit", prepare, "-"], `{after: [prepare], ${toolkit}}`);
-    expect(together).toMatchObject({ exitCode: 2, stdout: "" });
-    expect(together.stderr).toContain("the job named prepare has no number yet: submit its file first");
     expect(sent).toEqual([]);
+  });
+});
+
+describe("a pipeline", () => {
+  const files = (...jobs: readonly string[]): readonly string[] =>
+    jobs.map((properties, nth) => {
+      const path = join(bench.folder, `${nth}.yaml`);
+      writeFileSync(path, `{${properties}, ${toolkit}}`);
+      return path;
+    });
+
+  it("keeps the names of its jobs, except that a job's own name means an earlier one", async () => {
+    const ran = await bench.run([
+      "job",
+      "submit",
+      ...files("after: [prepare]", "name: prepare, after: [prepare]"),
+    ]);
+    expect(ran).toMatchObject({ exitCode: 0, stdout: "12\n13\n" });
+    expect(sent).toEqual([["afterok:prepare"], ["afterok:8"]]);
+  });
+
+  it.each(["validate", "plan", "submit"])("with a cycle is refused by job %s", async (command) => {
+    const ran = await bench.run([
+      "job",
+      command,
+      ...files("name: a, after: [b]", "name: b, inputsFrom: [a]"),
+    ]);
+    expect(ran).toMatchObject({ exitCode: 2, stdout: "" });
+    expect(ran.stderr).toContain("1.yaml: inputsFrom[0]: found a cycle: b waits for a, which waits for b");
+    expect(sent).toEqual([]);
+  });
+
+  it("reports the fault in a source's file, and not that its name is unknown", async () => {
+    const ran = await bench.run(["job", "submit", ...files("after: [a]", "name: a, nodeCount: 0")]);
+    expect(ran.stderr).toContain("1.yaml: nodeCount");
   });
 });

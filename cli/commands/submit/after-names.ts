@@ -1,43 +1,49 @@
-import { namedDependency } from "../../../scheduler/jobfile/dependency.ts";
+import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
+import { findReferences, withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { Mesh } from "../../client/client.ts";
-import { CliError, EXIT } from "../../exit-code.ts";
 import { newestNamed } from "../job/choice/job-words.ts";
 import { withOptions } from "./over-file.ts";
+import { mayHaveDependencies, type PipelineFile } from "./pipeline-files.ts";
 
 /**
  * The job file with numbers in place of the names in `after` and `inputsFrom`: those of the caller's newest jobs.
  *
- * @param others the files that are submitted with the same call. Their jobs have no numbers yet.
+ * @param links names that stay, because they mean jobs of the same submit
  */
 export async function withJobNumbers(
   mesh: Mesh,
   jobFile: string,
-  others: readonly string[] = [],
+  links: PipelineFile["links"] = [],
 ): Promise<string> {
-  // Most files come after no other job, so they need not be parsed here.
-  if (!/\b(?:after|inputsFrom)\b/.test(jobFile)) return jobFile;
-  const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
-  const parsed = parseJobFile(jobFile);
-  if (parsed.kind === "faults") return jobFile;
-  const { after, inputsFrom } = parsed.job;
-  const names = [...(after ?? []), ...(inputsFrom ?? [])].flatMap(
-    (text) => namedDependency(text)?.name ?? [],
-  );
-  if (names.length === 0) return jobFile;
+  const job = await parseDependent(jobFile);
+  if (job === null) return jobFile;
+  const { after, inputsFrom } = job;
+  const names = findReferences(job).map(({ source }) => source);
+  const earlier = new Set(names).difference(new Set(links.map(({ source }) => source)));
+  if (earlier.size === 0) return jobFile;
   const numbers = new Map<string, number>();
-  for (const name of new Set(names)) {
-    const isOther = others.map(parseJobFile).some((one) => one.kind === "job" && one.job.name === name);
-    if (isOther)
-      throw new CliError(
-        `the job named ${name} has no number yet: submit its file first, by itself`,
-        EXIT.usage,
-      );
-    numbers.set(name, (await newestNamed(mesh, name)).id);
-  }
-  const numbered = (text: string): string => text.replace(/[^:]+$/, (job) => String(numbers.get(job) ?? job));
+  for (const name of earlier) numbers.set(name, (await newestNamed(mesh, name)).id);
+  const numbered = (text: string): string =>
+    text.replace(/[^:]+$/, (name) => String(numbers.get(name) ?? name));
   return withOptions(
     jobFile,
     defined({ after: after?.map(numbered), inputsFrom: inputsFrom?.map(numbered) }),
   );
+}
+
+/** The job file with only the numbers in `after` and `inputsFrom`. */
+export async function withoutJobNames(jobFile: string): Promise<string> {
+  const job = await parseDependent(jobFile);
+  if (job === null) return jobFile;
+  const { after, inputsFrom } = withoutReferences(job);
+  return withOptions(jobFile, defined({ after, inputsFrom }));
+}
+
+/** Null for a file that has faults or surely no dependencies. */
+async function parseDependent(jobFile: string): Promise<NormalisedJob | null> {
+  if (!mayHaveDependencies(jobFile)) return null;
+  const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
+  const parsed = parseJobFile(jobFile);
+  return parsed.kind === "job" ? parsed.job : null;
 }

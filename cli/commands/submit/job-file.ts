@@ -29,6 +29,7 @@ import {
 } from "./common-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { placeOfFault, withOptions } from "./over-file.ts";
+import { readPipeline } from "./pipeline-files.ts";
 import { filePreparer, type Submission, type UploadFlags } from "./prepare-files.ts";
 import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
 import { ACCOUNT_PLACEHOLDER } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
@@ -40,8 +41,12 @@ import { describeFaultForTerminal, type Fault } from "../../../scheduler/model/f
 export function addJobFileCommands(group: Command, bind: Bind): void {
   const check = group
     .command("validate")
-    .description("check a job file, a sweep file or a pool file; needs no mesh");
-  bind<FileOption>(addFile(check, "YAML or JSON; - for stdin"), async (cli, options, words) => {
+    .description(
+      "check a job file, a sweep file, a pool file, or the job files of a pipeline; needs no mesh",
+    );
+  bind<FileOption>(addFiles(check, "YAML or JSON; - for stdin"), async (cli, options, words) => {
+    const paths = filesOf(options, words);
+    if (paths.length > 1) return validateSeveral(cli, options, paths);
     const path = fileOf(options, words);
     const { validate } = await import("./validate.ts");
     const text = await readJobFile(cli, path);
@@ -70,16 +75,35 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     .option("--upload-env", UPLOAD_ENV_HELP)
     .option("--follow-links", FOLLOW_LINKS_HELP);
   bind<FileOption & SubmitFlags>(addResumeOptions(addCommonOptions(submit)), async (cli, options, words) => {
-    const paths = options.file === undefined ? words : [options.file, ...words];
+    const paths = filesOf(options, words);
     const [only, ...others] = paths;
     if (only === undefined)
       throw new CliError("give the job file, or several: job submit a.yaml", EXIT.usage);
-    if (paths.filter((path) => path === "-").length > 1)
-      throw new CliError("- stands for stdin, which holds one job file: give it once", EXIT.usage);
     if (others.length === 0) return submitOne(cli, options, only);
     if (options.array !== undefined) throw new CliError("--array is for one job file", EXIT.usage);
     return submitSeveral(cli, options, paths);
   });
+}
+
+async function validateSeveral(cli: Cli, options: GlobalOptions, paths: readonly string[]): Promise<number> {
+  const { validatePipeline } = await import("./validate.ts");
+  const texts = await readJobFiles(cli, paths);
+  const checked = await validatePipeline(texts);
+  const valid = checked.filter((one) => one.kind === "valid");
+  if (valid.length < checked.length)
+    return printFileFaults(
+      cli,
+      options,
+      paths,
+      checked.map((one) => (one.kind === "faults" ? one : { faults: [] })),
+    );
+  for (const [nth, path] of paths.entries()) {
+    noteOddLetter(cli, path, texts[nth] ?? "");
+    for (const line of valid[nth]?.notes ?? []) note(cli, `${path}: ${line}`);
+  }
+  const jobs = valid.map(({ document }, nth) => ({ file: paths[nth], ...document }));
+  await present(cli, options, { jobs }, () => visibleLines(valid.map(({ text }) => text).join("---\n")));
+  return EXIT.ok;
 }
 
 interface SubmitFlags extends CommonFlags, ResumeFlags, UploadFlags {
@@ -109,46 +133,49 @@ async function submitSeveral(
   options: GlobalOptions & SubmitFlags,
   paths: readonly string[],
 ): Promise<number> {
-  const texts: string[] = [];
-  for (const path of paths) texts.push(await readJobFile(cli, path));
+  const texts = await readJobFiles(cli, paths);
   const asked = await Promise.all(texts.map((text) => withOptions(text, withCallerValues(cli, options))));
+  const pipeline = await readPipeline(asked);
+  if (pipeline.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, pipeline);
   return withMesh(cli, options, async (mesh) => {
     const prepare = filePreparer(cli, mesh, options);
     const jobs: Submission[] = [];
-    for (const one of asked) {
-      const others = asked.filter((other) => other !== one);
-      jobs.push(await prepare(one, others));
-    }
+    for (const [nth, one] of asked.entries()) jobs.push(await prepare(one, pipeline[nth]));
     const submitted = await mesh.submitAll(jobs);
     const results = submitted.map((one, nth) => ({
       file: paths[nth] ?? "",
       jobId: one.kind === "submitted" ? one.jobId : 0,
       faults: one.kind === "faults" ? one.faults : [],
     }));
-    const queued = results.filter(({ jobId }) => jobId !== 0);
-    await present(cli, options, { jobs: results }, () => queued.map(({ jobId }) => `${jobId}\n`).join(""));
-    if (queued.length === results.length) {
-      for (const [nth, text] of texts.entries()) noteOddLetter(cli, paths[nth] ?? "", text);
-      const first = jobs.findIndex((job) => job.pythonEnvironment !== undefined);
-      await noteEnvironment(cli, mesh, results[first]?.jobId ?? 0, jobs[first]?.pythonEnvironment);
-      return EXIT.ok;
-    }
-    if (options.output === "table") {
-      for (const { file, faults } of results)
-        for (const fault of faults)
-          note(
-            cli,
-            `${file}: ${describeFaultForTerminal({ ...fault, path: placeOfFault(fault.path, options) })}`.replaceAll(
-              "\n",
-              " ",
-            ),
-          );
-      const files = results.filter(({ faults }) => faults.length > 0).length;
-      const others = queued.length === 0 ? "no job was queued" : "only the jobs above were queued";
-      note(cli, `${files} of ${results.length} job files have faults; ${others}.`);
-    }
-    return EXIT.usage;
+    if (results.some(({ jobId }) => jobId === 0)) return printFileFaults(cli, options, paths, results);
+    await present(cli, options, { jobs: results }, () => results.map(({ jobId }) => `${jobId}\n`).join(""));
+    for (const [nth, text] of texts.entries()) noteOddLetter(cli, paths[nth] ?? "", text);
+    const first = jobs.findIndex((job) => job.pythonEnvironment !== undefined);
+    await noteEnvironment(cli, mesh, results[first]?.jobId ?? 0, jobs[first]?.pythonEnvironment);
+    return EXIT.ok;
   });
+}
+
+/** Prints the faults of several files, each with its file. Returns the exit code. */
+export async function printFileFaults(
+  cli: Cli,
+  options: GlobalOptions,
+  paths: readonly string[],
+  results: readonly { readonly jobId?: number; readonly faults: readonly Fault[] }[],
+): Promise<number> {
+  const jobs = results.map(({ jobId = 0, faults }, nth) => ({ file: paths[nth] ?? "", jobId, faults }));
+  const queued = jobs.filter(({ jobId }) => jobId !== 0);
+  await present(cli, options, { jobs }, () => queued.map(({ jobId }) => `${jobId}\n`).join(""));
+  if (options.output !== "table") return EXIT.usage;
+  for (const { file, faults } of jobs)
+    for (const fault of faults) {
+      const line = describeFaultForTerminal({ ...fault, path: placeOfFault(fault.path, options) });
+      note(cli, `${file}: ${line}`.replaceAll("\n", " "));
+    }
+  const files = jobs.filter(({ faults }) => faults.length > 0).length;
+  const others = queued.length === 0 ? "no job was queued" : "only the jobs above were queued";
+  note(cli, `${files} of ${jobs.length} job files have faults; ${others}.`);
+  return EXIT.usage;
 }
 
 /** Call it only for a file that was accepted. For a file with faults, the faults say more. */
@@ -183,9 +210,21 @@ export function addFile(command: Command, help: string): Command {
   return command.argument("[file]", help).option("-f, --file <file>", "the same");
 }
 
+/** Lets a command take one file or several. */
+export function addFiles(command: Command, help: string): Command {
+  return command.argument("[files...]", help).option("-f, --file <file>", "the same");
+}
+
+export function filesOf({ file }: FileOption, words: readonly string[]): readonly string[] {
+  const paths = file === undefined ? words : [file, ...words];
+  if (paths.filter((path) => path === "-").length > 1)
+    throw new CliError("- stands for stdin, which holds one job file: give it once", EXIT.usage);
+  return paths;
+}
+
 /** The one file of a command with `addFile`. */
-export function fileOf({ file }: FileOption, words: readonly string[]): string {
-  const [only, ...others] = [...(file === undefined ? [] : [file]), ...words];
+export function fileOf(options: FileOption, words: readonly string[]): string {
+  const [only, ...others] = filesOf(options, words);
   if (only === undefined) throw new CliError("give the file; - stands for stdin", EXIT.usage);
   if (others.length > 0) throw new CliError("give one file", EXIT.usage);
   return only;
@@ -196,6 +235,12 @@ const FILES_HELP = "job files, as with -f; a file that is named twice makes two 
 export const FILE_HELP = "the job file: YAML or JSON, native or Batch AI's job.json; - for stdin";
 
 const nameOf = (path: string): string => (path === "-" ? "stdin" : path);
+
+export async function readJobFiles(cli: Cli, paths: readonly string[]): Promise<readonly string[]> {
+  const texts: string[] = [];
+  for (const path of paths) texts.push(await readJobFile(cli, path));
+  return texts;
+}
 
 /** The text of a file, or of stdin for `-`. Throws a usage error that names the file and what is wrong with it. */
 export async function readJobFile(cli: Cli, path: string): Promise<string> {

@@ -16,6 +16,7 @@ import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { filePath } from "./file-path.ts";
 import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
+import type { PipelineFile } from "./pipeline-files.ts";
 
 export interface UploadFlags {
   readonly workdir?: string;
@@ -37,7 +38,7 @@ export function filePreparer(
   cli: Cli,
   mesh: Mesh,
   flags: UploadFlags,
-): (text: string, others?: readonly string[]) => Promise<Submission> {
+): (text: string, pipeline?: PipelineFile) => Promise<Submission> {
   const folder = resolve(cli.cwd, flags.workdir ?? ".");
   if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
   const gitFor = memoize((path: string) => readGitCommit(cli, path));
@@ -50,8 +51,8 @@ export function filePreparer(
     notePlace(cli, place);
     return place;
   });
-  return async (text, others) => {
-    const numbered = await withJobNumbers(mesh, text, others);
+  return async (text, pipeline) => {
+    const numbered = await withJobNumbers(mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
       /\b(?:command|setup|checkpoint|inputsFrom|workingDirectory)\b/.test(text) ||
@@ -63,7 +64,7 @@ export function filePreparer(
         cli,
         "its command runs only on the first node; to run it on each, write launch: {everyNode: {commandLine: ...}}",
       );
-    const request = placeRequest(cli, file, flags);
+    const request = forPipeline(placeRequest(cli, file, flags), pipeline);
     const isPlain = !request.inContainer && file?.job.setup === undefined;
     const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
     const place = await placeFor({ ...request, environment: toUpload?.prefix });
@@ -130,6 +131,14 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
   if (upload === false && (need.workdir === undefined || need.isGuess))
     return { ...request, checkpoint: undefined, inputsFrom: [] };
   return request;
+}
+
+/** Jobs of one submit pass files from copy to copy. A source that needs no folder has an empty one of its own. */
+function forPipeline(request: PlaceRequest, pipeline?: PipelineFile): PlaceRequest {
+  const takesInputs = pipeline?.links.some(({ input }) => input !== undefined) === true;
+  const needsFolder = (request.workdir ?? request.checkpoint ?? request.inputsFrom[0]) !== undefined;
+  const needsCopy = takesInputs || (pipeline?.givesInputs === true && needsFolder);
+  return needsCopy ? { ...request, upload: request.upload ?? true, inputsFrom: [] } : request;
 }
 
 /** Toolkits without a command line run a Python script. */

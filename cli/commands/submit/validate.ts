@@ -5,12 +5,13 @@ import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
 import { fileToKeep, parseSweepFile, readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { expandFileParameters } from "./file-parameters.ts";
+import { readPipeline, type PipelineFile } from "./pipeline-files.ts";
 
 type Validated =
   | { readonly kind: "faults"; readonly faults: readonly Fault[] }
   | {
       readonly kind: "valid";
-      readonly document: unknown;
+      readonly document: object;
       readonly text: string;
       readonly notes: readonly string[];
     };
@@ -21,13 +22,26 @@ export async function validate(text: string, folder: string): Promise<Validated>
   if (read.kind === "faults") return read;
   const kind = kindOfFile(read.value);
   if (kind === "sweep") return validateSweep(await expandFileParameters(text, folder));
-  const parsed = kind === "pool" ? parsePoolFile(text) : parseJobFile(text);
+  if (kind !== "pool") return validateJob(text);
+  const parsed = parsePoolFile(text);
   if (parsed.kind === "faults") return parsed;
-  if (parsed.kind === "pool") {
-    const { kind: _, ...pool } = parsed;
-    return valid({ pool });
-  }
-  const { job, notSupportedYet } = parsed;
+  const { kind: _, ...pool } = parsed;
+  return valid({ pool });
+}
+
+/** Checks job files that are submitted together. */
+export async function validatePipeline(texts: readonly string[]): Promise<readonly Validated[]> {
+  const pipeline = await readPipeline(texts);
+  return texts.map((text, nth) => validateJob(text, pipeline[nth]));
+}
+
+function validateJob(text: string, { links = [], faults = [] }: Partial<PipelineFile> = {}): Validated {
+  if (faults.length > 0) return { kind: "faults", faults };
+  const parsed = parseJobFile(text);
+  if (parsed.kind === "faults") return parsed;
+  const { job } = parsed;
+  const linked = new Set(links.map(({ source }) => source));
+  const notSupportedYet = parsed.notSupportedYet.filter(({ reason }) => !linked.has(reason));
   const notes = notSupportedYet.map(
     ({ path, reason, instead }) => `before it can run, ${path} needs ${instead} (it has ${reason})`,
   );

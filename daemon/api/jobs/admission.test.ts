@@ -6,7 +6,7 @@ import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { resubmitJob, resumeJob } from "./resubmit-job.ts";
-import { submitJob } from "./submit-calls.ts";
+import { submitJob, submitJobs } from "./submit-calls.ts";
 
 const content = (digit: string) => ({ id: digit.repeat(64), bytes: 1, nodes: ["one"] });
 
@@ -18,6 +18,13 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
   return {
     submit: (lines = "", fields: Partial<SubmitJobRequest__Output> = {}, user = "ann") =>
       submitJob(contextOf(store), { ...jobRequest(next().requestId, JOB_FILE + lines), ...fields }, user),
+    submitAll: async (...files: readonly string[]) => {
+      const jobs = files.map((file, nth) => jobRequest(`together-${nth}`, `{command: x, ${file}}`));
+      const { jobs: replies = [] } = await submitJobs(contextOf(store), { jobs }, "ann");
+      return replies.map(({ jobId: id, faults: [fault] = [] }) =>
+        fault ? `${fault.path}: ${fault.found}` : id,
+      );
+    },
     rerun: (id: number, afterMs = 0, user = "ann") =>
       resubmitJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id }, user),
     resume: (id: number, resumeArgs = "", afterMs = 0) =>
@@ -124,6 +131,38 @@ it("refuses inputs from a job that has no files to give, or that the user may no
   await expect(mesh.submit("inputsFrom: ['1']\n", {}, "bob")).rejects.toThrow(
     "job 1 belongs to another workspace",
   );
+});
+
+it("queues a pipeline once, with its sources first and its inputs in the order of the file", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.submit();
+  const files = ["inputsFrom: [a, 1, b], after: [a]", "name: b, after: ['after:a']", "name: a, array: 0-1"];
+  expect(await mesh.submitAll(...files)).toEqual([6, 5, 2]);
+  expect(await mesh.submitAll(...files)).toEqual([6, 5, 2]);
+  expect(mesh.spec(5)?.after).toEqual([{ rule: "after", job: 2 }]);
+  expect(mesh.spec(6)).toMatchObject({
+    inputsFrom: [2, 1, 5],
+    after: [1, 2, 5].map((job) => ({ rule: "afterok", job })),
+  });
+});
+
+it.each([
+  ["after[0]: a cycle: b waits for a", "name: a, after: [b]", "name: b, after: [a]"],
+  ["after[1]: c", "name: a", "after: [a, c]"],
+  ["inputsFrom[0]: job a, which runs in place", "name: a, workingDirectory: /a", "inputsFrom: [a]"],
+  ["inputsFrom: a job that runs in place", "name: a", "inputsFrom: [a], workingDirectory: /a"],
+  ["nodeCount", "after: [a]", "name: a, nodeCount: 0"],
+  ["nodeCount", "name: a", "after: [a], nodeCount: 9"],
+])("queues no job of a pipeline with the fault %s", async (fault, ...files) => {
+  const mesh = await meshOfFormat(3);
+  expect(await mesh.submitAll(...files)).toEqual([0, expect.stringContaining(fault)]);
+  expect(mesh.spec(1)).toBeUndefined();
+});
+
+it("refuses a pipeline while older voters would drop its dependencies", async () => {
+  const mesh = await meshOfFormat(2);
+  await expect(mesh.submitAll("name: a", "after: [a]")).rejects.toThrow("upgrade them first");
+  expect(mesh.spec(1)).toBeUndefined();
 });
 
 it("a rerun has the rights of the user who asks for it", async () => {

@@ -7,10 +7,20 @@ import { deadlineFaults, feasibility } from "../../../scheduler/explain/feasibil
 import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
 import { environmentFaults } from "../../../scheduler/explain/environment-faults.ts";
 import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
-import { faultOfUnsupported } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
+import {
+  faultOfUnsupported,
+  needsNumber,
+  notSupportedYet,
+} from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
 import { DEFAULT_WORKSPACE } from "../../../scheduler/jobfile/normalise.ts";
 import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
+import {
+  findReferences,
+  resolvePipeline,
+  withoutReferences,
+  type Reference,
+} from "../../../scheduler/jobfile/pipeline.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
 import { whyNotAs, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
@@ -19,6 +29,7 @@ import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { PutOfResource } from "../../../scheduler/model/resource.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
 import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
+import { listInputs, type Link } from "../../../scheduler/model/job/link.ts";
 import type { JobSchema } from "../../../proto/gen/gpumesh/v1/JobSchema.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
@@ -69,7 +80,10 @@ export async function submitJobs(
   checkBatch(request.jobs);
   const verdicts = await checkFeasibility(context, await parseAll(context, request.jobs, user), user);
   if (verdicts.every((one) => one.kind === "job")) {
-    const ids = await Promise.all(verdicts.map((one) => queue(context, one, user)));
+    for (const { spec } of verdicts) checkRights(context, spec, user);
+    const sourcesFirst = [...resolveNames(verdicts).keys()];
+    const queued = new Map(sourcesFirst.map((job) => [job, queue(context, job, user)]));
+    const ids = await Promise.all(verdicts.flatMap((job) => queued.get(job) ?? []));
     return { jobs: ids.map((id) => ({ jobId: id, faults: [] })) };
   }
   const view = storeOf(context).view();
@@ -110,6 +124,10 @@ interface ParsedJob {
   readonly spec: JobSpec;
   /** Null for a single job. */
   readonly array: ArrayShape | null;
+  /** The names in `after` and `inputsFrom`, which `spec` leaves out. */
+  readonly references?: readonly Reference[];
+  /** The jobs of the same call that have those names. */
+  readonly links?: readonly Link<ParsedJob>[];
 }
 type Verdict = ParsedJob | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
@@ -169,7 +187,9 @@ async function parse(
   const { requestId, jobFile, array: asked } = request;
   const parsed = await inTurns(parseJobFileInSteps(jobFile));
   if (parsed.kind === "faults") return parsed;
-  if (parsed.notSupportedYet.length === 0) {
+  const job = withoutReferences(parsed.job);
+  const unsupported = notSupportedYet(job);
+  if (unsupported.length === 0) {
     const text = asked === "" ? (parsed.job.array ?? null) : asked;
     const array = text === null ? null : parseArray(text);
     if (array?.kind === "fault")
@@ -177,7 +197,7 @@ async function parse(
         kind: "faults",
         faults: [{ path: "array", found: JSON.stringify(text), allowed: array.allowed }],
       };
-    const { job, secretValues } = parsed;
+    const { secretValues } = parsed;
     const ofUser = new Map(Object.entries(request.secrets));
     const spec = withSecrets(context, toJobSpec(placed(job)), secretValues, ofUser, requestId);
     if ("length" in spec) return { kind: "faults", faults: spec };
@@ -190,9 +210,15 @@ async function parse(
       needFormat(context, "give parts of slots");
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
     const whole = { ...spec, ...code, ...submitterFacts(context, request, spec, user) };
-    return { kind: "job", requestId, spec: whole, array: array?.array ?? null };
+    return {
+      kind: "job",
+      requestId,
+      spec: whole,
+      array: array?.array ?? null,
+      references: findReferences(parsed.job),
+    };
   }
-  return { kind: "faults", faults: parsed.notSupportedYet.map(faultOfUnsupported) };
+  return { kind: "faults", faults: unsupported.map(faultOfUnsupported) };
 }
 
 /** The job's uploaded code. */
@@ -208,13 +234,34 @@ function codeOf(context: ApiContext, { code }: SubmitJobRequest__Output): Pick<J
 /** Replaces each job that could never run by its faults. */
 export async function checkFeasibility(
   context: ApiContext,
-  jobs: readonly Verdict[],
+  parsed: readonly Verdict[],
   user: string,
 ): Promise<readonly Verdict[]> {
+  const jobs = linkJobs(context, parsed);
   const first = await admitJobs(context, storeOf(context), jobs, user);
   // A refusal is a read, so it must use the newest state. An accepted job is checked again when it is applied.
   const refuses = first.some((verdict, nth) => verdict !== jobs[nth]);
   return refuses ? admitJobs(context, await freshStore(context), jobs, user) : first;
+}
+
+function resolveNames(jobs: readonly ParsedJob[]) {
+  return resolvePipeline(jobs, ({ spec: { name }, references = [] }) => ({ name, references }));
+}
+
+/** Links each job to those that it names, or replaces it by the faults of these names. */
+function linkJobs(context: ApiContext, verdicts: readonly Verdict[]): readonly Verdict[] {
+  const pipeline = resolveNames(verdicts.filter((one) => one.kind === "job"));
+  // An unknown name may be that of a job with faults.
+  const knowsAllNames = pipeline.size === verdicts.length;
+  return verdicts.map((job) => {
+    if (job.kind === "faults") return job;
+    const { links = [], unknown = [], faults = [] } = pipeline.get(job) ?? {};
+    const all = [...faults, ...(knowsAllNames ? unknown.map(needsNumber).map(faultOfUnsupported) : [])];
+    if (all.length > 0) return { kind: "faults", faults: all };
+    if (links.length === 0) return job;
+    needFormat(context, "let the jobs of one submit name each other", 3);
+    return { ...job, links };
+  });
 }
 
 /** Checks the jobs against the state of this store. A job that was accepted before is not checked again. */
@@ -256,7 +303,7 @@ async function admitJobs(
     const faults = isNew
       ? [
           ...formatFaults(view, job.spec),
-          ...(await inputFaults(store, job.spec, user)),
+          ...(await inputFaults(store, listInputs(job.spec, job.links ?? []), user)),
           ...deadlineFaults(job.spec, now),
           ...missingSecrets(view, job.spec),
           ...missingDataSets(view, job.spec),
@@ -285,7 +332,7 @@ export async function queue(
   user: string,
   resource?: PutOfResource,
 ): Promise<JobId> {
-  const { requestId, spec, array } = job;
+  const { requestId, spec, array, links } = job;
   checkRights(context, spec, user);
   const asked = {
     requestId,
@@ -293,6 +340,7 @@ export async function queue(
     ...(array === null ? {} : { array }),
     submittedBy: user,
     ...(resource && { resource }),
+    ...(links && { links: links.map((link) => ({ ...link, source: link.source.requestId })) }),
   };
   const command = { kind: "submitJob", at: context.now(), ...asked } as const;
   const result = await resultOf(storeOf(context).propose(command));

@@ -1,6 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
-import { namedDependency } from "../dependency.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
+import { findReferences, type Reference } from "../pipeline.ts";
 import { reportForeignFolders } from "../resume-rules.ts";
 import { ACCOUNT_PLACEHOLDER } from "./placeholders.ts";
 
@@ -17,14 +17,8 @@ export interface NotSupported {
  * so with the storage account, which its recipes leave open.
  */
 export function notSupportedYet(job: NormalisedJob): readonly NotSupported[] {
-  const { volumes = {}, after = [], inputsFrom = [] } = job;
-  const named = Object.entries({ after, inputsFrom }).flatMap(([property, jobs]) =>
-    jobs.flatMap((text, nth) => {
-      const other = namedDependency(text);
-      const instead = "the number of that job, which gpumesh job submit finds";
-      return other === null ? [] : [{ path: `${property}[${nth}]`, reason: other.name, instead }];
-    }),
-  );
+  const { volumes = {} } = job;
+  const named = findReferences(job).map(needsNumber);
   const open = Object.entries(volumes)
     .filter(([, { url }]) => url?.includes(ACCOUNT_PLACEHOLDER))
     .map(([path]) => ({
@@ -36,6 +30,11 @@ export function notSupportedYet(job: NormalisedJob): readonly NotSupported[] {
   const all: NotSupported[] = [...named, ...open];
   reportForeignFolders(job, (path, reason, instead) => void all.push({ path, reason, instead }));
   return all;
+}
+
+export function needsNumber({ path, source }: Reference): NotSupported {
+  const instead = "the number of that job, which gpumesh job submit finds, or that job in the same submit";
+  return { path, reason: source, instead };
 }
 
 /** The fault for a job that is submitted with such a property. */

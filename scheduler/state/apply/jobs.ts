@@ -11,6 +11,7 @@ import {
   type Outcome,
   type Submission,
 } from "../../model/job/job.ts";
+import { withLinks, type Link } from "../../model/job/link.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { brokenDependency, letFollow, openDependencies } from "../dependencies.ts";
 import { settle, terminating } from "../finish.ts";
@@ -28,12 +29,19 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
   const known = state.madeByRequest(command.requestId);
   if (known !== null) return { kind: "job", job: known };
 
-  const { array, spec, resource } = command;
+  const links: Link<JobId>[] = [];
+  for (const link of command.links ?? []) {
+    const source = state.madeByRequest(link.source);
+    if (source === null) return stale(`a job that ${command.spec.name} waits for was not queued`);
+    links.push({ ...link, source });
+  }
+  const spec = withLinks(command.spec, links);
+  const { array, resource } = command;
   const taken = resource === undefined ? null : whyNotNew(state, resource);
   if (taken !== null) return taken;
   const broken = brokenDependency(state, spec.after) ?? missingSource(state, spec, command.at);
   if (broken !== null) return refused("impossible", broken);
-  const submission = submissionOf(state, command);
+  const submission = submissionOf(state, { ...command, spec });
   const waitsFor = openDependencies(state, spec.after);
   const waits = waitsFor === undefined ? {} : { waitsFor };
   if (array === undefined)

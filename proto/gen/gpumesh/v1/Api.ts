@@ -1315,7 +1315,7 @@ export interface ApiClient extends grpc.Client {
   /**
    * Queues several jobs with one call. All are checked first, and if one has a fault, none is queued. Then each is
    * queued on its own, in the given order and under its own request_id. So a call without an answer is safe to repeat
-   * unchanged.
+   * unchanged. The jobs may name each other in `after` and `inputsFrom`; a job is then queued after those that it names.
    */
   SubmitJobs(argument: _gpumesh_v1_SubmitJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobsReply__Output>): grpc.ClientUnaryCall;
   SubmitJobs(argument: _gpumesh_v1_SubmitJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobsReply__Output>): grpc.ClientUnaryCall;
@@ -1324,7 +1324,7 @@ export interface ApiClient extends grpc.Client {
   /**
    * Queues several jobs with one call. All are checked first, and if one has a fault, none is queued. Then each is
    * queued on its own, in the given order and under its own request_id. So a call without an answer is safe to repeat
-   * unchanged.
+   * unchanged. The jobs may name each other in `after` and `inputsFrom`; a job is then queued after those that it names.
    */
   submitJobs(argument: _gpumesh_v1_SubmitJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobsReply__Output>): grpc.ClientUnaryCall;
   submitJobs(argument: _gpumesh_v1_SubmitJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobsReply__Output>): grpc.ClientUnaryCall;
@@ -1812,7 +1812,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   /**
    * Queues several jobs with one call. All are checked first, and if one has a fault, none is queued. Then each is
    * queued on its own, in the given order and under its own request_id. So a call without an answer is safe to repeat
-   * unchanged.
+   * unchanged. The jobs may name each other in `after` and `inputsFrom`; a job is then queued after those that it names.
    */
   SubmitJobs: grpc.handleUnaryCall<_gpumesh_v1_SubmitJobsRequest__Output, _gpumesh_v1_SubmitJobsReply>;
   

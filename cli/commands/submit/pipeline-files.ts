@@ -1,0 +1,36 @@
+import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Link } from "../../../scheduler/model/job/link.ts";
+
+/** The place of a job file among those that are submitted together. */
+export interface PipelineFile {
+  /** The other jobs of the submit that it waits for, by name. The mesh gives them their numbers. */
+  readonly links: readonly Link<string>[];
+  /** Another job of the submit takes its files. */
+  readonly givesInputs: boolean;
+  readonly faults: readonly Fault[];
+}
+
+/** Most files wait for no other job, and loading the parser takes longer than the rest of a submit. */
+export function mayHaveDependencies(jobFile: string): boolean {
+  return /\b(?:after|inputsFrom)\b/.test(jobFile);
+}
+
+/** One entry for each file; none at all if no file has dependencies. */
+export async function readPipeline(jobFiles: readonly string[]): Promise<readonly PipelineFile[]> {
+  if (!jobFiles.some(mayHaveDependencies)) return [];
+  const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
+  const { findReferences, resolvePipeline } = await import("../../../scheduler/jobfile/pipeline.ts");
+  const files = jobFiles.map(parseJobFile);
+  const jobs = files.flatMap((file) => (file.kind === "job" ? file.job : []));
+  const pipeline = resolvePipeline(jobs, (job) => ({ name: job.name, references: findReferences(job) }));
+  const inputs = [...pipeline.values()].flatMap(({ links }) =>
+    links.filter(({ input }) => input !== undefined),
+  );
+  const sources = new Set(inputs.map(({ source }) => source));
+  return files.map((file) => {
+    if (file.kind === "faults") return { links: [], givesInputs: false, faults: file.faults };
+    const { links = [], faults = [] } = pipeline.get(file.job) ?? {};
+    const named = links.map((link) => ({ ...link, source: link.source.name }));
+    return { links: named, givesInputs: sources.has(file.job), faults };
+  });
+}
