@@ -2,9 +2,11 @@ import type { JobId } from "../model/ids.ts";
 import { indexesOf } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
 import { isTerminal, type Dependency, type JobRecord } from "../model/job/job.ts";
+import type { Sweep } from "../model/job/sweep.ts";
 import { formatOf } from "./format.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
+import { isOver, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
 
 /**
  * How a job ended. `skipped`: it was cancelled because of the jobs that it waited for. `failed`: any other end
@@ -12,8 +14,13 @@ import type { StateView } from "./state-view.ts";
  */
 type End = "succeeded" | "failed" | "skipped";
 
-/** How a job, or an array as a whole, has ended. `open` if it has not; undefined if nothing has this number. */
+/** How a job, or an array or sweep as a whole, has ended. `open` if it has not; undefined if nothing has this number. */
 export function endOf(view: StateView, id: JobId): "open" | End | undefined {
+  const sweep = view.sweeps.get(id);
+  if (sweep !== undefined) {
+    if (!isOver(view, sweep)) return "open";
+    return whySweepFailed(view, sweep) === null ? "succeeded" : "failed";
+  }
   const array = view.array(id);
   const job = view.job(id);
   if (array === undefined && job === undefined) return undefined;
@@ -39,18 +46,20 @@ export function brokenDependency(view: StateView, after: readonly Dependency[] =
     const { array, index } = dependency.member ?? {};
     if (array !== undefined && view.job(dependency.job)?.spec.member?.array !== array)
       return `array ${array} has no member ${index}`;
+    if (view.sweeps.has(dependency.job) && formatOf(view) < 3)
+      return `the older gpumesh on some nodes cannot wait for sweep ${dependency.job}: gpumesh mesh upgrade`;
     const end = endOf(view, dependency.job);
     if (end === undefined) return `there is no job ${dependency.job}`;
-    if (end !== "open" && !holds(dependency, end)) return neverHolds(dependency, end);
+    if (end !== "open" && !holds(dependency, end)) return neverHolds(view, dependency, end);
   }
   return null;
 }
 
 /**
- * Releases the jobs that have waited for this job, or for the array whose last member it was. A job whose dependency
- * can no longer hold is cancelled, and so are the jobs that wait for that one.
+ * Releases the jobs that have waited for this job, or for the array or sweep that ends with it. A job whose
+ * dependency can no longer hold is cancelled, and so are the jobs that wait for that one.
  */
-export function letFollow(state: State, first: JobRecord | JobArray, at: number): void {
+export function letFollow(state: State, first: JobRecord | JobArray | Sweep, at: number): void {
   const ended = [first.id];
   /** Arrays that this call cancels. Their remaining members end with them. */
   const isWhole = new Set<JobId>("together" in first ? [first.id] : []);
@@ -60,8 +69,9 @@ export function letFollow(state: State, first: JobRecord | JobArray, at: number)
     isWhole.delete(id);
     const end = endOf(state, id);
     if (end === "open" || end === undefined) continue;
-    const member = state.job(id)?.spec.member;
+    const { member, trial } = state.job(id)?.spec ?? {};
     if (member !== undefined) ended.push(member.array);
+    if (trial !== undefined) ended.push(trial.sweep);
     // Sorted, so that all replicas use the same order, whatever the order of their records.
     for (const dependent of [...state.dependentsOf(id)].toSorted((a, b) => a - b)) {
       if (!goOn(state, { dependent, target: id, end, at })) continue;
@@ -94,26 +104,29 @@ function goOn(state: State, { dependent, target, end, at }: DependencyEnd): bool
   if (array !== undefined && array.cancelled !== null) return false;
   const waitsFor = array?.waitsFor ?? queued?.waitsFor ?? [];
   const own = waitsFor.filter((dependency) => dependency.job === target);
-  if (own.length === 0) return false;
+  const asked = (array ?? job)?.spec;
+  if (asked === undefined || own.length === 0) return false;
   const broken = own.find((dependency) => !holds(dependency, end));
   const left = waitsFor.filter((dependency) => dependency.job !== target);
   const rest = left.length === 0 ? {} : { waitsFor: left };
-  const reason = broken === undefined ? "" : neverHolds(broken, end);
+  const outcome = broken === undefined ? pinBestTrials(state, asked) : neverHolds(state, broken, end);
+  const isCancelled = typeof outcome === "string";
+  const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
   const why = { reason, ...(formatOf(state) >= 2 ? { skipped: true as const } : {}) };
   if (array !== undefined) {
     const { waitsFor: _, ...others } = array;
     state.putArray({
       ...others,
       ...rest,
-      cancelled: broken === undefined ? null : { at, ...why },
+      spec,
+      cancelled: isCancelled ? { at, ...why } : null,
     });
   } else if (job !== undefined && queued !== null) {
     const { waitsFor: _, ...others } = queued;
-    const next =
-      broken === undefined ? { ...others, ...rest } : ({ kind: "cancelled", endedAt: at, ...why } as const);
-    state.putJob({ ...job, state: next });
+    const next = isCancelled ? ({ kind: "cancelled", endedAt: at, ...why } as const) : { ...others, ...rest };
+    state.putJob({ ...job, spec, state: next });
   }
-  return broken !== undefined;
+  return isCancelled;
 }
 
 function holds({ rule }: Dependency, end: End): boolean {
@@ -127,6 +140,9 @@ const WHAT_ENDED: Readonly<Record<End, string>> = {
   skipped: "never began, because of what it waited for",
 };
 
-function neverHolds({ rule, job }: Dependency, end: End): string {
-  return `${rule}:${job} can not hold: job ${job} ${WHAT_ENDED[end]}`;
+function neverHolds(view: StateView, { rule, job }: Dependency, end: End): string {
+  const sweep = view.sweeps.get(job);
+  const cause = sweep && whySweepFailed(view, sweep);
+  const ended = `${sweep ? "sweep" : "job"} ${job} ${WHAT_ENDED[end]}`;
+  return `${rule}:${job} can not hold: ${ended}${cause ? ` (${cause})` : ""}`;
 }

@@ -13,8 +13,21 @@ beforeEach(async () => {
   await bench.serve({
     ListJobs: (_, reply) =>
       reply(null, {
-        jobs: [job({ id: 9, name: "prepare", submittedBy: "bob" }), job({ id: 8, name: "prepare" })],
+        jobs: [
+          job({ id: 9, name: "prepare", submittedBy: "bob" }),
+          job({ id: 8, name: "prepare" }),
+          job({ id: 5, name: "search" }),
+        ],
       }),
+    ListSweeps: (_, reply) => {
+      const { submittedBy } = job({});
+      reply(null, {
+        sweeps: [
+          { id: 7, name: "prepare", submittedBy },
+          { id: 6, name: "search", submittedBy },
+        ],
+      });
+    },
     SubmitJob: ({ request }, reply) => {
       sent.push(afterOf(request));
       reply(null, { jobId: 12, faults: [] });
@@ -41,6 +54,11 @@ describe("a job after another that has a name", () => {
     expect(await bench.run(["job", "submit", "-"], file)).toMatchObject({ exitCode: 0, stdout: "12\n" });
     expect(await bench.run(["run", "-d", "--after", "prepare", "--", "ls"])).toMatchObject({ exitCode: 0 });
     expect(sent).toEqual([["afternotok:8", "afterok:5"], ["afterok:8"]]);
+  });
+
+  it("comes after a sweep of that name if that is newer", async () => {
+    await bench.run(["run", "-d", "--after", "search", "--", "ls"]);
+    expect(sent).toEqual([["afterok:6"]]);
   });
 
   it("is not sent if there is none", async () => {

@@ -1,13 +1,13 @@
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { findReferences, withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import type { Mesh } from "../../client/client.ts";
+import type { Job, Mesh } from "../../client/client.ts";
 import { newestNamed } from "../job/choice/job-words.ts";
 import { withOptions } from "./over-file.ts";
 import { mayHaveDependencies, type PipelineFile } from "./pipeline-files.ts";
 
 /**
- * The job file with numbers in place of the names in `after` and `inputsFrom`: those of the caller's newest jobs.
+ * The job file with numbers in place of the names in `after` and `inputsFrom`: see `findJobOrSweep`.
  *
  * @param links names that stay, because they mean jobs of the same submit
  */
@@ -23,13 +23,27 @@ export async function withJobNumbers(
   const earlier = new Set(names).difference(new Set(links.map(({ source }) => source)));
   if (earlier.size === 0) return jobFile;
   const numbers = new Map<string, number>();
-  for (const name of earlier) numbers.set(name, (await newestNamed(mesh, name)).id);
+  for (const name of earlier) numbers.set(name, await findJobOrSweep(mesh, name));
   const numbered = (text: string): string =>
     text.replace(/[^:]+$/, (name) => String(numbers.get(name) ?? name));
   return withOptions(
     jobFile,
     defined({ after: after?.map(numbered), inputsFrom: inputsFrom?.map(numbered) }),
   );
+}
+
+/** The number of the caller's newest job or sweep of this name. */
+export async function findJobOrSweep(mesh: Mesh, name: string): Promise<number> {
+  const isMeant = (one: Pick<Job, "name" | "submittedBy">): boolean =>
+    one.name === name && one.submittedBy === mesh.user;
+  const sweep = (await mesh.sweeps()).sweeps.find(isMeant);
+  if (sweep === undefined) return (await newestNamed(mesh, name)).id;
+  for await (const { jobs } of mesh.jobPages())
+    for (const job of jobs) {
+      if (job.id < sweep.id) return sweep.id;
+      if (isMeant(job) && !job.trial) return job.id;
+    }
+  return sweep.id;
 }
 
 /** The job file with only the numbers in `after` and `inputsFrom`. */

@@ -53,7 +53,7 @@ export function addResumeOptions(command: Command): Command {
     .option("--hang-after <duration>", "time without progress that counts as a hang (default: 10m)")
     .option(
       "--inputs-from <job>",
-      "wait for this job to succeed, and start with its output files; may be repeated",
+      "wait for this job to succeed, and start with its output files; a sweep gives its best trial's; may be repeated",
       another,
     );
 }
@@ -75,7 +75,7 @@ export function addCommonOptions(command: Command): Command {
     )
     .option(
       "--after <job>",
-      "wait for this job to succeed; after:12 only waits for job 12 to end; may be repeated",
+      "wait for this job or sweep to succeed; after:12 only waits for job 12 to end; may be repeated",
       another,
     );
 }

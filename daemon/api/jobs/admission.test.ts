@@ -3,6 +3,7 @@ import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/Sub
 import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
+import type { SweepRules } from "../../../scheduler/model/job/sweep.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { resubmitJob, resumeJob } from "./resubmit-job.ts";
@@ -25,6 +26,13 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
         fault ? `${fault.path}: ${fault.found}` : id,
       );
     },
+    sweep: (rules: SweepRules) =>
+      propose(store, {
+        kind: "submitSweep",
+        ...next(),
+        submittedBy: "ann",
+        sweep: { name: "search", file: "", trials: 1, atOnce: 1, ...rules },
+      }),
     rerun: (id: number, afterMs = 0, user = "ann") =>
       resubmitJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id }, user),
     resume: (id: number, resumeArgs = "", afterMs = 0) =>
@@ -131,6 +139,14 @@ it("refuses inputs from a job that has no files to give, or that the user may no
   await expect(mesh.submit("inputsFrom: ['1']\n", {}, "bob")).rejects.toThrow(
     "job 1 belongs to another workspace",
   );
+});
+
+it("takes inputs only from a sweep that has a metric", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.sweep({});
+  await mesh.sweep({ metric: { name: "loss", goal: "minimize" } });
+  expect((await mesh.submit("inputsFrom: [1]\n")).faults?.[0]?.found).toContain("has no metric");
+  expect(await mesh.submit("after: [1]\ninputsFrom: [2]\n")).toEqual({ jobId: 3, faults: [] });
 });
 
 it("queues a pipeline once, with its sources first and its inputs in the order of the file", async () => {

@@ -2,6 +2,9 @@ import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { countIndexes } from "../../../scheduler/model/index-set.ts";
 import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
+import { bestTrial } from "../../../scheduler/model/job/trial-ranking.ts";
+import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
 import type { Store } from "../../store/store.ts";
 import { mustBeOwn, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
@@ -34,8 +37,8 @@ export async function inputFaults(
 async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<Fault, "path"> | null> {
   const view = store.view();
   mustBeOwn(view, user, [[`job ${id}`, workspaceOfJob(view, id)]]);
-  if (view.sweeps.has(id))
-    return { found: `sweep ${id}`, allowed: `the job of one of its trials: gpumesh sweep show ${id}` };
+  const sweep = view.sweeps.get(id);
+  if (sweep !== undefined) return sweepFault(store, sweep, user);
   const source = view.job(id) ?? view.array(id);
   if (source === undefined) return null;
   if (source.removed !== undefined)
@@ -45,6 +48,31 @@ async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<
     };
   if ("together" in source) return filesFault(id, { spec: source.spec, array: source });
   return filesFault(id, { spec: (await store.wholeJob(source)).spec, array: null });
+}
+
+async function sweepFault(store: Store, sweep: Sweep, user: string): Promise<Omit<Fault, "path"> | null> {
+  const { id, metric, stopped } = sweep;
+  const view = store.view();
+  const allowed = `the job of one of its trials: gpumesh sweep show ${id}`;
+  if (metric === undefined)
+    return { found: `sweep ${id}, which has no metric to rank its trials by`, allowed };
+  const trials = [...view.trialsOf(id).values()];
+  const best = bestTrial(trials);
+  if (best === undefined && isOver(view, sweep))
+    return { found: `sweep ${id}, in which no trial succeeded with a finite ${metric.name}`, allowed };
+  if (best !== undefined && stopped !== null)
+    return {
+      found: `sweep ${id}, which was stopped`,
+      allowed: `its best trial so far: --inputs-from ${best.id}`,
+    };
+  // Any trial shows whether they run in place.
+  const sample = best ?? trials.find(({ removed }) => removed === undefined);
+  const fault = sample && (await sourceFault(store, sample.id, user));
+  if (!fault) return null;
+  return {
+    found: `sweep ${id} with ${fault.found}`,
+    allowed: `a sweep whose trials have their own files (--upload), or --after ${id} to wait for this one`,
+  };
 }
 
 function filesFault(id: JobId | string, { spec, array }: Source): Omit<Fault, "path"> | null {

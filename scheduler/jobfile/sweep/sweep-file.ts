@@ -204,7 +204,8 @@ export function workspaceInSweep(file: string): string {
 }
 
 function workspaceIn(document: unknown): string {
-  const { job } = document as { readonly job?: { readonly workspace?: unknown } };
+  // A removed sweep has an empty file.
+  const { job } = (document ?? {}) as { readonly job?: { readonly workspace?: unknown } };
   return typeof job?.workspace === "string" ? job.workspace : DEFAULT_WORKSPACE;
 }
 

@@ -4,11 +4,11 @@ import { dayOf, DAYS_MAX, withJob } from "../../model/job/day-sums.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { remainsOf, withoutDetails, type Removal } from "../../model/job/removal.ts";
 import type { RemoveJobs } from "../../model/job/removal-command.ts";
-import type { Sweep } from "../../model/job/sweep.ts";
 import { neededInputs } from "../files/results.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
+import { isOver } from "../sweep-outcome.ts";
 import type { State } from "../state.ts";
 
 /**
@@ -53,10 +53,6 @@ export function whyNeeded(needed: ReadonlyMap<JobId, JobId>, id: JobId): ReturnT
 
 function stillRuns(what: string, cure: string): Extract<ApplyResult, { readonly kind: "refused" }> {
   return refused("impossible", `${what}, so nothing was removed; to end it: gpumesh ${cure}`);
-}
-
-function isOver(view: StateView, { id, stopped, next, trials, again }: Sweep): boolean {
-  return view.openTrialsOf(id) === 0 && (stopped !== null || (next >= trials && again.length === 0));
 }
 
 function remove(state: State, id: JobId, removed: Removal): void {

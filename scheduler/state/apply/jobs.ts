@@ -21,6 +21,7 @@ import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import { inheritedCheckpoints, missingSource } from "../source-jobs.ts";
 import type { State } from "../state.ts";
+import { pinBestTrials } from "../sweep-outcome.ts";
 import { enterJob, moveJob } from "../transition.ts";
 import { nameJob, whyNotNew } from "./resources.ts";
 
@@ -35,7 +36,8 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
     if (source === null) return stale(`a job that ${command.spec.name} waits for was not queued`);
     links.push({ ...link, source });
   }
-  const spec = withLinks(command.spec, links);
+  const spec = pinBestTrials(state, withLinks(command.spec, links));
+  if (typeof spec === "string") return refused("impossible", spec);
   const { array, resource } = command;
   const taken = resource === undefined ? null : whyNotNew(state, resource);
   if (taken !== null) return taken;

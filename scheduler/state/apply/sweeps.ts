@@ -4,6 +4,7 @@ import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../m
 import { indexesOf, indexSet, without } from "../../model/index-set.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { cancel } from "./jobs.ts";
+import { letFollow } from "../dependencies.ts";
 import { newJob, withVersions } from "../new-job.ts";
 import { nextJob } from "../numbering.ts";
 import { once } from "../once.ts";
@@ -62,6 +63,7 @@ export function stopSweep(state: State, command: StopSweep): ApplyResult {
     const sweep = state.sweeps.get(command.sweep);
     if (sweep === undefined) return refused("not-found", `there is no sweep ${command.sweep}`);
     state.putSweep({ ...sweep, stopped: command.reason ?? `stopped by ${command.by}` });
+    letFollow(state, sweep, command.at);
     if (command.reason !== undefined) return APPLIED;
     // Sorted, so that all replicas do it in the same order.
     const open = [...state.trialsOf(sweep.id).values()].filter((job) => !isTerminal(job.state));

@@ -4,12 +4,13 @@ import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import type { Attempt, JobRecord, JobSpec, PastAttempt } from "../../model/job/job.ts";
 import type { NoteResultCopy, ResultPart } from "../../model/job/results.ts";
+import { bestTrial } from "../../model/job/trial-ranking.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
 import { formatOf } from "../format.ts";
 
-type View = Pick<PlanView, "jobs" | "array" | "arrays" | "files">;
+type View = Pick<PlanView, "jobs" | "array" | "arrays" | "trialsOf" | "files">;
 
 /** Where the results of a job are. Empty unless it has succeeded and is not removed. */
 export function resultParts(view: View, id: JobId): readonly ResultPart[] {
@@ -32,7 +33,10 @@ export function locateInputs(view: View, { inputsFrom }: JobSpec): Pick<Attempt,
   return inputs === undefined ? {} : { inputs };
 }
 
-/** The jobs, arrays and array tasks whose results are inputs of jobs that have not ended, each with the oldest such job. */
+/**
+ * The jobs, arrays and array tasks whose results are inputs of jobs that have not ended, each with the oldest such job.
+ * Of a running sweep, the best trial so far is needed.
+ */
 export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
   const arrays = Iterator.from(view.arrays()).filter(
     ({ cancelled, together }) => cancelled === null && together.length > 0,
@@ -43,7 +47,10 @@ export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
   };
   for (const { id, spec } of [...view.files.readers.values(), ...arrays])
     for (const source of spec.inputsFrom ?? []) note(source, id);
-  for (const [source, reader] of needed) for (const task of jobOrTasks(view, source)) note(task, reader);
+  for (const [source, reader] of needed) {
+    const best = bestTrial(view.trialsOf(source).values());
+    for (const job of best ? [best.id] : jobOrTasks(view, source)) note(job, reader);
+  }
   return needed;
 }
 

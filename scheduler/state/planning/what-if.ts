@@ -30,6 +30,7 @@ export interface PlanView extends Pick<
   | "preemptionCosts"
   | "array"
   | "arrays"
+  | "trialsOf"
   | "files"
   | "placesLeft"
   | "quotas"
@@ -100,6 +101,7 @@ function delegate(view: PlanView): PlanView {
     durations: view.durations,
     files: view.files,
     arrays: () => view.arrays(),
+    trialsOf: (sweep) => view.trialsOf(sweep),
     array: (id) => view.array(id),
     placesLeft: (array) => view.placesLeft(array),
   };

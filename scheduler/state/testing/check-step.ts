@@ -32,8 +32,10 @@ function isRemoval(now: JobRecord, old: JobRecord): boolean {
   );
 }
 
-/** A job may change to another of its alternatives. Nothing else in its request may change. */
+/** A job may change to another of its alternatives, and from a sweep to its best trial. Nothing else may change. */
 function isSameRequest(now: JobSpec, old: JobSpec): boolean {
+  if (now.inputsFrom !== old.inputsFrom)
+    return JSON.stringify({ ...now, inputsFrom: old.inputsFrom }) === JSON.stringify(old);
   if (now === old || old.alternatives === undefined) return now === old;
   return JSON.stringify(commonTo(now)) === JSON.stringify(commonTo(old));
 }

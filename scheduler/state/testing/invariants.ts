@@ -104,8 +104,11 @@ function checkNodes(view: StateView): void {
 
 /** A job waits for others exactly as long as one of them has not ended. */
 function checkDependencies(view: StateView, { id, spec, state, attempts }: JobRecord): void {
-  const open = openDependencies(view, spec.after) ?? [];
   const waits = state.kind === "queued" ? (state.waitsFor ?? []) : [];
+  // A resubmitted sweep is open again, and the jobs that it has released stay released.
+  const open = (openDependencies(view, spec.after) ?? []).filter(
+    ({ job }) => !view.sweeps.has(job) || waits.some((other) => other.job === job),
+  );
   const isOver = attempts > 0 || isTerminal(state);
   ensure(isOver || open.length === waits.length, "J16 a job waits for those before it", `job ${id}`);
   ensure(attempts === 0 || open.length === 0, "J16 a job begins after those before it", `job ${id}`);

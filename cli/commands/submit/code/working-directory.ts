@@ -3,10 +3,10 @@ import { resolve } from "node:path";
 import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
-import type { Mesh, StoredContent } from "../../../client/client.ts";
+import type { Job, Mesh, StoredContent } from "../../../client/client.ts";
 import { callerPath, note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import { newestNamed } from "../../job/choice/job-words.ts";
+import { findJobOrSweep } from "../after-names.ts";
 import type { ResumeFlags } from "../common-options.ts";
 import type { JobFlags } from "../job-options.ts";
 import { filePath, shownPath } from "../file-path.ts";
@@ -150,12 +150,24 @@ function isFolder(cli: Cli, workdir: string): boolean {
 async function allRunIn(mesh: Mesh, jobs: readonly string[], workdir: string): Promise<boolean> {
   for (const word of jobs) {
     if (!JOB_PATTERN.test(word)) return false;
-    const id = namedDependency(word) === null ? dependencyOf(word).job : (await newestNamed(mesh, word)).id;
-    const { workingDirectory, toolkit } = JSON.parse((await mesh.job(id)).specJson) as JobSpec;
+    const id = namedDependency(word) === null ? dependencyOf(word).job : await findJobOrSweep(mesh, word);
+    const job = await findJob(mesh, id);
+    if (job === null) return false;
+    const { workingDirectory, toolkit } = JSON.parse(job.specJson) as JobSpec;
     const entersIt = "commandLine" in toolkit && startsIn(shownPath(workdir), toolkit.commandLine);
     if (workingDirectory !== workdir && !entersIt) return false;
   }
   return true;
+}
+
+/** Null for the number of a sweep. */
+async function findJob(mesh: Mesh, id: number): Promise<Job | null> {
+  try {
+    return await mesh.job(id);
+  } catch (error) {
+    if ((await mesh.sweeps()).sweeps.some((sweep) => sweep.id === id)) return null;
+    throw error;
+  }
 }
 
 /** Says that the job runs in place, and that its checkpoints stay where they are. `sendCode` speaks for a copy. */
