@@ -1,6 +1,6 @@
 import { parseSweepFile } from "../../scheduler/jobfile/sweep/sweep-file.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
-import type { Sweep } from "../../scheduler/model/job/sweep.ts";
+import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
 
 type Parsed = ReturnType<typeof parseSweepFile>;
 
@@ -25,9 +25,4 @@ export class SweepFiles {
       if (sweep === undefined || !hasTrialsLeft(sweep)) this.#parsed.delete(id);
     }
   }
-}
-
-/** Whether some trials have not been submitted yet. */
-export function hasTrialsLeft({ stopped, again, next, trials }: Sweep): boolean {
-  return stopped === null && (again.length > 0 || next < trials);
 }

@@ -4,9 +4,9 @@ import { missingDataSets } from "../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
 import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
-import type { Sweep } from "../../scheduler/model/job/sweep.ts";
+import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
 import { StoreError, type Store } from "../store/store.ts";
-import { hasTrialsLeft, SweepFiles } from "./sweep-files.ts";
+import { SweepFiles } from "./sweep-files.ts";
 import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
 
 export interface SweepingOptions {

@@ -3,6 +3,7 @@ import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/data-set.ts";
 import type { StateView } from "../state/state-view.ts";
 import { retainedUntil, storedContents } from "../model/job/retention.ts";
+import { hasTrialsLeft } from "../model/job/sweep.ts";
 
 /** A fault for each data set of the job that its workspace cannot read. */
 export function missingDataSets(
@@ -19,7 +20,7 @@ export function missingDataSets(
 }
 
 /**
- * Which of these contents some job still needs that has not ended.
+ * Which of these contents some job or sweep still needs that has not ended.
  *
  * @param keeper the data sets that this node keeps count too, and what it retains of ended jobs; empty for none
  */
@@ -32,6 +33,8 @@ export function contentsInUse(
   const used = new Set<string>();
   const note = (id: string): void => void (ids.has(id) && used.add(id));
   for (const [, spec] of specsInUse(view)) for (const { id } of storedContents(spec)) note(id);
+  for (const { attached = {} } of view.sweeps.values().filter(hasTrialsLeft))
+    for (const { id } of storedContents(attached)) note(id);
   for (const job of view.jobs.values()) {
     if (retainedUntil(job) <= now) continue;
     const { spec, steps = [] } = job;

@@ -222,7 +222,10 @@ async function parse(
 }
 
 /** The job's uploaded code. */
-function codeOf(context: ApiContext, { code }: SubmitJobRequest__Output): Pick<JobSpec, "code"> {
+export function codeOf(
+  context: ApiContext,
+  { code }: Partial<Pick<SubmitJobRequest__Output, "code">>,
+): Pick<JobSpec, "code"> {
   if (!code) return {};
   const parsed = jobSpec.shape.code.safeParse(code);
   if (!parsed.success || parsed.data === undefined)

@@ -26,7 +26,7 @@ const submitterFactsSchema = z.object({
  */
 export function submitterFacts(
   context: ApiContext,
-  request: SubmitJobRequest__Output,
+  request: Pick<SubmitJobRequest__Output, keyof typeof submitterFactsSchema.shape>,
   { container, setup }: JobSpec,
   user: string,
 ): Pick<JobSpec, "git" | "pythonEnvironment" | "uploadedEnvironment"> {

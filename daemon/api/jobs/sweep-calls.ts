@@ -24,6 +24,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
+import { checkUploadsKept, sweepAttachments } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -35,23 +36,23 @@ type StateView = ReturnType<Store["view"]>;
 
 export async function createSweep(
   context: ApiContext,
-  { requestId, sweepFile }: CreateSweepRequest__Output,
+  request: CreateSweepRequest__Output,
   submittedBy: string,
 ): Promise<SubmitJobReply> {
+  const { requestId, sweepFile } = request;
   checkRequestId(requestId);
   const kept = fileToKeep(sweepFile, workspaceOf(storeOf(context).view().mesh, submittedBy) ?? undefined);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
   const { file } = kept;
   const parsed = parseSweepFile(file);
-  const faults =
-    parsed.kind === "faults"
-      ? parsed.faults
-      : await faultsOfJobs(context, { requestId, submittedBy }, parsed);
-  if (parsed.kind === "faults" || faults.length > 0) return { jobId: 0, faults: [...faults] };
+  if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
+  const attached = defined({ attached: sweepAttachments(context, request, parsed, submittedBy) });
+  const faults = await faultsOfJobs(context, { requestId, submittedBy, ...attached }, parsed);
+  if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
   if (Object.keys(rules).length > 0)
     needFormat(context, "use metric, earlyStopping or maxFailures in a sweep", 3);
-  const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce, ...rules } };
+  const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce, ...rules, ...attached } };
   const result = await resultOf(
     storeOf(context).propose({ kind: "submitSweep", at: context.now(), ...asked }),
   );
@@ -66,13 +67,13 @@ export async function createSweep(
  */
 async function faultsOfJobs(
   context: ApiContext,
-  { requestId, submittedBy }: Pick<SweepRecord, "requestId" | "submittedBy">,
+  { requestId, submittedBy, attached }: Pick<SweepRecord, "requestId" | "submittedBy" | "attached">,
   sweep: ParsedSweep,
 ): Promise<readonly Fault[]> {
   for (const index of sweep.trialsToCheck()) {
     const trial = sweep.trial(index);
     if (trial.kind === "faults") return trial.faults;
-    const { spec, parameters } = trial;
+    const spec = { ...trial.spec, ...attached };
     // Each later leader reads the sweep's file again.
     if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
     if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
@@ -83,7 +84,7 @@ async function faultsOfJobs(
       [{ kind: "job", requestId, spec, array: null }],
       submittedBy,
     );
-    if (verdict?.kind === "faults") return faultsOfTrial(parameters, verdict.faults);
+    if (verdict?.kind === "faults") return faultsOfTrial(trial.parameters, verdict.faults);
     await nextTurn();
   }
   return [];
@@ -126,11 +127,12 @@ export function stopSweep(
   return change(context, request, "stopSweep", by);
 }
 
-export function resubmitSweep(
+export async function resubmitSweep(
   context: ApiContext,
   request: ChangeSweepRequest__Output,
   by: string,
 ): Promise<Sweep> {
+  checkUploadsKept(context, findSweep((await freshStore(context)).view(), request.sweepId));
   return change(context, request, "resubmitSweep", by);
 }
 

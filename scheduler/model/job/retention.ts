@@ -9,7 +9,7 @@ export function retainedUntil({ state, removed }: Pick<JobRecord, "state" | "rem
 }
 
 /** The code, data versions and environment that the mesh stores for a job. */
-export function storedContents({ code, data = [], uploadedEnvironment }: JobSpec): readonly Code[] {
+export function storedContents({ code, data = [], uploadedEnvironment }: Partial<JobSpec>): readonly Code[] {
   const others = [...data, ...(uploadedEnvironment?.folders ?? [])].map(({ content }) => content);
   return [code, ...others].filter((content) => content !== undefined);
 }

@@ -48,3 +48,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   /** Every trial gets these from the submitter. Only from format 3 on. */
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
 }
+
+/** Whether some trials have not been submitted yet. */
+export function hasTrialsLeft({ stopped, again, next, trials }: Sweep): boolean {
+  return stopped === null && (again.length > 0 || next < trials);
+}

@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
+import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
+import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { createSweep, resubmitSweep, stopSweep } from "./sweep-calls.ts";
+
+const code = { id: "1".repeat(64), bytes: 1, nodes: ["one"] };
+const sweepFile =
+  "{name: s, parameters: {X: {values: [1]}}, job: {customToolkitSettings: {commandLine: ls}}}";
+
+async function storeWithSweep(format: number) {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+  await createSweep(contextOf(store), { requestId: "request-1", sweepFile, code }, "ann");
+  return store;
+}
+
+it("refuses code while an older leader would submit trials without it", async () => {
+  await expect(storeWithSweep(2)).rejects.toThrow("cannot give trials a copy of a folder");
+});
+
+it("keeps the code while trials are left, and continues no sweep without it", async () => {
+  const store = await storeWithSweep(3);
+  const isKept = (): boolean =>
+    contentsInUse(store.view(), new Set([code.id]), "one", NOW + 2 * RETENTION_MS).has(code.id);
+  expect(isKept()).toBe(true);
+  await stopSweep(contextOf(store), { requestId: "request-2", sweepId: 1 }, "ann");
+  expect(isKept()).toBe(false);
+  await expect(
+    resubmitSweep(contextOf(store), { requestId: "request-3", sweepId: 1 }, "ann"),
+  ).rejects.toThrow("no longer keeps the uploads of sweep 1");
+});
