@@ -17,7 +17,7 @@ const EXAMPLES: readonly string[] = [
   "job exec 12 -- nvidia-smi",
   "job rerun 12 --resume",
   "sweep create sweep.json",
-  "sweep best 12 --metric 'loss=([0-9.]+)' --minimize",
+  "sweep best 12 --metric loss --minimize",
   "data put mnist ./mnist",
   "secret set wandb < key.txt",
   "node show gpu-12",

@@ -65,7 +65,7 @@ def connect(url=None, token=None, ca_file=None):
 
 
 def report(**metrics):
-    """Says how well this trial does, e.g. report(accuracy=0.93), where `gpumesh sweep best --metric` finds it."""
+    """Says how well this trial does, e.g. report(accuracy=0.93), where its sweep finds it."""
     for name, value in metrics.items():
         print("{}={}".format(name, value), flush=True)
 
@@ -104,11 +104,7 @@ class Mesh:
 
     def submit(self, job, secrets=None):
         """Queues a job and returns its number. `job` is a job file: a dictionary, or text in YAML or JSON."""
-        text = job if isinstance(job, str) else json.dumps(job)
-        reply = self.call("SubmitJob", requestId=str(uuid.uuid4()), jobFile=text, secrets=secrets or {})
-        if reply["faults"]:
-            raise JobRefused(reply["faults"])
-        return reply["jobId"]
+        return self._submit("SubmitJob", "jobFile", job, secrets=secrets or {})
 
     def job(self, job):
         """The job as it is now: a dictionary with state, reason, exitCode, attempts and more."""
@@ -182,9 +178,33 @@ class Mesh:
         os.replace(part, to)
         return to
 
+    def create_sweep(self, sweep):
+        """Submits a sweep and returns its number. `sweep` is a sweep file: a dictionary, or text in YAML or JSON."""
+        return self._submit("CreateSweep", "sweepFile", sweep)
+
+    def sweep(self, sweep, ranked=10):
+        """The sweep as it is now: a dictionary with trialsByState, bestJobId, the best trials in ranking, and more."""
+        return self.call("GetSweep", sweepId=sweep, ranked=ranked)
+
+    def wait_for_sweep(self, sweep, timeout=None):
+        """Returns the sweep once it has ended. Raises TimeoutError after `timeout` seconds."""
+        begun = time.monotonic()
+        while not self.sweep(sweep, ranked=0)["ended"]:
+            if timeout is not None and time.monotonic() - begun >= timeout:
+                raise TimeoutError("sweep {} has not ended after {} s".format(sweep, timeout))
+            time.sleep(1)
+        return self.sweep(sweep)
+
     def call(self, method, **request):
         """Any call of the mesh's API by its name in api.proto, e.g. call("ListNodes")."""
         return self._ask(method, request, "application/json", lambda answer: json.loads(answer.read()))
+
+    def _submit(self, method, field, file, **request):
+        request[field] = file if isinstance(file, str) else json.dumps(file)
+        reply = self.call(method, requestId=str(uuid.uuid4()), **request)
+        if reply["faults"]:
+            raise JobRefused(reply["faults"])
+        return reply["jobId"]
 
     def _log(self, job, attempt, command, stream, follow):
         """The bytes of one log, each once, however often the connection breaks."""

@@ -30,7 +30,7 @@ const running = oncePerPage(async () => {
 });
 const sweep = oncePerPage(async () => {
   const id = await typed("gpumesh sweep create sweep.json");
-  await expect.poll(() => typed(`gpumesh sweep show ${id}`)).toContain("2 succeeded");
+  await typed(`gpumesh sweep wait ${id}`);
   return id;
 });
 

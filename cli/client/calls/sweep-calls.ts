@@ -3,7 +3,13 @@ import type { ListSweepsReply__Output } from "../../../proto/gen/gpumesh/v1/List
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Sweep__Output as Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
+import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
+import { pause } from "../pause.ts";
+import type { SubmitOptions } from "./submit-calls.ts";
+
+/** As for a job. Every trial gets the code and the environment. */
+export type SweepOptions = Omit<SubmitOptions, "array" | "secrets">;
 
 export type SubmittedSweep =
   | {
@@ -23,8 +29,13 @@ export interface SweepList {
 
 export interface SweepCalls {
   /** Submits a sweep. `jobId` in the answer is its number. */
-  createSweep(sweepFile: string, options?: { readonly requestId?: string }): Promise<SubmittedSweep>;
-  sweep(id: number): Promise<Sweep>;
+  createSweep(sweepFile: string, options?: SweepOptions): Promise<SubmittedSweep>;
+  /** @param options.ranked how many of the best trials `ranking` holds, up to 1000. Default: none */
+  sweep(id: number, options?: { readonly ranked?: number }): Promise<Sweep>;
+  /** The sweep now and about once a second, until it has ended. */
+  watchSweep(id: number, options?: { readonly signal?: AbortSignal }): AsyncIterable<Sweep>;
+  /** Resolves with the sweep once it has ended. */
+  waitForSweep(id: number, options?: { readonly signal?: AbortSignal }): Promise<Sweep>;
   /**
    * The newest sweeps, without their files.
    *
@@ -37,18 +48,41 @@ export interface SweepCalls {
 }
 
 export function sweepCalls(connection: Connection): SweepCalls {
-  return {
-    async createSweep(text, { requestId = randomUUID() } = {}) {
-      const request = { requestId, sweepFile: text };
+  const calls: SweepCalls = {
+    async createSweep(text, { requestId = randomUUID(), ...attached } = {}) {
+      const request = { requestId, sweepFile: text, ...attached };
       const begun = performance.now();
       const { jobId, faults, ageMs } = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
         api.createSweep(request, call, done),
       );
       if (faults.length > 0) return { kind: "faults", faults };
       // A sweep that this call made is younger than the call, even if the answer to its first try was lost.
-      return { kind: "submitted", jobId, wasThere: ageMs > performance.now() - begun };
+      const wasThere = ageMs > performance.now() - begun;
+      // A daemon that does not know `ended` has dropped the uploads too.
+      if ((attached.code ?? attached.uploadedEnvironment) && (await calls.sweep(jobId)).ended === undefined) {
+        await calls.stopSweep(jobId);
+        const message = `sweep ${jobId} was stopped: an older gpumesh cannot give uploads to trials; upgrade the mesh, or give --no-upload`;
+        throw new ApiError("FAILED_PRECONDITION", message);
+      }
+      return { kind: "submitted", jobId, wasThere };
     },
-    sweep: (sweepId) => connection.unary<Sweep>((api, call, done) => api.getSweep({ sweepId }, call, done)),
+    sweep(sweepId, { ranked = 0 } = {}) {
+      const request = { sweepId, ranked: Math.min(ranked, RANKED_MAX) };
+      return connection.unary<Sweep>((api, call, done) => api.getSweep(request, call, done));
+    },
+    async *watchSweep(id, { signal } = {}) {
+      const stopped = connection.signalWith(signal);
+      for (;;) {
+        const sweep = await calls.sweep(id);
+        yield sweep;
+        if (isOver(sweep)) return;
+        await pause(WATCH_EVERY_MS, stopped);
+      }
+    },
+    async waitForSweep(id, options) {
+      for await (const sweep of calls.watchSweep(id, options)) if (isOver(sweep)) return sweep;
+      throw new Error(`the watch of sweep ${id} ended before the sweep`);
+    },
     async sweeps({ limit = Infinity } = {}) {
       const sweeps: Sweep[] = [];
       let [cursor, more] = [0, 0];
@@ -67,6 +101,17 @@ export function sweepCalls(connection: Connection): SweepCalls {
     resubmitSweep: (sweepId, { requestId = randomUUID() } = {}) =>
       connection.unary<Sweep>((api, call, done) => api.resubmitSweep({ sweepId, requestId }, call, done)),
   };
+  return calls;
+}
+
+/** Older daemons do not say it. */
+function isOver({ ended, stopped, trials, trialsByState }: Sweep): boolean {
+  const { succeeded = 0, failed = 0, cancelled = 0, ...open } = trialsByState;
+  return (
+    ended ?? (stopped === "" ? succeeded + failed + cancelled === trials : Object.keys(open).length === 0)
+  );
 }
 
 const PAGE_SWEEPS_MAX = 200;
+const WATCH_EVERY_MS = 1_000;
+const RANKED_MAX = 1_000;

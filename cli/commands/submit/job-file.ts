@@ -65,16 +65,8 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     )
     .argument("[files...]", FILES_HELP)
     .option("--array <indexes>", ARRAY_HELP)
-    .option("-f, --file <file>", FILE_HELP)
-    .option("--workdir <folder>", "give each node a copy of this folder, in which the commands start")
-    .option("--upload", "the same for the working directory")
-    .option(
-      "--no-upload",
-      "never upload (default: as run does, if the file has command, setup, checkpoint or inputsFrom)",
-    )
-    .option("--upload-env", UPLOAD_ENV_HELP)
-    .option("--follow-links", FOLLOW_LINKS_HELP);
-  bind<FileOption & SubmitFlags>(addResumeOptions(addCommonOptions(submit)), async (cli, options, words) => {
+    .option("-f, --file <file>", FILE_HELP);
+  bind<FileOption & SubmitFlags>(addSubmitOptions(submit), async (cli, options, words) => {
     const paths = filesOf(options, words);
     const [only, ...others] = paths;
     if (only === undefined)
@@ -106,12 +98,32 @@ async function validateSeveral(cli: Cli, options: GlobalOptions, paths: readonly
   return EXIT.ok;
 }
 
-interface SubmitFlags extends CommonFlags, ResumeFlags, UploadFlags {
+export interface SubmitFlags extends CommonFlags, ResumeFlags, UploadFlags {
   readonly array?: string;
+}
+
+/** The options that go before what a job file or a sweep file says. */
+export function addSubmitOptions(command: Command): Command {
+  command
+    .option("--workdir <folder>", "give each node a copy of this folder, in which the commands start")
+    .option("--upload", "the same for the working directory")
+    .option(
+      "--no-upload",
+      "never upload (default: as run does, if the file has command, setup, checkpoint or inputsFrom)",
+    )
+    .option("--upload-env", UPLOAD_ENV_HELP)
+    .option("--follow-links", FOLLOW_LINKS_HELP);
+  return addResumeOptions(addCommonOptions(command));
 }
 
 async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: string): Promise<number> {
   const text = await readJobFile(cli, path);
+  // Most files are no sweeps, so they need not be parsed here.
+  const sweeps = /\bparameters\b/.test(text) ? await import("../sweep/submit-file.ts") : null;
+  if (sweeps?.isSweepFile(text)) {
+    if (options.array !== undefined) throw new CliError("--array is for a job file, not a sweep", EXIT.usage);
+    return sweeps.submitSweepFile(cli, { ...options, again: true }, path, text);
+  }
   const asked = await withOptions(text, withCallerValues(cli, options));
   return withMesh(cli, options, async (mesh) => {
     const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
@@ -231,7 +243,7 @@ export function fileOf(options: FileOption, words: readonly string[]): string {
 }
 
 export const ARRAY_HELP = "one job for each index, e.g. 0-999%50 to run at most 50 at one time";
-const FILES_HELP = "job files, as with -f; a file that is named twice makes two jobs";
+const FILES_HELP = "job files, as with -f, or one sweep file; a file that is named twice makes two jobs";
 export const FILE_HELP = "the job file: YAML or JSON, native or Batch AI's job.json; - for stdin";
 
 const nameOf = (path: string): string => (path === "-" ? "stdin" : path);

@@ -5,6 +5,7 @@ import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts
 import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import { placeTrials, preferCopy } from "../sweep/trial-place.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { findFolderNeed } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
@@ -33,11 +34,16 @@ interface NativeFile {
   readonly job: NormalisedJob;
 }
 
-/** Returns a function that adds to a job file what only the caller has: code, commit, environment, secrets and jobs' names. */
+/**
+ * Returns a function that adds to a job file what only the caller has: code, commit, environment, secrets and jobs' names.
+ *
+ * @param sweepJob the `job` of a sweep file. The function then takes its first trial, and returns this as `jobFile`.
+ */
 export function filePreparer(
   cli: Cli,
   mesh: Mesh,
   flags: UploadFlags,
+  sweepJob?: Entries,
 ): (text: string, pipeline?: PipelineFile) => Promise<Submission> {
   const folder = resolve(cli.cwd, flags.workdir ?? ".");
   if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
@@ -47,7 +53,7 @@ export function filePreparer(
   );
   const uploadFor = memoize(uploadEnvironment.bind(null, cli, mesh));
   const placeFor = memoize(async (request: PlaceRequest) => {
-    const place = await findWorkingDirectory(cli, mesh, request);
+    const place = await findWorkingDirectory(cli, mesh, sweepJob ? preferCopy(cli, request) : request);
     notePlace(cli, place);
     return place;
   });
@@ -71,7 +77,7 @@ export function filePreparer(
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
     const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
     return {
-      jobFile,
+      jobFile: sweepJob ? JSON.stringify(placeTrials(sweepJob, place)) : jobFile,
       secrets: await ownSecrets(cli, jobFile),
       ...(place.kind === "copy" && { code: place.code }),
       ...(await gitFor(file?.job.workingDirectory ?? folder)),

@@ -6,13 +6,22 @@ import {
   type LaunchOfLine,
 } from "../../../scheduler/jobfile/command/launch-of.ts";
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
+import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
-import type { Mesh } from "../../client/client.ts";
-import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
+import type { Mesh, SubmitOptions } from "../../client/client.ts";
+import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { reportStateChanges } from "../job/report-state.ts";
+import {
+  addSweepOptions,
+  parseSweepOptions,
+  withFirstValues,
+  withPlaceholders,
+  type SweepFlags,
+} from "../sweep/parameter-options.ts";
+import { placeTrials, preferCopy } from "../sweep/trial-place.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { addResumeOptions, withCallerValues, type ResumeFlags } from "./common-options.ts";
 import { copyLogs } from "../job/copy-logs.ts";
@@ -26,7 +35,13 @@ import {
   UPLOAD_ENV_HELP,
   uploadEnvironment,
 } from "./environment/upload-environment.ts";
-import { notePlace, requestFromOptions, findWorkingDirectory } from "./code/working-directory.ts";
+import {
+  notePlace,
+  requestFromOptions,
+  findWorkingDirectory,
+  type PlaceRequest,
+  type WorkingDirectory,
+} from "./code/working-directory.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { ARRAY_HELP, printFaults } from "./job-file.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
@@ -36,7 +51,7 @@ import { ownSecrets } from "./own-secrets.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 
-export interface RunFlags extends JobFlags, ResumeFlags {
+export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
   readonly nodes?: string;
   readonly mpi?: true;
   readonly processes?: string;
@@ -68,50 +83,79 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .option("--array <indexes>", ARRAY_HELP)
     .option("--upload-env", UPLOAD_ENV_HELP)
     .option("-d, --detach", "print the job's number, and leave it running");
-  bind<RunFlags>(addResumeOptions(addJobOptions(command)), async (cli, options, words) => {
+  bind<RunFlags>(addSweepOptions(addResumeOptions(addJobOptions(command))), async (cli, options, words) => {
     const { workdir: _, ...others } = withCallerValues(cli, options);
-    const document = jobDocument(others, words);
+    const sweep = parseSweepOptions(options);
+    const job = jobDocument(others, words);
     return withMesh(cli, options, async (mesh) => {
-      const request = requestFromOptions(cli, options, commandLineOf(words));
-      const isPlain = !request.inContainer && options.setup === undefined;
-      const toUpload = options.uploadEnv && environmentToUpload(cli, isPlain);
-      const place = await findWorkingDirectory(cli, mesh, {
-        ...request,
-        triesFolder: isPlain,
-        environment: toUpload?.prefix,
-      });
-      const placed = withPlace(document, place);
-      // On the way to an uploaded environment, a job sees folders that its node lacks.
-      const triesFolder = place.kind === "anywhere" && toUpload === undefined;
-      const ownFile = triesFolder ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
-      const jobFile = await withJobNumbers(mesh, ownFile);
-      const environment = toUpload
-        ? await uploadEnvironment(cli, mesh, toUpload, findJobCode(cli, request, place))
-        : isPlain
-          ? await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLineOf(words)))
-          : {};
-      const submitted = await mesh.submit(jobFile, {
-        secrets: await ownSecrets(cli, jobFile),
-        ...(place.kind === "copy" && { code: place.code }),
-        ...(await readGitCommit(cli, options.workdir ?? ".")),
-        ...environment,
-      });
-      if (submitted.kind === "faults") {
-        const faults = faultsOfOptions(submitted.faults, options);
-        const output = options.detach === true ? options.output : "table";
-        return printFaults(cli, { output }, { jobId: 0, faults });
-      }
-      if (triesFolder)
-        note(cli, `it runs in place, in ${cli.cwd} where a node has that folder, else in an empty one`);
+      if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));
+      const line = commandLineOf(words.map((word) => withFirstValues(word, sweep)));
+      const request = preferCopy(cli, requestFromOptions(cli, options, line));
+      const { place, attached } = await prepare(cli, mesh, options, request, line);
+      const placed = placeTrials(withPlaceholders(job, sweep), place);
       notePlace(cli, place);
-      await noteEnvironment(cli, mesh, submitted.jobId, environment.pythonEnvironment);
-      if (leavesNodesIdle(document))
-        note(cli, "it runs only on the first of its nodes; to run it on each node, add --every-node");
-      return options.detach === true
-        ? leaveRunning(cli, options, mesh, submitted.jobId)
-        : attend(cli, mesh, submitted.jobId, options.array);
+      noteIdleNodes(cli, job);
+      const { runSweep } = await import("../sweep/run-sweep.ts");
+      return runSweep(cli, options, mesh, { ...sweep, job: placed, attached });
     });
   });
+}
+
+async function runJob(
+  cli: Cli,
+  options: RunFlags & GlobalOptions,
+  mesh: Mesh,
+  job: Entries,
+  line: string,
+): Promise<number> {
+  const request = { ...requestFromOptions(cli, options, line), triesFolder: isPlain(options) };
+  const { place, attached } = await prepare(cli, mesh, options, request, line);
+  const placed = withPlace(job, place);
+  // On the way to an uploaded environment, a job sees folders that its node lacks.
+  const triesFolder = place.kind === "anywhere" && !options.uploadEnv;
+  const ownFile = triesFolder ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
+  const jobFile = await withJobNumbers(mesh, ownFile);
+  const submitted = await mesh.submit(jobFile, { secrets: await ownSecrets(cli, jobFile), ...attached });
+  if (submitted.kind === "faults") {
+    const faults = faultsOfOptions(submitted.faults, options);
+    const output = options.detach === true ? options.output : "table";
+    return printFaults(cli, { output }, { jobId: 0, faults });
+  }
+  if (triesFolder)
+    note(cli, `it runs in place, in ${cli.cwd} where a node has that folder, else in an empty one`);
+  notePlace(cli, place);
+  await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
+  noteIdleNodes(cli, job);
+  return options.detach === true
+    ? leaveRunning(cli, options, mesh, submitted.jobId)
+    : attend(cli, mesh, submitted.jobId, options.array);
+}
+
+/** Decides where the command line starts, and uploads the code and the environment that it needs. */
+async function prepare(
+  cli: Cli,
+  mesh: Mesh,
+  flags: RunFlags,
+  request: PlaceRequest,
+  line: string,
+): Promise<{ readonly place: WorkingDirectory; readonly attached: SubmitOptions }> {
+  const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain(flags));
+  const place = await findWorkingDirectory(cli, mesh, { ...request, environment: toUpload?.prefix });
+  const environment = toUpload
+    ? await uploadEnvironment(cli, mesh, toUpload, findJobCode(cli, request, place))
+    : isPlain(flags) && (await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, line)));
+  const git = await readGitCommit(cli, flags.workdir ?? ".");
+  return { place, attached: { ...(place.kind === "copy" && { code: place.code }), ...git, ...environment } };
+}
+
+/** Whether the job has no environment of its own. */
+function isPlain({ image, setup }: RunFlags): boolean {
+  return image === undefined && setup === undefined;
+}
+
+function noteIdleNodes(cli: Cli, job: Entries): void {
+  if (leavesNodesIdle(job))
+    note(cli, "it runs only on the first of its nodes; to run it on each node, add --every-node");
 }
 
 /** The native job file for a command line. Throws a usage error for options that cannot be written there. */

@@ -5,7 +5,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import { attempt, failure, job } from "../../client/test-mesh.fixture.ts";
-import { parseMetrics, pickFrom } from "./metric.ts";
+import { pickFrom } from "./metric.ts";
+import { PatternReader, type Reading } from "./pattern-reader.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -110,6 +111,7 @@ describe("gpumesh sweep", () => {
   it("names the best trial by a metric in its output", async () => {
     const trials = [trial(10, "0.1"), trial(11, "0.01"), trial(12, "1"), trial(13, "2")];
     await bench.serve({
+      GetSweep: (_, reply) => reply(null, sweep),
       ListJobs: (_, reply) => reply(null, { jobs: trials }),
       GetJob: ({ request }, reply) => reply(null, trials.find(({ id }) => id === request.jobId) ?? job()),
       ReadLog: (call) => {
@@ -142,22 +144,98 @@ describe("gpumesh sweep", () => {
     });
     expect((await gpumesh(...best.slice(0, -1), "--least")).stdout).toBe(stdout);
     expect(await gpumesh("sweep", "best", "9", "--metric", "(")).toMatchObject({ exitCode: 2 });
+    expect((await gpumesh(...best.with(4, "loss"))).stdout).toBe(stdout);
+    expect((await gpumesh("sweep", "best", "9")).stderr).toContain("sweep 9 has no metric");
+  });
+
+  it("ranks by its own metric without reading logs", async () => {
+    const of = { sweepId: 9, index: 0, parameters: {} };
+    const jobs = [
+      job({ id: 11, state: "cancelled", trial: { ...of, value: "NaN", step: 5, stoppedEarly: true } }),
+      job({ id: 10, state: "running", trial: { ...of, value: "1e-7", step: 8 } }),
+    ];
+    await bench.serve({
+      GetSweep: (_, reply) =>
+        reply(null, {
+          ...sweep,
+          trialsByState: { running: 1, cancelled: 1 },
+          stoppedEarly: 1,
+          metric: { name: "loss", goal: "minimize" },
+          ranking: jobs.toReversed().map(({ id, trial }) => ({ jobId: id, trial })),
+        }),
+      ListJobs: (_, reply) => reply(null, { jobs }),
+    });
+    expect((await gpumesh("sweep", "best", "9")).stdout).toMatch(
+      /\n1e-7 +10 +running +8.*\nNaN +11 +stopped early +5/,
+    );
+    const { stdout } = await gpumesh("sweep", "show", "9");
+    expect(stdout).toContain("6, 1 running, 1 stopped early, 4 to come");
+    expect(stdout).toMatch(/\n10 +running +1e-7 .*\n11 +stopped early +NaN/);
+  });
+
+  it("is not found by the name of another user's sweep", async () => {
+    await bench.serve({
+      ListSweeps: (_, reply) => reply(null, { sweeps: [{ ...sweep, submittedBy: "bob" }] }),
+    });
+    expect((await gpumesh("sweep", "stop", "search")).stderr).toContain(
+      "no sweep named search; bob has one: 9",
+    );
+  });
+
+  it.each([
+    [0, { succeeded: 1, failed: 5 }, ""],
+    [1, { failed: 6 }, ""],
+    [1, { succeeded: 1 }, "stopped by alice"],
+  ])("is waited for, with exit code %d for %j", async (exitCode, trialsByState, stopped) => {
+    await bench.serve({
+      GetSweep: (_, reply) => reply(null, { ...sweep, trialsByState, stopped }),
+      ListJobs: (_, reply) => reply(null, { jobs: [] }),
+    });
+    expect(await gpumesh("sweep", "wait", "9")).toMatchObject({
+      exitCode,
+      stdout: expect.stringContaining("search"),
+    });
   });
 });
 
 describe("a metric", () => {
+  function read(text: string, pattern: RegExp): readonly Reading[] {
+    const readings: Reading[] = [];
+    const reader = new PatternReader(pattern, (reading) => void readings.push(reading));
+    reader.push(text);
+    reader.end();
+    return readings;
+  }
+
+  it.each([
+    ["loss=1e-05", /loss=([0-9.]+)/, 1e-5, true],
+    ["loss=2.5E-05,", /loss=([0-9.E]+)/, 2.5e-5, true],
+    ["loss=0.93", /loss=0\.(\d+)/, 93, true],
+    ["loss: -0.5", /loss\D+([0-9.]+)/, 0.5, true],
+    ["loss=1e-05", /loss=(\S+)/, 1e-5, false],
+    ["epoch-3.", /epoch-(\d+)/, 3, false],
+    ["loss=nan", /loss=(\S+)/, NaN, false],
+  ])("in %s by %s is %d; a warning: %s", (line, pattern, value, warns) => {
+    expect(read(line, pattern).map((one) => [one.value, "warning" in one])).toEqual([[value, warns]]);
+  });
+
   it.each([
     ["last", 2],
     ["mean", 3],
     ["min", 1],
     ["max", 6],
   ] as const)("picks the %s", (pick, value) => {
-    expect(pickFrom(parseMetrics(["a=3 a=1", "a=6 a=x a= a=2"], /a=(\w*)/g), pick)).toBe(value);
+    expect(
+      pickFrom(
+        read("a=3 a=1\na=6 a=x a= a=nan a=2", /a=(\w*)/).map((one) => one.value),
+        pick,
+      ),
+    ).toBe(value);
     expect(pickFrom([], pick)).toBeNull();
   });
 
   it("that would take for ever is refused", () => {
     const line = `${"a".repeat(100)}!`;
-    expect(() => parseMetrics([line], /^(a+)+$/g)).toThrow("--metric ^(a+)+$ takes too long");
+    expect(() => read(line, /^(a+)+$/g)).toThrow("--metric ^(a+)+$ takes too long");
   });
 });

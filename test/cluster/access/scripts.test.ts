@@ -57,6 +57,16 @@ it("a Python program submits a job, follows its output and fetches its result", 
   expect(entries).toMatchObject([{ call: "SubmitJob", subject: `job ${jobs[0]?.id}`, refusal: "" }]);
 });
 
+it("a Python program runs a sweep and finds its best trial", async () => {
+  const said = await python(
+    "job = {'slotsPerNode': 1, 'command': 'echo loss=$PARAM_X'}",
+    "rules = {'metric': {'name': 'loss', 'goal': 'minimize'}, 'parameters': {'X': {'values': ['0.5', '1e-05']}}}",
+    "sweep = mesh.wait_for_sweep(mesh.create_sweep({'name': 'search', 'job': job, **rules}))",
+    "print(mesh.job(sweep['bestJobId'])['trial']['parameters'], len(sweep['ranking']))",
+  );
+  expect(said).toBe("{'X': '1e-05'} 2\n");
+});
+
 it.each([
   ["GetJob", "json", `b'{"job_id": 99}'`, /^404 .*there is no job 99/],
   ["GetMesh", "proto", "b''", /^415 .*takes only JSON/],

@@ -1,0 +1,160 @@
+import { Option, type Command } from "commander";
+import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
+import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import { another } from "../submit/common-options.ts";
+import { wholeNumber } from "../whole-number.ts";
+
+/** The options with which `run` makes a sweep. */
+export interface SweepFlags {
+  readonly param?: readonly string[];
+  readonly metric?: string;
+  readonly minimize?: true;
+  readonly maximize?: true;
+  readonly earlyStopping?: string;
+  readonly atOnce?: string;
+  readonly maxFailures?: string;
+}
+
+export function addSweepOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option(
+        "--param <name=values>",
+        "run a sweep: lr=1e-4,1e-3 makes a trial for each value, which replaces {lr}; may be repeated",
+      )
+        .argParser(another)
+        .conflicts(["array", "after", "inputsFrom"]),
+    )
+    .option("--metric <name>", "with --param: rank the trials by this metric of their output")
+    .addOption(new Option("--minimize", "the lowest value of the metric is the best").conflicts("maximize"))
+    .option("--maximize", "the highest value of the metric is the best")
+    .option(
+      "--early-stopping <step[:divisor]>",
+      "with --metric: 5:3 lets the best third continue at steps 5, 15, 45, ... (default divisor: 3)",
+    )
+    .option("--at-once <number>", "with --param: the most trials that wait or run at the same time")
+    .option("--max-failures <number>", "with --param: stop the sweep when more trials than this have failed");
+}
+
+/** A sweep that was typed as options. */
+export interface TypedSweep {
+  /** The properties of its file, except `name` and `job`. */
+  readonly settings: Entries;
+  /** The values of each parameter, by the name that was typed. */
+  readonly parameters: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Null if the options ask for a single job. Throws a usage error for options that make no sweep file. */
+export function parseSweepOptions(flags: SweepFlags): TypedSweep | null {
+  const settings = defined({
+    metric: parseMetric(flags),
+    earlyStopping: parseEarlyStopping(flags),
+    atOnce: wholeNumber("--at-once", flags.atOnce),
+    maxFailures: wholeNumber("--max-failures", flags.maxFailures),
+  });
+  if (flags.param === undefined) {
+    const [property] = Object.keys(settings);
+    if (property === undefined) return null;
+    throw usage(`${optionFor(property)} is for a sweep: add a parameter, such as --param lr=1e-4,1e-3`);
+  }
+  const typed = flags.param.map(parseParameter);
+  const parameters: Record<string, Entries> = {};
+  for (const [name, values] of typed) {
+    if (nameInFile(name) in parameters)
+      throw usage(`--param ${name} is given twice: list all its values once, with commas between them`);
+    parameters[nameInFile(name)] = { values };
+  }
+  return { settings: { parameters, ...settings }, parameters: new Map(typed) };
+}
+
+/** The option that makes a property of the sweep file. */
+export function optionFor(property: string): string {
+  return property === "parameters" ? "--param" : `--${property.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`;
+}
+
+/** The name of a typed parameter in the sweep file, and after `PARAM_`. */
+export function nameInFile(name: string): string {
+  return name.toUpperCase().replaceAll(/[-.]/g, "_");
+}
+
+/** `${lr}` belongs to the shell. */
+const PLACEHOLDER = /(?<!\$)\{([\w.-]+)\}/g;
+
+/** The text as the first trial gets it. */
+export function withFirstValues(text: string, { parameters }: TypedSweep): string {
+  return text.replace(PLACEHOLDER, (typed, name: string) => parameters.get(name)?.[0] ?? typed);
+}
+
+const SHELL_PROPERTIES = new Set(["commandLine", "commandLineArgs", "arguments", "resumeArgs", "setup"]);
+
+/** The job with the sweep file's form of each declared `{name}`. */
+export function withPlaceholders(job: Entries, { parameters }: TypedSweep): Entries {
+  const convert = (value: unknown, property: string): unknown => {
+    if (Array.isArray(value)) return value.map((item) => convert(item, property));
+    if (isObject(value)) return convertAll(value);
+    if (typeof value !== "string") return value;
+    return value.replace(PLACEHOLDER, (typed, name: string, offset: number) => {
+      const values = parameters.get(name);
+      if (values === undefined) return typed;
+      return SHELL_PROPERTIES.has(property) && values.some((one) => shellWord(one) !== one)
+        ? expandAfter(value.slice(0, offset), `PARAM_${nameInFile(name)}`)
+        : `parameters['${nameInFile(name)}']`;
+    });
+  };
+  const convertAll = (entries: Entries): Entries =>
+    Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, convert(value, key)]));
+  return convertAll(job);
+}
+
+/** Shell text that gives the variable's value unchanged, whichever quotation mark `before` leaves open. */
+function expandAfter(before: string, variable: string): string {
+  const [open = ""] = before.replace(/^(?:[^\\'"]|\\.?|'[^']*'|"(?:[^\\"]|\\.)*")*/s, "");
+  return `${open}"$${variable}"${open}`;
+}
+
+function parseParameter(text: string): readonly [name: string, values: readonly string[]] {
+  const [, name, list = ""] = /^([A-Za-z_][\w.-]*)=(.*)$/s.exec(text) ?? [];
+  const values = splitValues(list);
+  if (name !== undefined && !values.includes("")) return [name, values];
+  throw usage(`--param ${JSON.stringify(text)}: give a name and its values, such as lr=1e-4,1e-3`);
+}
+
+/** Splits at commas, except inside brackets and after a backslash. */
+function splitValues(list: string): readonly string[] {
+  const values: string[] = [];
+  let [value, depth] = ["", 0];
+  for (const [token] of list.matchAll(/\\,|./gs)) {
+    if ("([{".includes(token)) depth++;
+    if (")]}".includes(token) && depth > 0) depth--;
+    if (token === "," && depth === 0) {
+      values.push(value);
+      value = "";
+    } else value += token.slice(-1);
+  }
+  if (depth > 0) throw usage(`--param: a bracket in ${list} is not closed; use a sweep file for such values`);
+  return [...values, value].map((one) => one.trim());
+}
+
+function parseMetric({ metric: name, minimize, maximize }: SweepFlags): Entries | undefined {
+  const goal = minimize ? "minimize" : maximize && "maximize";
+  if (name === undefined && goal === undefined) return undefined;
+  if (name === undefined) throw usage(`--${goal} needs a metric, such as --metric val_loss`);
+  if (goal === undefined) throw usage(`--metric ${name} needs --minimize or --maximize`);
+  return { name, goal };
+}
+
+function parseEarlyStopping({ earlyStopping: text, metric }: SweepFlags): Entries | undefined {
+  if (text === undefined) return undefined;
+  const [, firstRung, divisor = "3"] = /^(\d{1,9})(?::(\d{1,9}))?$/.exec(text) ?? [];
+  if (firstRung === undefined)
+    throw usage(`--early-stopping ${JSON.stringify(text)}: give the step of the first comparison, such as 5`);
+  if (metric === undefined)
+    throw usage("--early-stopping needs a metric, such as --metric val_loss --minimize");
+  return { firstRung: Number(firstRung), divisor: Number(divisor) };
+}
+
+function usage(message: string): CliError {
+  return new CliError(message, EXIT.usage);
+}

@@ -1,0 +1,60 @@
+import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Mesh, SweepOptions } from "../../client/client.ts";
+import { note, type Cli, type GlobalOptions } from "../../cli.ts";
+import { EXIT } from "../../exit-code.ts";
+import { printFaults } from "../submit/job-file.ts";
+import { faultsOfOptions } from "../submit/typed-options.ts";
+import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
+import { leaveSweep, noteSweepEnvironment, withSecretAdvice } from "./submitted.ts";
+import { waitForSweep } from "./wait.ts";
+
+/** A typed sweep with its job, which has the sweep's name. */
+interface PreparedSweep extends TypedSweep {
+  readonly job: Entries;
+  readonly attached: SweepOptions;
+}
+
+/** `gpumesh run --param`. Returns the exit code. */
+export async function runSweep(
+  cli: Cli,
+  options: GlobalOptions & { readonly detach?: true },
+  mesh: Mesh,
+  { settings, parameters, job: { name, ...job }, attached }: PreparedSweep,
+): Promise<number> {
+  const file = JSON.stringify({ name, ...settings, job });
+  const submitted = await mesh.createSweep(file, attached);
+  if (submitted.kind === "faults") {
+    const faults = submitted.faults.flatMap((fault) => asTyped(withSecretAdvice(fault), options));
+    return printFaults(cli, { output: options.output }, { jobId: 0, faults });
+  }
+  noteSweepEnvironment(cli, attached);
+  for (const typed of parameters.keys()) {
+    const key = nameInFile(typed);
+    if (!file.includes(`parameters['${key}']`) && !file.includes(`PARAM_${key}`))
+      note(cli, `warning: the command has no {${typed}}, so trials get that value only as $PARAM_${key}`);
+  }
+  return options.detach ? leaveSweep(cli, options, submitted) : attend(cli, options, mesh, submitted.jobId);
+}
+
+function asTyped(fault: Fault, options: object): readonly Fault[] {
+  const [property = ""] = fault.path.split(".");
+  if (property === "") return [fault];
+  return property === "job" ? faultsOfOptions([fault], options) : [{ ...fault, path: optionFor(property) }];
+}
+
+async function attend(cli: Cli, options: GlobalOptions, mesh: Mesh, id: number): Promise<number> {
+  const interrupt = new AbortController();
+  const release = cli.onInterrupt(() => interrupt.abort());
+  note(cli, `sweep ${id} is submitted; Ctrl-C stops it. To see its trials: gpumesh sweep show ${id}`);
+  try {
+    return await waitForSweep(cli, options, mesh, id, { signal: interrupt.signal });
+  } catch (error) {
+    if (!interrupt.signal.aborted) throw error;
+  } finally {
+    release();
+  }
+  await mesh.stopSweep(id);
+  note(cli, `\nSweep ${id} is stopped. To continue it: gpumesh sweep resubmit-failed ${id}`);
+  return EXIT.interrupted;
+}

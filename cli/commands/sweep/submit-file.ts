@@ -1,0 +1,79 @@
+import { createHash } from "node:crypto";
+import { dirname, resolve } from "node:path";
+import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { fillIn, parseSweepFile, readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { kindOfFile } from "../../../scheduler/jobfile/text/file-kind.ts";
+import type { Mesh, SweepOptions } from "../../client/client.ts";
+import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
+import { instant } from "../../output/times.ts";
+import { withCallerValues } from "../submit/common-options.ts";
+import { expandFileParameters } from "../submit/file-parameters.ts";
+import { noteOddLetter, printFaults, type SubmitFlags } from "../submit/job-file.ts";
+import { withOptions } from "../submit/over-file.ts";
+import { filePreparer } from "../submit/prepare-files.ts";
+import { leaveSweep, noteSweepEnvironment, withSecretAdvice } from "./submitted.ts";
+
+export function isSweepFile(text: string): boolean {
+  const read = readSweepFile(text);
+  return read.kind === "document" && kindOfFile(read.value) === "sweep";
+}
+
+/** Without `again`, the same file with the same uploads names the sweep that it made before. Returns the exit code. */
+export async function submitSweepFile(
+  cli: Cli,
+  options: GlobalOptions & SubmitFlags & { readonly again?: true },
+  path: string,
+  text: string,
+): Promise<number> {
+  const expanded = await expandFileParameters(text, resolve(cli.cwd, dirname(path)));
+  return withMesh(cli, options, async (mesh) => {
+    const { file, ...attached } = await prepare(cli, mesh, options, expanded);
+    const submitted = await mesh.createSweep(file, {
+      ...attached,
+      ...(!options.again && { requestId: fingerprint(file, attached) }),
+    });
+    if (submitted.kind === "faults")
+      return printFaults(cli, options, { jobId: 0, faults: submitted.faults.map(withSecretAdvice) });
+    noteOddLetter(cli, path, text);
+    if (!submitted.wasThere) noteSweepEnvironment(cli, attached);
+    else if (options.output === "table") {
+      const { id, submittedAtMs } = await mesh.sweep(submitted.jobId);
+      const made = `Sweep ${id} was made from the same file at ${instant(submittedAtMs)}`;
+      note(cli, `${made}: nothing was submitted. For a new one add --again`);
+    }
+    return leaveSweep(cli, options, submitted);
+  });
+}
+
+/**
+ * Applies the options, and uploads as `job submit` would for the first trial. Nothing is uploaded for a file with faults,
+ * which the mesh reports.
+ */
+async function prepare(
+  cli: Cli,
+  mesh: Mesh,
+  flags: SubmitFlags,
+  text: string,
+): Promise<SweepOptions & { readonly file: string }> {
+  const read = readSweepFile(text);
+  if (read.kind === "faults" || !isObject(read.value) || !isObject(read.value["job"])) return { file: text };
+  const written = read.value;
+  const { name = written["name"], ...others } = withCallerValues(cli, flags);
+  const job = JSON.parse(await withOptions(JSON.stringify(written["job"]), others)) as Entries;
+  const asked = JSON.stringify({ ...written, name, job });
+  const orAsWritten = (file: string): string => (file === JSON.stringify(written) ? text : file);
+  const sweep = parseSweepFile(asked);
+  const first = sweep.kind === "faults" ? sweep : sweep.trial(0);
+  if (first.kind === "faults") return { file: orAsWritten(asked) };
+  const firstJob = JSON.stringify(fillIn(job, first.parameters));
+  const { jobFile, secrets: _, ...attached } = await filePreparer(cli, mesh, flags, job)(firstJob);
+  const placed: unknown = JSON.parse(jobFile);
+  return { file: orAsWritten(JSON.stringify({ ...written, name, job: placed })), ...attached };
+}
+
+function fingerprint(file: string, { code, uploadedEnvironment }: SweepOptions): string {
+  const uploads = [code, ...(uploadedEnvironment?.folders ?? []).map(({ content }) => content)];
+  return createHash("sha256")
+    .update(file + uploads.map((content) => content?.id ?? "").join(""))
+    .digest("hex");
+}
