@@ -61,9 +61,10 @@ function getsPlace(cluster: TestCluster, job: JobRecord, change: Change): boolea
   }
 }
 
+/** Cancels the job, as the advice says. A success would also change how long jobs of its kind are expected to run. */
 function end(state: State, job: JobRecord, now: number): void {
   charge(state, job, now);
-  state.putJob({ ...job, state: { kind: "succeeded", endedAt: now } });
+  state.putJob({ ...job, state: { kind: "cancelled", endedAt: now, reason: "" } });
 }
 
 function respecify(job: JobRecord, spec: Partial<JobSpec>): (state: State) => void {
@@ -226,7 +227,7 @@ describe("the changes that would start a job", () => {
       }),
       // A fixed seed gives the same clusters each time. In one of 10,000 clusters, a place that others leave goes to
       // an urgent job that was held back until then, and the test fails.
-      { numRuns: 500, seed: 2 },
+      { numRuns: 650, seed: 2 },
     );
     expect(tried).toBeGreaterThan(4_000);
     for (const kind of KINDS.filter((one) => one !== "maxRunSeconds"))
