@@ -133,7 +133,7 @@ export function holderOf(store: Store, authorization: string | undefined, now: n
   const renew = "make another one: gpumesh api-token create";
   if (now >= expiresAt)
     throw unknown(`token ${name} has expired (${formatInstant(expiresAt)}); ${renew} ${name}`);
-  const users = (mesh?.people ?? []).map(({ account: _, ...user }) => ({
+  const users = (mesh?.people ?? []).map((user) => ({
     ...user,
     role: user.removed === undefined ? user.role : null,
   }));

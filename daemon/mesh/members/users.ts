@@ -28,7 +28,7 @@ export type Caller = Pick<Identity, "name" | "person">;
  * never got a role belong to users who have set up machines of the mesh, and may do everything.
  */
 export function accessOf(
-  users: readonly PersonOfMesh[],
+  users: readonly Omit<PersonOfMesh, "account">[],
   { name, person: userNumber }: Caller,
 ): Access | null | undefined {
   const known = users.find((one) => one.name === name);
