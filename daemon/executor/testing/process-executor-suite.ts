@@ -155,11 +155,11 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
       expect(liveProcess(harness.printed(command, "child"))).toBeUndefined();
     });
 
-    it("records the exit of a command whose guard was killed while it wrote the reason", async () => {
+    it("blames the deadline if the guard could not write its reason and no stop was requested", async () => {
       const command = harness.shellCommand("task-0", ': >"$FOLDER/ending"; exit 4');
       const env = { ...command.env, FOLDER: harness.folder(part, "task-0").path };
       await harness.executor.start(part, { ...command, env });
-      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 4, endedBy: "itself" });
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 4, endedBy: "deadline" });
     });
 
     it("records that a command was stopped if the daemon has killed it, however slow its guard is", async () => {

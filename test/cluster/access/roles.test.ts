@@ -56,7 +56,18 @@ it.each(accesses)("so may a token with %o over HTTPS", async (access) => {
     const { code } = await ask(name);
     if (code !== 403 && code !== 501) permitted.push(name);
   }
-  const notOverHttp = new Set(["PutContent", "PutTree", "GrantJobFiles", "Tunnel", "CreateApiToken"]);
+  const notOverHttp = new Set([
+    "PutContent",
+    "PutTree",
+    "GrantJobFiles",
+    "Tunnel",
+    "CreateApiToken",
+    "GetCaRotation",
+    "BeginCaRotation",
+    "FinishCaRotation",
+    "TakeBackup",
+    "SetBackupSchedule",
+  ]);
   expect(permitted).toEqual(callsOf(access).filter((name) => !notOverHttp.has(name)));
 });
 

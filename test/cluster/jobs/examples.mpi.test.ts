@@ -47,7 +47,7 @@ describe("the examples", () => {
   afterAll(() => mesh?.stop());
 
   it("all run, and together use every launcher", () => {
-    const withoutJobs = new Set(["demo.sh", "monitoring", "providers"]);
+    const withoutJobs = new Set(["README.md", "demo.sh", "monitoring", "providers"]);
     const names = readdirSync(folder).filter((name) => !withoutJobs.has(name));
     expect(names.toSorted()).toEqual([...Object.keys(examples), ...elsewhere].toSorted());
     const shown = names.map((name) => launcherOf(parseJobFile(textOf(name))));

@@ -65,7 +65,7 @@ describe("a node that is drained or reserved", () => {
     await mesh.client.reserve(nodes, { forWhom: ["workspace:vision"], untilMs: Date.now() + 3_600_000 });
     const other = await mesh.submit({ ...trivial, name: "other" });
     await mesh.succeeded(await mesh.submit({ ...trivial, name: "ours", workspace: "vision" }));
-    expect((await mesh.client.job(other)).reason).toMatch(/is reserved until .* for workspace vision/);
+    expect((await mesh.client.job(other)).reason).toMatch(/is reserved until .* for another workspace/);
     await mesh.client.release(nodes);
     await mesh.succeeded(other);
   });

@@ -32,7 +32,12 @@ const older = {
 };
 
 /** gpumesh's own, which `gpumesh job submit` can add to a file for Batch AI. */
-const own = { workspace: "string", after: "array", "after[]": "string" };
+const own = {
+  workspace: "string",
+  after: "array",
+  "after[]": "string",
+  "containerSettings.entrypoint": "boolean",
+};
 
 describe.each(peers)("our job schema and Batch AI's %s", (_, peer) => {
   const definitions = peer.definitions ?? {};
