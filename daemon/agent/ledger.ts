@@ -19,6 +19,7 @@ import type { JobId } from "../../scheduler/model/ids.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { parseAttempt, parseJobSpec, parsePartReport } from "../../scheduler/model/schemas.ts";
 import { readIfThere } from "../executor/part-folder.ts";
+import { metricReading, type MetricReading } from "../../scheduler/model/metrics/metric.ts";
 
 /**
  * How many entries the ledger reads when it opens: the node must renew its lease meanwhile. The oldest finished
@@ -47,6 +48,7 @@ export interface AssignedEntry {
   readonly exits: readonly ReportedExit[];
   /** As in the report that the attempt has stopped. */
   readonly noRankBegan?: true;
+  readonly reading?: MetricReading;
 }
 
 /** Written when the leader stops an attempt that this node had never heard of. */
@@ -250,6 +252,7 @@ const envelope = z.discriminatedUnion("kind", [
     partIndex: z.int().min(0),
     exits: z.unknown(),
     noRankBegan: z.literal(true).exactOptional(),
+    reading: metricReading.exactOptional(),
   }),
 ]);
 
@@ -291,5 +294,6 @@ function parseEntry(text: string, path: string): LedgerEntry {
     partIndex: entry.partIndex,
     exits: report.value.exits,
     ...(entry.noRankBegan && { noRankBegan: true }),
+    ...(entry.reading && { reading: entry.reading }),
   };
 }

@@ -32,6 +32,8 @@ import { writeNoticeFile } from "./notice-file.ts";
 import { checkpointLocation } from "./hooks/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
 import { TcpWatch } from "../network/tcp-watch.ts";
+import type { MetricWatch } from "../metrics/metric-watch.ts";
+import { watchTrial } from "../metrics/watch-trial.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
 const REMOTE_COMMANDS_MAX = 4_096;
@@ -54,6 +56,7 @@ export class PartRunner implements GpuHolder {
   readonly #checkpoints: CheckpointWatch;
   readonly #hangs: HangWatch;
   readonly #usage: UsageLog;
+  readonly #metric: MetricWatch | null;
   readonly #tcp = new TcpWatch();
   #entry: AssignedEntry;
   #state: PartState;
@@ -85,6 +88,7 @@ export class PartRunner implements GpuHolder {
       }),
       dump: () => dumpPart(this, context.log),
     });
+    this.#metric = watchTrial(context, entry, plan);
     this.#usage = new UsageLog(plan.handle.dir, plan.owner, () => context.gpus.useBy(this));
   }
 
@@ -132,6 +136,11 @@ export class PartRunner implements GpuHolder {
     return text === null ? this.#hangs.activity : { text, stillSinceMs: 0 };
   }
 
+  /** The trial's metric so far; null for none, and once the report of the stop carries it. */
+  get reading(): MetricWatch["reading"] {
+    return this.#entry.kind === "started" ? (this.#metric?.reading ?? null) : null;
+  }
+
   /** Where remote commands have their files. */
   get remoteFolder(): string {
     return join(this.#handle.dir, REMOTE_FOLDER_NAME);
@@ -175,6 +184,7 @@ export class PartRunner implements GpuHolder {
       this.#hangs.begin(watching, started, (name) => this.log(name));
       this.#checkpoints.begin(watching);
       this.#usage.begin(watching);
+      this.#metric?.begin(watching);
       if (this.#entry.attempt.parts.length > 1) this.#tcp.begin(watching);
       const place = checkpointLocation(this.#entry, this.#plan);
       if (place !== null) this.#context.storage.checkpoints.watch(place);
@@ -265,12 +275,20 @@ export class PartRunner implements GpuHolder {
       await this.#commands.collectExits();
       const ended = this.exits.reportable(true);
       const hasFailed = ended.some(({ code, endedBy }) => code !== 0 && endedBy === "itself");
+      const isWhole = ended.every(({ code, endedBy }) => code === 0 && endedBy === "itself");
+      const reading = this.#entry.kind === "started" ? await this.#metric?.finish(isWhole) : undefined;
       await this.#preparation.release(this.#entry);
       await gpus.release(this, hasFailed);
       const fault = await this.#preparation.save({ ...this.#entry, exits: ended });
       const exits = fault === null ? ended : [...ended, notSaved(fault)];
       const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
-      await this.#write({ ...this.#entry, kind: "stopped", exits, ...(noRankBegan && { noRankBegan }) });
+      await this.#write({
+        ...this.#entry,
+        kind: "stopped",
+        exits,
+        ...(noRankBegan && { noRankBegan }),
+        ...(reading && { reading }),
+      });
       this.#move(stoppedReport(this.#entry));
       await this.#preparation.end(this.#entry);
       // The watcher reads all records each second. What is left of these is removed when the daemon starts again.

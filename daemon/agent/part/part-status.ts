@@ -39,15 +39,27 @@ export function statusesOf(
 export function stoppedReport({
   exits,
   noRankBegan,
+  reading,
 }: AssignedEntry): Extract<PartReport, { readonly kind: "stopped" }> {
-  return { kind: "stopped", exits, ...(noRankBegan && { noRankBegan }) };
+  return { kind: "stopped", exits, ...(noRankBegan && { noRankBegan }), ...(reading && { reading }) };
 }
 
-/** By name, what attempts do that take long to start here, or that have done nothing for long. */
+/** By name, what attempts do that take long to start here, or that have done nothing for long, and the metrics of trials. */
 export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartActivity> {
   return Object.fromEntries(
-    parts.flatMap(({ name, activity, entry }) =>
-      activity === null ? [] : [[name, { ...activity, hasStarted: entry.kind === "started" }]],
+    parts.flatMap(({ name, activity, reading, entry }) =>
+      activity === null && reading === null
+        ? []
+        : [
+            [
+              name,
+              {
+                ...activity,
+                ...(reading && { readingJson: JSON.stringify(reading) }),
+                hasStarted: entry.kind === "started",
+              },
+            ],
+          ],
     ),
   );
 }

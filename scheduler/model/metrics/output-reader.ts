@@ -70,6 +70,7 @@ export class OutputReader {
   }
 
   #read(raw: string, isOverwritten: boolean): void {
+    if (raw.length < "a=1".length) return;
     const line = raw.replaceAll(ESCAPE_SEQUENCE, "");
     const [, value] = this.#value.exec(line) ?? [];
     if (value === undefined) return this.#readOther(line);

@@ -49,6 +49,8 @@ export function eventOfArray(before: JobArray | undefined, array: JobArray): Hap
 function describeChange(before: JobRecord | undefined, job: JobRecord): readonly [EventKind | null, string] {
   const { state, hang } = job;
   if (before === undefined) return meaningOf(state, job.submittedBy);
+  if (job.stoppedEarly && state.kind === "cancelled" && before.state.kind !== "cancelled")
+    return ["job.cancelled", `was ${state.reason}`];
   if (hang !== undefined && hang.total !== before.hang?.total) {
     const next =
       state.kind === "running" ? `see gpumesh job stacks ${numberOf(job)}` : "its attempt is ended";
