@@ -12,8 +12,8 @@ export class SweepFiles {
     return this.#parsed.size;
   }
 
-  of({ id, file }: Sweep): Parsed {
-    const parsed = this.#parsed.get(id) ?? parseSweepFile(file);
+  of({ id, file, ...naming }: Sweep): Parsed {
+    const parsed = this.#parsed.get(id) ?? parseSweepFile(file, naming);
     this.#parsed.set(id, parsed);
     return parsed;
   }

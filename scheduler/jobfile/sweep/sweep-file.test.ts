@@ -100,7 +100,7 @@ describe("a trial", () => {
       },
     });
     const names = [first, again, second].map((trial) => (trial.kind === "trial" ? trial.spec.name : ""));
-    expect(names[0]).toMatch(/^sizes_0_.*nodes-\d/);
+    expect(names[0]).toMatch(/^sizes_[0-9a-f]{16}$/);
     expect(names[1]).toBe(names[0]);
     expect(names[2]).not.toBe(names[0]);
   });
@@ -136,6 +136,24 @@ describe("a faulty sweep", () => {
   ])("is refused: %s", (lines, path, allowed) => {
     const parsed = parseSweepFile(`name: s\n${lines}\n${JOB}`);
     expect(parsed).toMatchObject({ faults: [{ path, allowed: expect.stringContaining(allowed) as string }] });
+  });
+
+  it("gives trials valid, readable names, whatever their values", () => {
+    const parameters = `{DATA: {values: ["/data/my set.tar"]}, LONG: {values: [${"x".repeat(60)}]}, LR: {values: [0.0012345]}}`;
+    const sweep = parseSweepFile(`name: s\nparameters: ${parameters}\n${JOB}`, { readableNames: true });
+    expect(sweep.kind === "sweep" && sweep.trial(0)).toMatchObject({
+      spec: { name: "s_0_data-my-set.tar_lr-0.00123" },
+    });
+  });
+
+  it.each([
+    ["earlyStopping: {firstRung: 5}", "metric"],
+    ["metric: {name: loss}", "metric.goal"],
+    ["metric: {name: 'loss=(.*)', goal: minimize}", "metric.name"],
+  ])("refuses %s", (line, path) => {
+    expect(parseSweepFile(`name: s\nparameters: {X: {values: [1]}}\n${line}\n${JOB}`)).toMatchObject({
+      faults: [{ path }],
+    });
   });
 
   it("names the trial whose job has a fault", () => {

@@ -3,7 +3,7 @@ import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec, NamedValue } from "../../model/job/job.ts";
 import { placeOfSecret } from "../../model/secrets/secret.ts";
-import type { SweepRules, TrialParameters } from "../../model/job/sweep.ts";
+import type { Sweep, SweepRules, TrialParameters } from "../../model/job/sweep.ts";
 import { asMeant } from "../text/as-meant.ts";
 import { faultOfKind } from "../text/file-kind.ts";
 import { DEFAULT_WORKSPACE } from "../normalise.ts";
@@ -33,7 +33,7 @@ export const TRIALS_MAX = 100_000;
 const TRIALS_EVER = 10_000_000;
 const AT_ONCE_DEFAULT = 1_000;
 const DIVISOR_DEFAULT = 3;
-/** Leaves space in the names of trials for an index and some parameters. */
+/** Leaves space in the names of trials for a hash, or an index and some parameters. */
 const SWEEP_NAME_LENGTH_MAX = 47;
 /** How many trials of each of two kinds are checked before a sweep is accepted, see `trialsToCheck`. */
 const TRIALS_CHECKED_MAX = 150;
@@ -218,7 +218,10 @@ function inWorkspace(document: unknown, workspace: string): object {
  * Any file gives a sweep or its faults. The file must be one that the mesh keeps, see `fileToKeep`. The sweep's jobs
  * are checked separately, by `trialsToCheck`, because that takes time.
  */
-export function parseSweepFile(file: string): ParsedSweep | Faults {
+export function parseSweepFile(
+  file: string,
+  { readableNames }: Pick<Sweep, "readableNames"> = {},
+): ParsedSweep | Faults {
   const read = readDocument(file, "kept");
   if (read.kind === "faults") return refused(read.faults);
   const checked = sweepFile.safeParse(read.value);
@@ -251,7 +254,13 @@ export function parseSweepFile(file: string): ParsedSweep | Faults {
         trials,
         grids.map((grid) => grid.length),
       ),
-    trial: (index) => trialOf(found, index, parametersAt(space, grids, index)),
+    trial: (index) => {
+      const parameters = parametersAt(space, grids, index);
+      const name = readableNames
+        ? trialName(found.name, index, parameters)
+        : `${found.name}_${hashOf(parameters)}`;
+      return trialOf(found, name, parameters);
+    },
   };
 }
 
@@ -273,11 +282,11 @@ export function rulesOfTrial(
 }
 
 function trialOf(
-  { name: prefix, job }: SweepFile,
-  index: number,
+  { job }: SweepFile,
+  name: string,
   parameters: TrialParameters,
 ): ReturnType<ParsedSweep["trial"]> {
-  const document = { ...(fillIn(job, parameters) as object), name: trialName(prefix, index, parameters) };
+  const document = { ...(fillIn(job, parameters) as object), name };
   const parsed = parseJobDocument(document);
   const wrong = parsed.kind === "faults" ? parsed.faults : faultsOfJob(parsed);
   if (parsed.kind === "faults" || wrong.length > 0)
@@ -421,6 +430,15 @@ function trialName(sweep: string, index: number, parameters: TrialParameters): s
       (name, part) => (name.length + part.length > NAME_LENGTH_MAX ? name : name + part),
       `${sweep}_${index}`,
     );
+}
+
+/** FNV-1a of 64 bits: the same hash for the same parameters, on every machine. */
+function hashOf(parameters: TrialParameters): string {
+  let hash = 0xcbf29ce484222325n;
+  for (const letter of JSON.stringify(parameters)) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(letter.codePointAt(0) ?? 0)) * 0x100000001b3n);
+  }
+  return hash.toString(16).padStart(16, "0");
 }
 
 /** Three digits of a fraction, or the last part of a path. */

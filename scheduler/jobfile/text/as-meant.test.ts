@@ -78,7 +78,7 @@ describe("names", () => {
     });
     expect(specOf("cluster: {id: /a/clusters/h100.a}").pool).toBe("h100.a");
     const [trial] = trials(`{name: llama-3.1, parameters: {A: {values: [1]}}, job: {${toolkit}}}`);
-    expect(trial?.name).toMatch(/^llama-3\.1_0_/);
+    expect(trial?.name).toMatch(/^llama-3\.1_[0-9a-f]{16}$/);
     for (const name of [".", "..", ".a", "a/b", "a b", "a".repeat(65)])
       expect(faultsOf(`workspace: "${name}"`)).toEqual([expect.stringContaining('not starting with "."')]);
   });

@@ -45,6 +45,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly held?: JobHold;
   /** With `maxFailures`: the trials that failed since the sweep was submitted or resubmitted. */
   readonly failures?: number;
+  /** Absent for a sweep from before format 3, whose trials stay named by a hash of their parameters. */
+  readonly readableNames?: true;
   /** Every trial gets these from the submitter. Only from format 3 on. */
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
 }

@@ -11,6 +11,7 @@ import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
+import { formatOf } from "../format.ts";
 
 /** The same request id always names the same sweep. */
 export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
@@ -21,7 +22,8 @@ export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
   const queuedFrom = Math.max(at, state.newestQueuedFrom);
   const asked = { id, requestId, submittedAt: at, queuedFrom, submittedBy };
   const confinement = confinementOf(state.mesh, submittedBy);
-  state.putSweep({ ...asked, ...sweep, ...confinement, next: 0, again: [], stopped: null });
+  const naming = formatOf(state) >= 3 && { readableNames: true as const };
+  state.putSweep({ ...asked, ...sweep, ...naming, ...confinement, next: 0, again: [], stopped: null });
   return { kind: "job", job: id };
 }
 
