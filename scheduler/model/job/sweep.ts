@@ -18,7 +18,7 @@ export interface Trial {
   readonly earlyStopping?: EarlyStopping;
 }
 
-/** How a sweep judges its trials, as its file says. Only from format 3 on. */
+/** How a sweep ranks and stops its trials, as its file says. Only from format 3 on. */
 export interface SweepRules extends Pick<Trial, "metric" | "earlyStopping"> {
   readonly maxFailures?: number;
 }
