@@ -299,6 +299,10 @@ interface Invocation__Output {
    * Its nodes get a copy of that environment.
    */
   'environmentUploaded': (boolean);
+  /**
+   * The jobs whose files it starts with. When a sweep ends, its best trial takes its place.
+   */
+  'inputsFrom': (number)[];
 }
 /**
  * The newest checkpoint of a job.

@@ -9,11 +9,12 @@ const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 /** The rows of `job show` on the job's command. An older daemon reports none. */
 export function invocationFacts({ invocation }: Job): Readonly<Record<string, string>> {
   if (invocation === null) return {};
-  const { command, resumeArgs, git } = invocation;
+  const { command, resumeArgs, inputsFrom, git } = invocation;
   return {
     command: command.replace(OPTIONAL_DIRECTORY, ""),
     "resume args": resumeArgs,
     directory: describeDirectory(invocation),
+    "inputs from": inputsFrom.join(", "),
     environment: describeEnvironment(invocation),
     "git commit": git === null ? "" : `${git.commit}${git.dirty ? ", with uncommitted changes" : ""}`,
   };

@@ -16,6 +16,7 @@ export function presentInvocation({ spec, removed }: Submission): Invocation | n
     image: spec.container?.image ?? "",
     setup: spec.setup ?? "",
     resumeArgs: spec.resumeArgs ?? "",
+    inputsFrom: [...(spec.inputsFrom ?? [])],
   };
 }
 

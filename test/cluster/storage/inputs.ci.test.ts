@@ -62,6 +62,7 @@ it("the jobs of one submit pass files by name, on copies of the folder", async (
   const [score = 0, fit = 0] = stdout.split("\n").map(Number);
   await mesh.succeeded(score);
   expect(await written(fit)).toEqual(["code/fitted"]);
+  expect((await gpumesh("job", "show", score)).stdout).toMatch(new RegExp(`inputs from +${fit}\n`));
 });
 
 it("a job without code has its working directory listed, without the daemon's files", async () => {

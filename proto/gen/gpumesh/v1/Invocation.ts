@@ -2,6 +2,7 @@
 
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from '../../gpumesh/v1/GitCommit.ts';
+import type { Long } from '@grpc/proto-loader';
 
 /**
  * The command of a job, and where it runs.
@@ -34,6 +35,10 @@ export interface Invocation {
    * Its nodes get a copy of that environment.
    */
   'environmentUploaded'?: (boolean);
+  /**
+   * The jobs whose files it starts with. When a sweep ends, its best trial takes its place.
+   */
+  'inputsFrom'?: (number | string | Long)[];
 }
 
 /**
@@ -67,4 +72,8 @@ export interface Invocation__Output {
    * Its nodes get a copy of that environment.
    */
   'environmentUploaded': (boolean);
+  /**
+   * The jobs whose files it starts with. When a sweep ends, its best trial takes its place.
+   */
+  'inputsFrom': (number)[];
 }
