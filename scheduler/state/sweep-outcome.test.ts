@@ -9,7 +9,7 @@ import { TestCluster, testSpec } from "./testing/cluster.fixture.ts";
 const sweep = jobId(1);
 const after = (rule: Dependency["rule"]) => ({ after: [{ rule, job: sweep }] });
 const takesBest = { ...after("afterok"), inputsFrom: [sweep] };
-const judged = {
+const ranked = {
   metric: { name: "loss", goal: "minimize" },
   earlyStopping: { firstRung: 1, divisor: 2 },
 } as const;
@@ -19,13 +19,13 @@ function startSweep(trials: number, rules: SweepRules = {}, format = 3) {
   const cluster = new TestCluster();
   cluster.register("n1", { format });
   const request = () => ({ at: cluster.now, requestId: `request-${cluster.log.length}` });
-  const asked = { name: "search", file: "", trials, atOnce: 1, ...judged, ...rules };
+  const asked = { name: "search", file: "", trials, atOnce: 1, ...ranked, ...rules };
   cluster.must({ kind: "submitSweep", ...request(), submittedBy: "alice", sweep: asked });
   return {
     cluster,
     change: (kind: "stopSweep" | "resubmitSweep") => cluster.must({ kind, ...request(), sweep, by: "bob" }),
     trial(index: number, value: string, end: "succeeds" | "fails" | "stopsEarly" = "succeeds"): JobId {
-      const spec = testSpec({ maxRetries: 0, trial: { sweep, index, parameters: {}, ...judged } });
+      const spec = testSpec({ maxRetries: 0, trial: { sweep, index, parameters: {}, ...ranked } });
       cluster.must({ kind: "submitTrial", at: cluster.now, spec });
       const job = jobId(cluster.state.newestJob);
       const reading = { last: { step: 1, value }, rungs: [value] };
