@@ -18,6 +18,7 @@ const EXAMPLES: readonly string[] = [
   "job rerun 12 --resume",
   "sweep create sweep.json",
   "sweep best 12 --metric loss --minimize",
+  "map --over 'images/*.jpg' --batch 500 -- python score.py {items}",
   "data put mnist ./mnist",
   "secret set wandb < key.txt",
   "node show gpu-12",

@@ -24,6 +24,7 @@ const GROUPS: Readonly<Record<string, readonly Verbs[]>> = {
   "Job commands:": [
     ["job", async () => (await import("./commands/job/job.ts")).addJobCommands],
     ["sweep", async () => (await import("./commands/sweep/sweep.ts")).addSweepCommands],
+    ["map", async () => (await import("./commands/map/map.ts")).addMapCommand],
     ["data", async () => (await import("./commands/data.ts")).addDataCommands],
     ["secret", async () => (await import("./commands/secret.ts")).addSecretCommands],
     ["launchers", async () => (await import("./commands/job/job-layout.ts")).addLaunchersCommand],

@@ -10,6 +10,7 @@ import { openVolumes } from "./volumes/open-volumes.ts";
 import { LegacyCheckpoints } from "./legacy-checkpoints/legacy-checkpoints.ts";
 import { Checkpoints } from "./checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "./transfer/transfers.ts";
+import { ItemBatches } from "./item-batches.ts";
 
 interface StorageOptions
   extends Omit<BlobStoreOptions, "folder">, Pick<TransfersOptions, "credentials" | "transferLimit"> {
@@ -42,6 +43,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   ending.addEventListener("abort", () => transfers.stop());
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers);
   dataSets.cleanUntil(ending, options.log);
+  const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree);
   const checkpoints = new Checkpoints({ ...options, isUnpacked, transfers, steps, ending });
   return {
@@ -53,6 +55,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       bringCode: (wanted, signal) => bringCode(blobStore, wanted, signal),
       bringInput: (wanted, signal) =>
         bringInput({ ...options, transfers, drafts: folders.dataSets }, wanted, signal),
+      bringBatch: (wanted, signal) => batches.bring(wanted, signal),
       keepResults: (made) => sendResults(options, made),
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       volumes: openVolumes(folders.path, cgroupBaseName, options.log),

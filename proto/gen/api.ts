@@ -84,6 +84,8 @@ import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_
 import type { IdleJob as _gpumesh_v1_IdleJob, IdleJob__Output as _gpumesh_v1_IdleJob__Output } from './gpumesh/v1/IdleJob.ts';
 import type { Interface as _gpumesh_v1_Interface, Interface__Output as _gpumesh_v1_Interface__Output } from './gpumesh/v1/Interface.ts';
 import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpumesh_v1_Invocation__Output } from './gpumesh/v1/Invocation.ts';
+import type { ItemProgress as _gpumesh_v1_ItemProgress, ItemProgress__Output as _gpumesh_v1_ItemProgress__Output } from './gpumesh/v1/ItemProgress.ts';
+import type { Items as _gpumesh_v1_Items, Items__Output as _gpumesh_v1_Items__Output } from './gpumesh/v1/Items.ts';
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from './gpumesh/v1/Job.ts';
 import type { JobArray as _gpumesh_v1_JobArray, JobArray__Output as _gpumesh_v1_JobArray__Output } from './gpumesh/v1/JobArray.ts';
 import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_v1_JobChange__Output } from './gpumesh/v1/JobChange.ts';
@@ -339,6 +341,8 @@ export interface ProtoGrpcType {
       IdleJob: MessageTypeDefinition<_gpumesh_v1_IdleJob, _gpumesh_v1_IdleJob__Output>
       Interface: MessageTypeDefinition<_gpumesh_v1_Interface, _gpumesh_v1_Interface__Output>
       Invocation: MessageTypeDefinition<_gpumesh_v1_Invocation, _gpumesh_v1_Invocation__Output>
+      ItemProgress: MessageTypeDefinition<_gpumesh_v1_ItemProgress, _gpumesh_v1_ItemProgress__Output>
+      Items: MessageTypeDefinition<_gpumesh_v1_Items, _gpumesh_v1_Items__Output>
       Job: MessageTypeDefinition<_gpumesh_v1_Job, _gpumesh_v1_Job__Output>
       JobArray: MessageTypeDefinition<_gpumesh_v1_JobArray, _gpumesh_v1_JobArray__Output>
       JobChange: MessageTypeDefinition<_gpumesh_v1_JobChange, _gpumesh_v1_JobChange__Output>

@@ -207,6 +207,39 @@ interface Attempt__Output {
    */
   'resumedFromMs': (number);
 }
+/**
+ * The items of a map. Those of a task count once it has ended.
+ */
+interface ItemProgress__Output {
+  /**
+   * The items of all tasks.
+   */
+  'total': (number);
+  /**
+   * The items of each task but the last.
+   */
+  'batch': (number);
+  /**
+   * The items whose outputs are replicated.
+   */
+  'done': (number);
+  /**
+   * The items on which the command failed when it had no others.
+   */
+  'failed': (number);
+  /**
+   * No task starts once more items, or more tasks, have failed.
+   */
+  'maxFailures': (number);
+  /**
+   * The mean rate so far; 0 until a task has ended.
+   */
+  'perSecond': (number);
+  /**
+   * The time that the other items take at this rate; 0 if it is unknown, or if the map has ended.
+   */
+  'leftMs': (number);
+}
 interface JobArray__Output {
   /**
    * E.g. 0-999.
@@ -220,10 +253,20 @@ interface JobArray__Output {
   'membersByState': ({
     [key: string]: number;
   });
+  /**
+   * Set for a map.
+   */
+  'items'?: (ItemProgress__Output | null);
+  '_items'?: "items";
 }
 interface ArrayMember__Output {
   'arrayId': (number);
   'index': (number);
+  /**
+   * For an ended task of a map: the number of items in its file work/failed-items.txt.
+   */
+  'failedItems'?: (number);
+  '_failedItems'?: "failedItems";
 }
 interface Trial__Output {
   'sweepId': (number);
@@ -1573,6 +1616,33 @@ interface PlanPoolReply__Output {
   'faults': (Fault__Output)[];
   '_pricePerHour'?: "pricePerHour";
 }
+/**
+ * The items of a map. A task's command line gets its batch as "$@".
+ */
+interface Items__Output {
+  /**
+   * From PutContent. Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
+   * task's working directory, or nothing. A table follows with the offset of each section and of itself, each as 6
+   * bytes, big-endian.
+   */
+  'content': (Content__Output | null);
+  /**
+   * The number of items, at most a million.
+   */
+  'count': (number);
+  /**
+   * The number of items in each batch but the last.
+   */
+  'batch': (number);
+  /**
+   * No task starts once more items, or more tasks, have failed.
+   */
+  'maxFailures': (number);
+  /**
+   * Put before each item, after the job's variables in it are replaced.
+   */
+  'prefix': (string);
+}
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
   /**
@@ -2133,6 +2203,8 @@ interface SubmitOptions {
   };
   /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
   readonly uploadedEnvironment?: UploadedEnvironment__Output;
+  /** Makes the job a map over these items. `array` must then be `batches`. */
+  readonly items?: Items__Output;
 }
 interface RerunOptions {
   readonly requestId?: string;

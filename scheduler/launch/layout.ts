@@ -45,8 +45,8 @@ export const SETUP_LINK_NAME = "setup";
 export const TMP_FOLDER_NAME = "tmp";
 
 /** Whether the job has a folder `code`. Without uploaded code it is empty at first. */
-export function hasCodeFolder({ code, workingDirectory, checkpoint, inputsFrom }: JobSpec): boolean {
-  const isNeeded = checkpoint?.automatic === true || inputsFrom !== undefined;
+export function hasCodeFolder({ code, workingDirectory, checkpoint, inputsFrom, items }: JobSpec): boolean {
+  const isNeeded = checkpoint?.automatic === true || inputsFrom !== undefined || items !== undefined;
   return code !== undefined || (workingDirectory === null && isNeeded);
 }
 

@@ -4,6 +4,7 @@ import { horovodCheck } from "./horovod.ts";
 import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { launcherLine } from "./node-launchers.ts";
 import { quoteWord, userLine, withArguments } from "./shell.ts";
+import { mapLine } from "./map.ts";
 
 /** The job's program on one node. */
 export interface ProgramLine {
@@ -20,12 +21,20 @@ export interface ProgramLine {
 }
 
 export function programLine(input: LaunchInput, expander: Expander): ProgramLine | LaunchRefused {
-  const { toolkit } = input.spec;
+  const { toolkit, items } = input.spec;
   switch (toolkit.kind) {
     case "customToolkit":
     case "customMpi":
-    case "everyNode":
-      return { kind: "line", text: userLine(toolkit.commandLine), programs: [] };
+    case "everyNode": {
+      if (items === undefined) return { kind: "line", text: userLine(toolkit.commandLine), programs: [] };
+      const prefix = expander.path(items.prefix, "the folder of the items");
+      if (prefix.kind === "refused") return prefix;
+      return {
+        kind: "line",
+        text: mapLine(input, { ...items, prefix: prefix.text }, toolkit.commandLine),
+        programs: [],
+      };
+    }
     case "cntk":
       return "configFile" in toolkit.program
         ? configLine("cntk", " configFile=", toolkit.program, expander)

@@ -133,6 +133,7 @@ const commandExit = z.object({
   code: z.int(),
   endedBy: z.enum(["itself", "stopped", "deadline", "shim-lost"]),
   reason: text.nullable(),
+  failedItems: z.int().min(0).exactOptional(),
 });
 const exits = z.array(commandExit).max(LIST_ENTRIES_MAX);
 const stopped = z.object({

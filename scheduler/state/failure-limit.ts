@@ -6,13 +6,14 @@ import { letFollow } from "./dependencies.ts";
 import type { State } from "./state.ts";
 
 /**
- * Counts a job that has just failed against the `maxFailures` of its array or sweep. The failure that exceeds the limit
- * ends all that waits; jobs that have nodes go on. Returns the new records of the queued jobs, for the caller to write.
+ * Counts a job that has just failed, or its failed items, against the `maxFailures` of its array or sweep. The failure
+ * that exceeds the limit ends all that waits; jobs that have nodes go on.
+ * Returns the new records of the queued jobs, for the caller to write.
  */
 export function countFailure(state: State, { id, spec }: JobRecord, at: number): readonly JobRecord[] {
   const array = spec.member && state.array(spec.member.array);
   if (array?.maxFailures !== undefined && array.cancelled === null) {
-    const failures = state.memberCounts(array).get("failed") ?? 0;
+    const failures = Math.max(state.memberCounts(array).get("failed") ?? 0, array.tally?.failed ?? 0);
     if (failures <= array.maxFailures) return [];
     const reason = describeExcess(array.maxFailures, id);
     const halted = { ...array, cancelled: { at, reason } };

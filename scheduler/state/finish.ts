@@ -20,6 +20,7 @@ import { learnFrom } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
 import { passProbation } from "./cloud/probation.ts";
 import { noteResultsAtRisk } from "./files/results.ts";
+import { tallyItems } from "./item-tally.ts";
 
 /** A job keeps at most this many past attempts; the oldest is dropped. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -79,11 +80,13 @@ export function settle(state: State, job: JobRecord, next: ActiveState, at: numb
     outcome,
   };
   noteResultsAtRisk(state, job, past);
+  const items = tallyItems(state, job, next.attempt, past);
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);
   moveJob(state, {
     ...job,
     ...tally(job, outcome),
+    ...items,
     ...(fallback && { steps: fallback.steps }),
     ...(formatOf(state) >= 2 ? spentBy(job, usedAfter(job, past), outcome) : {}),
     spec: outcome.kind === "retry" ? specBy(job.spec) : job.spec,

@@ -44,7 +44,7 @@ export function moveJob(state: State, next: JobRecord): void {
     throw new Error(`${move}: attempt ${after.number} took the place of active attempt ${before.number}`);
   }
   state.putJob(next);
-  if (next.state.kind === "failed")
+  if (next.state.kind === "failed" || (next.state.kind === "succeeded" && next.failedItems))
     for (const cancelled of countFailure(state, next, next.state.endedAt)) moveJob(state, cancelled);
   if ("endedAt" in next.state) letFollow(state, next, next.state.endedAt);
 }

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { Cli } from "../../cli/cli.ts";
 import { makeTestMesh } from "../../cli/client/test-mesh.fixture.ts";
+import { placeFiles } from "../../cli/commands/job/place-files.ts";
 import { saveFiles } from "../../cli/commands/job/save-files.ts";
 import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts";
 import { table } from "../../cli/output/table.ts";
@@ -157,10 +158,9 @@ async function moveJobFiles(
     const listed = await mesh.client.jobFiles(id, { checkpoint: isCheckpoint });
     const to = join(mesh.dir, "got");
     const cli = { stderr: new PassThrough().resume() } as unknown as Cli;
-    const { missed } = await saveFiles(cli, mesh.client, id, listed.files, {
+    const { missed } = await saveFiles(cli, mesh.client, id, placeFiles(listed.files, to, false), {
       to,
       force: false,
-      merge: false,
       attempt: 0,
     });
     if (missed.length > 0) throw new Error(missed[0]);

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { Items__Output as Items } from "../../../proto/gen/gpumesh/v1/Items.ts";
 import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { JobSchema__Output } from "../../../proto/gen/gpumesh/v1/JobSchema.ts";
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
@@ -32,6 +33,8 @@ export interface SubmitOptions {
   readonly pythonEnvironment?: { readonly kind: "conda" | "venv"; readonly prefix: string };
   /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
   readonly uploadedEnvironment?: UploadedEnvironment;
+  /** Makes the job a map over these items. `array` must then be `batches`. */
+  readonly items?: Items;
 }
 
 export interface RerunOptions {

@@ -7,6 +7,7 @@ import { describeCuts } from "./describe-network.ts";
 import { describeGpus } from "../node/describe-node.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
+import { describeItems } from "../map/describe-items.ts";
 
 /** Describes a job for users. The first line has its state and the reason. */
 export function describeJob(job: Job, failedMembers: readonly Job[] = [], width = Infinity): string {
@@ -20,6 +21,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     ...(job.toolkit === "" ? [] : [["toolkit", job.toolkit] as const]),
     ...(job.alternative === 0 ? [] : [["alternative", String(job.alternative)] as const]),
     ...(array === null ? [] : [["tasks", membersOf(array)] as const]),
+    ...(array?.items ? [["progress", describeItems(array.items)] as const] : []),
     ...(job.trial === null ? [] : [["sweep", `${job.trial.sweepId}: ${parametersOf(job)}`] as const]),
     ...(job.secrets.length === 0 ? [] : [["secrets", job.secrets.join(", ")] as const]),
     ...(job.removedAtMs === 0

@@ -5,10 +5,12 @@ import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.t
 import { jobNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { describe } from "./place-files.ts";
+import type { MapFiles } from "../map/map-files.ts";
+import { describe, placeFiles } from "./place-files.ts";
 import { tailFile } from "./tail-file.ts";
 
 interface FilesFlags {
@@ -27,6 +29,10 @@ interface TailFlags extends FilesFlags {
   readonly lines?: string;
   readonly follow?: true;
 }
+
+type Listing = { readonly id: number } & (
+  MapFiles | { readonly kind: "job"; readonly list: readonly JobFile[]; readonly isWhole: boolean }
+);
 
 const LINES_DEFAULT = 10;
 
@@ -63,17 +69,11 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .option("--force", "replace files that are there in another version");
   bind<GetFlags>(withChoice(get), async (cli, options, [word, ...paths]) =>
     withMesh(cli, options, async (mesh) => {
-      const { id, list, isWhole } = await listed(cli, mesh, word, options);
-      const wanted = chosen(list, paths, id);
-      const { saveFiles } = await import("./save-files.ts");
-      const saved = await saveFiles(cli, mesh, id, wanted, {
-        to: options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`,
-        merge: options.merge === true,
-        force: options.force === true,
-        attempt: attemptOf(options),
-      });
+      const listing = await listed(cli, mesh, word, options);
+      const to = options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`;
+      const saved = await save(cli, mesh, listing, paths, { ...options, to });
       await present(cli, options, saved.paths, () => "");
-      return isWhole && wanted.length > 0 && saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
+      return listing.isWhole && saved.paths.length > 0 && saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
     }),
   );
 
@@ -84,7 +84,8 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .argument("<path>", "the file, such as model.json");
   bind<FilesFlags>(withChoice(cat), async (cli, options, [word, path = ""]) =>
     withMesh(cli, options, async (mesh) => {
-      const { id, file } = await oneFile(cli, mesh, word, path, options);
+      const listing = await listed(cli, mesh, word, options);
+      const { id, file } = oneFile(listing, path);
       for await (const piece of mesh.readJobFile(id, file, { attempt: attemptOf(options) }))
         await print(cli, piece);
       return EXIT.ok;
@@ -101,7 +102,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   bind<TailFlags>(withChoice(tail), async (cli, options, [word, path = ""]) => {
     const lines = wholeNumber("--lines", options.lines) ?? LINES_DEFAULT;
     return withMesh(cli, options, async (mesh) => {
-      const { id, file } = await oneFile(cli, mesh, word, path, options);
+      const { id, file } = oneFile(await listed(cli, mesh, word, options), path);
       const left = new AbortController();
       const release = cli.onInterrupt(() => left.abort());
       const chosenTail = { lines, follow: options.follow === true, attempt: attemptOf(options) };
@@ -111,15 +112,35 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   });
 }
 
-/** The file that the word names; for a link, the file to which it leads. */
-async function oneFile(
+async function save(
   cli: Cli,
   mesh: Mesh,
-  word: string | undefined,
-  path: string,
-  options: FilesFlags,
-): Promise<{ readonly id: number; readonly file: JobFile }> {
-  const { id, list } = await listed(cli, mesh, word, options);
+  { kind, id, list }: Listing,
+  paths: readonly string[],
+  flags: GetFlags & { readonly to: string },
+) {
+  const options = { to: flags.to, force: flags.force === true, attempt: attemptOf(flags) };
+  if (kind === "map") {
+    const { saveMapFiles } = await import("../map/map-files.ts");
+    return saveMapFiles(cli, mesh, id, chosen(list, paths, id), options);
+  }
+  const { saveFiles } = await import("./save-files.ts");
+  return saveFiles(
+    cli,
+    mesh,
+    id,
+    placeFiles(chosen(list, paths, id), flags.to, flags.merge === true),
+    options,
+  );
+}
+
+/** The file that the word names; for a link, the file to which it leads. */
+function oneFile({ kind, id, list }: Listing, path: string): { readonly id: number; readonly file: JobFile } {
+  if (kind === "map")
+    throw new CliError(
+      `job ${id} is a map: name a task, such as ${id}_0, or type: gpumesh job files get ${id}`,
+      EXIT.usage,
+    );
   const [file, other] = chosen(list, [path], id);
   if (file === undefined || other !== undefined) {
     const places = [file, other].flatMap((one) => (one ? describe(one) : [])).join(" and ");
@@ -149,12 +170,7 @@ function attemptOf({ attempt }: FilesFlags): number {
   throw new CliError(`--attempt ${JSON.stringify(attempt)}: give its number, such as 1`, EXIT.usage);
 }
 
-async function listed(
-  cli: Cli,
-  mesh: Mesh,
-  word: string | undefined,
-  options: FilesFlags,
-): Promise<{ readonly id: number; readonly list: readonly JobFile[]; readonly isWhole: boolean }> {
+async function listed(cli: Cli, mesh: Mesh, word: string | undefined, options: FilesFlags): Promise<Listing> {
   const { node, checkpoint = false } = options;
   if (checkpoint && (node ?? options.attempt) !== undefined)
     throw new CliError(
@@ -162,7 +178,19 @@ async function listed(
       EXIT.usage,
     );
   const id = await jobNamed(mesh, word);
-  const { files, faults, inPlace } = await mesh.jobFiles(id, { attempt: attemptOf(options), checkpoint });
+  const found = await mesh
+    .jobFiles(id, { attempt: attemptOf(options), checkpoint })
+    .catch(async (error: unknown) => {
+      // The mesh refuses to list an array, so other jobs need no further call.
+      const isPlain = !checkpoint && (node ?? options.attempt) === undefined;
+      if (!isPlain || !hasErrorCode(error, "FAILED_PRECONDITION")) throw error;
+      const { listMapFiles } = await import("../map/map-files.ts");
+      const ofMap = await listMapFiles(cli, mesh, id);
+      if (ofMap === null) throw error;
+      return ofMap;
+    });
+  if ("kind" in found) return { id, ...found };
+  const { files, faults, inPlace } = found;
   for (const fault of faults) note(cli, `the files on ${fault.node} are not listed: ${fault.reason}`);
   if (inPlace !== undefined)
     note(
@@ -174,11 +202,20 @@ async function listed(
     .toSorted((a, b) => (`${a.node}/${a.path}` < `${b.node}/${b.path}` ? -1 : 1));
   if (list.length === 0 && faults.length === 0)
     note(cli, `job ${word} has written no files into its folders`);
-  return { id, list, isWhole: !faults.some((fault) => node === undefined || fault.node === node) };
+  return {
+    kind: "job",
+    id,
+    list,
+    isWhole: !faults.some((fault) => node === undefined || fault.node === node),
+  };
 }
 
 /** The files that the words name: a whole path, its end, or a folder on the way. */
-function chosen(files: readonly JobFile[], words: readonly string[], id: number): readonly JobFile[] {
+function chosen<File extends JobFile>(
+  files: readonly File[],
+  words: readonly string[],
+  id: number,
+): readonly File[] {
   const patterns = words.map((word) => {
     const escaped = word.replace(/^\.?\/|\/$/g, "").replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
     const glob = escaped.replaceAll("*", "[^/]*").replaceAll("?", "[^/]");

@@ -4,6 +4,8 @@ import { CliError, EXIT } from "../../exit-code.ts";
 
 export interface PlacedFile {
   readonly file: JobFile;
+  /** The task that wrote it, if the job is a map. */
+  readonly jobId?: number;
   /** Absolute path on this machine. */
   readonly path: string;
 }
@@ -15,7 +17,6 @@ export interface PlacedFile {
  */
 export function placeFiles(files: readonly JobFile[], folder: string, merge: boolean): readonly PlacedFile[] {
   const isOneNode = new Set(files.map(({ node }) => node)).size === 1;
-  const root = resolve(folder);
   const firstOf = (path: string): string => path.split("/", 1)[0] ?? "";
   const others = new Set(files.map(({ path }) => firstOf(path)).filter((name) => name !== "code"));
   const isTaken = files.some(({ path }) => path.startsWith(CODE) && others.has(firstOf(path.slice(5))));
@@ -23,12 +24,16 @@ export function placeFiles(files: readonly JobFile[], folder: string, merge: boo
     const isBesideCode = !isTaken && file.checkpoint === undefined && file.path.startsWith(CODE);
     const below = isBesideCode ? file.path.slice(CODE.length) : file.path;
     const merged = file.path.startsWith(USAGE) ? join(USAGE, file.node, below.slice(USAGE.length)) : below;
-    const path = join(root, isOneNode ? below : merge ? merged : join(file.node, below));
-    // The node chose the name.
-    if (!path.startsWith(`${root}${sep}`))
-      throw new CliError(`${file.path} is no name for a file`, EXIT.failed);
-    return { file, path };
+    return { file, path: pathBelow(folder, isOneNode ? below : merge ? merged : join(file.node, below)) };
   });
+}
+
+/** The absolute path for a name that a node chose. */
+export function pathBelow(folder: string, name: string): string {
+  const root = resolve(folder);
+  const path = join(root, name);
+  if (!path.startsWith(`${root}${sep}`)) throw new CliError(`${name} is no name for a file`, EXIT.failed);
+  return path;
 }
 
 const CODE = "code/";

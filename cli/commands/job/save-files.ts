@@ -6,12 +6,12 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { stampFile } from "../../../transfer/download-files.ts";
-import type { JobFile, Mesh } from "../../client/client.ts";
+import type { Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { Progress } from "../../output/progress.ts";
-import { describe, placeFiles, resolveConflicts, type PlacedFile } from "./place-files.ts";
+import { describe, resolveConflicts, type PlacedFile } from "./place-files.ts";
 
 const AT_ONCE = 6;
 /** For fewer bytes and files, a node need not start its transfer process. */
@@ -23,8 +23,6 @@ export interface SaveOptions {
   readonly to: string;
   /** Replace files that are there in another version. */
   readonly force: boolean;
-  /** Put all nodes' files into one tree. */
-  readonly merge: boolean;
   readonly attempt: number;
 }
 
@@ -43,14 +41,14 @@ export async function saveFiles(
   cli: Cli,
   mesh: Mesh,
   id: number,
-  files: readonly JobFile[],
-  { to, force, merge, attempt }: SaveOptions,
+  files: readonly PlacedFile[],
+  { to, force, attempt }: SaveOptions,
 ): Promise<Saved> {
-  const named = files.filter(({ path }) => !path.includes("\uFFFD"));
+  const named = files.filter(({ file }) => !file.path.includes("\uFFFD"));
   const missed = files
-    .filter(({ path }) => path.includes("\uFFFD"))
-    .map((file) => `${describe(file)}: its name is not valid UTF-8`);
-  const { placed, conflicts } = resolveConflicts(placeFiles(named, to, merge));
+    .filter(({ file }) => file.path.includes("\uFFFD"))
+    .map(({ file }) => `${describe(file)}: its name is not valid UTF-8`);
+  const { placed, conflicts } = resolveConflicts(named);
   const states = placed.map(stateOf);
   const different = placed.filter((_, nth) => states[nth] === "different");
   if (different.length > 0 && !force)
@@ -74,9 +72,12 @@ export async function saveFiles(
     for (const folder of new Set(drafts.map(({ path }) => dirname(path))))
       await mkdir(folder, { recursive: true });
     const left: (readonly Draft[])[] = [];
-    await someAtOnce(Map.groupBy(drafts, ({ file }) => file.node).values(), async (ofNode) => {
-      left.push(await fetchDirectly(fetching, ofNode));
-    });
+    await someAtOnce(
+      Map.groupBy(drafts, ({ file, jobId }) => `${jobId} ${file.node}`).values(),
+      async (ofNode) => {
+        left.push(await fetchDirectly(fetching, ofNode));
+      },
+    );
     await someAtOnce(left.flat().values(), async (draft) => {
       const fault = await fetchRelayed(fetching, draft);
       if (fault !== null) missed.push(`${describe(draft.file)}: ${fault}`);
@@ -114,7 +115,10 @@ function listed(title: string, lines: readonly string[], end?: string): string {
   return [title, ...named, ...more, ...(end === undefined ? [] : [end])].join("\n");
 }
 
-async function someAtOnce<T>(waiting: IterableIterator<T>, work: (item: T) => Promise<void>): Promise<void> {
+export async function someAtOnce<T>(
+  waiting: IterableIterator<T>,
+  work: (item: T) => Promise<void>,
+): Promise<void> {
   const lane = async (): Promise<void> => {
     for (const item of waiting) await work(item);
   };
@@ -155,7 +159,7 @@ async function fetchDirectly(
 ): Promise<readonly Draft[]> {
   const bytes = drafts.reduce((sum, { file }) => sum + file.size, 0);
   if (bytes < DIRECT_BYTES_MIN && drafts.length < DIRECT_FILES_MIN) return drafts;
-  return mesh.downloadJobFiles(id, drafts, {
+  return mesh.downloadJobFiles(drafts[0]?.jobId ?? id, drafts, {
     attempt,
     signal,
     onBytes: (more) => progress.add(more),
@@ -166,7 +170,7 @@ async function fetchDirectly(
 /** Fetches a file through any daemon. Returns why it cannot be had, or null. Throws if this machine cannot take it. */
 async function fetchRelayed(
   { mesh, id, attempt, progress, ending: { signal } }: Fetching,
-  { file, path, to: draft }: Draft,
+  { file, jobId = id, path, to: draft }: Draft,
 ): Promise<string | null> {
   const offset = look(draft)?.size ?? 0;
   let left = file.size - offset;
@@ -174,7 +178,7 @@ async function fetchRelayed(
   async function* pieces(): AsyncGenerator<Uint8Array, void> {
     if (left <= 0) return;
     try {
-      for await (const piece of mesh.readJobFile(id, file, { attempt, offset })) {
+      for await (const piece of mesh.readJobFile(jobId, file, { attempt, offset })) {
         signal.throwIfAborted();
         // A file that still grows comes as long as it was when it was listed.
         const own = piece.subarray(0, left);
@@ -205,8 +209,8 @@ function complete({ file, path, to }: Draft): void {
 }
 
 /** Its name says which version it is, so that a later one does not go on where this one stopped. */
-function draftOf({ file: { path: name, size, changedAtMs }, path }: PlacedFile): string {
-  const version = hash("sha256", `${name} ${size} ${changedAtMs}`);
+function draftOf({ file: { path: name, size, changedAtMs }, jobId, path }: PlacedFile): string {
+  const version = hash("sha256", `${jobId ?? ""}${name} ${size} ${changedAtMs}`);
   return join(dirname(path), `.${version.slice(0, 16)}.part`);
 }
 

@@ -7,12 +7,14 @@ const OLDER_MESH = {
 };
 
 /**
- * The option of `run` and `shell` that makes each property of a native job file. Outer properties come first:
+ * The option of `run`, `map` and `shell` that makes each property of a native job file. Outer properties come first:
  * `secrets[0].name` comes from --secret.
  */
 const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["containerSettings", "--image"],
   ["inputDirectories", "--workdir"],
+  ["volumes", "--volume"],
+  ["outputs", "--keep"],
   ["environmentVariables", "--env"],
   ["secrets", "--secret"],
   ["maxWallClockTime", "--time"],

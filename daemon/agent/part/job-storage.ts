@@ -1,4 +1,4 @@
-import type { Code } from "../../../scheduler/model/job/job.ts";
+import type { Code, Items } from "../../../scheduler/model/job/job.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
@@ -21,6 +21,13 @@ export interface WantedCode extends Wanted {
 
 export interface WantedInput extends Pick<WantedCode, "folder" | "user" | "onBytes"> {
   readonly input: JobResults;
+}
+
+export interface WantedBatch extends Pick<WantedCode, "folder" | "user" | "onBytes"> {
+  readonly items: Items;
+  readonly index: number;
+  /** The file that gets the list of its items. */
+  readonly list: string;
 }
 
 export interface WantedData extends Wanted {
@@ -75,6 +82,8 @@ export interface JobStorage {
   readonly bringCode: (wanted: WantedCode, signal: AbortSignal) => Promise<Readiness>;
   /** Lays the results of another job over that copy. Safe to repeat. */
   readonly bringInput: (wanted: WantedInput, signal: AbortSignal) => Promise<Readiness>;
+  /** Lays the files of a map's batch over that copy, and writes its list. Safe to repeat. */
+  readonly bringBatch: (wanted: WantedBatch, signal: AbortSignal) => Promise<Readiness>;
   /** Puts a data set on this node, for all jobs that read it. Safe to repeat. */
   readonly bringData: (wanted: WantedData, signal: AbortSignal) => Promise<Readiness>;
   readonly volumes: VolumeMounts;

@@ -3,12 +3,13 @@ import type { LaunchResult, PartLaunch, TaskLaunch } from "../../../scheduler/la
 import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
-import { reportedExit } from "./command-exit.ts";
+import { notSaved, reportedExit } from "./command-exit.ts";
 import { toCommandSpec } from "./command-spec.ts";
 import type { PartContext } from "./part-context.ts";
 import { PartExits } from "./part-exits.ts";
 import { isUserCommand, outputFilesOf, type OutputFiles, type PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
+import { countFailedItems } from "./map/item-list.ts";
 
 const WATCH_RETRY_MS = 1_000;
 
@@ -28,6 +29,7 @@ export class PartCommands {
   readonly #plan: PartPlan;
   readonly #secrets: PartSecrets;
   readonly #onExit: PartCommandsOptions["onExit"];
+  readonly #hasItems: boolean;
   #launch: LaunchResult;
   /** Commands that this daemon or an earlier one has started. */
   readonly #started = new Set<string>();
@@ -40,6 +42,7 @@ export class PartCommands {
     this.#launch = plan.jobLaunch;
     this.#secrets = secrets;
     this.#onExit = onExit;
+    this.#hasItems = entry.spec.items !== undefined;
     this.exits = new PartExits(entry, this.#tasks);
   }
 
@@ -137,9 +140,18 @@ export class PartCommands {
     return this.#launch.kind === "launch" ? this.#launch.tasks : [];
   }
 
-  #reported(name: string, exit: CommandExit): Promise<ReportedExit> {
+  async #reported(name: string, exit: CommandExit): Promise<ReportedExit> {
     const log = { ...this.#outputFiles(name), owner: this.#plan.owner };
-    return reportedExit(name, exit, log, this.task(name) !== undefined);
+    const isTask = this.task(name) !== undefined;
+    const reported = await reportedExit(name, exit, log, isTask);
+    if (!isTask || !this.#hasItems) return reported;
+    return countFailedItems(this.#handle.dir, log.owner).then(
+      (failedItems) => ({ ...reported, failedItems }),
+      (error: unknown) => ({
+        ...notSaved(`its failed items cannot be read: ${String(error)}`),
+        command: name,
+      }),
+    );
   }
 
   #outputFiles(name: string): OutputFiles {

@@ -18,6 +18,7 @@ import { VolumesHook } from "./hooks/volumes.ts";
 import { resultsOf } from "./hooks/results.ts";
 import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./hooks/hook.ts";
 import { applyPool } from "./hooks/pool.ts";
+import { bringItems } from "./hooks/items.ts";
 
 /** What a node does for a part before any rank starts, and after the last one has ended. */
 export class Preparation {
@@ -55,6 +56,7 @@ export class Preparation {
       ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan)],
+      [bringItems(context, plan)],
       [checkpointOf(context, plan)],
       [commands],
     ];

@@ -6,6 +6,7 @@ import { noVolumes } from "./no-volumes.fixture.ts";
 export const fullStorage: JobStorage = {
   bringCode: async () => READY,
   bringInput: async () => READY,
+  bringBatch: async () => READY,
   bringData: async () => READY,
   volumes: noVolumes,
   keepResults: async () => null,

@@ -6,6 +6,7 @@ import type { Store } from "../../store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { presentJob, presentRemoval } from "./present-job.ts";
+import { presentItems } from "./map-items.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -63,6 +64,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
       members: countIndexes(array.indexes),
       atOnce: array.atOnce ?? 0,
       membersByState: Object.fromEntries(counts),
+      ...presentItems(array, state),
     },
   };
 }

@@ -63,7 +63,14 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     saveGapMs: record.saveGapMs ?? 0,
     saveMs: record.saveMs ?? 0,
     trial: presentTrial(record),
-    member: spec.member === undefined ? null : { arrayId: spec.member.array, index: spec.member.index },
+    member:
+      spec.member === undefined
+        ? null
+        : {
+            arrayId: spec.member.array,
+            index: spec.member.index,
+            ...(record.failedItems !== undefined && { failedItems: record.failedItems }),
+          },
   };
 }
 

@@ -44,6 +44,7 @@ import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
+import { requestedArray, requestedItems } from "./map-items.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -184,7 +185,8 @@ async function parse(
   user: string,
   placed = placedFor(context, user),
 ): Promise<Verdict> {
-  const { requestId, jobFile, array: asked } = request;
+  const { requestId, jobFile } = request;
+  const asked = requestedArray(request);
   const parsed = await inTurns(parseJobFileInSteps(jobFile));
   if (parsed.kind === "faults") return parsed;
   const job = withoutReferences(parsed.job);
@@ -209,12 +211,13 @@ async function parse(
     )
       needFormat(context, "give parts of slots");
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
-    const whole = { ...spec, ...code, ...submitterFacts(context, request, spec, user) };
+    const map = requestedItems(context, request, spec);
+    const whole = { ...spec, ...map, ...code, ...submitterFacts(context, request, spec, user) };
     return {
       kind: "job",
       requestId,
       spec: whole,
-      array: array?.array ?? null,
+      array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
       references: findReferences(parsed.job),
     };
   }

@@ -2,6 +2,7 @@ import { jobId, type JobId } from "../ids.ts";
 import { contains, countIndexes, indexesOf, lastOf, without, type IndexSet } from "../index-set.ts";
 import { UNTRIED, type ArrayShape, type Dependency, type JobRecord, type Submission } from "./job.ts";
 import type { JobHold } from "./job-change.ts";
+import type { ItemTally } from "./items.ts";
 
 /** The highest index of a member. */
 export const ARRAY_INDEX_MAX = 99_999;
@@ -15,6 +16,8 @@ export interface JobArray extends Submission, ArrayShape {
   readonly together: IndexSet;
   /** The held tasks of `together`, each in one entry; absent for none. Only from format 3 on. */
   readonly holds?: readonly HeldTasks[];
+  /** Only for a map, once a task has ended. */
+  readonly tally?: ItemTally;
   /** As in a queued job. */
   readonly waitsFor?: readonly Dependency[];
   /** Set once the members in `together` will never run. `skipped` is as in a cancelled job. */

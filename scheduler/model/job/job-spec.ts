@@ -33,6 +33,7 @@ import { CHECKPOINT_SAVERS } from "./checkpoint.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 import type { Account } from "../users/account.ts";
 import { earlyStopping, metric } from "../metrics/metric.ts";
+import { ITEMS_MAX } from "./items.ts";
 
 const jobNumber = z.int().min(1).transform(jobId);
 const pythonScript = z.object({ interpreter: text, path: text, arguments: text });
@@ -304,6 +305,16 @@ export const jobSpec = z.object({
   /** Absent if a hang is only reported. Format 3. */
   onHang: z.enum(["restart", "fail"]).exactOptional(),
   after: listOf(dependency).exactOptional(),
+  /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. Format 3. */
+  items: z
+    .object({
+      content: code,
+      count: z.int().min(1).max(ITEMS_MAX),
+      batch: z.int().min(1),
+      maxFailures: count,
+      prefix: text,
+    })
+    .exactOptional(),
   /** Which task of an array the job is; absent for a single job. */
   member: arrayMember.exactOptional(),
   /** Which trial of a sweep the job is; absent for all other jobs. */

@@ -94,6 +94,8 @@ export interface Dependency {
 /** A job as the parser of job files has normalised it. Its schema says what each property means. */
 export type JobSpec = Readonly<z.infer<typeof jobSpec>>;
 
+export type Items = NonNullable<JobSpec["items"]>;
+
 export interface ArrayMember {
   readonly array: JobId;
   readonly index: number;
@@ -125,6 +127,8 @@ export interface ReportedExit {
   /** What ended it: itself, an order to stop, the lease's deadline, or the loss of its shim. */
   readonly endedBy: "itself" | "stopped" | "deadline" | "shim-lost";
   readonly reason: string | null;
+  /** Only for the task of a map. */
+  readonly failedItems?: number;
 }
 
 /** What is known about one node's part of a gang, from that node's reports or from its loss. */
@@ -384,6 +388,8 @@ export interface JobRecord extends Submission {
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
   readonly checkpointProblem?: string;
+  /** Only for a task of a map that has succeeded or failed. */
+  readonly failedItems?: number;
   /** Absent if it never hung. */
   readonly hang?: Hang;
   /** A trial's metric, as of its newest rung or the end of an attempt. Only from format 3 on. */

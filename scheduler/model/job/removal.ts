@@ -56,11 +56,12 @@ export function inShort(job: JobRecord): JobRecord {
   // And how much of their time limits jobs use.
   const { maxRunSeconds } = job.spec;
   const limit = maxRunSeconds === undefined ? {} : { maxRunSeconds };
-  // Nodes ask which code, data and environments they must still keep.
-  const { code, data, uploadedEnvironment } = job.spec;
+  // Nodes ask which code, data, items and environments they must still keep.
+  const { code, data, items, uploadedEnvironment } = job.spec;
   const stored = {
     ...(code && { code }),
     ...(data && { data }),
+    ...(items && { items }),
     ...(uploadedEnvironment && { uploadedEnvironment }),
   };
   return { ...job, spec: { ...remainsOf(job.spec), ...gpu, ...limit, ...stored }, history, isShort: true };

@@ -8,8 +8,13 @@ export function retainedUntil({ state, removed }: Pick<JobRecord, "state" | "rem
   return Math.min(removed?.at ?? Infinity, "endedAt" in state ? state.endedAt + RETENTION_MS : Infinity);
 }
 
-/** The code, data versions and environment that the mesh stores for a job. */
-export function storedContents({ code, data = [], uploadedEnvironment }: Partial<JobSpec>): readonly Code[] {
+/** The code, items, data versions and environment that the mesh stores for a job. */
+export function storedContents({
+  code,
+  data = [],
+  items,
+  uploadedEnvironment,
+}: Partial<JobSpec>): readonly Code[] {
   const others = [...data, ...(uploadedEnvironment?.folders ?? [])].map(({ content }) => content);
-  return [code, ...others].filter((content) => content !== undefined);
+  return [code, items?.content, ...others].filter((content) => content !== undefined);
 }

@@ -39,7 +39,9 @@ export function loseParts(
     if (proof === "fenced" && isNeverFenced(current)) continue;
     const attempt = withProgress(current.attempt, part, { kind: "lost", reason });
     const next =
-      current.kind === "terminating" && !mayHaveCausedFailure(state, job, current, part)
+      current.kind === "terminating" &&
+      !mayHaveCausedFailure(state, job, current, part) &&
+      !losesOutputs(job, current.outcome)
         ? withAttempt(current, attempt)
         : terminating(
             current,
@@ -72,6 +74,11 @@ export function keepParts(state: State, node: NodeRecord, opened: Session, at: n
 /** True if ranks of the attempt may still run on a node that is lost. */
 export function isNeverFenced(current: ActiveState): boolean {
   return current.attempt.onNodeLost === "wait" && hasStarted(current);
+}
+
+/** A task of a map has succeeded only when its node has replicated its outputs. */
+function losesOutputs({ spec }: JobRecord, outcome: Outcome): boolean {
+  return spec.items !== undefined && outcome.kind === "succeed";
 }
 
 /** Ranks crash on the broken connection to a dead node seconds before that node is declared lost. */

@@ -40,6 +40,8 @@ export interface ListOptions {
   readonly named?: readonly string[];
   /** A resolved absolute path that is left out. */
   readonly except?: string | undefined;
+  /** Files that are left out, relative to the folder. */
+  readonly without?: ReadonlySet<string> | undefined;
   /** The listing stops once it has more than this. */
   readonly bytesMax?: number;
 }
@@ -106,6 +108,7 @@ class FolderWalk {
       if (this.#bytes > (this.#options.bytesMax ?? Infinity)) return;
       const path = folder + entry.name.toString();
       if (path.endsWith("/.git") || path === this.#options.except) continue;
+      if (this.#options.without?.has(path.slice(this.#root.length)) === true) continue;
       if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
         continue;
       if (!isUtf8(entry.name))

@@ -16,6 +16,8 @@ export interface CodeRequest {
   readonly followLinks: boolean;
   /** The prefix of an environment that is uploaded by itself. */
   readonly environment?: string | undefined;
+  /** Files that are uploaded by themselves. */
+  readonly without?: ReadonlySet<string>;
   /** The paths that the job's commands name. */
   readonly named: readonly string[];
 }
@@ -25,7 +27,7 @@ export async function sendCode(
   cli: Cli,
   mesh: Mesh,
   folder: string,
-  { checkpoint, followLinks, named, environment }: CodeRequest,
+  { checkpoint, followLinks, named, environment, without }: CodeRequest,
 ): Promise<StoredContent> {
   requireOwnProcess(cli);
   const { filesOfFolder } = await import("./files-of-folder.ts");
@@ -33,6 +35,7 @@ export async function sendCode(
   const listing = filesOfFolder(folder, {
     followLinks,
     named,
+    without,
     except: environment && realpathSync(environment),
     bytesMax: BYTES_MAX,
   });

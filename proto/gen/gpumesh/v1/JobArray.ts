@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/jobs.proto
 
+import type { ItemProgress as _gpumesh_v1_ItemProgress, ItemProgress__Output as _gpumesh_v1_ItemProgress__Output } from '../../gpumesh/v1/ItemProgress.ts';
 
 export interface JobArray {
   /**
@@ -12,6 +13,11 @@ export interface JobArray {
    */
   'atOnce'?: (number);
   'membersByState'?: ({[key: string]: number});
+  /**
+   * Set for a map.
+   */
+  'items'?: (_gpumesh_v1_ItemProgress | null);
+  '_items'?: "items";
 }
 
 export interface JobArray__Output {
@@ -25,4 +31,9 @@ export interface JobArray__Output {
    */
   'atOnce': (number);
   'membersByState': ({[key: string]: number});
+  /**
+   * Set for a map.
+   */
+  'items'?: (_gpumesh_v1_ItemProgress__Output | null);
+  '_items'?: "items";
 }

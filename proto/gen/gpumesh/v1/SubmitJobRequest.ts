@@ -4,6 +4,7 @@ import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Con
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from '../../gpumesh/v1/GitCommit.ts';
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
 import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from '../../gpumesh/v1/UploadedEnvironment.ts';
+import type { Items as _gpumesh_v1_Items, Items__Output as _gpumesh_v1_Items__Output } from '../../gpumesh/v1/Items.ts';
 
 export interface SubmitJobRequest {
   /**
@@ -38,9 +39,14 @@ export interface SubmitJobRequest {
    * A copy of python_environment, for nodes that lack it. A job that cannot use it is refused.
    */
   'uploadedEnvironment'?: (_gpumesh_v1_UploadedEnvironment | null);
+  /**
+   * Makes the job a map: an array with a task for each batch. `array` must be `batches`, or `batches%50`.
+   */
+  'items'?: (_gpumesh_v1_Items | null);
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
   '_uploadedEnvironment'?: "uploadedEnvironment";
+  '_items'?: "items";
 }
 
 export interface SubmitJobRequest__Output {
@@ -76,7 +82,12 @@ export interface SubmitJobRequest__Output {
    * A copy of python_environment, for nodes that lack it. A job that cannot use it is refused.
    */
   'uploadedEnvironment'?: (_gpumesh_v1_UploadedEnvironment__Output | null);
+  /**
+   * Makes the job a map: an array with a task for each batch. `array` must be `batches`, or `batches%50`.
+   */
+  'items'?: (_gpumesh_v1_Items__Output | null);
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
   '_uploadedEnvironment'?: "uploadedEnvironment";
+  '_items'?: "items";
 }

@@ -1,0 +1,103 @@
+import { createWriteStream } from "node:fs";
+import { rename } from "node:fs/promises";
+import { extname, join } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME } from "../../../scheduler/model/job/items.ts";
+import { note, requireOwnProcess, type Cli } from "../../cli.ts";
+import type { JobFile, Mesh } from "../../client/client.ts";
+import { jobName } from "../job/describe-job.ts";
+import { pathBelow, type PlacedFile } from "../job/place-files.ts";
+import { saveFiles, someAtOnce, type Saved, type SaveOptions } from "../job/save-files.ts";
+import { describeItems } from "./describe-items.ts";
+
+/** All tasks' files of these names are joined into one. */
+const JOINED: readonly string[] = [ITEMS_STDOUT_NAME, FAILED_ITEMS_NAME];
+
+export interface TaskFile extends JobFile {
+  readonly jobId: number;
+  /** The position of its task's first item. */
+  readonly firstItem: number;
+}
+
+export interface MapFiles {
+  readonly kind: "map";
+  /** In the order of the items. */
+  readonly list: readonly TaskFile[];
+  /** All tasks have succeeded, and were listed. */
+  readonly isWhole: boolean;
+}
+
+/** The outputs of the tasks that have succeeded, and all lists of failed items. Null if the job is no map. */
+export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<MapFiles | null> {
+  const { array, state } = await mesh.job(id);
+  const items = array?.items;
+  if (!items) return null;
+  requireOwnProcess(cli);
+  note(cli, describeItems(items));
+  const { jobs } = await mesh.jobs({ array: id, states: ["succeeded", "failed"] });
+  const tasks = jobs.filter((task) => task.state === "succeeded" || task.member?.failedItems).toReversed();
+  const lists: (readonly TaskFile[])[] = [];
+  let isWhole = state === "succeeded";
+  await someAtOnce(tasks.entries(), async ([nth, task]) => {
+    const { files, faults } = await mesh.jobFiles(task.id);
+    for (const { node, reason } of faults)
+      note(cli, `the files of ${jobName(task)} on ${node} are not listed: ${reason}`);
+    isWhole &&= faults.length === 0;
+    const origin = { jobId: task.id, firstItem: (task.member?.index ?? 0) * items.batch };
+    lists[nth] = files
+      .filter(
+        (file) => file.path === `work/${FAILED_ITEMS_NAME}` || (task.state === "succeeded" && isOutput(file)),
+      )
+      .map((file) => ({ ...file, ...origin }));
+  });
+  return { kind: "map", list: lists.flat(), isWhole };
+}
+
+function isOutput({ path, size }: JobFile): boolean {
+  if (path.startsWith("code/")) return !path.includes("/__pycache__/");
+  return path === `work/${ITEMS_STDOUT_NAME}` && size > 0;
+}
+
+/** Fetches the files as one tree. */
+export async function saveMapFiles(
+  cli: Cli,
+  mesh: Mesh,
+  id: number,
+  files: readonly TaskFile[],
+  options: SaveOptions,
+): Promise<Saved> {
+  const saved = await saveFiles(cli, mesh, id, placeOutputs(files, options.to), options);
+  const paths = [...saved.paths];
+  for (const name of JOINED) {
+    const pieces = files.filter(({ path }) => path === `work/${name}`);
+    if (pieces.length === 0) continue;
+    const [path, draft] = [pathBelow(options.to, name), pathBelow(options.to, `.${name}.part`)];
+    await pipeline(joinFiles(mesh, pieces), createWriteStream(draft));
+    await rename(draft, path);
+    paths.push(path);
+    note(
+      cli,
+      `${name === FAILED_ITEMS_NAME ? "the failed items are" : "the commands' stdout is"} in ${join(options.to, name)}`,
+    );
+  }
+  return { ...saved, paths };
+}
+
+async function* joinFiles(mesh: Mesh, files: readonly TaskFile[]): AsyncGenerator<Uint8Array, void> {
+  for (const file of files) yield* mesh.readJobFile(file.jobId, file);
+}
+
+/** No output replaces another: where tasks wrote the same path, each file is numbered, as map.sh does within a task. */
+function placeOutputs(files: readonly TaskFile[], folder: string): readonly PlacedFile[] {
+  const outputs = files.filter(({ path }) => path.startsWith("code/"));
+  const byPath = Map.groupBy(outputs, ({ path }) => path.slice("code/".length));
+  return [...byPath].flatMap(([path, versions]) =>
+    versions.map((file) => {
+      const extension = extname(path);
+      const number = String(file.firstItem).padStart(6, "0");
+      const numbered = `${path.slice(0, path.length - extension.length)}.${number}${extension}`;
+      const isTaken = versions.length > 1 || JOINED.includes(path);
+      return { file, jobId: file.jobId, path: pathBelow(folder, isTaken ? numbered : path) };
+    }),
+  );
+}

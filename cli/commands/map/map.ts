@@ -1,0 +1,43 @@
+import type { Command } from "commander";
+import { requireOwnProcess, type Bind } from "../../cli.ts";
+import { another, withCallerValues } from "../submit/common-options.ts";
+import { UPLOAD_ENV_HELP } from "../submit/environment/upload-environment.ts";
+import { addJobOptions } from "../submit/job-options.ts";
+import type { MapFlags } from "./submit-map.ts";
+
+/** `gpumesh map` */
+export function addMapCommand(program: Command, bind: Bind): void {
+  const command = program
+    .command("map")
+    .description("run a command over many files or lines, in batches")
+    .argument("<command...>", "the command, with {items} where a batch's items go")
+    .passThroughOptions()
+    .option(
+      "--over <pattern>",
+      "files of the working directory, 'images/*.jpg', or of a data set or volume, 'NAME:**/*.jpg'",
+    )
+    .option("--lines <file>", "the lines of this file instead; - for stdin")
+    .option("--batch <number>", "items in each task (default: 100)")
+    .option(
+      "--max-failures <number>",
+      "start no more tasks once more items, or tasks, have failed (default: 100)",
+    )
+    .option("--at-once <number>", "the most tasks that run at the same time (default: as many as fit)")
+    .option(
+      "--keep <number>",
+      "nodes that have a task's outputs before it succeeds (default: 2, or 1 on one node)",
+    )
+    .option("--volume <name=url>", "mount a volume, such as in=s3://bucket/images; may be repeated", another)
+    .option(
+      "--inputs-from <job>",
+      "wait for this job, and start with its output files; may be repeated",
+      another,
+    )
+    .option("--upload-env", UPLOAD_ENV_HELP)
+    .option("-d, --detach", "print the job's number, and leave it running");
+  bind<MapFlags>(addJobOptions(command), async (cli, options, words) => {
+    requireOwnProcess(cli);
+    const { submitMap } = await import("./submit-map.ts");
+    return submitMap(cli, withCallerValues(cli, options), words);
+  });
+}

@@ -1,0 +1,206 @@
+import { existsSync } from "node:fs";
+import { normalize, relative, resolve } from "node:path";
+import { defined } from "../../../scheduler/model/defined.ts";
+import type { Fault } from "../../../scheduler/model/fault.ts";
+import { ARRAY_OF_BATCHES, countBatches } from "../../../scheduler/model/job/items.ts";
+import { ARRAY_INDEX_MAX } from "../../../scheduler/model/job/job-array.ts";
+import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
+import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
+import type { Mesh } from "../../client/client.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import { withJobNumbers } from "../submit/after-names.ts";
+import { readGitCommit } from "../submit/code/git-commit.ts";
+import { sendCode } from "../submit/code/send-code.ts";
+import { requestFromOptions } from "../submit/code/working-directory.ts";
+import {
+  chooseEnvironment,
+  noteEnvironment,
+  usesEnvironment,
+} from "../submit/environment/python-environment.ts";
+import { environmentToUpload, uploadEnvironment } from "../submit/environment/upload-environment.ts";
+import { printFaults } from "../submit/job-file.ts";
+import { jobProperties, type JobFlags } from "../submit/job-options.ts";
+import { leaveRunning } from "../submit/leave-running.ts";
+import { ownSecrets } from "../submit/own-secrets.ts";
+import { faultsOfOptions } from "../submit/typed-options.ts";
+import { wholeNumber } from "../whole-number.ts";
+import { followMap } from "./follow-map.ts";
+import { parseOver, selectFiles, type FileSource } from "./item-source.ts";
+import { readLines, walkFolder } from "./local-items.ts";
+import { fillPlaceholders } from "./placeholders.ts";
+import { listingLine, readListing } from "./remote-items.ts";
+import { storeItems } from "./store-items.ts";
+
+const BATCH_DEFAULT = 100;
+const FAILURES_DEFAULT = 100;
+
+export interface MapFlags extends JobFlags, GlobalOptions {
+  readonly over?: string;
+  readonly lines?: string;
+  readonly batch?: string;
+  readonly maxFailures?: string;
+  readonly atOnce?: string;
+  readonly keep?: string;
+  readonly volume?: readonly string[];
+  readonly inputsFrom?: readonly string[];
+  readonly uploadEnv?: true;
+  readonly detach?: true;
+}
+
+type JobDocument = Readonly<Record<string, unknown>>;
+
+/** A map as its command line describes it. */
+interface MapPlan {
+  readonly flags: MapFlags;
+  readonly folder: string;
+  readonly source: FileSource | { readonly kind: "lines"; readonly path: string; readonly prefix: "" };
+  readonly commandLine: string;
+  readonly job: JobDocument;
+  readonly array: string;
+  readonly batch: number;
+  readonly maxFailures: number;
+  readonly keep: number | undefined;
+}
+
+/** Lists and stores the items, and submits an array with a task for each batch. Returns the exit code. */
+export function submitMap(cli: Cli, flags: MapFlags, words: readonly string[]): Promise<number> {
+  const plan = planMap(cli, flags, words);
+  const { source, batch, maxFailures, array } = plan;
+  return withMesh(cli, flags, async (mesh) => {
+    const names = await listItems(cli, mesh, plan);
+    if ("faults" in names) return refuse(cli, flags, names.faults);
+    const count = names.length;
+    const tasks = countBatches({ count, batch });
+    if (tasks > ARRAY_INDEX_MAX + 1)
+      throw usage(
+        `${tasks} tasks are too many: give --batch ${Math.ceil(count / (ARRAY_INDEX_MAX + 1))} or more`,
+      );
+    note(cli, `${count} ${count === 1 ? "item" : "items"} in ${tasks} ${tasks === 1 ? "task" : "tasks"}`);
+
+    const uploads = await uploadProject(cli, mesh, plan, names);
+    const content = await storeItems(cli, mesh, names, batch, source.kind === "folder" ? plan.folder : null);
+    const items = { content, count, batch, maxFailures, prefix: source.prefix };
+    const keep =
+      plan.keep ?? ((await mesh.nodes()).filter(({ state }) => state !== "lost").length > 1 ? 2 : 1);
+    const submitted = await submit(
+      cli,
+      mesh,
+      { ...plan.job, outputs: { keep } },
+      { ...uploads, items, array },
+    );
+    if (submitted.kind === "faults") return refuse(cli, flags, submitted.faults);
+    await noteEnvironment(cli, mesh, submitted.jobId, uploads.pythonEnvironment);
+    return (flags.detach === true ? leaveRunning : followMap)(cli, flags, mesh, submitted.jobId);
+  });
+}
+
+function planMap(cli: Cli, flags: MapFlags, words: readonly string[]): MapPlan {
+  const { workdir = ".", over, lines, data = [], ...others } = flags;
+  const folder = resolve(cli.cwd, workdir);
+  if (!existsSync(`${folder}/.`)) throw usage(`--workdir: there is no folder ${folder}`);
+  if ((over === undefined) === (lines === undefined))
+    throw usage("name the items with either --over 'images/*.jpg' or --lines FILE");
+  if (over !== undefined && words.includes("--") && existsSync(resolve(cli.cwd, over)))
+    throw usage(`--over ${over} ${words[0]}: your shell has expanded the pattern; put it in quotes`);
+  const volumes = flags.volume && Object.fromEntries(flags.volume.map(parseVolume));
+  const source: MapPlan["source"] =
+    lines === undefined
+      ? parseOver(over ?? "", folder, Object.keys(volumes ?? {}))
+      : { kind: "lines", path: lines, prefix: "" };
+  const lacksData = source.kind === "data set" && !data.some((word) => word.split(":")[0] === source.name);
+  const allData = lacksData ? [...data, source.name] : data;
+  const commandLine = fillPlaceholders(words);
+  const atOnce = positive("--at-once", flags.atOnce);
+  return {
+    flags,
+    folder,
+    source,
+    commandLine,
+    job: {
+      name: "map",
+      ...jobProperties({ ...others, ...(allData.length > 0 && { data: allData }) }),
+      volumes,
+      customToolkitSettings: { commandLine },
+    },
+    array: atOnce === undefined ? ARRAY_OF_BATCHES : `${ARRAY_OF_BATCHES}%${atOnce}`,
+    batch: positive("--batch", flags.batch) ?? BATCH_DEFAULT,
+    maxFailures: wholeNumber("--max-failures", flags.maxFailures) ?? FAILURES_DEFAULT,
+    keep: positive("--keep", flags.keep),
+  };
+}
+
+/** Takes `NAME=URL`, and further fields of a job file's volume: `,user=ann`. */
+function parseVolume(word: string): readonly [name: string, volume: unknown] {
+  const [[name = "", url] = [], ...fields] = word
+    .split(/,(?=(?:user|secret|endpoint|options)=)/)
+    .map((pair) => pair.split(/=(.*)/s));
+  if (url === undefined)
+    throw usage(`--volume ${JSON.stringify(word)}: give NAME=URL, such as in=s3://bucket/images`);
+  return [name, Object.fromEntries([["url", url], ...fields])];
+}
+
+function positive(flag: string, text: string | undefined): number | undefined {
+  const number = wholeNumber(flag, text);
+  if (number === 0) throw usage(`${flag} ${text}: give 1 or more`);
+  return number;
+}
+
+async function listItems(
+  cli: Cli,
+  mesh: Mesh,
+  { source, folder, job }: MapPlan,
+): Promise<readonly string[] | { readonly faults: readonly Fault[] }> {
+  if (source.kind === "lines") return readLines(cli, source.path);
+  const { pattern, prefix } = source;
+  if (source.kind === "folder") return selectFiles(source, walkFolder(folder, pattern));
+  const { workspace, pool, schedulingPriority, data, volumes, after } = job;
+  const submitted = await submit(cli, mesh, {
+    ...defined({ workspace, pool, schedulingPriority, data, volumes, after }),
+    name: "map-listing",
+    slotsPerNode: 1,
+    customToolkitSettings: { commandLine: listingLine(prefix, pattern) },
+  });
+  if (submitted.kind === "faults") return submitted;
+  return selectFiles(source, readListing(cli, mesh, submitted.jobId, pattern));
+}
+
+/** Uploads code and environment. Tasks never run in place, where the outputs of a failed run could not be discarded. */
+async function uploadProject(
+  cli: Cli,
+  mesh: Mesh,
+  { flags, folder, source, commandLine }: MapPlan,
+  items: readonly string[],
+): Promise<SubmitOptions> {
+  const request = requestFromOptions(cli, flags, commandLine);
+  const isPlain = !request.inContainer && flags.setup === undefined;
+  const environment = flags.uploadEnv && environmentToUpload(cli, isPlain);
+  // Each task unpacks the code, so the items of all tasks must not be in it.
+  const without = new Set(source.kind === "folder" ? items : []);
+  if (source.kind === "lines") without.add(relative(folder, resolve(cli.cwd, source.path)));
+  for (const path of request.named) without.delete(normalize(path));
+  const isCopy = flags.upload ?? request.workdir !== undefined;
+  return {
+    ...(isCopy && {
+      code: await sendCode(cli, mesh, folder, { ...request, without, environment: environment?.prefix }),
+    }),
+    ...(await readGitCommit(cli, folder)),
+    ...(environment
+      ? await uploadEnvironment(cli, mesh, environment, isCopy ? { folder, isCopy } : null)
+      : isPlain && (await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLine)))),
+  };
+}
+
+async function submit(cli: Cli, mesh: Mesh, job: JobDocument, options: SubmitOptions = {}) {
+  const jobFile = await withJobNumbers(mesh, JSON.stringify(job));
+  return mesh.submit(jobFile, { ...options, secrets: await ownSecrets(cli, jobFile) });
+}
+
+function refuse(cli: Cli, flags: MapFlags, faults: readonly Fault[]): Promise<number> {
+  if (faults.some(({ path }) => path === "array"))
+    throw new CliError("some nodes have an older gpumesh without maps: gpumesh mesh upgrade", EXIT.failed);
+  return printFaults(cli, flags, { jobId: 0, faults: faultsOfOptions(faults, flags) });
+}
+
+function usage(message: string): CliError {
+  return new CliError(message, EXIT.usage);
+}

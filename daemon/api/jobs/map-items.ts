@@ -1,0 +1,60 @@
+import { status } from "@grpc/grpc-js";
+import type { ItemProgress } from "../../../proto/gen/gpumesh/v1/ItemProgress.ts";
+import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { contains, countIndexes } from "../../../scheduler/model/index-set.ts";
+import { ARRAY_OF_BATCHES, batchSize, countBatches } from "../../../scheduler/model/job/items.ts";
+import type { JobArray } from "../../../scheduler/model/job/job-array.ts";
+import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
+import { isTerminal, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
+import { needFormat, type ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+
+type Request = Pick<SubmitJobRequest__Output, "array" | "items">;
+
+/** The request's `array`, with the indexes of the batches if it has items. */
+export function requestedArray({ array, items }: Request): string {
+  if (!items) return array;
+  if (array.split("%")[0] !== ARRAY_OF_BATCHES) throw refusal(`give the array "${ARRAY_OF_BATCHES}"`);
+  return array.replace(ARRAY_OF_BATCHES, `0-${countBatches(items) - 1}`);
+}
+
+/** Throws a CallError if the items are malformed, or if the job cannot take any. */
+export function requestedItems(
+  context: ApiContext,
+  { items }: Request,
+  spec: JobSpec,
+): Pick<JobSpec, "items"> {
+  if (!items) return {};
+  needFormat(context, "run a map", 3);
+  const parsed = jobSpec.shape.items.unwrap().safeParse(items);
+  if (!parsed.success)
+    throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
+  const isPlain = [spec, ...(spec.alternatives ?? [])].every(
+    ({ nodeCount, toolkit }) => nodeCount === 1 && toolkit.kind === "customToolkit",
+  );
+  // Bisecting empties the working directory, which must therefore be the task's own.
+  if (!isPlain || spec.workingDirectory !== null || spec.checkpoint !== undefined)
+    throw refusal("give a job with one node and a plain command, without workingDirectory and checkpoint");
+  return { items: parsed.data };
+}
+
+/** Empty for an array that is no map. */
+export function presentItems(
+  { spec: { items }, indexes, tally }: JobArray,
+  kind: JobState["kind"],
+): { readonly items?: ItemProgress } {
+  if (items === undefined) return {};
+  const { batch, maxFailures } = items;
+  const last = countBatches(items) - 1;
+  // A rerun has only some of the batches.
+  const total =
+    countIndexes(indexes) * batch - (contains(indexes, last) ? batch - batchSize(items, last) : 0);
+  const { done = 0, failed = 0, from = 0, until = 0 } = tally ?? {};
+  const perMs = until > from ? (done + failed) / (until - from) : 0;
+  const leftMs = isTerminal({ kind }) || perMs === 0 ? 0 : Math.ceil((total - done - failed) / perMs);
+  return { items: { total, batch, done, failed, maxFailures, perSecond: perMs * 1_000, leftMs } };
+}
+
+function refusal(why: string): CallError {
+  return new CallError(status.INVALID_ARGUMENT, `items: ${why}`);
+}

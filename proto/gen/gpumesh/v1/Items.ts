@@ -1,0 +1,59 @@
+// Original file: proto/gpumesh/v1/submit.proto
+
+import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
+
+/**
+ * The items of a map. A task's command line gets its batch as "$@".
+ */
+export interface Items {
+  /**
+   * From PutContent. Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
+   * task's working directory, or nothing. A table follows with the offset of each section and of itself, each as 6
+   * bytes, big-endian.
+   */
+  'content'?: (_gpumesh_v1_Content | null);
+  /**
+   * The number of items, at most a million.
+   */
+  'count'?: (number);
+  /**
+   * The number of items in each batch but the last.
+   */
+  'batch'?: (number);
+  /**
+   * No task starts once more items, or more tasks, have failed.
+   */
+  'maxFailures'?: (number);
+  /**
+   * Put before each item, after the job's variables in it are replaced.
+   */
+  'prefix'?: (string);
+}
+
+/**
+ * The items of a map. A task's command line gets its batch as "$@".
+ */
+export interface Items__Output {
+  /**
+   * From PutContent. Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
+   * task's working directory, or nothing. A table follows with the offset of each section and of itself, each as 6
+   * bytes, big-endian.
+   */
+  'content': (_gpumesh_v1_Content__Output | null);
+  /**
+   * The number of items, at most a million.
+   */
+  'count': (number);
+  /**
+   * The number of items in each batch but the last.
+   */
+  'batch': (number);
+  /**
+   * No task starts once more items, or more tasks, have failed.
+   */
+  'maxFailures': (number);
+  /**
+   * Put before each item, after the job's variables in it are replaced.
+   */
+  'prefix': (string);
+}
