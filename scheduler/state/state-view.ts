@@ -146,6 +146,8 @@ export interface StateView {
   readonly sweeps: ReadonlyMap<JobId, Sweep>;
   /** The newest job of each submitted trial, by the index of the trial. */
   trialsOf(sweep: JobId): ReadonlyMap<number, JobRecord>;
+  /** The job of `bestTrial`, in constant time. */
+  bestTrialOf(sweep: JobId): JobId | undefined;
   /** Trials that have not ended. */
   openTrialsOf(sweep: JobId): number;
   /** The latest time (Unix ms) from which a job or an array stands in the queue; 0 if there is none. */

@@ -153,6 +153,9 @@ export class State implements StateView {
   standingAtRung(sweep: JobId, rung: number, cost: number): Standing {
     return this.#trials.standing(sweep, rung, cost);
   }
+  bestTrialOf(sweep: JobId): JobId | undefined {
+    return this.#trials.best(sweep);
+  }
   openTrialsOf(sweep: JobId): number {
     return this.#trials.open(sweep);
   }

@@ -2,6 +2,7 @@ import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import type { ResultPart } from "../../model/job/results.ts";
 import type { StateView } from "../state-view.ts";
 import type { PlanView } from "../planning/what-if.ts";
+import { isOver } from "../sweep-outcome.ts";
 import { neededInputs, resultParts, stays } from "./results.ts";
 
 /** How likely files on a node are to be there later, from worst to best. */
@@ -33,9 +34,17 @@ function* evacuations(view: StateView): Generator<DueCopy> {
   }
 }
 
-/** An input is on two ready nodes, one of which is as durable as any in the mesh. */
+/**
+ * An input is on two ready nodes, one of which is as durable as any in the mesh. So is the best trial of a running sweep,
+ * or a lost node would take away the sweep's result before anybody could use it.
+ */
 function* inputCopies(view: StateView): Generator<DueCopy> {
-  const parts = [...neededInputs(view).keys()].flatMap((job) => resultParts(view, job));
+  const winners = [...view.sweeps.values()].flatMap((sweep) =>
+    isOver(view, sweep) ? [] : (view.bestTrialOf(sweep.id) ?? []),
+  );
+  const parts = [...new Set([...neededInputs(view).keys(), ...winners])].flatMap((job) =>
+    resultParts(view, job),
+  );
   if (parts.length === 0) return;
   const isReady = (node: NodeId): boolean => durability(view, node) > DURABILITY.away;
   const ready = mostDurableFirst(view, [...view.nodes.keys()].filter(isReady));

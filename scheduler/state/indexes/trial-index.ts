@@ -1,5 +1,6 @@
 import type { JobId } from "../../model/ids.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { bestTrial } from "../../model/job/trial-ranking.ts";
 import { costOf } from "../../model/metrics/metric.ts";
 
 /** How many finite values a rung has, and how many of them are strictly better than a new one. */
@@ -12,6 +13,7 @@ export interface Standing {
 export class TrialIndex {
   readonly #newest = new Map<JobId, Map<number, JobRecord>>();
   readonly #open = new Map<JobId, number>();
+  readonly #best = new Map<JobId, JobRecord>();
   /** The finite costs at each rung of each sweep, ascending. */
   readonly #rungs = new Map<JobId, number[][]>();
 
@@ -21,6 +23,10 @@ export class TrialIndex {
 
   open(sweep: JobId): number {
     return this.#open.get(sweep) ?? 0;
+  }
+
+  best(sweep: JobId): JobId | undefined {
+    return this.#best.get(sweep)?.id;
   }
 
   standing(sweep: JobId, rung: number, cost: number): Standing {
@@ -39,6 +45,8 @@ export class TrialIndex {
     const known = trials.get(trial.index);
     if ((known?.id ?? 0) > job.id) return;
     trials.set(trial.index, job);
+    const best = bestTrial([job, this.#best.get(trial.sweep) ?? job]);
+    if (best !== undefined) this.#best.set(trial.sweep, best);
     this.#enter(job, known?.reading?.rungs.length ?? 0);
   }
 
