@@ -31,6 +31,7 @@ async function serveJobs(): Promise<readonly number[]> {
       const more = fitting.length - page.length;
       reply(null, { jobs: page, more, cursor: more === 0 ? 0 : (page.at(-1)?.id ?? 0) });
     },
+    ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
     GetJob: ({ request: { jobId } }, reply) => {
       const found = jobs.find(({ id }) => id === jobId);
       if (found === undefined) reply(failure(status.NOT_FOUND, `there is no job ${jobId}`));

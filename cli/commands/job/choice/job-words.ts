@@ -1,5 +1,5 @@
 import { NAME_PATTERN } from "../../../../scheduler/model/text/resource-name.ts";
-import type { Job, JobList, JobsOptions, Mesh } from "../../../client/client.ts";
+import type { Job, JobList, JobsOptions, Mesh, Sweep } from "../../../client/client.ts";
 import { jobNumber } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 
@@ -55,7 +55,8 @@ async function checkMember(mesh: Mesh, id: number, text: string): Promise<void> 
   );
 }
 
-export async function newestNamed(mesh: Mesh, name: string): Promise<Job> {
+/** The caller's newest job of that name, or else their newest sweep. */
+export async function newestNamed(mesh: Mesh, name: string): Promise<Job | Sweep> {
   let ofOthers: Job | undefined;
   for await (const { jobs } of mesh.jobPages()) {
     const named = jobs.filter((job) => job.name === name);
@@ -63,6 +64,10 @@ export async function newestNamed(mesh: Mesh, name: string): Promise<Job> {
     if (own !== undefined) return own;
     ofOthers ??= named[0];
   }
+  const sweep = (await mesh.sweeps()).sweeps.find(
+    (one) => one.name === name && one.submittedBy === mesh.user,
+  );
+  if (sweep !== undefined) return sweep;
   const theirs = ofOthers === undefined ? "" : `; ${ofOthers.submittedBy} has one: ${ofOthers.id}`;
   throw new CliError(`you have no job named ${name}${theirs}`, EXIT.failed);
 }
