@@ -118,7 +118,7 @@ export function jobName({ id, member }: Job): string {
 }
 
 /** The parameters of a trial of a sweep. */
-export function parametersOf({ trial }: Job): string {
+export function parametersOf({ trial }: Pick<Job, "trial">): string {
   return Object.entries(trial?.parameters ?? {})
     .map(([name, value]) => `${name}=${value}`)
     .join(" ");

@@ -57,11 +57,11 @@ function validateSweep(text: string): Validated {
     const trial = sweep.trial(index);
     if (trial.kind === "faults") return trial;
   }
-  const { name, trials, atOnce } = sweep;
+  const { name, trials, atOnce, rules } = sweep;
   const [first, last] = [sweep.trial(0), sweep.trial(trials - 1)].map((trial) =>
     trial.kind === "trial" ? trial.parameters : {},
   );
-  return valid({ sweep: { name, trials, atOnce, first, last } });
+  return valid({ sweep: { name, trials, atOnce, ...rules, first, last } });
 }
 
 function valid(document: object): Validated {

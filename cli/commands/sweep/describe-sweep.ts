@@ -40,7 +40,7 @@ export function describeSweep(sweep: Sweep, trials: readonly Job[]): string {
   const rows = trials.map((job) => [
     String(job.id),
     stateName(job),
-    ...(metric ? [job.trial?.value ?? "", String(job.trial?.step ?? "")] : [String(job.exitCode)]),
+    ...(metric ? [shownValue(job.trial), String(job.trial?.step ?? "")] : [String(job.exitCode)]),
     parametersOf(job),
     job.trial?.stoppedEarly ? "" : job.reason,
   ]);
@@ -49,13 +49,18 @@ export function describeSweep(sweep: Sweep, trials: readonly Job[]): string {
 
 export function describeRanking(trials: readonly Job[]): string {
   const rows = trials.map((job) => [
-    job.trial?.value ?? "",
+    shownValue(job.trial),
     String(job.id),
     stateName(job),
     String(job.trial?.step ?? ""),
     parametersOf(job),
   ]);
   return table(["METRIC", "JOB", "STATE", "STEP", "PARAMETERS"], rows);
+}
+
+/** The trial's value with at most six significant digits. */
+export function shownValue(trial: Job["trial"]): string {
+  return trial?.value === undefined ? "" : String(Number(Number(trial.value).toPrecision(6)));
 }
 
 function stateName({ state, trial }: Job): string {

@@ -1,8 +1,8 @@
 import type { Mesh, Sweep } from "../../client/client.ts";
 import { note, present, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
-import { describeEnd } from "../job/describe-job.ts";
-import { describeProgress, describeSweep } from "./describe-sweep.ts";
+import { describeEnd, parametersOf } from "../job/describe-job.ts";
+import { describeSweep, shownValue } from "./describe-sweep.ts";
 import { bestFirst } from "./find-sweep.ts";
 
 const TRIALS_SHOWN = 10;
@@ -15,17 +15,7 @@ export async function waitForSweep(
   id: number,
   watch: { readonly signal?: AbortSignal } = {},
 ): Promise<number> {
-  const said = new Map<string, string>();
-  const noteChange = (subject: string, text = ""): void => {
-    if (text !== "" && said.get(subject) !== text) note(cli, `${subject}: ${text}`);
-    said.set(subject, text);
-  };
-  let failure = "";
-  for await (const sweep of mesh.watchSweep(id, watch)) {
-    if (!sweep.ended) noteChange("trials", describeProgress(sweep));
-    noteChange("warning", sweep.warning);
-    noteChange("a trial failed", (failure ||= await describeFailure(mesh, sweep)));
-  }
+  await reportProgress(cli, mesh, mesh.watchSweep(id, watch));
   const sweep = await mesh.sweep(id, { ranked: TRIALS_SHOWN });
   const { jobs, more } = await mesh.jobs({ sweep: id, limit: TRIALS_SHOWN });
   const trials = (await bestFirst(mesh, sweep, jobs)).slice(0, TRIALS_SHOWN);
@@ -34,9 +24,28 @@ export async function waitForSweep(
   return sweep.stopped === "" && "succeeded" in sweep.trialsByState ? EXIT.ok : EXIT.failed;
 }
 
-/** Empty if no trial has failed. */
-async function describeFailure(mesh: Mesh, { id, trialsByState }: Sweep): Promise<string> {
-  if (!("failed" in trialsByState)) return "";
-  const [job] = (await mesh.jobs({ sweep: id, states: ["failed"], limit: 1 })).jobs;
-  return job === undefined ? "" : `${describeEnd(job)}\nTo see its output: gpumesh job logs ${job.id}`;
+/** Notes each end of trials, and once a warning and a failure. */
+async function reportProgress(cli: Cli, mesh: Mesh, sweeps: AsyncIterable<Sweep>): Promise<void> {
+  let before = { done: -1, failed: 0, warning: "" };
+  for await (const { id, trials, trialsByState, ended, warning = "" } of sweeps) {
+    const { succeeded = 0, failed = 0, cancelled = 0 } = trialsByState;
+    const done = succeeded + failed + cancelled;
+    if (done !== before.done && !ended)
+      note(
+        cli,
+        `${done} of ${trials} trials ended${failed > 0 ? ` (${failed} failed)` : ""}${await describeBest(mesh, id)}`,
+      );
+    if (warning !== "" && before.warning === "") note(cli, `warning: ${warning}`);
+    if (failed > 0 && before.failed === 0)
+      for (const job of (await mesh.jobs({ sweep: id, states: ["failed"], limit: 1 })).jobs)
+        note(cli, `${describeEnd(job)}\nTo see its output: gpumesh job logs ${job.id}`);
+    before = { done, failed, warning };
+  }
+}
+
+async function describeBest(mesh: Mesh, id: number): Promise<string> {
+  const [best] = (await mesh.sweep(id, { ranked: 1 })).ranking;
+  return best === undefined
+    ? ""
+    : `; best so far: ${shownValue(best.trial)} (job ${best.jobId}, ${parametersOf(best)})`;
 }
