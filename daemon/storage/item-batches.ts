@@ -13,8 +13,9 @@ import type { BlobStore } from "./blob-store.ts";
 import { untar } from "./untar.ts";
 
 const INDEXES_MAX = 32;
-/** Under a newer mark, the items' files do not count as the task's results. */
-const UNPACK = `tar -x --no-same-owner -f - -C "$1" && touch "$2"`;
+const UNPACK = `tar -x --no-same-owner -f - -C "$1"`;
+/** Under a newer mark, neither the items nor the setup's files count as the task's outputs. */
+const WRITE_LIST = `cat >"$1" && touch "$2"`;
 
 interface Chunk {
   readonly digest: Buffer;
@@ -99,8 +100,8 @@ async function unpackBatch(
       yield convert(data);
     }
   }
-  await untar(section(0, toShellList), { script: `cat >"$1"`, words: [list], ...place }, signal);
-  if (offset(2) > offset(1))
-    await untar(section(1), { script: UNPACK, words: [folder, unpackedMark(folder)], ...place }, signal);
+  if (offset(2) > offset(1)) await untar(section(1), { script: UNPACK, words: [folder], ...place }, signal);
+  const words = [list, unpackedMark(folder)];
+  await untar(section(0, toShellList), { script: WRITE_LIST, words, ...place }, signal);
   if (unread !== 0) throw new Error(`batch ${index} is incomplete`);
 }

@@ -56,9 +56,10 @@ export class Preparation {
       ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan)],
-      [bringItems(context, plan)],
       [checkpointOf(context, plan)],
       [commands],
+      // A setup that saw the files of a batch would run again for each task.
+      [bringItems(context, plan)],
     ];
   }
 

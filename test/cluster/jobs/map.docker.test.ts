@@ -44,7 +44,7 @@ function gpumesh(line: string): Promise<{ readonly code: unknown; readonly outpu
 
 it.each([
   ["folder", () => "--image small --over images/*", "images/bad"],
-  ["data", () => "--image small --over photos:**", "bad"],
+  ["data", () => "--setup true>built --over photos:**", "bad"],
   ["volume", () => `--volume in=${project} --over in:images/*`, "images/bad"],
 ])("maps the files of a %s, and brings back one tree", async (name, source, bad) => {
   const ran = await gpumesh(`map --name ${name} --slots 1 --batch 3 ${source()} -- sh score.sh {items}`);
