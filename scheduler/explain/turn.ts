@@ -1,7 +1,8 @@
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { lendsUntil, letsSmallerGo, needIn, ageingDeadline } from "../state/queue-order.ts";
 import type { StateView } from "../state/state-view.ts";
+import { count } from "./demand.ts";
 
 const SOURCES = {
   limit: "its time limit",
@@ -29,13 +30,18 @@ export function describeTurn(
     const lends = lent > now ? `, and ${lending}` : "";
     return `${why}: it waits for its turn in the order of arrival${lends}`;
   }
-  const gpus = `${Number(need.gpus.toFixed(1))} GPU${need.gpus === 1 ? "" : "s"}`;
-  const size = `${gpus} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
+  const size = `${describeSize(job.spec)} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
   const latest = ageingDeadline(job, need);
   if (latest <= now && lent > now) return `${lending} (it needs ${size})`;
   return latest <= now
     ? `no job of ${job.submittedBy} that is submitted from now on goes first (it needs ${size})`
     : `smaller jobs of ${job.submittedBy} go first if they are submitted before ${formatInstant(latest)} (it needs ${size})`;
+}
+
+function describeSize({ nodeCount, shape }: JobSpec): string {
+  if (shape.kind === "wholeNode") return count(nodeCount, "whole node");
+  if (shape.gpus > 0) return shape.part ? "a part of a GPU" : count(nodeCount * shape.gpus, "GPU");
+  return shape.slots > 0 ? count(nodeCount * shape.slots, "CPU slot") : "only memory";
 }
 
 function durationText(ms: number): string {
