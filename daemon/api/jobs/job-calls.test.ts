@@ -161,7 +161,7 @@ describe("an array", () => {
     await expect(list({ arrayId: first })).rejects.toThrow(`job ${first} is not an array`);
     expect(await getJob(context, { jobId: array })).toMatchObject({
       state: "queued",
-      reason: expect.stringMatching(/^10 queued; the next needs 1 node/) as string,
+      reason: expect.stringMatching(/^10 queued; next task: needs 1 node/) as string,
       array: { indexes: "0-9", members: 10, atOnce: 3, membersByState: { queued: 10 } },
     });
     expect(await getJob(context, { jobId: array + 4 })).toMatchObject({

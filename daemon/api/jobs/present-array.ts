@@ -49,7 +49,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     exitCode: state === "failed" ? 1 : 0,
     reason:
       told.join(", ") +
-      (waits === null || waits.reason === "" ? "" : `; the next ${waits.reason}`) +
+      (waits === null || waits.reason === "" ? "" : `; next task: ${waits.reason}`) +
       (array.cancelled === null ? "" : `; ${array.cancelled.reason}`),
     wait: waits?.wait ?? null,
     attempts: [],
