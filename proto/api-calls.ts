@@ -85,7 +85,7 @@ const API_CALLS = {
   SubmitJob: { role: "contributor", scope: "handler" },
   SubmitJobs: { role: "contributor", scope: "handler" },
   CancelJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
-  ChangeJob: { role: "contributor", scope: { jobId: "job" } },
+  ChangeJob: { role: "contributor", scope: { jobId: "job", pool: "pool" } },
   RemoveJobs: { role: "contributor", scope: { jobIds: "job" } },
   NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false },
   // An upload is audited through the call that uses it.

@@ -25,6 +25,7 @@ import { accessIn, turnsAt, nodeReservationsDue } from "./state/reservation.ts";
 import type { StateView } from "./state/state-view.ts";
 import { overlay, type PlanView } from "./state/planning/what-if.ts";
 import { refusingNodes } from "./state/nodes/suspicion.ts";
+import { beginTimesDue, nextBeginTime } from "./state/begin-times.ts";
 
 /** The caller provides the randomness, so that the cycle returns the same commands for the same arguments. */
 export interface CycleOptions {
@@ -41,6 +42,7 @@ type Phase = (view: PlanView, now: number, options: CycleOptions) => readonly Co
 /** By urgency. Each phase may assume that those before it have nothing to do. */
 const PHASES: readonly Phase[] = [
   nodeReservationsDue,
+  beginTimesDue,
   spotFallbackAfterLosses,
   scheduleGangs,
   moveUp,
@@ -148,6 +150,7 @@ export function nextDue(view: StateView, now: number): number | null {
   for (const { state } of representatives(view.indexedQueue()))
     if (state.kind === "queued") consider(state.roomFreeAt ?? null);
   consider(firstToBegin(view));
+  consider(nextBeginTime(view));
   for (const instant of leavingSpotDue(view)) consider(instant);
   for (const instant of autoscaleDue(view)) consider(instant);
   return next === Infinity ? null : next;

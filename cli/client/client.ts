@@ -61,6 +61,7 @@ export type { JobList, JobsOptions } from "./job-pages.ts";
 export type { DrainOptions, ReserveOptions } from "./calls/node-calls.ts";
 export type { LogPiece, LogStreamName } from "./log-piece.ts";
 export type { EndedJobsOptions, FreedRoom } from "./calls/removal-calls.ts";
+export type { JobUpdate } from "./calls/change-calls.ts";
 export type { RerunOptions, SubmitOptions, Submitted, SubmittedTogether } from "./calls/submit-calls.ts";
 export type { SubmittedSweep, SweepList, SweepOptions } from "./calls/sweep-calls.ts";
 export { MeshUnreachable, type TriedAddress } from "./mesh-unreachable.ts";

@@ -148,7 +148,7 @@ function graceMsOf(view: StateView, { spec }: JobRecord, state: Terminating, now
 /** Whether the attempt ends without a failure, and so may save its work. */
 function savesItsWork(outcome: Outcome): boolean {
   if (outcome.kind !== "retry") return outcome.kind === "cancel";
-  return outcome.cause.kind === "preemption" || outcome.cause.kind === "move";
+  return ["preemption", "move", "requeue"].includes(outcome.cause.kind);
 }
 
 /**

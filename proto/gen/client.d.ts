@@ -60,6 +60,45 @@ interface Wait__Output {
   'nodesAvailable': (number);
   'nodes': (NodeWait__Output)[];
 }
+interface ChangeJobRequest__Output {
+  /**
+   * A job, an array task, an array or a sweep.
+   */
+  'jobId': (number);
+  /**
+   * As in SubmitJobRequest.
+   */
+  'requestId': (string);
+  /**
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step.
+   */
+  'action': (string);
+  /**
+   * This and the fields below are for `update`, which needs at least one. low, normal, high, or -1000 to 1000.
+   */
+  'priority'?: (string);
+  /**
+   * The time limit: a duration such as `12h`, `+2h` to extend the present limit, or `none`.
+   */
+  'time'?: (string);
+  /**
+   * The new name. The trials of a sweep keep theirs.
+   */
+  'name'?: (string);
+  /**
+   * The pool of queued jobs, for all of their alternatives.
+   */
+  'pool'?: (string);
+  /**
+   * When queued jobs may start: a time such as `2026-12-24T18:00:00Z`, a duration from now, or `now`.
+   */
+  'begin'?: (string);
+  '_priority'?: "priority";
+  '_time'?: "time";
+  '_name'?: "name";
+  '_pool'?: "pool";
+  '_begin'?: "begin";
+}
 /**
  * One change that by itself would start a waiting job now.
  */
@@ -77,6 +116,16 @@ interface JobChange__Output {
    * The jobs that it would preempt with this priority. They are queued again.
    */
   'preempts': (number)[];
+  /**
+   * The command line that makes the change; absent if the job has to be submitted anew.
+   */
+  'command'?: (string);
+  /**
+   * Set if ChangeJob makes the change: send this, with a request id.
+   */
+  'request'?: (ChangeJobRequest__Output | null);
+  '_command'?: "command";
+  '_request'?: "request";
 }
 /**
  * When a job will start, Unix ms. Half of the jobs start within the first interval, and nine in ten within the second.
@@ -192,7 +241,7 @@ interface Attempt__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (at its time limit) or
+   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (by a user, or at its time limit) or
    * cancelled; empty while the attempt is active.
    */
   'outcome': (string);
@@ -1718,6 +1767,17 @@ interface BackupCalls {
   } | null): Promise<void>;
   backupSchedule(): Promise<BackupSchedule__Output>;
 }
+/** New values for a job. An absent one stays. */
+interface JobUpdate {
+  /** low, normal, high, or -1000 to 1000. */
+  readonly priority?: string | number;
+  /** The time limit: `12h`, `+2h` to extend the present one, or `none`. */
+  readonly time?: string;
+  readonly name?: string;
+  readonly pool?: string;
+  /** A time with its zone, a duration from now, or `now`. */
+  readonly begin?: string;
+}
 /** Each takes the number of a job, an array or a sweep. */
 interface ChangeCalls {
   /** Keeps queued jobs from starting. They keep their position in the queue. */
@@ -1726,6 +1786,15 @@ interface ChangeCalls {
   }): Promise<void>;
   releaseJob(id: number, options?: {
     readonly requestId?: string;
+  }): Promise<void>;
+  /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
+  updateJob(id: number, update: JobUpdate, options?: {
+    readonly requestId?: string;
+  }): Promise<void>;
+  /** Queues a running or ended job again under its number. This counts as no failure. */
+  requeueJob(id: number, options?: {
+    readonly requestId?: string;
+    readonly hold?: boolean;
   }): Promise<void>;
 }
 /** A file, link or folder to upload. Its parents need not be listed. */
@@ -2212,6 +2281,8 @@ interface RerunOptions {
   readonly resume?: boolean;
   /** Shell words that replace the job's `resumeArgs`. Implies `resume`. */
   readonly resumeArgs?: string;
+  /** Of an array: submit a new array with the indexes of its failed tasks. */
+  readonly failed?: boolean;
 }
 interface SubmitCalls {
   /** Queues a job. All tries carry the same request id (8 to 64 of `[A-Za-z0-9-]`), so the job is queued only once. */
@@ -2511,4 +2582,4 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
 }
 /** Reads the context and makes a client for its mesh. The first call connects. Rejects with `ContextError`. */
 export declare function connectMesh(options?: ConnectOptions): Promise<Mesh>;
-export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, TriedAddress, UserCommand };
+export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, TriedAddress, UserCommand };

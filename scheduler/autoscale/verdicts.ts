@@ -4,6 +4,7 @@ import type { JobId } from "../model/ids.ts";
 import { isReady } from "../model/node/node.ts";
 import { expectedGpus } from "../state/cloud/probation.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
+import { isDeferred } from "../model/job/job-change.ts";
 
 /** The machines on probation that have just failed or passed it. */
 export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
@@ -44,7 +45,9 @@ export function unservedJob(
   { probation, pool, askedAt = 0 }: Machine,
 ): JobId | null {
   const job = probation?.job === undefined ? undefined : jobs.get(probation.job);
-  if (job?.state.kind !== "queued" || job.held !== undefined || cloud.plans.get(pool)?.trouble !== undefined)
+  if (job?.state.kind !== "queued" || isDeferred(job) || cloud.plans.get(pool)?.trouble !== undefined)
     return null;
+  // An update may have moved the job to another pool.
+  if (!(job.spec.alternatives ?? [job.spec]).some((way) => way.pool === pool)) return null;
   return job.history.some(({ placedAt }) => placedAt >= askedAt) ? null : job.id;
 }

@@ -48,6 +48,7 @@ export function changesThatStart(forecast: Forecast, job: JobRecord): readonly C
   const { state } = job;
   if (
     job.held !== undefined ||
+    job.spec.begin !== undefined ||
     isHeldBack(forecast.view, job) ||
     backoffUntil(job, forecast.now) !== null ||
     (state.kind === "queued" && state.waitsFor !== undefined)

@@ -81,14 +81,14 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
 
 const UNTIL_UPGRADED = "until all nodes run 0.2.0 or later: gpumesh mesh upgrade";
 
-/** Finds a fault where the job could not end before its deadline if it began at `now` (Unix ms). */
-export function deadlineFaults({ deadline, maxRunSeconds = 0 }: JobSpec, now: number): Fault[] {
-  const first = now + maxRunSeconds * 1_000;
+/** Finds a fault where the job could not end before its deadline if it began as early as it may. `now` is in Unix ms. */
+export function deadlineFaults({ begin = 0, deadline, maxRunSeconds = 0 }: JobSpec, now: number): Fault[] {
+  const first = Math.max(now, begin) + maxRunSeconds * 1_000;
   if (deadline === undefined || deadline > first) return [];
   const shorter =
     maxRunSeconds === 0
       ? ""
-      : `, or a shorter constraints.maxWallClockTime: the job may run for ${maxRunSeconds} s from now on`;
+      : `, or a shorter constraints.maxWallClockTime: the job may run for ${maxRunSeconds} s from ${begin > now ? "its begin time" : "now"} on`;
   const allowed = `${formatInstant(first + 1_000)} or later${shorter}`;
   return [{ path: "deadline", found: formatInstant(deadline), allowed }];
 }

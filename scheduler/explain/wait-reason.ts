@@ -8,6 +8,8 @@ export type WaitReason =
   | { readonly kind: "quota"; readonly summary: string }
   /** Queued until a user releases it. */
   | { readonly kind: "held"; readonly summary: string }
+  /** Queued until its begin time (Unix ms). */
+  | { readonly kind: "begin"; readonly summary: string; readonly until: number }
   /** Queued until other jobs have ended. */
   | { readonly kind: "dependency"; readonly summary: string }
   /** Queued, because as many tasks of its array are running as may run at one time. */

@@ -114,6 +114,7 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
 
 function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: number): WaitReason {
   if (job.held !== undefined) return waitsForRelease(job, job.held);
+  if (job.spec.begin !== undefined) return waitsToBegin(job, job.spec.begin);
   if (state.waitsFor !== undefined) return waitsForOthers(view, state.waitsFor);
   const quota = quotaInTheWay(view, job);
   if (quota !== null) return quota;
@@ -131,11 +132,23 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   return { kind: "rest", summary, until };
 }
 
-function waitsForRelease({ id, spec }: JobRecord, { by, byOperator }: JobHold): WaitReason {
+function waitsForRelease(job: JobRecord, { by, byOperator }: JobHold): WaitReason {
   const why = by === RESTORE_HOLD.by ? ": it may have run since the backup" : "";
   const who = byOperator === true ? "an operator can" : "to";
-  const whole = spec.member?.array ?? spec.trial?.sweep ?? id;
-  return { kind: "held", summary: `is held by ${by}${why}; ${who} release it: gpumesh job release ${whole}` };
+  return {
+    kind: "held",
+    summary: `is held by ${by}${why}; ${who} release it: gpumesh job release ${submittedAs(job)}`,
+  };
+}
+
+function waitsToBegin(job: JobRecord, until: number): WaitReason {
+  const sooner = `to begin now: gpumesh job update ${submittedAs(job)} --begin now`;
+  return { kind: "begin", summary: `begins at ${formatInstant(until)} at the earliest; ${sooner}`, until };
+}
+
+/** The number of the job's array or sweep, or else its own. */
+function submittedAs({ id, spec }: JobRecord): JobId {
+  return spec.member?.array ?? spec.trial?.sweep ?? id;
 }
 
 function isLost(view: StateView, node: NodeId): boolean {

@@ -68,6 +68,7 @@ export function normalise(file: NativeProperties): NormalisedJob {
     ),
     after: given(file.after, (jobs) => jobs.map(fullDependency)),
     inputsFrom: file.inputsFrom?.length === 0 ? undefined : file.inputsFrom,
+    begin: given(file.begin, (time) => formatInstant(parseInstant(time) ?? 0)),
     deadline: given(file.deadline, (time) => formatInstant(parseInstant(time) ?? 0)),
     maxRetries: file.maxRetries ?? 0,
     moveUpAfter: given(file.moveUpAfter, (duration) => isoDuration(durationSeconds(duration) ?? 0)),

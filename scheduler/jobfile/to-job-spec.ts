@@ -60,6 +60,7 @@ function specOf(job: NormalisedJob): JobSpec {
     retryOn: retryOnOf(job),
     onNodeLost: job.onNodeLost ?? null,
     after: dependenciesOf(job),
+    begin: given(job.begin, (instant) => valueOf(parseInstant, instant)),
     deadline: given(job.deadline, (instant) => valueOf(parseInstant, instant)),
     moveUpAfterSeconds: given(job.moveUpAfter, secondsOf),
     onHang: job.onHang === "report" ? undefined : job.onHang,

@@ -28,7 +28,7 @@ import type { CheckpointChange, CheckpointRecord } from "./job/checkpoint.ts";
 import type { NoteRungs, ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "./job/sweep-command.ts";
 import type { NoteResultCopy } from "./job/results.ts";
 import type { NoteHang } from "./job/hang.ts";
-import type { ChangeJob } from "./job/job-change.ts";
+import type { BeginDue, ChangeJob } from "./job/job-change.ts";
 import type { NoteBackup, SetBackupSchedule } from "./backup.ts";
 
 /**
@@ -65,6 +65,7 @@ export type Command =
   | SubmitJob
   | CancelJob
   | ChangeJob
+  | BeginDue
   | CancelLate
   | LeaveSpot
   | RemoveJobs

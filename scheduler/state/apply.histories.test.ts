@@ -16,7 +16,8 @@ describe("any history", () => {
         for (const step of steps) {
           const command = commandOf(cluster, step);
           const { kind } = cluster.apply(command);
-          seen.add(`${command.kind} ${kind === "refused" ? "refused" : "applied"}`);
+          const name = command.kind === "changeJob" ? command.change.kind : command.kind;
+          seen.add(`${name} ${kind === "refused" ? "refused" : "applied"}`);
         }
         for (const job of cluster.state.jobs.values()) seen.add(job.state.kind);
       }),
@@ -37,7 +38,11 @@ describe("any history", () => {
       "removeNode",
       "forgetNode",
       "cancelJob",
-      "changeJob",
+      "hold",
+      "release",
+      "update",
+      "requeue",
+      "beginDue",
       "cancelLate",
       "askMachine",
       "noteMachine",

@@ -7,6 +7,7 @@ import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts"
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
 import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
 import { changeJob } from "./apply/job-changes.ts";
+import { beginDue } from "./begin-times.ts";
 import { removeJobs } from "./apply/job-removal.ts";
 import { addJoinToken, admitNode, initialiseMesh, revokeJoinToken } from "./apply/mesh.ts";
 import { confirmDead, expireNode, noteSilence, registerNode } from "./apply/nodes.ts";
@@ -139,6 +140,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return cancelJob(state, command);
     case "changeJob":
       return changeJob(state, command);
+    case "beginDue":
+      return beginDue(state, command);
     case "cancelLate":
       return cancelLate(state, command);
     case "leaveSpot":

@@ -107,6 +107,7 @@ function spentBy(
   const allSavedMs = Math.max(savedRunMs, ranMs - lostRunMs);
   // The lost time measures evictions, and a job's own time limit is none.
   if (kind === "timeLimit") return { used, savedRunMs: allSavedMs };
+  if (kind === "requeue") return { used };
   // A job that saves its work on notice loses nothing when it is told to leave its nodes.
   return spec.savesOnNotice === true && (kind === "move" || kind === "preemption")
     ? { used, savedRunMs: allSavedMs, savingAttempts: used.evictions }
@@ -119,7 +120,7 @@ function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt)
   const isEvicted =
     outcome.kind === "retry" &&
     startedAt !== null &&
-    !["failure", "timeLimit", "hang"].includes(outcome.cause.kind);
+    !["failure", "timeLimit", "hang", "requeue"].includes(outcome.cause.kind);
   return {
     runSeconds: runSeconds + secondsOf(Math.max(0, endedAt - (startedAt ?? endedAt))),
     gpuSeconds: gpuSeconds + spent.gpuSeconds,
@@ -161,6 +162,7 @@ function tally(job: JobRecord, outcome: Outcome): Partial<JobRecord> {
     case "hang":
       return { interruptions: 0 };
     case "move":
+    case "requeue":
     case "outage":
       return {};
     case "preemption":

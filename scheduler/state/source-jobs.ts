@@ -32,8 +32,13 @@ function whyNotResumable(
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
   if (at >= retainedUntil(job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(job))}; ${fromScratch}`;
+  return whyRunIsTaken(view, first);
+}
+
+/** Names the unended job that has the paths of job `first`; null for none. */
+export function whyRunIsTaken(view: StateView, first: JobRecord["id"]): string | null {
   for (const other of view.jobs.values())
-    if (!isTerminal(other.state) && other.spec.resumes?.first === first)
+    if (!isTerminal(other.state) && (other.spec.resumes?.first ?? other.id) === first)
       return `job ${other.id} already continues this run, in the same paths; to end it: gpumesh job cancel ${other.id}`;
   return null;
 }

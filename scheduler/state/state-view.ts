@@ -192,6 +192,8 @@ export interface StateView {
    * Sorted by the latest time at which they have to start, the earliest first.
    */
   waitingWithDeadline(): Iterable<Submission>;
+  /** The same for those with a begin time, sorted by that. */
+  waitingToBegin(): Iterable<Submission>;
   drainedNodes(): Iterable<NodeRecord>;
   /** Includes nodes whose reservation has not begun yet. */
   reservedNodes(): Iterable<NodeRecord>;

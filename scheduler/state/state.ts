@@ -18,7 +18,8 @@ import type { Sweep } from "../model/job/sweep.ts";
 import { allocationsBy, withAllocation, type Allocation } from "./capacity.ts";
 import { CloudRecords } from "./cloud/cloud-records.ts";
 import { ArrayIndex, type MemberCounts } from "./indexes/array-index.ts";
-import { DeadlineIndex } from "./indexes/deadline-index.ts";
+import { startsBefore } from "../model/job/time-limits.ts";
+import { DueIndex } from "./indexes/due-index.ts";
 import { DurationIndex } from "./indexes/duration-index.ts";
 import { ResourceRecords } from "./resources/resource-records.ts";
 import { JobIndex, type JobClass } from "./indexes/job-index.ts";
@@ -60,7 +61,8 @@ export class State implements StateView {
   readonly #jobIndex = new JobIndex((line) => this.#order.update(line));
   readonly #jobNumbers = new NumberIndex();
   readonly #arrayIndex = new ArrayIndex();
-  readonly #deadlines = new DeadlineIndex();
+  readonly #deadlines = new DueIndex();
+  readonly #beginTimes = new DueIndex();
   readonly #sweeps = new Map<JobId, Sweep>();
   readonly #trials = new TrialIndex();
   readonly #quotas = new Map<string, Quota>();
@@ -211,6 +213,9 @@ export class State implements StateView {
   waitingWithDeadline(): Iterable<Submission> {
     return this.#deadlines.all();
   }
+  waitingToBegin(): Iterable<Submission> {
+    return this.#beginTimes.all();
+  }
   drainedNodes(): Iterable<NodeRecord> {
     return this.#drained.values();
   }
@@ -337,7 +342,7 @@ export class State implements StateView {
   putArray(array: JobArray): void {
     this.#arrayIndex.put(array);
     this.#jobNumbers.add(array.id);
-    this.#deadlines.put(array, array.cancelled === null && array.together.length > 0);
+    this.#noteTimes(array, array.cancelled === null && array.together.length > 0);
     this.#noteDependencies(array.id, array.waitsFor);
     this.#requests.set(array.requestId, array.id);
     this.#noteNewest(lastMemberId(array), array.queuedFrom);
@@ -367,7 +372,7 @@ export class State implements StateView {
 
     this.#jobIndex.put(before, job);
     this.#arrayIndex.move(before, job);
-    this.#deadlines.put(job, job.state.kind === "queued");
+    this.#noteTimes(job, job.state.kind === "queued");
     this.#trials.move(before, job);
     this.#usage.move(before, job);
     this.durations.move(before, job);
@@ -375,15 +380,21 @@ export class State implements StateView {
     this.files.index(job);
     if (job.state.kind === "queued") this.#noteDependencies(job.id, job.state.waitsFor);
     const attempt = activeAttempt(job);
-    // What an attempt holds never changes while it is active, so only its start and its end change the allocations.
+    // Only the start of an attempt, its end and a new priority change the allocations.
     const held = before === undefined ? null : activeAttempt(before);
-    if (held?.number === attempt?.number) return;
+    if (held?.number === attempt?.number && before?.spec.priority === job.spec.priority) return;
     for (const part of held?.parts ?? []) this.#release(part.node, job.id);
     if (attempt === null) return;
     const { number, parts } = attempt;
     const { rendezvousPort } = attempt.launch;
     const gang = { job: job.id, spec: job.spec, attempt: number, parts, rendezvousPort };
     for (const [node, allocation] of allocationsBy(gang)) this.#hold(node, allocation);
+  }
+
+  /** @param isWaiting whether the job may still start, or a task of the array that has no record of its own */
+  #noteTimes(one: JobRecord | JobArray, isWaiting: boolean): void {
+    this.#deadlines.put(one, isWaiting ? startsBefore(one) : null);
+    this.#beginTimes.put(one, isWaiting ? (one.spec.begin ?? null) : null);
   }
 
   #noteDependencies(id: JobId, waitsFor: readonly Dependency[] = []): void {

@@ -1,4 +1,4 @@
-import { activeAttempt, type JobRecord, type JobState } from "../model/job/job.ts";
+import { activeAttempt, isTerminal, type JobRecord, type JobState } from "../model/job/job.ts";
 import { letFollow } from "./dependencies.ts";
 import { nextAttempt } from "./numbering.ts";
 import type { State } from "./state.ts";
@@ -25,8 +25,16 @@ export function enterJob(state: State, job: JobRecord): void {
   state.putJob(job);
 }
 
+/** Queues an ended job again. */
+export function reopenJob(state: State, next: JobRecord): void {
+  const current = state.job(next.id);
+  if (current === undefined || !isTerminal(current.state) || next.state.kind !== "queued")
+    throw new Error(`job ${next.id} reopened from ${current?.state.kind} to ${next.state.kind}`);
+  state.putJob({ ...next, reopened: true });
+}
+
 /**
- * Changes a job: `next` replaces its record. All changes go through this function. An illegal transition is a broken
+ * Changes a job: `next` replaces its record. All other changes go through this function. An illegal transition is a broken
  * invariant and throws, so callers refuse such commands before they call it.
  */
 export function moveJob(state: State, next: JobRecord): void {

@@ -1,19 +1,49 @@
 import { randomUUID } from "node:crypto";
+import type { ChangeJobRequest } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import type { Connection } from "../connection.ts";
+
+/** New values for a job. An absent one stays. */
+export interface JobUpdate {
+  /** low, normal, high, or -1000 to 1000. */
+  readonly priority?: string | number;
+  /** The time limit: `12h`, `+2h` to extend the present one, or `none`. */
+  readonly time?: string;
+  readonly name?: string;
+  readonly pool?: string;
+  /** A time with its zone, a duration from now, or `now`. */
+  readonly begin?: string;
+}
 
 /** Each takes the number of a job, an array or a sweep. */
 export interface ChangeCalls {
   /** Keeps queued jobs from starting. They keep their position in the queue. */
   holdJob(id: number, options?: { readonly requestId?: string }): Promise<void>;
   releaseJob(id: number, options?: { readonly requestId?: string }): Promise<void>;
+  /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
+  updateJob(id: number, update: JobUpdate, options?: { readonly requestId?: string }): Promise<void>;
+  /** Queues a running or ended job again under its number. This counts as no failure. */
+  requeueJob(id: number, options?: { readonly requestId?: string; readonly hold?: boolean }): Promise<void>;
 }
 
 export function changeCalls(connection: Connection): ChangeCalls {
-  const change = async (action: string, jobId: number, requestId: string = randomUUID()): Promise<void> => {
-    await connection.unary((api, call, done) => api.changeJob({ jobId, requestId, action }, call, done));
+  const change = async (
+    action: string,
+    jobId: number,
+    requestId: string = randomUUID(),
+    values: ChangeJobRequest = {},
+  ): Promise<void> => {
+    await connection.unary((api, call, done) =>
+      api.changeJob({ ...values, jobId, requestId, action }, call, done),
+    );
   };
   return {
     holdJob: (id, options) => change("hold", id, options?.requestId),
     releaseJob: (id, options) => change("release", id, options?.requestId),
+    updateJob: (id, { priority, ...others }, options) =>
+      change("update", id, options?.requestId, {
+        ...others,
+        ...(priority !== undefined && { priority: String(priority) }),
+      }),
+    requeueJob: (id, options) => change(options?.hold ? "requeueHold" : "requeue", id, options?.requestId),
   };
 }

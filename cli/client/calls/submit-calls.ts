@@ -43,6 +43,8 @@ export interface RerunOptions {
   readonly resume?: boolean;
   /** Shell words that replace the job's `resumeArgs`. Implies `resume`. */
   readonly resumeArgs?: string;
+  /** Of an array: submit a new array with the indexes of its failed tasks. */
+  readonly failed?: boolean;
 }
 
 export interface SubmitCalls {
@@ -82,11 +84,11 @@ export function submitCalls(connection: Connection): SubmitCalls {
         job.jobId === 0 && job.faults.length === 0 ? { kind: "heldBack" } : submitted(job),
       );
     },
-    async rerun(jobId, { requestId = randomUUID(), resume = false, resumeArgs = "" } = {}) {
+    async rerun(jobId, { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false } = {}) {
       const reply = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
         resume || resumeArgs !== ""
           ? api.resumeJob({ requestId, jobId, resumeArgs }, call, done)
-          : api.resubmitJob({ requestId, jobId }, call, done),
+          : api.resubmitJob({ requestId, jobId, failed }, call, done),
       );
       return submitted(reply);
     },

@@ -132,11 +132,13 @@ function describeStart(starts: NonNullable<Explanation["starts"]>): string {
   return `Half of such jobs start ${half},\nnine in ten ${between(starts.nineInTenFromMs, starts.nineInTenToMs)}.\n`;
 }
 
-function describeChange({ kind, to, preempts }: Explanation["changes"][number]): string {
+function describeChange({ kind, to, preempts, command }: Explanation["changes"][number]): string {
   if (kind === "cancel") return `gpumesh job cancel ${to}`;
   if (kind === "resume") return `gpumesh node resume ${to}`;
   if (to === "") return `without ${kind}`;
-  return `${kind}: ${to}${preempts.length === 0 ? "" : `   (once ${describePreempted(preempts)})`}`;
+  const change = command ?? `${kind}: ${to}`;
+  // A comment, so that the whole line can be pasted.
+  return preempts.length === 0 ? change : `${change}   # once ${describePreempted(preempts)}`;
 }
 
 /** Preempted jobs are requeued. They keep all work that they save in time. */

@@ -22,6 +22,7 @@ import { lastWords } from "./last-words.ts";
 import { addRerunCommand } from "./rerun.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
+import { addChangeCommands } from "./change.ts";
 import { addHoldCommands } from "./hold.ts";
 
 /** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
@@ -42,6 +43,7 @@ export function addJobCommands(program: Command, bind: Bind): void {
   addWaitCommand(group, bind);
   addCheckpointedCommand(group, bind);
   addHoldCommands(group, bind);
+  addChangeCommands(group, bind);
   addCancelCommand(group, bind);
   addRemoveCommand(group, bind);
 }

@@ -2,6 +2,8 @@ import { randomUUID } from "node:crypto";
 import { Option, type Command } from "commander";
 import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
 import { PRIORITIES, type NamedValue, type Priority } from "../../../scheduler/model/job/job.ts";
+import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
+import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -14,6 +16,8 @@ export interface CommonFlags {
   /** A node runs a setup again once for each value, so all jobs of one call have the same. */
   readonly setupRefresh?: string;
   readonly after?: readonly string[];
+  /** An instant, which is the same for all jobs of one call. */
+  readonly begin?: string;
 }
 
 /** The options of `run` and `job submit` for jobs that continue earlier work. */
@@ -73,11 +77,18 @@ export function addCommonOptions(command: Command): Command {
     .option("--setup-refresh", "run the setup from scratch, even on nodes that have cached its result", () =>
       randomUUID(),
     )
+    .option("--begin <time>", "start no earlier than this: 2h from now, or 2026-12-24T18:00Z", parseBegin)
     .option(
       "--after <job>",
       "wait for this job or sweep to succeed; after:12 only waits for job 12 to end; may be repeated",
       another,
     );
+}
+
+function parseBegin(text: string): string {
+  const at = parseBeginTime(text, Date.now());
+  if (at !== null) return formatInstant(at);
+  throw new CliError(`--begin ${JSON.stringify(text)}: give ${beginTimeAllowed(text)}`, EXIT.usage);
 }
 
 /** Lets an option be repeated. */
@@ -96,6 +107,7 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     checkpoint,
     resumeArgs,
     onTimeLimit,
+    begin: flags.begin,
     onHang: flags.onHang,
     hangAfter: flags.hangAfter,
     inputsFrom,

@@ -42,6 +42,7 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["pool", "--pool"],
   ["workspace", "--workspace"],
   ["after", "--after"],
+  ["begin", "--begin"],
   ["name", "--name"],
 ];
 

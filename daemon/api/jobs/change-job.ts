@@ -1,28 +1,116 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
+import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { describeFault } from "../../../scheduler/model/fault.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobChange } from "../../../scheduler/model/job/job-change.ts";
-import { checkRequestId, needFormat, resultOf, storeOf, type ApiContext } from "../api-context.ts";
+import { requeueOf, updatedSpec, type JobChange } from "../../../scheduler/model/job/job-change.ts";
+import { isTerminal, type JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
+import { findTarget } from "../../../scheduler/state/change-target.ts";
+import {
+  checkRequestId,
+  freshStore,
+  needFormat,
+  resultOf,
+  storeOf,
+  type ApiContext,
+} from "../api-context.ts";
 import { CallError } from "../call-error.ts";
+import { parseUpdate } from "./parse-update.ts";
+import { checkFeasibility, checkRights } from "./submit-calls.ts";
 
-export async function changeJob(
-  context: ApiContext,
-  request: ChangeJobRequest__Output,
-  by: string,
-): Promise<ChangeJobReply> {
+type Request = ChangeJobRequest__Output;
+
+export async function changeJob(context: ApiContext, request: Request, by: string): Promise<ChangeJobReply> {
   const { requestId } = request;
   checkRequestId(requestId);
-  const change = parseChange(request);
-  needFormat(context, `${change.kind} jobs`, 3);
+  needFormat(context, "hold, release, update or requeue jobs", 3);
+  const store = await freshStore(context);
+  const change = await admitChange(context, request);
   const job = jobId(request.jobId);
-  await resultOf(
-    storeOf(context).propose({ kind: "changeJob", at: context.now(), requestId, job, change, by }),
-  );
+  await resultOf(store.propose({ kind: "changeJob", at: context.now(), requestId, job, change, by }));
   return {};
 }
 
-function parseChange({ action }: ChangeJobRequest__Output): JobChange {
+async function admitChange(context: ApiContext, request: Request): Promise<JobChange> {
+  const { action, priority, time, name, pool, begin } = request;
+  if (action === "update") return admitUpdate(context, request);
+  if ((priority ?? time ?? name ?? pool ?? begin) !== undefined)
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      "priority, time, name, pool and begin need the action update",
+    );
   if (action === "hold" || action === "release") return { kind: action };
-  throw new CallError(status.INVALID_ARGUMENT, "action must be hold or release");
+  if (action === "requeue" || action === "requeueHold") return admitRequeue(context, request);
+  throw new CallError(
+    status.INVALID_ARGUMENT,
+    "action must be hold, release, update, requeue or requeueHold",
+  );
+}
+
+async function admitUpdate(context: ApiContext, request: Request): Promise<JobChange> {
+  const target = findTarget(storeOf(context).view(), jobId(request.jobId));
+  if (target === null) throw new CallError(status.NOT_FOUND, `there is no job ${request.jobId}`);
+  const { jobs, array, sweep, submittedBy } = target;
+  const specs = [
+    ...jobs.map(({ spec }) => spec),
+    ...(array ? [array.spec] : []),
+    ...(sweep ? await sampleTrials(sweep) : []),
+  ];
+  const update = parseUpdate(request, specs, context.now());
+  if (update.pool !== undefined)
+    await checkPlaceable(
+      context,
+      request,
+      specs.map((spec) => updatedSpec(spec, update)),
+      submittedBy,
+    );
+  return { kind: "update", update };
+}
+
+async function admitRequeue(context: ApiContext, request: Request): Promise<JobChange> {
+  const store = storeOf(context);
+  const found = store.view().job(jobId(request.jobId));
+  const job = found && (await store.wholeJob(found));
+  if (job !== undefined && isTerminal(job.state) && job.removed === undefined) {
+    checkRights(context, job.spec, job.submittedBy);
+    await checkPlaceable(context, request, [job.spec], job.submittedBy);
+  }
+  return requeueOf(job, request.action === "requeueHold");
+}
+
+/** The trials that were checked when the sweep was created. */
+async function sampleTrials({ file, update }: Sweep): Promise<readonly JobSpec[]> {
+  const parsed = parseSweepFile(file);
+  if (parsed.kind === "faults") return [];
+  const specs: JobSpec[] = [];
+  for (const index of parsed.trialsToCheck()) {
+    const trial = parsed.trial(index);
+    if (trial.kind !== "faults") specs.push(updatedSpec(trial.spec, update));
+    await nextTurn();
+  }
+  return specs;
+}
+
+/** Throws a CallError if a submit of these specs would be refused. `apply` checks dependencies and deadlines. */
+async function checkPlaceable(
+  context: ApiContext,
+  request: Request,
+  specs: readonly JobSpec[],
+  owner: string,
+): Promise<void> {
+  // No request has an empty id, so admission skips none of these as known.
+  const jobs = specs.map((whole) => {
+    const { after: _, inputsFrom: __, deadline: ___, ...spec } = whole;
+    return { kind: "job", requestId: "", spec, array: null } as const;
+  });
+  const refusal = (await checkFeasibility(context, jobs, owner)).find((verdict) => verdict.kind === "faults");
+  if (refusal === undefined) return;
+  const causes = refusal.faults.map(describeFault).join("; ");
+  throw new CallError(
+    status.FAILED_PRECONDITION,
+    `job ${request.jobId} is unchanged, because it could never start: ${causes}`,
+  );
 }

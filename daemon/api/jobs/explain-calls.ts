@@ -1,18 +1,19 @@
-import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
+import { changesThatStart } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
 import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
 import { describeTurn } from "../../../scheduler/explain/turn.ts";
 import { explainQueued, explainWait } from "../../../scheduler/explain/wait.ts";
-import { isoDuration } from "../../../scheduler/model/text/duration.ts";
 import type { Explanation } from "../../../proto/gen/gpumesh/v1/Explanation.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { isDeferred } from "../../../scheduler/model/job/job-change.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
+import { presentAdvice } from "./present-advice.ts";
 import { nextOf } from "./present-array.ts";
 import { presentWait } from "./present-job.ts";
 import { checkRights, validateJob } from "./submit-calls.ts";
@@ -32,13 +33,18 @@ export function explainCalls(decide: Decide) {
     const job = "together" in found ? nextOf(view, found) : found;
     if (job?.state.kind !== "queued") return { outcome, summary };
     // The summary of a running array does not mention the members that wait.
-    const next = outcome === "queued" ? "" : `; the next ${explainWait(view, job.id, now)?.summary}`;
-    const changes = suggestChanges(new Forecast(view, now, decide), job, Visibility.forUser(view, user));
+    const next = outcome === "queued" ? "" : `; next task: ${explainWait(view, job.id, now)?.summary}`;
+    const changes = suggestChanges(
+      new Forecast(view, now, decide),
+      job,
+      Visibility.forUser(view, user),
+      found.id,
+    );
     const { kind } = explainQueued(view, job, job.state, now);
     const starts = kind === "resources" || kind === "room" ? startsOf(view, job, now) : {};
     return {
       outcome: "waits",
-      summary: withTurn(`${summary}${next}`, view, job, now),
+      summary: isDeferred(job) ? summary + next : withTurn(summary + next, view, job, now),
       wait,
       changes,
       ...starts,
@@ -76,10 +82,15 @@ export function explainCalls(decide: Decide) {
   return { explainJob, planJob };
 }
 
-function suggestChanges(forecast: Forecast, job: JobRecord, visibility: Visibility): JobChange[] {
+function suggestChanges(
+  forecast: Forecast,
+  job: JobRecord,
+  visibility: Visibility,
+  submitted?: number,
+): JobChange[] {
   return changesThatStart(forecast, job)
     .filter((change) => change.kind !== "pool" || visibility.showsPool(change.to))
-    .map(presentChange);
+    .map((change) => presentAdvice(change, submitted));
 }
 
 function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {
@@ -108,30 +119,4 @@ function placeOf(
   return decision.kind === "starts"
     ? { alternative, nodes: decision.parts.map(({ node }) => node) }
     : { alternative, nodes: [...decision.nodes], preempts: [...decision.victims] };
-}
-
-function presentChange(change: Change): JobChange {
-  switch (change.kind) {
-    case "maxRunSeconds":
-      return { kind: "constraints.maxWallClockTime", to: isoDuration(change.to) };
-    case "priority":
-      return { kind: change.kind, to: String(change.to), preempts: [...change.preempts] };
-    case "end":
-      return { kind: "cancel", to: String(change.job) };
-    case "resume":
-      return { kind: change.kind, to: change.node };
-    case "gpu":
-      return { kind: change.kind, to: "any" };
-    case "nodeLabels":
-      return { kind: change.kind, to: "{}" };
-    case "sameLabel":
-      return { kind: change.kind, to: "" };
-    case "memoryGiB":
-      return { kind: "resources.memory", to: `${change.to} GiB` };
-    case "nodeCount":
-    case "gpusPerNode":
-    case "slotsPerNode":
-    case "pool":
-      return { kind: change.kind, to: String(change.to) };
-  }
 }

@@ -229,7 +229,7 @@ function networksOf(survey: NetworkSurvey | undefined, nodes: readonly string[])
 function outcomeWord(outcome: Outcome): string {
   if (outcome.kind !== "retry") return OUTCOME_WORDS[outcome.kind];
   const { kind } = outcome.cause;
-  if (kind === "timeLimit") return "requeued";
+  if (kind === "timeLimit" || kind === "requeue") return "requeued";
   return kind === "move" ? "moved" : kind === "preemption" ? "preempted" : "retried";
 }
 

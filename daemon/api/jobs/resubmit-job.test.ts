@@ -25,6 +25,6 @@ it("refuses an array and its members", async () => {
   await submitJob(context, { ...jobRequest("request-1", JOB_FILE), array: "0-3" }, "ann");
   for (const id of [1, 2])
     await expect(resubmitJob(context, { requestId: "request-2", jobId: id }, "ann")).rejects.toThrow(
-      `job ${id} belongs to an array or a sweep`,
+      id === 1 ? "gpumesh job rerun 1 --failed" : "job 2 belongs to an array or a sweep",
     );
 });

@@ -4,7 +4,10 @@ import type { ResumeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/Res
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
-import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
+import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
+import { memberId } from "../../../scheduler/model/job/job-array.ts";
+import type { ArrayShape, JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import { retainedUntil } from "../../../scheduler/model/job/retention.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
@@ -61,7 +64,7 @@ function parseResumeArgs({ resumeArgs }: ResumeJobRequest__Output): Pick<JobSpec
 /** The new job is admitted like any other of this user. */
 async function rerun(
   context: ApiContext,
-  { requestId, jobId }: ResubmitJobRequest__Output,
+  { requestId, jobId, failed }: ResubmitJobRequest__Output,
   user: string,
   adapt: (same: JobSpec, earlier: JobRecord) => JobSpec,
 ): Promise<SubmitJobReply> {
@@ -69,18 +72,55 @@ async function rerun(
   const store = await freshStore(context);
   const known = store.view().madeByRequest(requestId);
   if (known !== null) return { jobId: known, faults: [] };
-  const found = findAny(store, jobId);
-  if ("together" in found || found.spec.member !== undefined || found.spec.trial !== undefined)
-    throw refusal(jobId, "belongs to an array or a sweep");
-  if (found.removed !== undefined) throw refusal(jobId, "was removed");
-  const earlier = await store.wholeJob(found);
+  const { earlier, array } = failed ? failedTasks(store, jobId) : await singleJob(store, jobId);
   const why = whyPrivate(store, earlier, user);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   checkRetention(store, earlier, context.now());
   const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
-  const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array: null }], user);
+  const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array }], user);
   if (verdict?.kind !== "job") return { jobId: 0, faults: [...(verdict?.faults ?? [])] };
   return { jobId: await queue(context, verdict, user), faults: [] };
+}
+
+interface Original {
+  readonly earlier: JobRecord;
+  readonly array: ArrayShape | null;
+}
+
+async function singleJob(store: Store, id: number): Promise<Original> {
+  const found = findAny(store, id);
+  if ("together" in found)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${id} is an array; to repeat its failed tasks: gpumesh job rerun ${id} --failed`,
+    );
+  if (found.spec.member !== undefined || found.spec.trial !== undefined)
+    throw refusal(id, "belongs to an array or a sweep");
+  if (found.removed !== undefined) throw refusal(id, "was removed");
+  return { earlier: await store.wholeJob(found), array: null };
+}
+
+/** The array stands as a job that ended with its last failed task, because its retention counts from then. */
+function failedTasks(store: Store, id: number): Original {
+  const found = findAny(store, id);
+  if (!("together" in found))
+    throw new CallError(status.FAILED_PRECONDITION, `job ${id} is not an array; leave out --failed`);
+  if (found.removed !== undefined) throw refusal(id, "was removed");
+  const view = store.view();
+  const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
+  const failed = tasks.filter(({ state }) => state.kind === "failed");
+  const [last] = failed.toSorted((a, b) => retainedUntil(b) - retainedUntil(a));
+  if (last === undefined)
+    throw new CallError(status.FAILED_PRECONDITION, `no task of array ${id} has failed`);
+  const isHalted = failed.length > (found.maxFailures ?? Infinity);
+  const again = tasks.filter(
+    ({ state }) => state.kind === "failed" || (isHalted && state.kind === "cancelled"),
+  );
+  const indexes = indexSet(again.flatMap(({ spec }) => spec.member?.index ?? []));
+  return {
+    earlier: { ...last, id: found.id, spec: found.spec },
+    array: defined({ indexes, atOnce: found.atOnce, maxFailures: found.maxFailures }),
+  };
 }
 
 /** Why a rerun would hand this user something of the job's submitter; null if it would not. */

@@ -12,6 +12,9 @@ const SUBJECTS = [
   ["nodes", "nodes"],
   ["pool", "pool"],
   ["workspace", "workspace"],
+  ["priority", "priority"],
+  ["time", "time"],
+  ["begin", "begin"],
   ["name", ""],
 ] as const;
 const SUBJECT_LENGTH_MAX = 200;

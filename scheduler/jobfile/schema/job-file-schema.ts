@@ -286,6 +286,9 @@ const nativeOnlyShape = {
       "One job for each index. With `0-999%50`, at most 50 of them run at the same time. See docs/jobs/arrays.md.",
     )
     .optional(),
+  begin: readable(parseInstant, instantAllowed)
+    .describe("The job does not start before this time, such as 2026-12-24T18:00:00Z.")
+    .optional(),
   deadline: readable(parseInstant, instantAllowed)
     .describe(
       "The time by which the job must have ended, such as 2026-12-24T18:00:00Z. It is stopped in time, and does not start if it could not end in time.",

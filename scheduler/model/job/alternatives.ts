@@ -76,6 +76,13 @@ export function alternativesOf(job: JobRecord): readonly JobRecord[] {
   return [job, ...others];
 }
 
+/** The job without its reservation, and so by its preferred alternative. */
+export function withoutReservation(job: JobRecord): JobRecord {
+  if (job.state.kind !== "queued" || job.state.room === undefined) return job;
+  const { room: _, roomFreeAt: __, ...state } = job.state;
+  return { ...job, spec: specBy(job.spec, preferredWay(job.spec)), state };
+}
+
 function isDiffering(key: string): boolean {
   return key in alternative.shape;
 }

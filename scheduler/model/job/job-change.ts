@@ -1,4 +1,6 @@
-import type { JobId } from "../ids.ts";
+import { defined } from "../defined.ts";
+import type { JobId, PoolId } from "../ids.ts";
+import type { JobRecord, JobSpec, Priority } from "./job.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
 export interface JobHold {
@@ -11,7 +13,53 @@ export interface JobHold {
 /** No user has a name with a space. */
 export const RESTORE_HOLD: JobHold = { by: "mesh restore" };
 
-export type JobChange = { readonly kind: "hold" } | { readonly kind: "release" };
+/** Whether a hold or a begin time keeps the job from being placed. */
+export function isDeferred({ held, spec }: JobRecord): boolean {
+  return held !== undefined || spec.begin !== undefined;
+}
+
+/** New values for the fields of a spec. An absent field stays. */
+export interface JobUpdate {
+  readonly priority?: Priority;
+  /** Null for no limit. */
+  readonly maxRunSeconds?: number | null;
+  readonly name?: string;
+  /** For all alternatives. */
+  readonly pool?: PoolId;
+  readonly begin?: number;
+}
+
+export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
+  const { maxRunSeconds, ...updated } = { ...spec, ...update };
+  const alternatives = spec.alternatives?.map((one) => ({ ...one, pool: update.pool ?? one.pool }));
+  return { ...updated, ...defined({ maxRunSeconds: maxRunSeconds ?? undefined, alternatives }) };
+}
+
+/** The fields of an ended job that voters keep only on disk (see `inShort`), and the end at which they were read. */
+interface EndedDetails extends Pick<JobRecord, "spec" | "history" | "attempts"> {
+  readonly endedAt: number;
+}
+
+export interface Requeue {
+  readonly kind: "requeue";
+  /** Holds the requeued jobs in the same step. */
+  readonly hold?: true;
+  readonly ended?: EndedDetails;
+}
+
+/** @param job with all details; undefined for an array or a sweep */
+export function requeueOf(job: JobRecord | undefined, hold: boolean): Requeue {
+  const requeue = { kind: "requeue", ...(hold && { hold }) } as const;
+  if (job === undefined || !("endedAt" in job.state)) return requeue;
+  const { spec, history, attempts } = job;
+  return { ...requeue, ended: { spec, history, attempts, endedAt: job.state.endedAt } };
+}
+
+export type JobChange =
+  | { readonly kind: "hold" }
+  | { readonly kind: "release" }
+  | { readonly kind: "update"; readonly update: JobUpdate }
+  | Requeue;
 
 /** Changes a job, or everything of an array or a sweep that has not ended. Only from format 3 on. */
 export interface ChangeJob {
@@ -21,4 +69,10 @@ export interface ChangeJob {
   readonly job: JobId;
   readonly change: JobChange;
   readonly by: string;
+}
+
+/** Lets the jobs and arrays whose begin time has come be placed. Only from format 3 on. */
+export interface BeginDue {
+  readonly kind: "beginDue";
+  readonly at: number;
 }

@@ -271,6 +271,8 @@ export const jobSpec = z.object({
   onNodeLost: z.enum(NODE_LOSS_RULES).nullable(),
   /** The job fails when an attempt runs for longer; absent for no limit. */
   maxRunSeconds: z.int().min(1).exactOptional(),
+  /** The job is not placed while this is set. `beginDue` removes it at this time (Unix ms). Only from format 3 on. */
+  begin: time.exactOptional(),
   /** By when the job must have ended (Unix ms); absent for no limit. */
   deadline: time.exactOptional(),
   /** An attempt by a later alternative ends after this time, once an earlier alternative fits. Absent for never. */

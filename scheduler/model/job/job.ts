@@ -259,6 +259,8 @@ export type RetryCause =
   | { readonly kind: "move" }
   /** It reached its time limit, and has `onTimeLimit: requeue`. */
   | { readonly kind: "timeLimit" }
+  /** A user has requeued it. This counts against no limit. Only from format 3 on. */
+  | { readonly kind: "requeue" }
   /** It hung, and has `onHang: restart`. */
   | { readonly kind: "hang" }
   /** A job that goes before this one has preempted it. */
@@ -355,6 +357,8 @@ export interface JobRecord extends Submission {
   readonly state: JobState;
   /** While it is set, no further attempt begins. Only from format 3 on. */
   readonly held?: JobHold;
+  /** It had ended, and a user has requeued it. Only from format 3 on. */
+  readonly reopened?: true;
   /** Number of the newest attempt; 0 before the first. */
   readonly attempts: number;
   /** Attempts that ended as failures of the job itself. */
@@ -418,7 +422,7 @@ export function activeAttempt(job: JobRecord): Attempt | null {
     : null;
 }
 
-/** True once the job can never run again. */
+/** True once the job has ended. Only a user can requeue it then. */
 export function isTerminal({ kind }: Pick<JobState, "kind">): boolean {
   return kind === "succeeded" || kind === "failed" || kind === "cancelled";
 }

@@ -2,8 +2,8 @@ import type { JobId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { JobSpec, Submission } from "./job.ts";
 import type { Confinement } from "../users/confinement.ts";
-import type { JobHold } from "./job-change.ts";
 import type { EarlyStopping, Metric } from "../metrics/metric.ts";
+import type { JobHold, JobUpdate } from "./job-change.ts";
 
 /** A trial's value for each parameter, by name. */
 export type TrialParameters = Readonly<Record<string, string | number>>;
@@ -49,6 +49,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly readableNames?: true;
   /** Every trial gets these from the submitter. Only from format 3 on. */
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
+  /** Applies to each further trial. Only from format 3 on. */
+  readonly update?: JobUpdate;
 }
 
 /** Whether some trials have not been submitted yet. */

@@ -1,35 +1,30 @@
 import type { ApplyResult } from "../../model/command.ts";
-import type { JobId } from "../../model/ids.ts";
 import { indexesOf, indexSet } from "../../model/index-set.ts";
-import { preferredWay, specBy } from "../../model/job/alternatives.ts";
-import { holdsWithout, memberId, withHolds, type JobArray } from "../../model/job/job-array.ts";
+import { withoutReservation } from "../../model/job/alternatives.ts";
+import { holdsWithout, withHolds, type JobArray } from "../../model/job/job-array.ts";
 import type { ChangeJob, JobHold } from "../../model/job/job-change.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
-import type { Sweep } from "../../model/job/sweep.ts";
 import { isConfined } from "../../model/users/confinement.ts";
+import { findTarget, hasWaitingTasks, holdBy, isOpen, type Target } from "../change-target.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
-
-/** The unended work that one number names. */
-interface Target {
-  readonly submittedBy: string;
-  readonly jobs: readonly JobRecord[];
-  /** Set if it has waiting tasks without a record of their own. */
-  readonly array?: JobArray;
-  /** Set if it has trials to submit, or is held. */
-  readonly sweep?: Sweep;
-}
+import { requeue } from "./job-requeue.ts";
+import { updateJobs } from "./job-update.ts";
 
 /** Changes all of the target, or nothing. */
 export function changeJob(state: State, command: ChangeJob): ApplyResult {
   return once(state, command.requestId, () => {
     const target = findTarget(state, command.job);
     if (target === null) return refused("not-found", `there is no job ${command.job}`);
+    const { change } = command;
+    if (change.kind === "requeue") return requeue(state, command, target, change);
     if (target.jobs.length === 0 && (target.array ?? target.sweep) === undefined)
       return refused("impossible", `job ${command.job} has ended`);
-    switch (command.change.kind) {
+    switch (change.kind) {
+      case "update":
+        return updateJobs(state, command, target, change.update);
       case "hold":
         return hold(state, command, target);
       case "release":
@@ -51,39 +46,13 @@ export function holdEverything(state: State, held: JobHold): void {
   for (const sweep of state.sweeps.values()) if (isOpen(sweep)) state.putSweep({ held, ...sweep });
 }
 
-function findTarget(state: State, id: JobId): Target | null {
-  const [job, array, sweep] = [state.job(id), state.array(id), state.sweeps.get(id)];
-  if (array !== undefined) {
-    const tasks = [...indexesOf(array.indexes)].flatMap((index) => state.jobs.get(memberId(id, index)) ?? []);
-    return { submittedBy: array.submittedBy, jobs: unended(tasks), ...(hasWaitingTasks(array) && { array }) };
-  }
-  if (sweep !== undefined) {
-    const jobs = unended([...state.trialsOf(id).values()]);
-    return { submittedBy: sweep.submittedBy, jobs, ...(isOpen(sweep) && { sweep }) };
-  }
-  return job === undefined ? null : { submittedBy: job.submittedBy, jobs: unended([job]) };
-}
-
-function unended(jobs: readonly JobRecord[]): readonly JobRecord[] {
-  return jobs.filter((job) => !isTerminal(job.state)).toSorted((a, b) => a.id - b.id);
-}
-
-function hasWaitingTasks({ cancelled, together }: JobArray): boolean {
-  return cancelled === null && together.length > 0;
-}
-
-function isOpen({ held, stopped, next, trials, again }: Sweep): boolean {
-  return held !== undefined || (stopped === null && (next < trials || again.length > 0));
-}
-
 /** Running tasks of an array or a sweep go on, and wait if they are requeued. */
 function hold(state: State, command: ChangeJob, target: Target): ApplyResult {
   const { job: id, by } = command;
   const kind = state.job(id)?.state.kind;
   if (kind === "starting" || kind === "running")
     return refused("impossible", `job ${id} is already ${kind}; to end it: gpumesh job cancel ${id}`);
-  const byOperator = by !== target.submittedBy && !isConfined(state.mesh, by);
-  return replaceHolds(state, command, target, { by, ...(byOperator && { byOperator }) });
+  return replaceHolds(state, command, target, holdBy(state, by, target));
 }
 
 function replaceHolds(
@@ -119,10 +88,4 @@ function withTaskHold(array: JobArray, index: number, held: JobHold | null): Job
   const same = holds.find((one) => one.held.by === held.by && one.held.byOperator === held.byOperator);
   const indexes = indexSet([...indexesOf(same?.indexes ?? []), index].toSorted((a, b) => a - b));
   return withHolds(array, [...holds.filter((one) => one !== same), { held, indexes }]);
-}
-
-function withoutReservation(job: JobRecord): JobRecord {
-  if (job.state.kind !== "queued" || job.state.room === undefined) return job;
-  const { room: _, roomFreeAt: __, ...state } = job.state;
-  return { ...job, spec: specBy(job.spec, preferredWay(job.spec)), state };
 }

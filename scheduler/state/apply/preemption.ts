@@ -16,6 +16,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
   if (job === undefined) return stale(`there is no job ${command.job}`);
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
+  if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const yields = (victim: JobRecord): boolean =>

@@ -12,6 +12,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
 import { formatOf } from "../format.ts";
+import { updatedSpec } from "../../model/job/job-change.ts";
 
 /** The same request id always names the same sweep. */
 export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
@@ -43,7 +44,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const earlier = state.trialsOf(sweep.id).get(trial.index);
   const requestId = `${sweep.requestId}/${trial.index}/${earlier?.id ?? 0}`;
   const { submittedBy, queuedFrom } = sweep;
-  const whole = confine(withVersions(state, spec), sweep);
+  const whole = confine(withVersions(state, updatedSpec(spec, sweep.update)), sweep);
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
   // A trial enters each rung once, however often it is submitted.

@@ -9,7 +9,7 @@ export type Happening = Omit<MeshEvent, "id" | "at">;
 
 const NODES_NAMED_MAX = 3;
 
-/** The event for a change of a job's record; null for none. `before` is undefined for a new job. */
+/** The event for a change of a job's record; null for none. `before` is undefined for a new or reopened job. */
 export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happening | null {
   const [kind, what] = describeChange(before, job);
   if (kind === null) return null;
@@ -48,7 +48,7 @@ export function eventOfArray(before: JobArray | undefined, array: JobArray): Hap
 
 function describeChange(before: JobRecord | undefined, job: JobRecord): readonly [EventKind | null, string] {
   const { state, hang } = job;
-  if (before === undefined) return meaningOf(state, job.submittedBy);
+  if (before === undefined) return meaningOf(state, job.reopened ? null : job.submittedBy);
   if (job.stoppedEarly && state.kind === "cancelled" && before.state.kind !== "cancelled")
     return ["job.cancelled", `was ${state.reason}`];
   if (hang !== undefined && hang.total !== before.hang?.total) {

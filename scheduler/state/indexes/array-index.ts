@@ -29,7 +29,8 @@ export class ArrayIndex {
 
   put(array: JobArray): void {
     this.#arrays.set(array.id, array);
-    const mayBegin = array.cancelled === null && array.waitsFor === undefined;
+    const mayBegin =
+      array.cancelled === null && array.waitsFor === undefined && array.spec.begin === undefined;
     if (mayBegin && countUnheld(array) > 0) this.#open.set(array.id, array);
     else this.#open.delete(array.id);
   }

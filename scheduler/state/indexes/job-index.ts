@@ -10,6 +10,7 @@ import {
 } from "../../model/job/job.ts";
 import { nameOfKind } from "../../model/queueing/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
+import { isDeferred } from "../../model/job/job-change.ts";
 import { movesUpFrom, runsUntil } from "../../model/job/time-limits.ts";
 import { mayYield } from "../preemption.ts";
 import { preemptionCostOf, type PreemptionCost } from "../planning/preemption-cost.ts";
@@ -113,7 +114,7 @@ export class JobIndex {
     const [limit, newLimit] = [before === undefined ? null : limitOf(before), limitOf(job)];
     if (limit !== null) this.#limited.delete(limit);
     if (newLimit !== null) this.#limited.set(newLimit, job);
-    if (state.kind === "queued" && state.waitsFor === undefined && job.held === undefined) this.#queue(job);
+    if (state.kind === "queued" && state.waitsFor === undefined && !isDeferred(job)) this.#queue(job);
     keep(this.#active, id, activeAttempt(job) === null ? null : job);
     const isPrepared =
       state.kind === "starting" && state.attempt.parts.every(({ progress }) => progress.kind === "prepared");

@@ -22,6 +22,7 @@ export interface PlanView extends Pick<
   | "allocationsOf"
   | "limitedJobs"
   | "waitingWithDeadline"
+  | "waitingToBegin"
   | "preparedJobs"
   | "endingJobs"
   | "risingJobs"
@@ -89,6 +90,7 @@ function delegate(view: PlanView): PlanView {
     allocationsOf: (node) => view.allocationsOf(node),
     limitedJobs: () => view.limitedJobs(),
     waitingWithDeadline: () => view.waitingWithDeadline(),
+    waitingToBegin: () => view.waitingToBegin(),
     preparedJobs: () => view.preparedJobs(),
     endingJobs: () => view.endingJobs(),
     risingJobs: () => view.risingJobs(),

@@ -1,4 +1,6 @@
 import { commonTo } from "../../model/job/alternatives.ts";
+import type { Command } from "../../model/command.ts";
+import { isDeferred } from "../../model/job/job-change.ts";
 import type { JobId } from "../../model/ids.ts";
 import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
 import { broken, ensure } from "./invariants.ts";
@@ -6,16 +8,26 @@ import { reservedForOthers } from "../reservation.ts";
 import type { StateView } from "../state-view.ts";
 
 /** Throws unless every job of `before` still exists and has only moved forward. */
-export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView): void {
+export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView, command?: Command): void {
+  const change = command?.kind === "changeJob" ? command.change.kind : command?.kind;
   for (const [id, old] of before) {
     const now = view.jobs.get(id);
     if (now === undefined) throw broken("J1 no job is forgotten", `job ${id}`);
-    if (isTerminal(old.state))
+    const isReopened = change === "requeue" && isTerminal(old.state) && now.state.kind === "queued";
+    if (isTerminal(old.state) && !isReopened)
       ensure(now === old || isRemoval(now, old), "J7 a terminal job never changes", `job ${id}`);
     ensure(now.attempts >= old.attempts, "J3 attempt numbers only rise", `job ${id}`);
-    ensure(!old.held || now.attempts === old.attempts, "a held job begins no attempt", `job ${id}`);
+    ensure(
+      !isDeferred(old) || now.attempts === old.attempts,
+      "a held or deferred job begins no attempt",
+      `job ${id}`,
+    );
+    ensure(now.queuedFrom === old.queuedFrom, "a job keeps its place in the queue", `job ${id}`);
+    ensure(change !== "requeue" || now.failures <= old.failures, "a requeue is no failure", `job ${id}`);
+    const mayDiffer = isReopened || change === "update" || change === "beginDue";
     const isSame =
-      now.requestId === old.requestId && (isRemoval(now, old) || isSameRequest(now.spec, old.spec));
+      now.requestId === old.requestId &&
+      (mayDiffer || isRemoval(now, old) || isSameRequest(now.spec, old.spec));
     ensure(isSame, "J2 a job keeps its request", `job ${id}`);
     checkClosed(view, old, now);
   }

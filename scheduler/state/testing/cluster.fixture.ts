@@ -79,7 +79,7 @@ export class TestCluster {
     this.log.push(command);
     const result = apply(this.state, command, this.log.length);
     checkInvariants(this.state);
-    checkStep(jobs, this.state);
+    checkStep(jobs, this.state, command);
     if (result.kind === "refused" && JSON.stringify([...recordsOf(this.state)]) !== records) {
       throw new Error(`a refused command changed the state: ${JSON.stringify(command)}`);
     }

@@ -17,6 +17,8 @@ import {
   type NodeShape,
 } from "../../model/job/job.ts";
 import type { Toolkit } from "../../model/job/toolkit.ts";
+import { requeueOf, type JobUpdate } from "../../model/job/job-change.ts";
+import { nextBeginTime } from "../begin-times.ts";
 import { nodeToLeave } from "../nodes/drain.ts";
 import { GUEST, guestCommand } from "./guest.fixture.ts";
 import { machineCommand } from "./machines.fixture.ts";
@@ -51,6 +53,8 @@ type Verb =
   | "pool"
   | "cancel"
   | "hold"
+  | "update"
+  | "requeue"
   | "late"
   | "remove"
   | "place"
@@ -79,6 +83,8 @@ export function histories(stepsMax: number): fc.Arbitrary<readonly HistoryAction
     { weight: 4, arbitrary: fc.constant<Verb>("submit") },
     { weight: 1, arbitrary: fc.constant<Verb>("cancel") },
     { weight: 2, arbitrary: fc.constant<Verb>("hold") },
+    { weight: 3, arbitrary: fc.constant<Verb>("update") },
+    { weight: 1, arbitrary: fc.constant<Verb>("requeue") },
     { weight: 1, arbitrary: fc.constant<Verb>("late") },
     { weight: 2, arbitrary: fc.constant<Verb>("remove") },
     { weight: 1, arbitrary: fc.constant<Verb>("quota") },
@@ -196,8 +202,34 @@ export function commandOf(cluster: TestCluster, { verb, a, b, c, d }: HistoryAct
       const job = held?.id ?? someJob(cluster, a);
       return { kind: "changeJob", at, requestId: `hold-${at}`, job, change, by: "bob" };
     }
+    case "update": {
+      const updates: readonly JobUpdate[] = [
+        { priority: pickFrom(PRIORITIES, c) },
+        { maxRunSeconds: c % 4 === 0 ? null : 1 + (c % 60) },
+        { name: pickFrom(["train", "score"], c) },
+        { pool: c % 3 === 0 ? poolId("other") : DEFAULT_POOL },
+        { begin: at + (c % 5) * 1_000 },
+      ];
+      const change = { kind: "update", update: pickFrom(updates, b) } as const;
+      return {
+        kind: "changeJob",
+        at,
+        requestId: `update-${at}`,
+        job: someJob(cluster, a),
+        change,
+        by: "bob",
+      };
+    }
+    case "requeue": {
+      const job = someJob(cluster, a);
+      const change = requeueOf(cluster.state.job(job), b % 5 === 0);
+      return { kind: "changeJob", at, requestId: `requeue-${at}`, job, change, by: "bob" };
+    }
     case "late":
-      return { kind: "cancelLate", at };
+      return {
+        kind: (nextBeginTime(cluster.state) ?? Infinity) <= at || wrong ? "beginDue" : "cancelLate",
+        at,
+      };
     case "remove":
       return { kind: "removeJobs", at, requestId: `remove-${at}`, jobs: [someJob(cluster, a)], by: "bob" };
     case "place":

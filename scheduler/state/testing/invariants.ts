@@ -103,15 +103,19 @@ function checkNodes(view: StateView): void {
 }
 
 /** A job waits for others exactly as long as one of them has not ended. */
-function checkDependencies(view: StateView, { id, spec, state, attempts }: JobRecord): void {
+function checkDependencies(view: StateView, { id, spec, state, attempts, reopened }: JobRecord): void {
   const waits = state.kind === "queued" ? (state.waitsFor ?? []) : [];
-  // A resubmitted sweep is open again, and the jobs that it has released stay released.
+  // A resubmitted sweep or a requeued job is open again, and the jobs that it has released stay released.
+  const mayBeReopened = (job: JobRecord["id"]): boolean =>
+    view.sweeps.has(job) ||
+    view.jobs.values().some((one) => one.reopened && (one.id === job || one.spec.member?.array === job));
   const open = (openDependencies(view, spec.after) ?? []).filter(
-    ({ job }) => !view.sweeps.has(job) || waits.some((other) => other.job === job),
+    ({ job }) => !mayBeReopened(job) || waits.some((other) => other.job === job),
   );
-  const isOver = attempts > 0 || isTerminal(state);
+  const hasBegun = reopened ? "attempt" in state : attempts > 0;
+  const isOver = hasBegun || isTerminal(state);
   ensure(isOver || open.length === waits.length, "J16 a job waits for those before it", `job ${id}`);
-  ensure(attempts === 0 || open.length === 0, "J16 a job begins after those before it", `job ${id}`);
+  ensure(!hasBegun || open.length === 0, "J16 a job begins after those before it", `job ${id}`);
 }
 
 function checkAttempts(view: StateView, job: JobRecord): void {
@@ -251,8 +255,17 @@ function checkIndexes(view: StateView): void {
   const mayBegin = [
     ...jobs.filter(({ state }) => state.kind === "queued"),
     ...[...view.arrays()].filter(({ cancelled, together }) => cancelled === null && together.length > 0),
-  ].filter(({ spec }) => spec.deadline !== undefined);
-  const isWhole = same(view.waitingWithDeadline(), mayBegin);
+  ];
+  const deferred = mayBegin.filter(({ spec }) => spec.begin !== undefined);
+  ensure(
+    same(view.waitingToBegin(), deferred),
+    "the index of begin times equals the jobs and arrays",
+    `${deferred.length} of them`,
+  );
+  const isWhole = same(
+    view.waitingWithDeadline(),
+    mayBegin.filter(({ spec }) => spec.deadline !== undefined),
+  );
   ensure(isWhole, "the index of deadlines equals the jobs and arrays", `${mayBegin.length} of them`);
   const nodes = [...view.nodes.values()];
   const nodeIndexes = [
@@ -335,13 +348,16 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
   ensure(
     same(
       withOwnRecord,
-      jobs.filter(({ state, held }) => state.kind === "queued" && state.waitsFor === undefined && !held),
+      jobs.filter(
+        ({ state, held, spec }) => state.kind === "queued" && !(state.waitsFor ?? held ?? spec.begin),
+      ),
     ),
     "the queue has every queued job",
     `${jobs.length} jobs`,
   );
   const places = [...view.arrays()].map((array) => {
-    const mayBegin = array.cancelled === null && array.waitsFor === undefined;
+    const mayBegin =
+      array.cancelled === null && array.waitsFor === undefined && array.spec.begin === undefined;
     const unheld = indexesOf(array.together).filter((index) => !view.job(memberId(array.id, index))?.held);
     const waiting = mayBegin ? [...unheld].length : 0;
     return Math.min(waiting, view.placesLeft(array));

@@ -25,13 +25,19 @@ it("names a change that would start a waiting job, and the change does start it"
   expect({ ...why, summary: timeless(why.summary) }).toEqual({
     ...planned,
     summary: timeless(planned.summary),
+    changes: planned.changes.map((change) => expect.objectContaining(change) as unknown),
   });
   expect(why).toMatchObject({
     outcome: "waits",
     summary: expect.stringContaining(`3 of 4 CPU slots are held by job ${holder} `) as string,
     changes: [
       { kind: "slotsPerNode", to: "1" },
-      { kind: "priority", to: "1", preempts: [holder] },
+      {
+        kind: "priority",
+        to: "1",
+        preempts: [holder],
+        request: { jobId: job, action: "update", priority: "1" },
+      },
       { kind: "cancel", to: String(holder) },
     ],
   });

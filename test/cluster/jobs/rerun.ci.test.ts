@@ -35,3 +35,25 @@ it("a job that fails at its time limit is resumed, and a plain rerun starts from
     expect(await mesh.log(id)).toBe(output);
   }
 });
+
+it("a requeued job saves in its grace period, and can be requeued after its end too", async () => {
+  // A save on SIGTERM counts only if the directory was quiet before.
+  const command = `sh -c '${script.replace("sleep 600", "sleep 3; echo ready $epochs; sleep 600")}'`;
+  const id = await mesh.submit({ ...training, command, time: "1h" });
+  for (const epochs of [0, 1]) {
+    await mesh.inState(id, "running");
+    await mesh.until(async () => (await mesh.log(id)).includes(`ready ${epochs}`), "the script's trap");
+    await mesh.client.requeueJob(id);
+  }
+  await mesh.succeeded(id);
+  await mesh.client.requeueJob(id);
+  const { attempts } = await mesh.succeeded(id);
+  expect(attempts.map(({ outcome }) => outcome)).toEqual(["requeued", "requeued", "succeeded", "succeeded"]);
+});
+
+it("a rerun of an array's failed tasks has only their indexes", async () => {
+  const id = await mesh.submit({ command: "test $GPUMESH_ARRAY_INDEX = 1", slotsPerNode: 1, array: "0-2%2" });
+  await mesh.client.wait(id);
+  expect(await mesh.client.rerun(id, { failed: true })).toEqual({ kind: "submitted", jobId: id + 4 });
+  expect((await mesh.client.wait(id + 4)).array).toMatchObject({ indexes: "0,2", atOnce: 2 });
+});

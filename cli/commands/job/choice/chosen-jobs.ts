@@ -34,6 +34,8 @@ export interface Answer {
 interface Work {
   /** It changes jobs. So it leaves out those that have ended, and a name must leave no choice. */
   readonly changes?: true;
+  /** It still takes the ended jobs that a range or `--state` names. */
+  readonly alsoEnded?: true;
   /** @param name how the user called the job */
   readonly ask: (mesh: Mesh, id: number, name: string) => Promise<Answer>;
 }
@@ -49,11 +51,11 @@ export async function answerForJobs(
   cli: Cli,
   options: GlobalOptions & ChoiceFlags,
   words: readonly string[],
-  { changes, ask }: Work,
+  { ask, ...work }: Work,
 ): Promise<number> {
   checkChoice(words, options);
   return withMesh(cli, options, async (mesh) => {
-    const ids = await chosenJobs(mesh, words, options, changes === true);
+    const ids = await chosenJobs(mesh, words, options, work);
     const [word = "", ...others] = words;
     const [only] = ids;
     const kind = word === "" || others.length > 0 ? "several" : jobWord(word).kind;
@@ -114,9 +116,10 @@ async function chosenJobs(
   mesh: Mesh,
   words: readonly string[],
   { state, user = "me" }: ChoiceFlags,
-  changes: boolean,
+  { changes, alsoEnded }: Omit<Work, "ask">,
 ): Promise<readonly number[]> {
-  const isMeant = (job: Job): boolean => !changes || isUnended(job);
+  const skipsEnded = changes && !alsoEnded;
+  const isMeant = (job: Job): boolean => !skipsEnded || isUnended(job);
   if (words.length === 0) {
     const { jobs } = await jobsOfUser(mesh, user, { states: state ?? (changes ? UNENDED : []) });
     return jobs.filter(isMeant).map(({ id }) => id);
@@ -127,7 +130,7 @@ async function chosenJobs(
     if (word.kind === "range") {
       const jobs = (await jobsInRange(mesh, word)).filter(isMeant);
       if (jobs.length === 0)
-        throw new CliError(`there is no job ${text}${changes ? " that has not ended" : ""}`, EXIT.failed);
+        throw new CliError(`there is no job ${text}${skipsEnded ? " that has not ended" : ""}`, EXIT.failed);
       for (const { id } of jobs) ids.add(id);
     } else {
       const only = changes && word.kind === "name" ? await onlyUnended(mesh, text) : null;

@@ -186,14 +186,16 @@ export interface ApiClient extends grpc.Client {
   cancelJob(argument: _gpumesh_v1_CancelJobRequest, callback: grpc.requestCallback<_gpumesh_v1_CancelJobReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Holds or releases a job, or all that has not ended of an array or a sweep. A held job stays `queued`.
+   * Holds, releases, updates or requeues a job, or all that has not ended of an array or a sweep. A held job stays
+   * `queued`. A single job can also be requeued after its end.
    */
   ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
   ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
   ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
   ChangeJob(argument: _gpumesh_v1_ChangeJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Holds or releases a job, or all that has not ended of an array or a sweep. A held job stays `queued`.
+   * Holds, releases, updates or requeues a job, or all that has not ended of an array or a sweep. A held job stays
+   * `queued`. A single job can also be requeued after its end.
    */
   changeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
   changeJob(argument: _gpumesh_v1_ChangeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangeJobReply__Output>): grpc.ClientUnaryCall;
@@ -1422,7 +1424,8 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   CancelJob: grpc.handleUnaryCall<_gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply>;
   
   /**
-   * Holds or releases a job, or all that has not ended of an array or a sweep. A held job stays `queued`.
+   * Holds, releases, updates or requeues a job, or all that has not ended of an array or a sweep. A held job stays
+   * `queued`. A single job can also be requeued after its end.
    */
   ChangeJob: grpc.handleUnaryCall<_gpumesh_v1_ChangeJobRequest__Output, _gpumesh_v1_ChangeJobReply>;
   

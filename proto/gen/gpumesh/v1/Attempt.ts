@@ -10,7 +10,7 @@ export interface Attempt {
   'startedAtMs'?: (number | string | Long);
   'endedAtMs'?: (number | string | Long);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (at its time limit) or
+   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (by a user, or at its time limit) or
    * cancelled; empty while the attempt is active.
    */
   'outcome'?: (string);
@@ -32,7 +32,7 @@ export interface Attempt__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (at its time limit) or
+   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (by a user, or at its time limit) or
    * cancelled; empty while the attempt is active.
    */
   'outcome': (string);

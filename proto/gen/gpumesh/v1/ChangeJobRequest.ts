@@ -12,9 +12,34 @@ export interface ChangeJobRequest {
    */
   'requestId'?: (string);
   /**
-   * `hold` or `release`.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step.
    */
   'action'?: (string);
+  /**
+   * This and the fields below are for `update`, which needs at least one. low, normal, high, or -1000 to 1000.
+   */
+  'priority'?: (string);
+  /**
+   * The time limit: a duration such as `12h`, `+2h` to extend the present limit, or `none`.
+   */
+  'time'?: (string);
+  /**
+   * The new name. The trials of a sweep keep theirs.
+   */
+  'name'?: (string);
+  /**
+   * The pool of queued jobs, for all of their alternatives.
+   */
+  'pool'?: (string);
+  /**
+   * When queued jobs may start: a time such as `2026-12-24T18:00:00Z`, a duration from now, or `now`.
+   */
+  'begin'?: (string);
+  '_priority'?: "priority";
+  '_time'?: "time";
+  '_name'?: "name";
+  '_pool'?: "pool";
+  '_begin'?: "begin";
 }
 
 export interface ChangeJobRequest__Output {
@@ -27,7 +52,32 @@ export interface ChangeJobRequest__Output {
    */
   'requestId': (string);
   /**
-   * `hold` or `release`.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step.
    */
   'action': (string);
+  /**
+   * This and the fields below are for `update`, which needs at least one. low, normal, high, or -1000 to 1000.
+   */
+  'priority'?: (string);
+  /**
+   * The time limit: a duration such as `12h`, `+2h` to extend the present limit, or `none`.
+   */
+  'time'?: (string);
+  /**
+   * The new name. The trials of a sweep keep theirs.
+   */
+  'name'?: (string);
+  /**
+   * The pool of queued jobs, for all of their alternatives.
+   */
+  'pool'?: (string);
+  /**
+   * When queued jobs may start: a time such as `2026-12-24T18:00:00Z`, a duration from now, or `now`.
+   */
+  'begin'?: (string);
+  '_priority'?: "priority";
+  '_time'?: "time";
+  '_name'?: "name";
+  '_pool'?: "pool";
+  '_begin'?: "begin";
 }

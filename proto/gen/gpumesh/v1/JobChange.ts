@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/jobs.proto
 
+import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest__Output as _gpumesh_v1_ChangeJobRequest__Output } from '../../gpumesh/v1/ChangeJobRequest.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -19,6 +20,16 @@ export interface JobChange {
    * The jobs that it would preempt with this priority. They are queued again.
    */
   'preempts'?: (number | string | Long)[];
+  /**
+   * The command line that makes the change; absent if the job has to be submitted anew.
+   */
+  'command'?: (string);
+  /**
+   * Set if ChangeJob makes the change: send this, with a request id.
+   */
+  'request'?: (_gpumesh_v1_ChangeJobRequest | null);
+  '_command'?: "command";
+  '_request'?: "request";
 }
 
 /**
@@ -38,4 +49,14 @@ export interface JobChange__Output {
    * The jobs that it would preempt with this priority. They are queued again.
    */
   'preempts': (number)[];
+  /**
+   * The command line that makes the change; absent if the job has to be submitted anew.
+   */
+  'command'?: (string);
+  /**
+   * Set if ChangeJob makes the change: send this, with a request id.
+   */
+  'request'?: (_gpumesh_v1_ChangeJobRequest__Output | null);
+  '_command'?: "command";
+  '_request'?: "request";
 }

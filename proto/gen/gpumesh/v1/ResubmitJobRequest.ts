@@ -8,6 +8,11 @@ export interface ResubmitJobRequest {
    */
   'requestId'?: (string);
   'jobId'?: (number | string | Long);
+  /**
+   * The job is an array, and the new array has only the indexes of its failed tasks.
+   */
+  'failed'?: (boolean);
+  '_failed'?: "failed";
 }
 
 export interface ResubmitJobRequest__Output {
@@ -16,4 +21,9 @@ export interface ResubmitJobRequest__Output {
    */
   'requestId': (string);
   'jobId': (number);
+  /**
+   * The job is an array, and the new array has only the indexes of its failed tasks.
+   */
+  'failed'?: (boolean);
+  '_failed'?: "failed";
 }

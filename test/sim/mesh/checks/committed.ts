@@ -25,7 +25,7 @@ export class Committed {
     const result = apply();
     try {
       checkInvariants(view);
-      checkStep(before, view);
+      checkStep(before, view, command);
     } catch (error) {
       this.#verdict.fail(errorMessage(error), JSON.stringify(command));
     }

@@ -1,0 +1,45 @@
+import { expect, it } from "vitest";
+import { jobId } from "../../../scheduler/model/ids.ts";
+import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { changeJob } from "./change-job.ts";
+import { submitJob } from "./submit-calls.ts";
+
+async function queuedJob(format = 3) {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+  const context = contextOf(store);
+  await submitJob(context, jobRequest("request-1", `${JOB_FILE}time: 1h\n`), "ann");
+  return {
+    update: (values: object) =>
+      changeJob(context, { requestId: "request-2", jobId: 1, action: "update", ...values }, "ann"),
+    spec: () => store.view().job(jobId(1))?.spec,
+  };
+}
+
+it("extends a limit once for a repeated request", async () => {
+  const { update, spec } = await queuedJob();
+  for (let call = 0; call < 2; call++) await update({ time: "+30m", priority: "-5", begin: "now+1hour" });
+  expect(spec()).toMatchObject({ maxRunSeconds: 5_400, priority: -5, begin: NOW + 3_600_000 });
+});
+
+it.each([
+  [{}, "nothing to update"],
+  [{ priority: "1001" }, "from -1000 to 1000"],
+  [{ time: "90" }, "give its unit too"],
+  [{ time: "0s" }, "more than 0 s"],
+  [{ name: "my job" }, 'name "my job": give 1 to 64'],
+  [{ begin: "2030-01-01 10:00" }, "its time zone too"],
+  [{ pool: "nowhere", priority: "high" }, "could never start: pool"],
+  [{ action: "hold", time: "1h" }, "need the action update"],
+  [{ jobId: 9, time: "1h" }, "there is no job 9"],
+])("refuses %j with the cause, and changes nothing", async (values, cause) => {
+  const { update, spec } = await queuedJob();
+  const before = spec();
+  await expect(update(values)).rejects.toThrow(cause);
+  expect(spec()).toBe(before);
+});
+
+it("is refused while a node is of an older version", async () => {
+  const { update } = await queuedJob(2);
+  await expect(update({ time: "2h" })).rejects.toThrow("upgrade them first");
+});

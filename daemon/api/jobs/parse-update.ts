@@ -1,0 +1,79 @@
+import { status } from "@grpc/grpc-js";
+import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
+import { TIME_LIMIT_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
+import { defined, given } from "../../../scheduler/model/defined.ts";
+import { poolId } from "../../../scheduler/model/ids.ts";
+import type { JobUpdate } from "../../../scheduler/model/job/job-change.ts";
+import {
+  PRIORITIES,
+  PRIORITY_POINTS_MAX,
+  type JobSpec,
+  type Priority,
+} from "../../../scheduler/model/job/job.ts";
+import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
+import { durationAllowed, durationSeconds } from "../../../scheduler/model/text/duration.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
+import { CallError } from "../call-error.ts";
+
+const VALUE_LENGTH_MAX = 100;
+
+/**
+ * Throws a CallError that names the first faulty value.
+ *
+ * @param specs of the jobs that the update is for
+ */
+export function parseUpdate(
+  request: ChangeJobRequest__Output,
+  specs: readonly JobSpec[],
+  now: number,
+): JobUpdate {
+  const field = <Value>(
+    name: "priority" | "time" | "name" | "pool" | "begin",
+    parse: (text: string, refuse: Refuse) => Value,
+  ): Value | undefined =>
+    given(request[name], (text) => {
+      const refuse: Refuse = (allowed) => {
+        const found = JSON.stringify(text.slice(0, VALUE_LENGTH_MAX));
+        throw new CallError(status.INVALID_ARGUMENT, `${name} ${found}: give ${allowed}`);
+      };
+      return text.length > VALUE_LENGTH_MAX ? refuse("a shorter value") : parse(text.trim(), refuse);
+    });
+  const update = defined({
+    priority: field("priority", parsePriority),
+    maxRunSeconds: field("time", (text, refuse) => parseTimeLimit(text, specs, refuse)),
+    name: field("name", parseName),
+    pool: given(field("pool", parseName), poolId),
+    begin: field("begin", (text, refuse) => parseBeginTime(text, now) ?? refuse(beginTimeAllowed(text))),
+  });
+  if (Object.keys(update).length > 0) return update;
+  throw new CallError(status.INVALID_ARGUMENT, "nothing to update: give priority, time, name, pool or begin");
+}
+
+type Refuse = (allowed: string) => never;
+
+function parseName(text: string, refuse: Refuse): string {
+  return NAME_PATTERN.test(text) ? text : refuse(NAME_ALLOWED);
+}
+
+function parsePriority(text: string, refuse: Refuse): Priority {
+  if (/^[-+]?\d+$/.test(text) && Math.abs(Number(text)) <= PRIORITY_POINTS_MAX) return Number(text);
+  const allowed = `${PRIORITIES.join(", ")}, or a whole number from -${PRIORITY_POINTS_MAX} to ${PRIORITY_POINTS_MAX}`;
+  return PRIORITIES.find((name) => name === text) ?? refuse(allowed);
+}
+
+function parseTimeLimit(text: string, specs: readonly JobSpec[], refuse: Refuse): number | null {
+  if (text === "none") return null;
+  const duration = text.replace(/^\+/, "");
+  const typed = durationSeconds(duration) ?? refuse(durationAllowed(duration));
+  const seconds = typed + (duration === text ? 0 : commonLimit(specs, refuse));
+  return seconds > 0 && seconds <= TIME_LIMIT_SECONDS_MAX
+    ? seconds
+    : refuse(`more than 0 s and at most ${TIME_LIMIT_SECONDS_MAX / 86_400} days, or none`);
+}
+
+/** 0 without jobs: `apply` then says that they have ended. */
+function commonLimit(specs: readonly JobSpec[], refuse: Refuse): number {
+  const [limit = 0, ...others] = new Set(specs.map(({ maxRunSeconds }) => maxRunSeconds ?? null));
+  if (others.length > 0) return refuse('it without "+": the jobs have different time limits');
+  return limit ?? refuse('it without "+": the job has no time limit to extend');
+}

@@ -1,0 +1,119 @@
+import type { ApplyResult } from "../../model/command.ts";
+import { specBy } from "../../model/job/alternatives.ts";
+import type { ChangeJob, Requeue } from "../../model/job/job-change.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { retainedUntil } from "../../model/job/retention.ts";
+import { startsBefore } from "../../model/job/time-limits.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { confine, confinementOf, isConfined } from "../../model/users/confinement.ts";
+import { holdBy, type Target } from "../change-target.ts";
+import { brokenDependency, openDependencies } from "../dependencies.ts";
+import { neededInputs } from "../files/results.ts";
+import { settle, terminating, type ActiveState } from "../finish.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
+import { missingSource, whyRunIsTaken } from "../source-jobs.ts";
+import type { State } from "../state.ts";
+import { pinBestTrials } from "../sweep-outcome.ts";
+import { reopenJob } from "../transition.ts";
+
+/** Queues a running or ended job again under its number. Of an array or a sweep, it requeues the jobs that have nodes. */
+export function requeue(
+  state: State,
+  command: ChangeJob,
+  target: Target,
+  { ended, hold }: Requeue,
+): ApplyResult {
+  const { job: id, at, by } = command;
+  const withHold = (job: JobRecord): JobRecord =>
+    hold ? { ...job, held: job.held ?? holdBy(state, by, job) } : job;
+  const single = state.job(id);
+  if (single !== undefined && "endedAt" in single.state) {
+    if (ended?.endedAt !== single.state.endedAt || ended.attempts !== single.attempts)
+      return stale(`job ${id} has just ended; try again`);
+    const { isShort: _, ...job } = single;
+    return reopen(state, command, withHold({ ...job, spec: ended.spec, history: ended.history }));
+  }
+  const active = target.jobs.filter(isRequeueable);
+  if (active.length === 0) return refused("impossible", whyNothingRuns(state, command));
+  const outcome = { kind: "retry", cause: { kind: "requeue" }, reason: `requeued by ${by}` } as const;
+  for (const job of active) {
+    const ending =
+      job.state.kind === "terminating"
+        ? { ...job.state, outcome }
+        : terminating(job.state, job.state.attempt, outcome);
+    settle(state, withHold(job), ending, at);
+  }
+  return APPLIED;
+}
+
+/** A script may requeue itself on any SIGTERM. That overrides a time limit, but never a cancel. */
+function isRequeueable(job: JobRecord): job is JobRecord & { readonly state: ActiveState } {
+  const { state } = job;
+  return state.kind === "terminating" ? state.outcome.kind !== "cancel" : "attempt" in state;
+}
+
+function whyNothingRuns(state: State, { job: id }: ChangeJob): string {
+  if (state.sweeps.has(id))
+    return `no trial of sweep ${id} is running; to repeat failed ones: gpumesh sweep resubmit-failed ${id}`;
+  if (state.array(id) !== undefined)
+    return `no task of array ${id} is running; to repeat failed ones: gpumesh job rerun ${id} --failed`;
+  return state.job(id)?.state.kind === "queued"
+    ? `job ${id} is already queued`
+    : `job ${id} is being cancelled; requeue it once it has ended`;
+}
+
+function reopen(state: State, { at, by }: ChangeJob, job: JobRecord): ApplyResult {
+  const { id, submittedBy } = job;
+  if (by !== submittedBy && isConfined(state.mesh, by))
+    return refused(
+      "not-permitted",
+      `job ${id} has ended, and would run as ${submittedBy}; to run it as yourself: gpumesh job rerun ${id}`,
+    );
+  const refuse = (why: string): ApplyResult => refused("impossible", `job ${id} cannot be requeued: ${why}`);
+  const spec = brokenDependency(state, job.spec.after) ?? pinBestTrials(state, job.spec);
+  if (typeof spec === "string") return refuse(spec);
+  const why = whyClosed(state, { ...job, spec }, at) ?? whyInUse(state, job);
+  if (why !== null) return refuse(why);
+  const waitsFor = openDependencies(state, spec.after);
+  reopenJob(state, {
+    ...job,
+    // Its user may have lost rights since the submit.
+    spec: confine(specBy(spec), confinementOf(state.mesh, submittedBy)),
+    state: {
+      kind: "queued",
+      since: at,
+      notBefore: null,
+      because: `requeued by ${by}`,
+      ...(waitsFor && { waitsFor }),
+    },
+    failures: 0,
+    refusals: 0,
+    interruptions: 0,
+  });
+  return APPLIED;
+}
+
+/** Why the ended job could not run again; null if it could. */
+function whyClosed(state: State, job: JobRecord, at: number): string | null {
+  // It has had its own checkpoints since its submit.
+  const { resumes: _, ...spec } = job.spec;
+  const array = spec.member && state.array(spec.member.array);
+  if ((job.removed ?? array?.removed) !== undefined) return "it was removed; submit it again";
+  if (at >= retainedUntil(job))
+    return `its retention ended at ${formatInstant(retainedUntil(job))}; submit it again`;
+  if (spec.trial !== undefined)
+    return `it is an ended trial; to repeat failed ones: gpumesh sweep resubmit-failed ${spec.trial.sweep}`;
+  if (array !== undefined && state.placesLeft(array) <= 0)
+    return `its array is at its limit on running tasks; to repeat failed ones: gpumesh job rerun ${array.id} --failed`;
+  if ((startsBefore(job) ?? Infinity) <= at)
+    return "it could not end by its deadline; submit it with a later one";
+  return missingSource(state, spec, at);
+}
+
+/** Names a job whose files a new attempt would replace; null for none. */
+function whyInUse(state: State, { id, spec }: JobRecord): string | null {
+  const reader = neededInputs(state).get(id);
+  if (reader !== undefined && state.job(id)?.state.kind === "succeeded")
+    return `job ${reader} takes its inputs from it; wait for that job, or cancel it`;
+  return whyRunIsTaken(state, spec.resumes?.first ?? id);
+}

@@ -1,0 +1,103 @@
+import type { ApplyResult } from "../../model/command.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { withoutReservation } from "../../model/job/alternatives.ts";
+import type { JobArray } from "../../model/job/job-array.ts";
+import { updatedSpec, type ChangeJob, type JobUpdate } from "../../model/job/job-change.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { isConfined } from "../../model/users/confinement.ts";
+import { isHeldBack } from "../array-limit.ts";
+import type { Target } from "../change-target.ts";
+import { APPLIED, refused } from "../refusal.ts";
+import type { State } from "../state.ts";
+import { moveJob } from "../transition.ts";
+
+/** The caller has checked that a new pool could run the jobs. */
+export function updateJobs(
+  state: State,
+  { job: id, at, by }: ChangeJob,
+  target: Target,
+  update: JobUpdate,
+): ApplyResult {
+  const obstacle = whyFixed(state, id, target, update);
+  if (obstacle !== null) return refused("impossible", obstacle);
+
+  const sweep = state.sweeps.get(id);
+  // Trials keep the names that tell them apart.
+  const { name, ...ofTrials } = update;
+  const jobs = target.jobs.map((job) => updatedJob(job, sweep ? ofTrials : update));
+  const stored = state.array(id);
+  const array = stored && { ...stored, spec: updatedSpec(stored.spec, update) };
+  if (update.maxRunSeconds !== undefined || update.begin !== undefined) {
+    const [late] = [...jobs, ...(array && target.array ? [array] : [])].flatMap(
+      (one) => whyOutOfTime(one, at) ?? [],
+    );
+    if (late !== undefined) return refused("impossible", late);
+    const delay = isConfined(state.mesh, by) ? whyDelaysOthers(state, jobs, by) : null;
+    if (delay !== null) return refused("not-permitted", delay);
+  }
+
+  if (array) state.putArray(array);
+  if (sweep) state.putSweep({ ...sweep, name: name ?? sweep.name, update: { ...sweep.update, ...ofTrials } });
+  for (const job of jobs) moveJob(state, job);
+  return APPLIED;
+}
+
+/** A job that has nodes keeps its pool, and needs no begin time. */
+function updatedJob(job: JobRecord, update: JobUpdate): JobRecord {
+  const { pool, begin, ...others } = update;
+  if (job.state.kind !== "queued") return { ...job, spec: updatedSpec(job.spec, others) };
+  const updated = { ...job, spec: updatedSpec(job.spec, update) };
+  return (pool ?? begin) === undefined ? updated : withoutReservation(updated);
+}
+
+/** Why the target cannot take the update in its present state; null if it can. */
+function whyFixed(
+  state: State,
+  id: JobId,
+  { jobs, array, sweep }: Target,
+  { pool, begin }: JobUpdate,
+): string | null {
+  const waits = (array ?? sweep) !== undefined || jobs.some((job) => job.state.kind === "queued");
+  if (!waits && (pool ?? begin) !== undefined)
+    return `job ${id} has started, and only a queued job can change its pool or begin time; to stop it and keep it queued: gpumesh job requeue ${id} --hold`;
+  const job = state.job(id);
+  if (job?.state.kind === "terminating" && job.state.outcome.kind !== "retry")
+    return `job ${id} is ending; to run it again afterwards: gpumesh job requeue ${id}`;
+  // A record of its own would exceed the array's limit.
+  return job !== undefined && isHeldBack(state, job)
+    ? `job ${id} waits for its array's limit on running tasks; update the whole array: gpumesh job update ${job.spec.member?.array}`
+    : null;
+}
+
+/** Why the updated job or array would be ended for lack of time; null if it would not. */
+function whyOutOfTime(one: JobRecord | JobArray, at: number): string | null {
+  const { id, spec } = one;
+  const startedAt = "state" in one && one.state.kind === "running" ? one.state.startedAt : null;
+  if (startedAt !== null && startedAt + (spec.maxRunSeconds ?? Infinity) * 1_000 <= at)
+    return `job ${id} has already run for ${Math.floor((at - startedAt) / 1_000)} s; give a longer time limit, or end it: gpumesh job cancel ${id}`;
+  return (startsBefore(one) ?? Infinity) <= (startedAt ?? Math.max(at, spec.begin ?? 0))
+    ? `job ${id} could not end by its deadline, ${formatInstant(spec.deadline ?? 0)}; give a shorter time limit or an earlier begin time`
+    : null;
+}
+
+/** A short limit lets a job backfill a reservation. Extending it afterwards must not make other users wait. */
+function whyDelaysOthers(state: State, updated: readonly JobRecord[], by: string): string | null {
+  const ends = new Map<NodeId, number>();
+  for (const job of updated) {
+    const limit = job.spec.maxRunSeconds ?? Infinity;
+    if (limit <= (state.job(job.id)?.spec.maxRunSeconds ?? Infinity)) continue;
+    for (const { node } of activeAttempt(job)?.parts ?? [])
+      ends.set(node, Math.max(ends.get(node) ?? 0, runsUntil(job) ?? Infinity));
+  }
+  // A job with a reservation is a class of its own.
+  for (const jobClass of state.jobClasses()) {
+    const [other] = jobClass.jobs();
+    if (other?.state.kind !== "queued" || other.submittedBy === by) continue;
+    const { room: reserved = [], roomFreeAt = Infinity } = other.state;
+    if (reserved.some(({ node }) => (ends.get(node) ?? 0) > roomFreeAt))
+      return "the longer time limit would delay another user's job, which has a reservation on the same nodes; ask an operator to extend it";
+  }
+  return null;
+}

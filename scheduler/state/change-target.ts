@@ -1,0 +1,53 @@
+import type { JobId } from "../model/ids.ts";
+import { indexesOf } from "../model/index-set.ts";
+import { memberId, type JobArray } from "../model/job/job-array.ts";
+import type { JobHold } from "../model/job/job-change.ts";
+import { isTerminal, type JobRecord } from "../model/job/job.ts";
+import type { Sweep } from "../model/job/sweep.ts";
+import { isConfined } from "../model/users/confinement.ts";
+import type { StateView } from "./state-view.ts";
+
+/** The unended work that one number names. */
+export interface Target {
+  readonly submittedBy: string;
+  readonly jobs: readonly JobRecord[];
+  /** Set if it has waiting tasks without a record of their own. */
+  readonly array?: JobArray;
+  /** Set if it has trials to submit, or is held. */
+  readonly sweep?: Sweep;
+}
+
+export function findTarget(view: StateView, id: JobId): Target | null {
+  const [job, array, sweep] = [view.job(id), view.array(id), view.sweeps.get(id)];
+  if (array !== undefined) {
+    const tasks = [...indexesOf(array.indexes)].flatMap((index) => view.jobs.get(memberId(id, index)) ?? []);
+    return { submittedBy: array.submittedBy, jobs: unended(tasks), ...(hasWaitingTasks(array) && { array }) };
+  }
+  if (sweep !== undefined) {
+    const jobs = unended([...view.trialsOf(id).values()]);
+    return { submittedBy: sweep.submittedBy, jobs, ...(isOpen(sweep) && { sweep }) };
+  }
+  return job === undefined ? null : { submittedBy: job.submittedBy, jobs: unended([job]) };
+}
+
+/** The hold that this user puts on the target. */
+export function holdBy(
+  { mesh }: StateView,
+  by: string,
+  { submittedBy }: Pick<Target, "submittedBy">,
+): JobHold {
+  const byOperator = by !== submittedBy && !isConfined(mesh, by);
+  return { by, ...(byOperator && { byOperator }) };
+}
+
+function unended(jobs: readonly JobRecord[]): readonly JobRecord[] {
+  return jobs.filter((job) => !isTerminal(job.state)).toSorted((a, b) => a.id - b.id);
+}
+
+export function hasWaitingTasks({ cancelled, together }: JobArray): boolean {
+  return cancelled === null && together.length > 0;
+}
+
+export function isOpen({ held, stopped, next, trials, again }: Sweep): boolean {
+  return held !== undefined || (stopped === null && (next < trials || again.length > 0));
+}
