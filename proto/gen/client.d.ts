@@ -2318,6 +2318,8 @@ interface SubscriptionCalls {
   /** All of them, without URLs and command lines, but with the last failure. */
   subscriptions(): Promise<readonly Subscription__Output[]>;
 }
+/** As for a job. Every trial gets the code and the environment. */
+type SweepOptions = Omit<SubmitOptions, "array" | "secrets">;
 type SubmittedSweep = {
   readonly kind: "submitted";
   readonly jobId: number;
@@ -2336,10 +2338,19 @@ interface SweepList {
 }
 interface SweepCalls {
   /** Submits a sweep. `jobId` in the answer is its number. */
-  createSweep(sweepFile: string, options?: {
-    readonly requestId?: string;
-  }): Promise<SubmittedSweep>;
-  sweep(id: number): Promise<Sweep__Output>;
+  createSweep(sweepFile: string, options?: SweepOptions): Promise<SubmittedSweep>;
+  /** @param options.ranked how many of the best trials `ranking` holds, up to 1000. Default: none */
+  sweep(id: number, options?: {
+    readonly ranked?: number;
+  }): Promise<Sweep__Output>;
+  /** The sweep now and about once a second, until it has ended. */
+  watchSweep(id: number, options?: {
+    readonly signal?: AbortSignal;
+  }): AsyncIterable<Sweep__Output>;
+  /** Resolves with the sweep once it has ended. */
+  waitForSweep(id: number, options?: {
+    readonly signal?: AbortSignal;
+  }): Promise<Sweep__Output>;
   /**
    * The newest sweeps, without their files.
    *
@@ -2582,4 +2593,4 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
 }
 /** Reads the context and makes a client for its mesh. The first call connects. Rejects with `ContextError`. */
 export declare function connectMesh(options?: ConnectOptions): Promise<Mesh>;
-export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, TriedAddress, UserCommand };
+export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, SweepOptions, TriedAddress, UserCommand };
