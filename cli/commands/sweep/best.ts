@@ -54,8 +54,8 @@ export function addBestCommand(group: Command, bind: Bind): void {
 }
 
 /** A trial in JSON, which has no NaN or Infinity. So `value` repeats the number as text. */
-function entry(job: Job, figure: number) {
-  return { job, figure, value: String(figure) };
+function entry(job: Job, value: number) {
+  return { job, figure: value, value: String(value) };
 }
 
 async function printRanking(cli: Cli, options: BestFlags, mesh: Mesh, sweep: Sweep): Promise<number> {
