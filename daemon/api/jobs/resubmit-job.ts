@@ -109,13 +109,13 @@ function failedTasks(store: Store, id: number): Original {
   const view = store.view();
   const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
   const failed = tasks.filter(({ state }) => state.kind === "failed");
-  const [last] = failed.toSorted((a, b) => retainedUntil(b) - retainedUntil(a));
-  if (last === undefined)
-    throw new CallError(status.FAILED_PRECONDITION, `no task of array ${id} has failed`);
-  const isHalted = failed.length > (found.maxFailures ?? Infinity);
+  const isHalted = Math.max(failed.length, found.tally?.failed ?? 0) > (found.maxFailures ?? Infinity);
   const again = tasks.filter(
     ({ state }) => state.kind === "failed" || (isHalted && state.kind === "cancelled"),
   );
+  const [last] = again.toSorted((a, b) => retainedUntil(b) - retainedUntil(a));
+  if (last === undefined)
+    throw new CallError(status.FAILED_PRECONDITION, `no task of array ${id} has failed`);
   const indexes = indexSet(again.flatMap(({ spec }) => spec.member?.index ?? []));
   return {
     earlier: { ...last, id: found.id, spec: found.spec },
@@ -129,18 +129,20 @@ function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: string
   if (secretsIn(spec).some((secret) => !("kept" in secret))) return `has secrets of ${submittedBy}`;
   if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
-  const isPrivate = spec.code !== undefined && mesh?.userIsolation === true && isConfined(mesh, user);
-  return isPrivate ? `runs code that ${submittedBy} uploaded` : null;
+  const isPrivate = mesh?.userIsolation === true && isConfined(mesh, user);
+  const use = (spec.code && "runs code") ?? (spec.items && "has items");
+  return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
 }
 
 /** Throws a CallError if the mesh no longer keeps the job's code, its environment, or its version of a data set. */
 function checkRetention(store: Store, job: JobRecord, now: number): void {
   if (now < retainedUntil(job)) return;
-  const { code, data = [], uploadedEnvironment } = job.spec;
+  const { code, items, data = [], uploadedEnvironment } = job.spec;
   const current = new Set(store.view().mesh?.dataSets?.map(({ id }) => id));
   const replaced = data.find(({ content }) => content !== undefined && !current.has(content.id));
   const lost =
     (code && "its code") ??
+    (items && "its items") ??
     (uploadedEnvironment && "its environment") ??
     (replaced && `its version of data set ${replaced.name}`);
   if (lost !== undefined)

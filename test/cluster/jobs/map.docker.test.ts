@@ -26,6 +26,9 @@ beforeAll(async () => {
   for (const [name, text] of Object.entries(IMAGES)) writeFileSync(join(project, "images", name), text);
   writeFileSync(join(project, "score.sh"), SCORE);
   writeFileSync(join(project, "lines.txt"), "a\nb\nc\nd\ne\nf\n");
+  // This user's jobs run under an account of their own.
+  const { token } = await mesh.client.setPerson("ann", { workspace: "lab", login: true });
+  await gpumesh(`login ${token}`);
   await gpumesh("data put photos images");
 });
 afterAll(async () => {
@@ -34,7 +37,7 @@ afterAll(async () => {
 });
 
 function gpumesh(line: string): Promise<{ readonly code: unknown; readonly output: string }> {
-  const options = { cwd: project, env: { ...process.env, GPUMESH_CONTEXT: mesh.contextDir } };
+  const options = { cwd: project, env: { ...process.env, GPUMESH_CONTEXT: join(mesh.dir, "ann") } };
   return new Promise((resolve) => {
     execFile(process.execPath, [cliProgram, ...line.split(" ")], options, (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, output: stdout + stderr }),
@@ -74,4 +77,10 @@ it("ends a broken run early, and says why", async () => {
   expect(ran.output).toContain("2 failed, 1 cancelled; maxFailures (2) exceeded");
   expect(ran.output).toMatch(/pyton: .*not found/);
   expect(ran.code).toBe(1);
+
+  const again = await mesh.client.rerun(Number(/job (\d+) is submitted/.exec(ran.output)?.[1]), {
+    failed: true,
+  });
+  const { array } = await mesh.client.wait(again.kind === "submitted" ? again.jobId : 0);
+  expect(array?.items).toMatchObject({ total: 6, done: 0, failed: 4 });
 });
