@@ -41,7 +41,7 @@ export function loseParts(
     const next =
       current.kind === "terminating" &&
       !mayHaveCausedFailure(state, job, current, part) &&
-      !losesOutputs(job, current.outcome)
+      !losesOutputs(state, job, current.outcome)
         ? withAttempt(current, attempt)
         : terminating(
             current,
@@ -76,9 +76,10 @@ export function isNeverFenced(current: ActiveState): boolean {
   return current.attempt.onNodeLost === "wait" && hasStarted(current);
 }
 
-/** A task of a map has succeeded only when its node has replicated its outputs. */
-function losesOutputs({ spec }: JobRecord, outcome: Outcome): boolean {
-  return spec.items !== undefined && outcome.kind === "succeed";
+/** A task of a map, or a job with `outputs.keep`, has succeeded only when its nodes have replicated its outputs. */
+function losesOutputs(state: State, { spec }: JobRecord, outcome: Outcome): boolean {
+  const replicates = spec.items !== undefined || (spec.outputs?.keep ?? 1) > 1;
+  return formatOf(state) >= 3 && replicates && outcome.kind === "succeed";
 }
 
 /** Ranks crash on the broken connection to a dead node seconds before that node is declared lost. */
