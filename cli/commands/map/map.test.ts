@@ -7,12 +7,12 @@ import { readLines } from "./local-items.ts";
 import { fillPlaceholders } from "./placeholders.ts";
 
 const FILES = ["a.jpg", "i/.b.jpg", "i/1.jpg", "i/2.png", "i/n\n(l).jpg", "i/x/[3].jpg", "i/.git/4.jpg"];
-const select = async (over: string, files = FILES) => selectFiles(parseOver(over, "/work", []), files);
+const select = async (over: string, files = FILES) => selectFiles(parseOver(over, "/project", []), files);
 const lines = (bytes: Buffer) => readLines({ stdin: Readable.from([bytes]) } as Cli, "-");
 
 it.each([
   ["./i/*.jpg", ["i/1.jpg", "i/n\n(l).jpg"]],
-  ["/work/i/?.{jpg,png}", ["i/1.jpg", "i/2.png"]],
+  ["/project/i/?.{jpg,png}", ["i/1.jpg", "i/2.png"]],
   ["**/[!0-9].jpg", ["a.jpg"]],
   ["photos:i/x/**", ["i/x/[3].jpg"]],
   [String.raw`**/\[3].jpg`, ["i/x/[3].jpg"]],
@@ -22,9 +22,9 @@ it.each([
 });
 
 it.each([
-  ["*.JPG", "matches no file in the folder /work, which has files such as a.jpg"],
+  ["*.JPG", "matches no file in the folder /project, which has files such as a.jpg"],
   ["photos:i", "matches no file in the data set photos"],
-  ["../*.jpg", "is outside /work"],
+  ["../*.jpg", "is outside /project"],
   ["s3://bucket/*.jpg", "--volume in=URL"],
   ["[9-0]", "from low to high"],
 ])("--over %s is refused with the cause", async (over, cause) => {

@@ -1,3 +1,4 @@
+import { findReferences, resolvePipeline } from "../../../scheduler/jobfile/pipeline.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Link } from "../../../scheduler/model/job/link.ts";
 
@@ -19,7 +20,6 @@ export function mayHaveDependencies(jobFile: string): boolean {
 export async function readPipeline(jobFiles: readonly string[]): Promise<readonly PipelineFile[]> {
   if (!jobFiles.some(mayHaveDependencies)) return [];
   const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
-  const { findReferences, resolvePipeline } = await import("../../../scheduler/jobfile/pipeline.ts");
   const files = jobFiles.map(parseJobFile);
   const jobs = files.flatMap((file) => (file.kind === "job" ? file.job : []));
   const pipeline = resolvePipeline(jobs, (job) => ({ name: job.name, references: findReferences(job) }));

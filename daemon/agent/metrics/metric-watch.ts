@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { every } from "../../../runtime/periodic.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import { LearningCurve } from "../../../scheduler/model/metrics/learning-curve.ts";
+import { OTHER_NAMES_MAX } from "../../../scheduler/model/metrics/limits.ts";
 import {
-  OTHER_NAMES_MAX,
   type EarlyStopping,
   type Metric,
   type MetricPoint,

@@ -1,4 +1,5 @@
-import { RUNGS_MAX, stepOfRung, type EarlyStopping, type MetricPoint, type MetricReading } from "./metric.ts";
+import { RUNGS_MAX } from "./limits.ts";
+import { stepOfRung, type EarlyStopping, type MetricPoint, type MetricReading } from "./metric.ts";
 
 const POINTS_MAX = 1_000;
 

@@ -1,10 +1,8 @@
 import { z } from "zod";
 import { name, text } from "../schema-words.ts";
+import { OTHER_NAMES_MAX, RUNGS_MAX } from "./limits.ts";
 
 export const METRIC_GOALS = ["minimize", "maximize"] as const;
-/** With a divisor of 2, the last rung is beyond any real run. */
-export const RUNGS_MAX = 48;
-export const OTHER_NAMES_MAX = 12;
 
 /** The number by which a sweep ranks its trials. The sweep file's schema describes the properties. */
 export const metric = z.object({

@@ -1,4 +1,5 @@
-import { OTHER_NAMES_MAX, type Metric, type MetricPoint } from "./metric.ts";
+import { OTHER_NAMES_MAX } from "./limits.ts";
+import type { Metric, MetricPoint } from "./metric.ts";
 
 /** In characters. At least this much of the end of a line is searched. */
 const LINE_LENGTH_MAX = 262_144;
