@@ -31,6 +31,7 @@ import { readLastLines } from "./last-lines.ts";
 import { membershipCalls, type MembershipCalls } from "./calls/membership-calls.ts";
 import { nodeCalls, type NodeCalls } from "./calls/node-calls.ts";
 import { peopleCalls, type PeopleCalls } from "./calls/user-calls.ts";
+import { historyCalls, type HistoryCalls } from "./calls/history-calls.ts";
 import { poolCalls, type PoolCalls } from "./calls/pool-calls.ts";
 import { dataCalls, type DataCalls } from "./calls/data-calls.ts";
 import { removalCalls, type RemovalCalls } from "./calls/removal-calls.ts";
@@ -143,6 +144,7 @@ export interface Mesh
     CaRotationCalls,
     NodeCalls,
     PeopleCalls,
+    HistoryCalls,
     PoolCalls,
     RemovalCalls,
     SecretCalls,
@@ -297,6 +299,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     ...caRotationCalls(connection),
     ...nodeCalls(connection),
     ...peopleCalls(connection),
+    ...historyCalls(connection),
     ...poolCalls(connection),
     ...removalCalls(connection),
     ...secretCalls(connection),

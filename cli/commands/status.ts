@@ -40,6 +40,7 @@ function describeMesh(mesh: MeshStatus, nodes: readonly Node[]): string {
     ["nodes", counts(mesh.nodesByState)],
     ["jobs", counts(mesh.jobsByState)],
     ["GPUs", `${mesh.gpusUsed} of ${mesh.gpus} used`],
+    ...describeActivity(mesh),
     ...mesh.idleJobs.slice(0, IDLE_JOBS_SHOWN).map(describeIdle),
     ["slots", `${mesh.exactSlotsUsed ?? mesh.slotsUsed} of ${mesh.slots} used`],
     ["version", mesh.version],
@@ -47,6 +48,11 @@ function describeMesh(mesh: MeshStatus, nodes: readonly Node[]): string {
   const [worst] = [...lost, ...nodes.filter(({ state }) => state === "unhealthy")];
   if (worst === undefined) return summary;
   return `${summary}\n${visible(`Next: gpumesh node show ${worst.name}   for why it is ${worst.state}`)}\n`;
+}
+
+function describeActivity({ gpuActivity }: MeshStatus): readonly [string, string][] {
+  const { computing = 0, idle = 0 } = gpuActivity ?? {};
+  return computing + idle === 0 ? [] : [["activity", `${computing} computing, ${idle} idle`]];
 }
 
 function describeIdle({

@@ -32,12 +32,15 @@ export function addUsageCommand(program: Command, bind: Bind): void {
       ]);
       if (options.csv === true) await print(cli, csv([titles, ...rows]));
       else
-        await present(cli, options, { by, lines }, () =>
-          table(
-            titles.map((title) => title.toUpperCase()),
-            rows,
-          ),
-        );
+        await present(cli, options, { by, lines }, () => {
+          const idle = lines.map(({ idleShare }) =>
+            idleShare === undefined ? [] : [`${Math.round(idleShare * 100)}%`],
+          );
+          return table(
+            [...titles.map((title) => title.toUpperCase()), ...(idle.flat().length > 0 ? ["IDLE"] : [])],
+            rows.map((row, index) => [...row, ...(idle[index] ?? [])]),
+          );
+        });
       return EXIT.ok;
     });
   });

@@ -9,6 +9,8 @@ import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpume
 import type { Store } from "../store/store.ts";
 import { StoreError } from "../store/store.ts";
 import { CallError } from "./call-error.ts";
+import type { GpuReading__Output as GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
+import type { GpuTime } from "../../scheduler/model/job/gpu-time.ts";
 
 /** What the handlers of users' calls need from their daemon. */
 export interface ApiContext {
@@ -24,6 +26,11 @@ export interface ApiContext {
    * if this daemon does not lead.
    */
   readonly activityOf: (node: NodeId, job: JobId, attempt: number) => PartActivity | null;
+  /** The readings of the node's GPUs, and their sums for its attempts. Only the leader has them. */
+  readonly gpuMeterOf: (node: NodeId) => {
+    readingOf(uuid: string): GpuReading | undefined;
+    timeOf(job: JobId, attempt: number): GpuTime | undefined;
+  } | null;
   readonly version: string;
   /** The join token with this id and secret, in the form that users get. */
   readonly joinToken: (parts: { readonly id: string; readonly secret: string }) => string;

@@ -107,6 +107,7 @@ export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> =
     peers: noPeers,
     now: () => NOW,
     silentMs: () => null,
+    gpuMeterOf: () => null,
     activityOf: () => null,
     version: "0.0.0",
     joinToken: ({ id, secret }) => `token/${id}/${secret}`,

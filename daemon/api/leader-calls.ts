@@ -4,6 +4,7 @@ import type { EventTrail } from "../store/event-trail.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { listEventsOf } from "./events/event-calls.ts";
+import { historyCalls } from "./events/history-calls.ts";
 import { watchMesh } from "./events/watch-mesh.ts";
 import { explainCalls } from "./jobs/explain-calls.ts";
 import { watchJob } from "./jobs/watch-job.ts";
@@ -87,6 +88,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...usageCalls,
     ...userCalls,
     ...explainCalls(decide),
+    ...historyCalls(events),
     listEvents: listEventsOf(events),
     planPool: planPoolBy(planScaling),
   }),

@@ -83,6 +83,11 @@ export class Leader {
     return this.#term?.leases.silentMs(node) ?? null;
   }
 
+  /** Null while this daemon does not lead, or the node is not connected. */
+  gpuMeterOf(node: NodeId): ReturnType<Sessions["gpuMeterOf"]> {
+    return this.#term?.sessions.gpuMeterOf(node) ?? null;
+  }
+
   /** See `Sessions.activityOf`; null while this daemon does not lead. */
   activityOf(node: NodeId, job: JobId, attempt: number): ReturnType<Sessions["activityOf"]> {
     return this.#term?.sessions.activityOf(node, job, attempt) ?? null;

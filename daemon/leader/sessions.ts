@@ -19,6 +19,8 @@ import { LeftBehind, Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
 import { reachesRung } from "../../scheduler/state/apply/early-stopping.ts";
+import { sumGpuTimes } from "../../scheduler/model/job/gpu-time.ts";
+import { GpuMeter } from "./gpu-meter.ts";
 
 /** A connection without a hello is ended after this time. */
 const HELLO_TIMEOUT_MS = 5_000;
@@ -44,6 +46,7 @@ interface NodeConnection {
   registering: Promise<void> | null;
   /** The activities in the newest renewal. */
   activities: Readonly<Record<string, PartActivity__Output>>;
+  readonly gpuMeter: GpuMeter;
 }
 
 /** The connections of all daemons to this leader, for one term of its leadership. */
@@ -123,6 +126,10 @@ export class Sessions {
       : activity;
   }
 
+  gpuMeterOf(node: NodeId): GpuMeter | null {
+    return this.#lines.get(node)?.gpuMeter ?? null;
+  }
+
   #hear(line: NodeConnection, message: FromAgent__Output): void {
     if (!this.#isOpen(line)) return;
     if (message.hello) return this.#hearFacts(line, message.hello);
@@ -132,12 +139,13 @@ export class Sessions {
     }
     if (message.report) return this.#report(line, message.report);
     if (!message.renewal) return;
-    const { sequence, witnessGeneration, activities } = message.renewal;
+    const { sequence, witnessGeneration, activities, gpuReadings } = message.renewal;
     const hadEnded = (name: string): boolean => line.activities[name]?.ranksEnded === true;
     const hasChanged = Object.entries(activities).some(
       ([name, { ranksEnded }]) => ranksEnded && !hadEnded(name),
     );
     line.activities = activities;
+    line.gpuMeter.record(this.#options.store.view(), gpuReadings);
     if (hasChanged) this.#dispatchAll();
     this.#noteRungs(line);
     const acknowledge = (): void =>
@@ -174,7 +182,11 @@ export class Sessions {
     const session = await this.#registrations.open(name, hello.factsJson, member);
     if (this.#stopped) throw new Error("the leadership ended");
     if (!this.#streams.has(stream)) throw new Error("it closed the connection");
-    const quiet = { registering: null, activities: {} };
+    const quiet = {
+      registering: null,
+      activities: {},
+      gpuMeter: new GpuMeter(nodeId(name), this.#options.now),
+    };
     const line: NodeConnection = { node: nodeId(name), stream, session, sent: new Set(), ...quiet };
     const earlier = this.#lines.get(line.node);
     if (earlier !== undefined) this.#close(earlier);
@@ -268,6 +280,7 @@ export class Sessions {
         fence,
         node: line.node,
         report: report.value,
+        ...(report.value.kind === "stopped" && sumGpuTimes(line.gpuMeter.timeOf(job, status.attempt))),
         ...(startsWithReport(store.view(), job, report.value) && { thenStart: true as const }),
       } as const;
       store.propose(command).then(

@@ -256,6 +256,7 @@ export class Daemon {
       lease: this.#options.lease,
       witnessGeneration: () => this.#kept.witnessGeneration,
       facts: () => this.#facts.current(),
+      gpuReadings: () => this.#facts.gpuReadings(),
       gpus: {
         users: () =>
           readGpuUsers(
@@ -409,6 +410,7 @@ export class Daemon {
       peers: this.#peers,
       now: () => Date.now(),
       silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
+      gpuMeterOf: (node) => this.#raft.replica?.leader.gpuMeterOf(node) ?? null,
       activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,
       version: VERSION,
       joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest: digest(), ...parts }),

@@ -75,6 +75,7 @@ beforeEach(async () => {
     peers,
     now: () => now(),
     silentMs: unknown,
+    gpuMeterOf: unknown,
     activityOf: unknown,
     version: "0",
     joinToken,

@@ -28,6 +28,8 @@ import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
 import { VERSION } from "../setup/version.ts";
 import { readRdmaPorts, toRdmaPorts } from "../hardware/rdma.ts";
 import { RdmaFlaps } from "../hardware/rdma-flaps.ts";
+import type { GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
+import { toGpuReading } from "./gpu-reading.ts";
 
 const GPU_READ_TIMEOUT_MS = 30_000;
 const HEALTH_INTERVAL_MS = 30_000;
@@ -107,6 +109,16 @@ export class OwnFacts {
   /** Null before the first sample. */
   gpuSample(uuid: string): GpuSample | null {
     return this.#watch?.latest(uuid)?.sample ?? null;
+  }
+
+  /** By uuid. */
+  gpuReadings(): Record<string, GpuReading> {
+    return Object.fromEntries(
+      this.current().inventory.gpus.flatMap(({ uuid }) => {
+        const reading = toGpuReading(this.#watch?.latest(uuid) ?? null);
+        return reading === null ? [] : [[uuid, reading]];
+      }),
+    );
   }
 
   /** How long the samples have shown the GPU idle; 0 if there are none. */

@@ -53,6 +53,7 @@ import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequ
 import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from './gpumesh/v1/EarlyStopping.ts';
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
 import type { Event as _gpumesh_v1_Event, Event__Output as _gpumesh_v1_Event__Output } from './gpumesh/v1/Event.ts';
+import type { Eviction as _gpumesh_v1_Eviction, Eviction__Output as _gpumesh_v1_Eviction__Output } from './gpumesh/v1/Eviction.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from './gpumesh/v1/Fault.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from './gpumesh/v1/FetchResultsRequest.ts';
@@ -62,18 +63,25 @@ import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJob
 import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEndedJobsRequest__Output as _gpumesh_v1_FindEndedJobsRequest__Output } from './gpumesh/v1/FindEndedJobsRequest.ts';
 import type { FindFolderReply as _gpumesh_v1_FindFolderReply, FindFolderReply__Output as _gpumesh_v1_FindFolderReply__Output } from './gpumesh/v1/FindFolderReply.ts';
 import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequest__Output as _gpumesh_v1_FindFolderRequest__Output } from './gpumesh/v1/FindFolderRequest.ts';
+import type { Finding as _gpumesh_v1_Finding, Finding__Output as _gpumesh_v1_Finding__Output } from './gpumesh/v1/Finding.ts';
 import type { FinishCaRotationRequest as _gpumesh_v1_FinishCaRotationRequest, FinishCaRotationRequest__Output as _gpumesh_v1_FinishCaRotationRequest__Output } from './gpumesh/v1/FinishCaRotationRequest.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { GetBackupScheduleRequest as _gpumesh_v1_GetBackupScheduleRequest, GetBackupScheduleRequest__Output as _gpumesh_v1_GetBackupScheduleRequest__Output } from './gpumesh/v1/GetBackupScheduleRequest.ts';
 import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRotationRequest__Output as _gpumesh_v1_GetCaRotationRequest__Output } from './gpumesh/v1/GetCaRotationRequest.ts';
+import type { GetGpuHistoryRequest as _gpumesh_v1_GetGpuHistoryRequest, GetGpuHistoryRequest__Output as _gpumesh_v1_GetGpuHistoryRequest__Output } from './gpumesh/v1/GetGpuHistoryRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
+import type { GetPoolHistoryRequest as _gpumesh_v1_GetPoolHistoryRequest, GetPoolHistoryRequest__Output as _gpumesh_v1_GetPoolHistoryRequest__Output } from './gpumesh/v1/GetPoolHistoryRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from './gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from './gpumesh/v1/GetUsageRequest.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
+import type { GpuActivity as _gpumesh_v1_GpuActivity, GpuActivity__Output as _gpumesh_v1_GpuActivity__Output } from './gpumesh/v1/GpuActivity.ts';
+import type { GpuAllocation as _gpumesh_v1_GpuAllocation, GpuAllocation__Output as _gpumesh_v1_GpuAllocation__Output } from './gpumesh/v1/GpuAllocation.ts';
+import type { GpuHistory as _gpumesh_v1_GpuHistory, GpuHistory__Output as _gpumesh_v1_GpuHistory__Output } from './gpumesh/v1/GpuHistory.ts';
+import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from './gpumesh/v1/GpuReading.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from './gpumesh/v1/GrantTransferRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
@@ -110,6 +118,8 @@ import type { ListEventsReply as _gpumesh_v1_ListEventsReply, ListEventsReply__O
 import type { ListEventsRequest as _gpumesh_v1_ListEventsRequest, ListEventsRequest__Output as _gpumesh_v1_ListEventsRequest__Output } from './gpumesh/v1/ListEventsRequest.ts';
 import type { ListFileServersReply as _gpumesh_v1_ListFileServersReply, ListFileServersReply__Output as _gpumesh_v1_ListFileServersReply__Output } from './gpumesh/v1/ListFileServersReply.ts';
 import type { ListFileServersRequest as _gpumesh_v1_ListFileServersRequest, ListFileServersRequest__Output as _gpumesh_v1_ListFileServersRequest__Output } from './gpumesh/v1/ListFileServersRequest.ts';
+import type { ListFindingsReply as _gpumesh_v1_ListFindingsReply, ListFindingsReply__Output as _gpumesh_v1_ListFindingsReply__Output } from './gpumesh/v1/ListFindingsReply.ts';
+import type { ListFindingsRequest as _gpumesh_v1_ListFindingsRequest, ListFindingsRequest__Output as _gpumesh_v1_ListFindingsRequest__Output } from './gpumesh/v1/ListFindingsRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from './gpumesh/v1/ListJobFilesRequest.ts';
 import type { ListJobsReply as _gpumesh_v1_ListJobsReply, ListJobsReply__Output as _gpumesh_v1_ListJobsReply__Output } from './gpumesh/v1/ListJobsReply.ts';
 import type { ListJobsRequest as _gpumesh_v1_ListJobsRequest, ListJobsRequest__Output as _gpumesh_v1_ListJobsRequest__Output } from './gpumesh/v1/ListJobsRequest.ts';
@@ -141,6 +151,7 @@ import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesR
 import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from './gpumesh/v1/LogChunk.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
+import type { MachineCount as _gpumesh_v1_MachineCount, MachineCount__Output as _gpumesh_v1_MachineCount__Output } from './gpumesh/v1/MachineCount.ts';
 import type { Mesh as _gpumesh_v1_Mesh, Mesh__Output as _gpumesh_v1_Mesh__Output } from './gpumesh/v1/Mesh.ts';
 import type { MeshChanged as _gpumesh_v1_MeshChanged, MeshChanged__Output as _gpumesh_v1_MeshChanged__Output } from './gpumesh/v1/MeshChanged.ts';
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
@@ -156,6 +167,7 @@ import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output 
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from './gpumesh/v1/PlanPoolRequest.ts';
 import type { PlannedMachine as _gpumesh_v1_PlannedMachine, PlannedMachine__Output as _gpumesh_v1_PlannedMachine__Output } from './gpumesh/v1/PlannedMachine.ts';
 import type { Pool as _gpumesh_v1_Pool, Pool__Output as _gpumesh_v1_Pool__Output } from './gpumesh/v1/Pool.ts';
+import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gpumesh_v1_PoolHistory__Output } from './gpumesh/v1/PoolHistory.ts';
 import type { PoolMachine as _gpumesh_v1_PoolMachine, PoolMachine__Output as _gpumesh_v1_PoolMachine__Output } from './gpumesh/v1/PoolMachine.ts';
 import type { PoolPlan as _gpumesh_v1_PoolPlan, PoolPlan__Output as _gpumesh_v1_PoolPlan__Output } from './gpumesh/v1/PoolPlan.ts';
 import type { Provider as _gpumesh_v1_Provider, Provider__Output as _gpumesh_v1_Provider__Output } from './gpumesh/v1/Provider.ts';
@@ -310,6 +322,7 @@ export interface ProtoGrpcType {
       EarlyStopping: MessageTypeDefinition<_gpumesh_v1_EarlyStopping, _gpumesh_v1_EarlyStopping__Output>
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
       Event: MessageTypeDefinition<_gpumesh_v1_Event, _gpumesh_v1_Event__Output>
+      Eviction: MessageTypeDefinition<_gpumesh_v1_Eviction, _gpumesh_v1_Eviction__Output>
       Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
       Fault: MessageTypeDefinition<_gpumesh_v1_Fault, _gpumesh_v1_Fault__Output>
       FetchResultsRequest: MessageTypeDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_FetchResultsRequest__Output>
@@ -319,18 +332,25 @@ export interface ProtoGrpcType {
       FindEndedJobsRequest: MessageTypeDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsRequest__Output>
       FindFolderReply: MessageTypeDefinition<_gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderReply__Output>
       FindFolderRequest: MessageTypeDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderRequest__Output>
+      Finding: MessageTypeDefinition<_gpumesh_v1_Finding, _gpumesh_v1_Finding__Output>
       FinishCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_FinishCaRotationRequest__Output>
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       GetBackupScheduleRequest: MessageTypeDefinition<_gpumesh_v1_GetBackupScheduleRequest, _gpumesh_v1_GetBackupScheduleRequest__Output>
       GetCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_GetCaRotationRequest, _gpumesh_v1_GetCaRotationRequest__Output>
+      GetGpuHistoryRequest: MessageTypeDefinition<_gpumesh_v1_GetGpuHistoryRequest, _gpumesh_v1_GetGpuHistoryRequest__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
+      GetPoolHistoryRequest: MessageTypeDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_GetPoolHistoryRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GetUsageReply: MessageTypeDefinition<_gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageReply__Output>
       GetUsageRequest: MessageTypeDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageRequest__Output>
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
+      GpuActivity: MessageTypeDefinition<_gpumesh_v1_GpuActivity, _gpumesh_v1_GpuActivity__Output>
+      GpuAllocation: MessageTypeDefinition<_gpumesh_v1_GpuAllocation, _gpumesh_v1_GpuAllocation__Output>
+      GpuHistory: MessageTypeDefinition<_gpumesh_v1_GpuHistory, _gpumesh_v1_GpuHistory__Output>
+      GpuReading: MessageTypeDefinition<_gpumesh_v1_GpuReading, _gpumesh_v1_GpuReading__Output>
       GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
       GrantTransferRequest: MessageTypeDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferRequest__Output>
       HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
@@ -367,6 +387,8 @@ export interface ProtoGrpcType {
       ListEventsRequest: MessageTypeDefinition<_gpumesh_v1_ListEventsRequest, _gpumesh_v1_ListEventsRequest__Output>
       ListFileServersReply: MessageTypeDefinition<_gpumesh_v1_ListFileServersReply, _gpumesh_v1_ListFileServersReply__Output>
       ListFileServersRequest: MessageTypeDefinition<_gpumesh_v1_ListFileServersRequest, _gpumesh_v1_ListFileServersRequest__Output>
+      ListFindingsReply: MessageTypeDefinition<_gpumesh_v1_ListFindingsReply, _gpumesh_v1_ListFindingsReply__Output>
+      ListFindingsRequest: MessageTypeDefinition<_gpumesh_v1_ListFindingsRequest, _gpumesh_v1_ListFindingsRequest__Output>
       ListJobFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_ListJobFilesRequest__Output>
       ListJobsReply: MessageTypeDefinition<_gpumesh_v1_ListJobsReply, _gpumesh_v1_ListJobsReply__Output>
       ListJobsRequest: MessageTypeDefinition<_gpumesh_v1_ListJobsRequest, _gpumesh_v1_ListJobsRequest__Output>
@@ -399,6 +421,7 @@ export interface ProtoGrpcType {
       LogStream: EnumTypeDefinition
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
+      MachineCount: MessageTypeDefinition<_gpumesh_v1_MachineCount, _gpumesh_v1_MachineCount__Output>
       Mesh: MessageTypeDefinition<_gpumesh_v1_Mesh, _gpumesh_v1_Mesh__Output>
       MeshChanged: MessageTypeDefinition<_gpumesh_v1_MeshChanged, _gpumesh_v1_MeshChanged__Output>
       NetworkCut: MessageTypeDefinition<_gpumesh_v1_NetworkCut, _gpumesh_v1_NetworkCut__Output>
@@ -414,6 +437,7 @@ export interface ProtoGrpcType {
       PlanPoolRequest: MessageTypeDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolRequest__Output>
       PlannedMachine: MessageTypeDefinition<_gpumesh_v1_PlannedMachine, _gpumesh_v1_PlannedMachine__Output>
       Pool: MessageTypeDefinition<_gpumesh_v1_Pool, _gpumesh_v1_Pool__Output>
+      PoolHistory: MessageTypeDefinition<_gpumesh_v1_PoolHistory, _gpumesh_v1_PoolHistory__Output>
       PoolMachine: MessageTypeDefinition<_gpumesh_v1_PoolMachine, _gpumesh_v1_PoolMachine__Output>
       PoolPlan: MessageTypeDefinition<_gpumesh_v1_PoolPlan, _gpumesh_v1_PoolPlan__Output>
       Provider: MessageTypeDefinition<_gpumesh_v1_Provider, _gpumesh_v1_Provider__Output>

@@ -636,6 +636,17 @@ interface IdleJob__Output {
   'gpus': (number);
   'sinceMs': (number);
 }
+/**
+ * The allocated GPUs, by their newest readings. A GPU without a reading is in neither count.
+ */
+interface GpuActivity__Output {
+  'computing': (number);
+  'idle': (number);
+  /**
+   * The jobs that hold the idle ones, with the number of these: at most 100, the largest first.
+   */
+  'idleHolders': (IdleJob__Output)[];
+}
 interface Mesh__Output {
   'id': (string);
   'leader': (string);
@@ -688,9 +699,43 @@ interface Mesh__Output {
    * The number of users and API tokens that may submit jobs, but have no rights on the machines.
    */
   'confinedUsers'?: (number);
+  /**
+   * Absent from an older leader.
+   */
+  'gpuActivity'?: (GpuActivity__Output | null);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
+  '_gpuActivity'?: "gpuActivity";
+}
+/**
+ * The newest sample of a GPU. Values that the driver does not report are absent.
+ */
+interface GpuReading__Output {
+  'utilizationPercent'?: (number);
+  'memoryUsedMib'?: (number);
+  'powerWatts'?: (number);
+  'powerLimitWatts'?: (number);
+  'temperatureCelsius'?: (number);
+  /**
+   * Memory errors since the driver was loaded.
+   */
+  'uncorrectableErrors'?: (number);
+  /**
+   * The slowdowns that the hardware forces, e.g. hw_thermal_slowdown.
+   */
+  'slowdowns': (string)[];
+  /**
+   * How long it has computed nothing; 0 while it computes. A kernel that only waits for other ranks computes nothing.
+   */
+  'idleMs'?: (number);
+  '_utilizationPercent'?: "utilizationPercent";
+  '_memoryUsedMib'?: "memoryUsedMib";
+  '_powerWatts'?: "powerWatts";
+  '_powerLimitWatts'?: "powerLimitWatts";
+  '_temperatureCelsius'?: "temperatureCelsius";
+  '_uncorrectableErrors'?: "uncorrectableErrors";
+  '_idleMs'?: "idleMs";
 }
 /**
  * A GPU, or one MIG device of a split GPU. Each device has its own uuid, memory and jobs.
@@ -724,6 +769,11 @@ interface Gpu__Output {
    * When the GPU became unhealthy; 0 while it is healthy.
    */
   'sickSinceMs': (number);
+  /**
+   * Absent for a MIG device, and if the node has sent none in the last 30 s.
+   */
+  'reading'?: (GpuReading__Output | null);
+  '_reading'?: "reading";
 }
 interface Interface__Output {
   'name': (string);
@@ -774,7 +824,12 @@ interface HeldShare__Output {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number);
+  /**
+   * The user who submitted the job; absent if its workspace is hidden from the caller.
+   */
+  'user'?: (string);
   '_exactSlots'?: "exactSlots";
+  '_user'?: "user";
 }
 interface Reservation__Output {
   /**
@@ -1054,6 +1109,11 @@ interface UsageLine__Output {
   'succeeded': (number);
   'gpuHours': (number);
   'slotHours': (number);
+  /**
+   * The share of the sampled GPU time in which the GPUs computed nothing, from 0 to 1; absent without samples.
+   */
+  'idleShare'?: (number);
+  '_idleShare'?: "idleShare";
 }
 /** One fault of an input: its place, what was found there, and what is allowed. */
 interface Fault {
@@ -1351,6 +1411,32 @@ interface UploadedEnvironment__Output {
    */
   'importPaths': (string)[];
 }
+/**
+ * The GPUs that one attempt held on one node.
+ */
+interface GpuAllocation__Output {
+  'jobId': (number);
+  'name': (string);
+  'user': (string);
+  'node': (string);
+  'gpuIndexes': (number)[];
+  'fromMs': (number);
+  /**
+   * 0 while it lasts.
+   */
+  'untilMs': (number);
+}
+interface GpuHistory__Output {
+  /**
+   * The time that the reply covers. It begins later than asked if the events do, or if there are too many allocations.
+   */
+  'fromMs': (number);
+  'untilMs': (number);
+  /**
+   * The 2000 that ended last, sorted by their beginning.
+   */
+  'allocations': (GpuAllocation__Output)[];
+}
 interface AuditEntry__Output {
   'atMs': (number);
   /**
@@ -1519,6 +1605,11 @@ interface Pool__Output {
    * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
    */
   'order': (string);
+  /**
+   * How many of its GPUs are allocated, in whole or in part.
+   */
+  'gpusUsed'?: (number);
+  '_gpusUsed'?: "gpusUsed";
 }
 /**
  * See `gpumesh provider azure --help`. Empty fields have their defaults.
@@ -1691,6 +1782,39 @@ interface Items__Output {
    * Put before each item, after the job's variables in it are replaced.
    */
   'prefix': (string);
+}
+interface MachineCount__Output {
+  'atMs': (number);
+  'dedicated': (number);
+  'spot': (number);
+}
+interface Eviction__Output {
+  'atMs': (number);
+  'machine': (string);
+}
+/**
+ * The machines that the mesh made for a pool. Each counts from when it is made until it is gone.
+ */
+interface PoolHistory__Output {
+  /**
+   * The time that the reply covers. It begins later than asked if the events do.
+   */
+  'fromMs': (number);
+  'untilMs': (number);
+  /**
+   * At `from_ms`, and after each change.
+   */
+  'counts': (MachineCount__Output)[];
+  /**
+   * The spot machines that their cloud took away, oldest first.
+   */
+  'evictions': (Eviction__Output)[];
+  'machineHours': (number);
+  /**
+   * At the pool's present price; absent if it has none.
+   */
+  'cost'?: (number);
+  '_cost'?: "cost";
 }
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
@@ -2136,6 +2260,16 @@ interface PeopleCalls {
   /** Who changed what, and who was refused, the oldest first. */
   audit(options?: AuditOptions): Promise<ListAuditReply__Output>;
 }
+interface HistoryCalls {
+  /** The jobs that held the GPUs of at most 200 nodes, as far back as the events go. */
+  gpuHistory(nodes: readonly string[], options?: {
+    readonly sinceMs?: number;
+  }): Promise<GpuHistory__Output>;
+  /** The machines that the mesh made for the pool over time, with evictions and cost. */
+  poolHistory(pool: string, options?: {
+    readonly sinceMs?: number;
+  }): Promise<PoolHistory__Output>;
+}
 interface PoolCalls {
   /**
    * Sets how the nodes of a pool are made ready for jobs. Returns all faults of the file. If there are any, nothing
@@ -2496,7 +2630,7 @@ export interface QuotaLimits {
  * call, with `MeshUnreachable` if no daemon could carry it out in time, and with the signal's reason if a signal was
  * aborted.
  */
-export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
+export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, HistoryCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
   readonly meshId: string;
   /** The name by which the mesh knows the caller, as in `Job.submittedBy`. */
   readonly user: string;

@@ -8,9 +8,13 @@ import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, Ca
 import type { CertificatesClient as _gpumesh_v1_CertificatesClient, CertificatesDefinition as _gpumesh_v1_CertificatesDefinition } from './gpumesh/v1/Certificates.ts';
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from './gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from './gpumesh/v1/CertifyPortRequest.ts';
+import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from './gpumesh/v1/ClearNodesRequest.ts';
+import type { Clearing as _gpumesh_v1_Clearing, Clearing__Output as _gpumesh_v1_Clearing__Output } from './gpumesh/v1/Clearing.ts';
 import type { CommandEnd as _gpumesh_v1_CommandEnd, CommandEnd__Output as _gpumesh_v1_CommandEnd__Output } from './gpumesh/v1/CommandEnd.ts';
 import type { CommandInput as _gpumesh_v1_CommandInput, CommandInput__Output as _gpumesh_v1_CommandInput__Output } from './gpumesh/v1/CommandInput.ts';
 import type { CommandStop as _gpumesh_v1_CommandStop, CommandStop__Output as _gpumesh_v1_CommandStop__Output } from './gpumesh/v1/CommandStop.ts';
+import type { ConfirmDeadReply as _gpumesh_v1_ConfirmDeadReply, ConfirmDeadReply__Output as _gpumesh_v1_ConfirmDeadReply__Output } from './gpumesh/v1/ConfirmDeadReply.ts';
+import type { ConfirmDeadRequest as _gpumesh_v1_ConfirmDeadRequest, ConfirmDeadRequest__Output as _gpumesh_v1_ConfirmDeadRequest__Output } from './gpumesh/v1/ConfirmDeadRequest.ts';
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
@@ -18,6 +22,8 @@ import type { Directory as _gpumesh_v1_Directory, Directory__Output as _gpumesh_
 import type { DirectoryEntry as _gpumesh_v1_DirectoryEntry, DirectoryEntry__Output as _gpumesh_v1_DirectoryEntry__Output } from './gpumesh/v1/DirectoryEntry.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from './gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
+import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Output } from './gpumesh/v1/Drain.ts';
+import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from './gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from './gpumesh/v1/FilePiece.ts';
@@ -28,12 +34,15 @@ import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequ
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from './gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from './gpumesh/v1/FromLeader.ts';
+import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
+import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from './gpumesh/v1/GpuReading.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from './gpumesh/v1/GrantTransferRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from './gpumesh/v1/HeldLogChunk.ts';
+import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_v1_HeldShare__Output } from './gpumesh/v1/HeldShare.ts';
 import type { Hello as _gpumesh_v1_Hello, Hello__Output as _gpumesh_v1_Hello__Output } from './gpumesh/v1/Hello.ts';
 import type { HoldAnswer as _gpumesh_v1_HoldAnswer, HoldAnswer__Output as _gpumesh_v1_HoldAnswer__Output } from './gpumesh/v1/HoldAnswer.ts';
 import type { HoldPing as _gpumesh_v1_HoldPing, HoldPing__Output as _gpumesh_v1_HoldPing__Output } from './gpumesh/v1/HoldPing.ts';
@@ -42,6 +51,7 @@ import type { HttpRequest as _gpumesh_v1_HttpRequest, HttpRequest__Output as _gp
 import type { IndexRun as _gpumesh_v1_IndexRun, IndexRun__Output as _gpumesh_v1_IndexRun__Output } from './gpumesh/v1/IndexRun.ts';
 import type { InstallCertificateReply as _gpumesh_v1_InstallCertificateReply, InstallCertificateReply__Output as _gpumesh_v1_InstallCertificateReply__Output } from './gpumesh/v1/InstallCertificateReply.ts';
 import type { InstallCertificateRequest as _gpumesh_v1_InstallCertificateRequest, InstallCertificateRequest__Output as _gpumesh_v1_InstallCertificateRequest__Output } from './gpumesh/v1/InstallCertificateRequest.ts';
+import type { Interface as _gpumesh_v1_Interface, Interface__Output as _gpumesh_v1_Interface__Output } from './gpumesh/v1/Interface.ts';
 import type { Introduction as _gpumesh_v1_Introduction, Introduction__Output as _gpumesh_v1_Introduction__Output } from './gpumesh/v1/Introduction.ts';
 import type { IssueToUserReply as _gpumesh_v1_IssueToUserReply, IssueToUserReply__Output as _gpumesh_v1_IssueToUserReply__Output } from './gpumesh/v1/IssueToUserReply.ts';
 import type { IssueToUserRequest as _gpumesh_v1_IssueToUserRequest, IssueToUserRequest__Output as _gpumesh_v1_IssueToUserRequest__Output } from './gpumesh/v1/IssueToUserRequest.ts';
@@ -63,6 +73,8 @@ import type { ListAuditReply as _gpumesh_v1_ListAuditReply, ListAuditReply__Outp
 import type { ListAuditRequest as _gpumesh_v1_ListAuditRequest, ListAuditRequest__Output as _gpumesh_v1_ListAuditRequest__Output } from './gpumesh/v1/ListAuditRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from './gpumesh/v1/ListJobFilesRequest.ts';
 import type { ListKeptFilesRequest as _gpumesh_v1_ListKeptFilesRequest, ListKeptFilesRequest__Output as _gpumesh_v1_ListKeptFilesRequest__Output } from './gpumesh/v1/ListKeptFilesRequest.ts';
+import type { ListNodesReply as _gpumesh_v1_ListNodesReply, ListNodesReply__Output as _gpumesh_v1_ListNodesReply__Output } from './gpumesh/v1/ListNodesReply.ts';
+import type { ListNodesRequest as _gpumesh_v1_ListNodesRequest, ListNodesRequest__Output as _gpumesh_v1_ListNodesRequest__Output } from './gpumesh/v1/ListNodesRequest.ts';
 import type { ListSecretsReply as _gpumesh_v1_ListSecretsReply, ListSecretsReply__Output as _gpumesh_v1_ListSecretsReply__Output } from './gpumesh/v1/ListSecretsReply.ts';
 import type { ListSecretsRequest as _gpumesh_v1_ListSecretsRequest, ListSecretsRequest__Output as _gpumesh_v1_ListSecretsRequest__Output } from './gpumesh/v1/ListSecretsRequest.ts';
 import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from './gpumesh/v1/LocateFilesReply.ts';
@@ -73,6 +85,7 @@ import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as 
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
+import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
 import type { NodeCertificateClient as _gpumesh_v1_NodeCertificateClient, NodeCertificateDefinition as _gpumesh_v1_NodeCertificateDefinition } from './gpumesh/v1/NodeCertificate.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
@@ -101,11 +114,13 @@ import type { RaftOpening as _gpumesh_v1_RaftOpening, RaftOpening__Output as _gp
 import type { RaftReceipt as _gpumesh_v1_RaftReceipt, RaftReceipt__Output as _gpumesh_v1_RaftReceipt__Output } from './gpumesh/v1/RaftReceipt.ts';
 import type { RaftSnapshot as _gpumesh_v1_RaftSnapshot, RaftSnapshot__Output as _gpumesh_v1_RaftSnapshot__Output } from './gpumesh/v1/RaftSnapshot.ts';
 import type { RdmaLink as _gpumesh_v1_RdmaLink, RdmaLink__Output as _gpumesh_v1_RdmaLink__Output } from './gpumesh/v1/RdmaLink.ts';
+import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_RdmaPort__Output } from './gpumesh/v1/RdmaPort.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
 import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from './gpumesh/v1/ReadLogRequest.ts';
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from './gpumesh/v1/RelayBytes.ts';
+import type { ReleaseNodesRequest as _gpumesh_v1_ReleaseNodesRequest, ReleaseNodesRequest__Output as _gpumesh_v1_ReleaseNodesRequest__Output } from './gpumesh/v1/ReleaseNodesRequest.ts';
 import type { RemoveJobsReply as _gpumesh_v1_RemoveJobsReply, RemoveJobsReply__Output as _gpumesh_v1_RemoveJobsReply__Output } from './gpumesh/v1/RemoveJobsReply.ts';
 import type { RemoveJobsRequest as _gpumesh_v1_RemoveJobsRequest, RemoveJobsRequest__Output as _gpumesh_v1_RemoveJobsRequest__Output } from './gpumesh/v1/RemoveJobsRequest.ts';
 import type { RemovedNodes as _gpumesh_v1_RemovedNodes, RemovedNodes__Output as _gpumesh_v1_RemovedNodes__Output } from './gpumesh/v1/RemovedNodes.ts';
@@ -116,9 +131,12 @@ import type { RenewalAccepted as _gpumesh_v1_RenewalAccepted, RenewalAccepted__O
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from './gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from './gpumesh/v1/ReportCheckpointRequest.ts';
 import type { ReportSettled as _gpumesh_v1_ReportSettled, ReportSettled__Output as _gpumesh_v1_ReportSettled__Output } from './gpumesh/v1/ReportSettled.ts';
+import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from './gpumesh/v1/Reservation.ts';
+import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from './gpumesh/v1/ResetGpusRequest.ts';
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
+import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
 import type { SetSecretReply as _gpumesh_v1_SetSecretReply, SetSecretReply__Output as _gpumesh_v1_SetSecretReply__Output } from './gpumesh/v1/SetSecretReply.ts';
 import type { SetSecretRequest as _gpumesh_v1_SetSecretRequest, SetSecretRequest__Output as _gpumesh_v1_SetSecretRequest__Output } from './gpumesh/v1/SetSecretRequest.ts';
@@ -157,6 +175,7 @@ import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsRe
 import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedContentsRequest__Output as _gpumesh_v1_UsedContentsRequest__Output } from './gpumesh/v1/UsedContentsRequest.ts';
 import type { UserCertificatesClient as _gpumesh_v1_UserCertificatesClient, UserCertificatesDefinition as _gpumesh_v1_UserCertificatesDefinition } from './gpumesh/v1/UserCertificates.ts';
 import type { UserCommand as _gpumesh_v1_UserCommand, UserCommand__Output as _gpumesh_v1_UserCommand__Output } from './gpumesh/v1/UserCommand.ts';
+import type { VolumeSupport as _gpumesh_v1_VolumeSupport, VolumeSupport__Output as _gpumesh_v1_VolumeSupport__Output } from './gpumesh/v1/VolumeSupport.ts';
 import type { Welcome as _gpumesh_v1_Welcome, Welcome__Output as _gpumesh_v1_Welcome__Output } from './gpumesh/v1/Welcome.ts';
 import type { WitnessSet as _gpumesh_v1_WitnessSet, WitnessSet__Output as _gpumesh_v1_WitnessSet__Output } from './gpumesh/v1/WitnessSet.ts';
 
@@ -177,9 +196,13 @@ export interface ProtoGrpcType {
       Certificates: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_CertificatesClient> & { service: _gpumesh_v1_CertificatesDefinition }
       CertifyPortReply: MessageTypeDefinition<_gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortReply__Output>
       CertifyPortRequest: MessageTypeDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortRequest__Output>
+      ClearNodesRequest: MessageTypeDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ClearNodesRequest__Output>
+      Clearing: MessageTypeDefinition<_gpumesh_v1_Clearing, _gpumesh_v1_Clearing__Output>
       CommandEnd: MessageTypeDefinition<_gpumesh_v1_CommandEnd, _gpumesh_v1_CommandEnd__Output>
       CommandInput: MessageTypeDefinition<_gpumesh_v1_CommandInput, _gpumesh_v1_CommandInput__Output>
       CommandStop: MessageTypeDefinition<_gpumesh_v1_CommandStop, _gpumesh_v1_CommandStop__Output>
+      ConfirmDeadReply: MessageTypeDefinition<_gpumesh_v1_ConfirmDeadReply, _gpumesh_v1_ConfirmDeadReply__Output>
+      ConfirmDeadRequest: MessageTypeDefinition<_gpumesh_v1_ConfirmDeadRequest, _gpumesh_v1_ConfirmDeadRequest__Output>
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
@@ -187,6 +210,8 @@ export interface ProtoGrpcType {
       DirectoryEntry: MessageTypeDefinition<_gpumesh_v1_DirectoryEntry, _gpumesh_v1_DirectoryEntry__Output>
       DirectoryObservation: MessageTypeDefinition<_gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryObservation__Output>
       DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
+      Drain: MessageTypeDefinition<_gpumesh_v1_Drain, _gpumesh_v1_Drain__Output>
+      DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>
       FetchResultsRequest: MessageTypeDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_FetchResultsRequest__Output>
       FilePiece: MessageTypeDefinition<_gpumesh_v1_FilePiece, _gpumesh_v1_FilePiece__Output>
@@ -197,12 +222,15 @@ export interface ProtoGrpcType {
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       FromAgent: MessageTypeDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromAgent__Output>
       FromLeader: MessageTypeDefinition<_gpumesh_v1_FromLeader, _gpumesh_v1_FromLeader__Output>
+      Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
+      GpuReading: MessageTypeDefinition<_gpumesh_v1_GpuReading, _gpumesh_v1_GpuReading__Output>
       GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
       GrantTransferRequest: MessageTypeDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferRequest__Output>
       HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
       HeldLogChunk: MessageTypeDefinition<_gpumesh_v1_HeldLogChunk, _gpumesh_v1_HeldLogChunk__Output>
+      HeldShare: MessageTypeDefinition<_gpumesh_v1_HeldShare, _gpumesh_v1_HeldShare__Output>
       Hello: MessageTypeDefinition<_gpumesh_v1_Hello, _gpumesh_v1_Hello__Output>
       HoldAnswer: MessageTypeDefinition<_gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldAnswer__Output>
       HoldPing: MessageTypeDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldPing__Output>
@@ -211,6 +239,7 @@ export interface ProtoGrpcType {
       IndexRun: MessageTypeDefinition<_gpumesh_v1_IndexRun, _gpumesh_v1_IndexRun__Output>
       InstallCertificateReply: MessageTypeDefinition<_gpumesh_v1_InstallCertificateReply, _gpumesh_v1_InstallCertificateReply__Output>
       InstallCertificateRequest: MessageTypeDefinition<_gpumesh_v1_InstallCertificateRequest, _gpumesh_v1_InstallCertificateRequest__Output>
+      Interface: MessageTypeDefinition<_gpumesh_v1_Interface, _gpumesh_v1_Interface__Output>
       Introduction: MessageTypeDefinition<_gpumesh_v1_Introduction, _gpumesh_v1_Introduction__Output>
       IssueToUserReply: MessageTypeDefinition<_gpumesh_v1_IssueToUserReply, _gpumesh_v1_IssueToUserReply__Output>
       IssueToUserRequest: MessageTypeDefinition<_gpumesh_v1_IssueToUserRequest, _gpumesh_v1_IssueToUserRequest__Output>
@@ -232,6 +261,8 @@ export interface ProtoGrpcType {
       ListAuditRequest: MessageTypeDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditRequest__Output>
       ListJobFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_ListJobFilesRequest__Output>
       ListKeptFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_ListKeptFilesRequest__Output>
+      ListNodesReply: MessageTypeDefinition<_gpumesh_v1_ListNodesReply, _gpumesh_v1_ListNodesReply__Output>
+      ListNodesRequest: MessageTypeDefinition<_gpumesh_v1_ListNodesRequest, _gpumesh_v1_ListNodesRequest__Output>
       ListSecretsReply: MessageTypeDefinition<_gpumesh_v1_ListSecretsReply, _gpumesh_v1_ListSecretsReply__Output>
       ListSecretsRequest: MessageTypeDefinition<_gpumesh_v1_ListSecretsRequest, _gpumesh_v1_ListSecretsRequest__Output>
       LocateFilesReply: MessageTypeDefinition<_gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesReply__Output>
@@ -243,6 +274,7 @@ export interface ProtoGrpcType {
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
+      Node: MessageTypeDefinition<_gpumesh_v1_Node, _gpumesh_v1_Node__Output>
       /**
        * The leader calls this on each node during a rotation of the CA key. Only daemons may call it.
        */
@@ -281,11 +313,13 @@ export interface ProtoGrpcType {
       RaftReceipt: MessageTypeDefinition<_gpumesh_v1_RaftReceipt, _gpumesh_v1_RaftReceipt__Output>
       RaftSnapshot: MessageTypeDefinition<_gpumesh_v1_RaftSnapshot, _gpumesh_v1_RaftSnapshot__Output>
       RdmaLink: MessageTypeDefinition<_gpumesh_v1_RdmaLink, _gpumesh_v1_RdmaLink__Output>
+      RdmaPort: MessageTypeDefinition<_gpumesh_v1_RdmaPort, _gpumesh_v1_RdmaPort__Output>
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>
       ReadLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_ReadLogRequest__Output>
       RelayBytes: MessageTypeDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output>
+      ReleaseNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReleaseNodesRequest, _gpumesh_v1_ReleaseNodesRequest__Output>
       RemoveJobsReply: MessageTypeDefinition<_gpumesh_v1_RemoveJobsReply, _gpumesh_v1_RemoveJobsReply__Output>
       RemoveJobsRequest: MessageTypeDefinition<_gpumesh_v1_RemoveJobsRequest, _gpumesh_v1_RemoveJobsRequest__Output>
       RemovedNodes: MessageTypeDefinition<_gpumesh_v1_RemovedNodes, _gpumesh_v1_RemovedNodes__Output>
@@ -296,9 +330,12 @@ export interface ProtoGrpcType {
       ReportCheckpointReply: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointReply__Output>
       ReportCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointRequest__Output>
       ReportSettled: MessageTypeDefinition<_gpumesh_v1_ReportSettled, _gpumesh_v1_ReportSettled__Output>
+      Reservation: MessageTypeDefinition<_gpumesh_v1_Reservation, _gpumesh_v1_Reservation__Output>
+      ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
       ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>
       ResetGpusRequest: MessageTypeDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusRequest__Output>
       ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
+      ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>
       SetSecretReply: MessageTypeDefinition<_gpumesh_v1_SetSecretReply, _gpumesh_v1_SetSecretReply__Output>
       SetSecretRequest: MessageTypeDefinition<_gpumesh_v1_SetSecretRequest, _gpumesh_v1_SetSecretRequest__Output>
@@ -337,6 +374,7 @@ export interface ProtoGrpcType {
       UsedContentsRequest: MessageTypeDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsRequest__Output>
       UserCertificates: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_UserCertificatesClient> & { service: _gpumesh_v1_UserCertificatesDefinition }
       UserCommand: MessageTypeDefinition<_gpumesh_v1_UserCommand, _gpumesh_v1_UserCommand__Output>
+      VolumeSupport: MessageTypeDefinition<_gpumesh_v1_VolumeSupport, _gpumesh_v1_VolumeSupport__Output>
       Welcome: MessageTypeDefinition<_gpumesh_v1_Welcome, _gpumesh_v1_Welcome__Output>
       WitnessSet: MessageTypeDefinition<_gpumesh_v1_WitnessSet, _gpumesh_v1_WitnessSet__Output>
     }

@@ -39,3 +39,22 @@ it("adds up what jobs have used, whether their records are still there or not", 
   expect(summed(["month", "pool"])).toEqual(["2023-11 default: 4 3 16"]);
   expect(summed([], now - 24 * HOUR_MS)).toEqual([": 2 1 10"]);
 });
+
+it.each([
+  [2, undefined],
+  [3, { sampledMs: 8_000, idleMs: 2_000 }],
+])("counts each part's samples once, also after removal, in format %i", (format, expected) => {
+  const cluster = new TestCluster();
+  for (const name of ["one", "two"]) cluster.register(name, { format });
+  const job = cluster.submit({ ...gpus(2), nodeCount: 2 });
+  cluster.run(job, "one", "two");
+  cluster.cancel(job);
+  const samples = { gpuTime: { sampledMs: 4_000, idleMs: 1_000 } };
+  for (const name of ["one", "one", "two"])
+    cluster.must({ ...cluster.report(job, name, { kind: "stopped", exits: [] }), ...samples });
+  const summed = () =>
+    usageBy(cluster.state, [], { since: 0, now: cluster.now }).map(({ gpuTime }) => gpuTime);
+  expect(summed()).toEqual([expected]);
+  cluster.must({ kind: "removeJobs", at: cluster.now, requestId: "removal-1", jobs: [job], by: "alice" });
+  expect(summed()).toEqual([expected]);
+});

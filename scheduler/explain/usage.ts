@@ -3,12 +3,16 @@ import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { spentInAttempt } from "../state/fair-share.ts";
 import type { StateView } from "../state/state-view.ts";
+import { sumGpuTimes, type GpuTime } from "../model/job/gpu-time.ts";
 
 /** By what use can be added up. The days, weeks and months are those of UTC; a week begins on Monday. */
 export const USAGE_WORDS = ["user", "workspace", "pool", "name", "day", "week", "month"] as const;
 export type UsageWord = (typeof USAGE_WORDS)[number];
 
-export interface UsageLine extends Pick<JobSum, "jobs" | "succeeded" | "gpuSeconds" | "slotSeconds"> {
+export interface UsageLine extends Pick<
+  JobSum,
+  "jobs" | "succeeded" | "gpuSeconds" | "slotSeconds" | "gpuTime"
+> {
   /** In the order in which they were asked for. Empty where the sums of removed jobs do not tell. */
   readonly by: readonly string[];
 }
@@ -19,6 +23,7 @@ export interface UsageLine extends Pick<JobSum, "jobs" | "succeeded" | "gpuSecon
  *
  * @param since Unix ms
  * @param counts which workspaces count; default: all
+ * @param sampled the GPU times of a job's parts that have not stopped
  */
 export function usageBy(
   view: StateView,
@@ -27,10 +32,12 @@ export function usageBy(
     since,
     now,
     counts = () => true,
+    sampled = () => [],
   }: {
     readonly since: number;
     readonly now: number;
     readonly counts?: (workspace: string) => boolean;
+    readonly sampled?: (job: JobRecord) => readonly GpuTime[];
   },
 ): readonly UsageLine[] {
   const lines = new Map<string, UsageLine>();
@@ -39,20 +46,22 @@ export function usageBy(
     if (day < first || !counts(sum.workspace)) return;
     const by = words.map((word) => valueOf(word, day, sum));
     const key = JSON.stringify(by);
-    const known = lines.get(key) ?? { jobs: 0, succeeded: 0, gpuSeconds: 0, slotSeconds: 0 };
+    const known: UsageLine = lines.get(key) ?? { by, jobs: 0, succeeded: 0, gpuSeconds: 0, slotSeconds: 0 };
     lines.set(key, {
       by,
       jobs: known.jobs + sum.jobs,
       succeeded: known.succeeded + sum.succeeded,
       gpuSeconds: known.gpuSeconds + sum.gpuSeconds,
       slotSeconds: known.slotSeconds + sum.slotSeconds,
+      ...sumGpuTimes(known.gpuTime, sum.gpuTime),
     });
   };
   for (const { day, sums } of view.days.values()) for (const sum of sums) add(day, sum);
   for (const job of view.jobs.values()) {
     if (job.removed !== undefined) continue;
     if ("endedAt" in job.state) add(dayOf(job.state.endedAt), sumOf(job));
-    else if (job.attempts > 0) add(dayOf(now), usedSoFar(job, now));
+    else if (job.attempts > 0)
+      add(dayOf(now), { ...usedSoFar(job, now), ...sumGpuTimes(job.gpuTime, ...sampled(job)) });
   }
   return [...lines].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, line]) => line);
 }

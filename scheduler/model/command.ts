@@ -30,6 +30,7 @@ import type { NoteResultCopy } from "./job/results.ts";
 import type { NoteHang } from "./job/hang.ts";
 import type { BeginDue, ChangeJob } from "./job/job-change.ts";
 import type { NoteBackup, SetBackupSchedule } from "./backup.ts";
+import type { GpuTime } from "./job/gpu-time.ts";
 
 /**
  * Every change of the replicated state is one of these commands. A command carries the time (`at`, Unix ms), random
@@ -393,6 +394,8 @@ export interface ReportPart {
   readonly fence: Fence;
   readonly node: NodeId;
   readonly report: PartReport;
+  /** With the report `stopped`: the leader's samples of the part. It counts from format 3 on. */
+  readonly gpuTime?: GpuTime;
   /** From format 3 on: the entry is also a `StartGang`, which follows the report. The report stands if that is refused. */
   readonly thenStart?: true;
 }

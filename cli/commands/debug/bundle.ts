@@ -8,7 +8,7 @@ import { formatBytes } from "../../../runtime/byte-size.ts";
 import { table } from "../../output/table.ts";
 import { visible } from "../../output/visible.ts";
 import { askMachine } from "../doctor/ask-machine.ts";
-import { examineMesh } from "../doctor/examine-mesh.ts";
+import { examineMesh } from "../../../scheduler/explain/examine-mesh.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
 /** One file of the bundle. */

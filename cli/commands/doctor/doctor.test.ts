@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { TestBench } from "../../cli.fixture.ts";
 import { node } from "../../client/test-mesh.fixture.ts";
-import { examineMesh, type MeshPicture } from "./examine-mesh.ts";
+import { examineMesh, type MeshPicture } from "../../../scheduler/explain/examine-mesh.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -20,11 +20,11 @@ const voter = {
   silentMs: 0,
 } as const;
 const named = (...names: string[]) => names.map((name) => ({ ...voter, name }));
-const good: MeshPicture = {
+const good = {
   status: { idleJobs: [], idleCpuJobs: [] },
   nodes: ["n1", "n2", "n3"].map((name) => node({ name, state: "idle", reason: "", version: "0.2.0" })),
   voters: { members: named("n1", "n2", "n3"), doing: "" },
-};
+} satisfies MeshPicture;
 const with1 = (change: Parameters<typeof node>[0]) => [
   node({ name: "n1", reason: "", version: "0.2.0", ...change }),
   ...good.nodes.slice(1),

@@ -35,7 +35,7 @@ async function hasContext(cli: Cli, { context }: GlobalOptions): Promise<boolean
 }
 
 async function meshFindings(cli: Cli, options: GlobalOptions): Promise<readonly Finding[]> {
-  const { examineMesh } = await import("./examine-mesh.ts");
+  const { examineMesh } = await import("../../../scheduler/explain/examine-mesh.ts");
   try {
     return await withMesh(
       cli,

@@ -5,6 +5,7 @@ import { formatBytes } from "../../../runtime/byte-size.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
+import { nextStep } from "../../../scheduler/explain/node-next-step.ts";
 
 /**
  * Describes a node for users: first its state and the reason, then what it has and which jobs hold it, last a useful
@@ -39,6 +40,8 @@ export function describeNode(node: Node, leftovers: Leftovers | null = null): st
       ),
     );
   if (node.gpus.length > 0) parts.push(table(GPU_TITLES, node.gpus.map(gpuRow)));
+  const readings = node.gpus.flatMap(readingRows);
+  if (readings.length > 0) parts.push(table(READING_TITLES, readings));
   if (node.interfaces.length > 0) parts.push(table(INTERFACE_TITLES, node.interfaces.map(interfaceRow)));
   if (node.rdmaPorts.length > 0) parts.push(table(RDMA_TITLES, node.rdmaPorts.map(rdmaRow)));
   const { command, purpose } = nextStep(node);
@@ -157,6 +160,33 @@ function gpuRow(gpu: Gpu): readonly string[] {
   ];
 }
 
+const READING_TITLES = [
+  "GPU",
+  "UTILIZATION",
+  "MEMORY USED",
+  "POWER",
+  "TEMPERATURE",
+  "ECC ERRORS",
+  "IDLE FOR",
+];
+
+function readingRows({ index, reading }: Gpu): readonly (readonly string[])[] {
+  if (!reading) return [];
+  const cell = (value: number | undefined, unit = ""): string =>
+    value === undefined ? "" : `${Math.round(value)}${unit}`;
+  return [
+    [
+      cell(index),
+      cell(reading.utilizationPercent, "%"),
+      cell(reading.memoryUsedMib, " MiB"),
+      cell(reading.powerWatts, " W"),
+      cell(reading.temperatureCelsius, " C"),
+      cell(reading.uncorrectableErrors),
+      reading.idleMs ? span(reading.idleMs) : "",
+    ],
+  ];
+}
+
 const RDMA_TITLES = ["RDMA PORT", "KIND", "RATE", "STATE"];
 
 function rdmaRow({ name, kind, rateGbps, up }: Node["rdmaPorts"][number]): readonly string[] {
@@ -173,45 +203,4 @@ function interfaceRow(network: Node["interfaces"][number]): readonly string[] {
     network.speedMbps === 0 ? "" : `${network.speedMbps} Mbit/s`,
     network.up ? "up" : "down",
   ];
-}
-
-/** The command that a user who looks at the node most likely needs next, and its purpose. */
-export function nextStep({ name, state, shares }: Node): {
-  readonly command: string;
-  readonly purpose: string;
-} {
-  const [share] = shares;
-  switch (state) {
-    case "joining":
-      return {
-        command: "gpumeshd run",
-        purpose: "on that machine, with the same --data FOLDER as when it joined",
-      };
-    case "lost":
-      // Jobs that were never fenced still count as running there.
-      return share === undefined
-        ? {
-            command: "gpumeshd run",
-            purpose: "on that machine, with the same options as before; its jobs went elsewhere",
-          }
-        : {
-            command: `gpumesh node confirm-dead ${name}`,
-            purpose: "if the machine is gone for good; else start its daemon",
-          };
-    case "draining":
-      return share === undefined
-        ? {
-            command: `gpumesh node resume ${name}`,
-            purpose: "once your work on it is done: nothing runs there",
-          }
-        : { command: `gpumesh node drain ${name} --move`, purpose: "to start its jobs elsewhere now" };
-    case "preparing":
-      return { command: "gpumesh node list", purpose: "until it is idle" };
-    case "unhealthy":
-      return { command: `gpumesh node drain ${name} --reason TEXT`, purpose: "before you repair it" };
-    default:
-      return share === undefined
-        ? { command: `gpumesh node drain ${name} --reason TEXT`, purpose: "before maintenance" }
-        : { command: `gpumesh job show ${share.jobId}`, purpose: "for what runs there" };
-  }
 }

@@ -8,13 +8,14 @@ import { describeNode, gpusUsed, memoryUsed, reservationOf, roleOf } from "./des
 import { addConfirmDeadCommand } from "./confirm-dead.ts";
 import { addDrainCommands } from "./drain.ts";
 import { addNodeExecCommand } from "../job/exec.ts";
+import { addNodeHistoryCommand } from "./history.ts";
 import { keepAddresses } from "./keep-addresses.ts";
 import { addProbeCommand } from "./probe.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addReserveCommands } from "./reserve.ts";
 import { addResetGpuCommand } from "./reset-gpu.ts";
 
-/** `gpumesh node list|show|drain|resume|reserve|release|clear|reset-gpu|exec|confirm-dead|remove|probe` */
+/** `gpumesh node list|show|history|drain|resume|reserve|release|clear|reset-gpu|exec|confirm-dead|remove|probe` */
 export function addNodeCommands(program: Command, bind: Bind): void {
   const group = program.command("node").description("the machines of the mesh");
 
@@ -45,6 +46,7 @@ export function addNodeCommands(program: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
+  addNodeHistoryCommand(group, bind);
   addDrainCommands(group, bind);
   addReserveCommands(group, bind);
   addResetGpuCommand(group, bind);

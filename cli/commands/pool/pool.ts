@@ -3,6 +3,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { table } from "../../output/table.ts";
+import { addPoolHistoryCommand } from "./history.ts";
 import { addMachineCommands } from "./machines.ts";
 import { addPlanCommands } from "./plan.ts";
 import { addTestCommand } from "./pool-test/command.ts";
@@ -31,6 +32,7 @@ export function addPoolCommands(program: Command, bind: Bind): void {
 
   addMachineCommands(group, bind);
   addPlanCommands(group, bind);
+  addPoolHistoryCommand(group, bind);
   addTestCommand(group, bind);
 
   bind(

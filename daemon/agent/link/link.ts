@@ -14,7 +14,10 @@ import type { Callee } from "./callees.ts";
 import type { Lease, LeaseMove } from "./lease.ts";
 import type { Report } from "./reports.ts";
 import { Reports } from "./reports.ts";
+import type { GpuReading } from "../../../proto/gen/gpumesh/v1/GpuReading.ts";
 
+/** As often as GPUs are sampled. */
+const READINGS_EVERY_MS = 5_000;
 const RENEWAL_INTERVAL_MS = 1_000;
 /** If the leader accepts no renewal for this long, the link leaves it and calls the other members. */
 const SILENCE_MAX_MS = 3_000;
@@ -41,6 +44,8 @@ export interface LinkOptions {
   readonly statuses: () => readonly PartStatus[];
   /** What the parts do, as a renewal reports it. */
   readonly activities: () => Record<string, PartActivity>;
+  /** By uuid. */
+  readonly gpuReadings?: () => Record<string, GpuReading>;
   readonly bootClockMs: () => number;
   /** Called with an order, or with the notice that a report was settled. */
   readonly onOrder: (message: FromLeader__Output) => void;
@@ -86,6 +91,7 @@ export class Link {
   #timer: NodeJS.Timeout | null = null;
   #renewals: NodeJS.Timeout | null = null;
   #lastAcceptedMs = 0;
+  #readingsSentMs = -Infinity;
   #stopped = false;
 
   constructor(options: LinkOptions) {
@@ -223,9 +229,19 @@ export class Link {
     if (now - this.#lastAcceptedMs > silenceMaxMs) return this.#silent(stream);
     if (this.#leader === null) return;
     const { lease, witnessGeneration, activities } = this.#options;
-    const renewal = { witnessGeneration: witnessGeneration(), activities: activities() };
+    const renewal = {
+      witnessGeneration: witnessGeneration(),
+      activities: activities(),
+      gpuReadings: this.#dueReadings(now),
+    };
     stream.write({ renewal: { sequence: lease.send(now), ...renewal } });
     this.#sendReports();
+  }
+
+  #dueReadings(now: number): Record<string, GpuReading> {
+    if (now - this.#readingsSentMs < READINGS_EVERY_MS) return {};
+    this.#readingsSentMs = now;
+    return this.#options.gpuReadings?.() ?? {};
   }
 
   #sendReports(): void {

@@ -19,6 +19,7 @@ import type { Member } from "../../mesh/members/directory.ts";
 import { conditionOf, type NodeCondition } from "../../../scheduler/model/node/node-condition.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
+import type { ApiContext } from "../api-context.ts";
 
 type StateView = ReturnType<Store["view"]>;
 type Allocation = ReturnType<StateView["allocationsOf"]>[number];
@@ -31,6 +32,7 @@ export interface Consensus {
   readonly members: ReadonlyMap<string, Member>;
   /** Milliseconds since the node's newest renewal; null if unknown. */
   readonly silentMs: (node: NodeId) => number | null;
+  readonly gpuMeterOf?: ApiContext["gpuMeterOf"];
 }
 
 /** The node as users see it. */
@@ -70,7 +72,10 @@ export function presentNode(
     gpus: (facts?.inventory.gpus ?? []).flatMap((gpu) => {
       const nearest = nearestIn(facts?.inventory.links?.[gpu.index] ?? []);
       const sickSinceMs = record.sickGpus?.find(({ uuid }) => uuid === gpu.uuid)?.since ?? 0;
-      return devicesOf(gpu).map((device) => ({ ...presentGpu(device, allocations), nearest, sickSinceMs }));
+      return devicesOf(gpu).map((device) => {
+        const reading = consensus.gpuMeterOf?.(record.id)?.readingOf(device.uuid);
+        return { ...presentGpu(device, allocations), nearest, sickSinceMs, ...(reading && { reading }) };
+      });
     }),
     interfaces: (facts?.inventory.interfaces ?? []).map((network) => ({
       name: network.name,
@@ -148,9 +153,9 @@ function presentShare(
   const state = record?.state;
   return {
     jobId: job,
-    name: visibility.showsWorkspace(record?.spec.workspace)
-      ? (record?.spec.name ?? "")
-      : "(another workspace)",
+    ...(visibility.showsWorkspace(record?.spec.workspace)
+      ? { name: record?.spec.name ?? "", user: record?.submittedBy ?? "" }
+      : { name: "(another workspace)" }),
     state: state?.kind ?? "",
     attempt,
     startedAtMs: (state !== undefined && "startedAt" in state ? state.startedAt : null) ?? 0,

@@ -11,6 +11,7 @@ import type { ApiContext } from "../api-context.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { checkName, checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
+import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
 
 export async function setPool(
   context: ApiContext,
@@ -45,13 +46,19 @@ export async function listPools(
   _request: ListPoolsRequest__Output,
   user: string,
 ): Promise<ListPoolsReply> {
-  const { mesh, nodes, cloud } = (await freshStore(context)).view();
+  const view = (await freshStore(context)).view();
+  const { mesh, nodes, cloud } = view;
   const isSeen = seenBy({ mesh }, user);
   const members = new Map<PoolId, NodeRecord[]>();
   for (const name of [...Object.keys(mesh?.pools ?? {}), ...cloud.plans.keys()])
     members.set(poolId(name), []);
-  for (const node of nodes.values())
-    if (node.facts !== null) members.set(node.facts.pool, [...(members.get(node.facts.pool) ?? []), node]);
+  for (const [name, own] of Map.groupBy(nodes.values(), ({ facts }) => facts?.pool))
+    if (name !== undefined) members.set(name, own);
+  const gpusUsed = (node: NodeRecord): number =>
+    gpuIndexesOn(
+      node,
+      view.allocationsOf(node.id).flatMap(({ gpus }) => gpus),
+    ).length;
   return {
     pools: [...members]
       .filter(([name]) => isSeen(cloud.plans.get(name)?.workspace))
@@ -63,6 +70,7 @@ export async function listPools(
           nodes: own.length,
           ready: own.filter(isReady).length,
           gpus: own.reduce((sum, { facts }) => sum + (facts?.inventory.gpus.length ?? 0), 0),
+          gpusUsed: own.reduce((sum, node) => sum + gpusUsed(node), 0),
           setupTask: settings?.setupTask?.commandLine ?? "",
           healthChecks: (settings?.healthChecks ?? []).map((check) => check.name),
           volumes: (settings?.volumes ?? []).map(({ path }) => path),

@@ -5,6 +5,9 @@ import { usageBy, USAGE_WORDS, type UsageWord } from "../../../scheduler/explain
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
+import type { GpuTime } from "../../../scheduler/model/job/gpu-time.ts";
+import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { isGone } from "../../../scheduler/state/finish.ts";
 
 const LINES_MAX = 10_000;
 
@@ -15,18 +18,28 @@ export async function getUsage(
 ): Promise<GetUsageReply> {
   const words = by.map(wordOf);
   const view = (await freshStore(context)).view();
-  const lines = usageBy(view, words, { since: sinceMs, now: context.now(), counts: seenBy(view, user) });
+  const sampled = (job: JobRecord): readonly GpuTime[] =>
+    (activeAttempt(job)?.parts ?? [])
+      .filter((part) => !isGone(part))
+      .flatMap(({ node }) => context.gpuMeterOf(node)?.timeOf(job.id, job.attempts) ?? []);
+  const lines = usageBy(view, words, {
+    since: sinceMs,
+    now: context.now(),
+    counts: seenBy(view, user),
+    sampled,
+  });
   if (lines.length > LINES_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,
       `these are ${lines.length} sums, and ${LINES_MAX} is the most: ask for a shorter time, or add up by less`,
     );
   return {
-    lines: lines.map(({ gpuSeconds, slotSeconds, by: values, ...counts }) => ({
+    lines: lines.map(({ gpuSeconds, slotSeconds, gpuTime, by: values, ...counts }) => ({
       ...counts,
       by: [...values],
       gpuHours: gpuSeconds / 3_600,
       slotHours: slotSeconds / 3_600,
+      ...(gpuTime && { idleShare: gpuTime.idleMs / gpuTime.sampledMs }),
     })),
   };
 }

@@ -1,4 +1,5 @@
 import type { JobId, NodeId, PoolId } from "../ids.ts";
+import type { MachineState } from "../pool/machine.ts";
 
 /** Something that has happened to a job, a node, a pool or the lead. */
 export interface MeshEvent {
@@ -17,6 +18,15 @@ export interface MeshEvent {
   readonly workspace?: string;
   /** Who submitted the job. */
   readonly user?: string;
+  /** An attempt with GPUs has ended: when it was placed, and the indexes of its GPUs on each of `nodes`. */
+  readonly released?: { readonly placedAt: number; readonly gpus: readonly (readonly number[])[] };
+  /** For `pool.machine`: its state after and before the change, and whether its cloud has taken it away. */
+  readonly machine?: {
+    readonly is: MachineState["kind"] | "gone";
+    readonly was?: MachineState["kind"];
+    readonly spot: boolean;
+    readonly evicted?: true;
+  };
   /** One line for users. */
   readonly text: string;
 }

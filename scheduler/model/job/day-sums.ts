@@ -1,5 +1,6 @@
 import { secondsOf, type Spent } from "../queueing/account.ts";
 import type { JobRecord, NodeShape } from "./job.ts";
+import { sumGpuTimes, type GpuTime } from "./gpu-time.ts";
 
 /** What the attempts of a job have used together. */
 export interface Used extends Spent {
@@ -20,6 +21,7 @@ export interface JobSum extends Used {
   readonly shape: NodeShape | null;
   readonly jobs: number;
   readonly succeeded: number;
+  readonly gpuTime?: GpuTime;
 }
 
 /** What removed jobs have used, by the day (UTC) on which they ended. */
@@ -55,7 +57,7 @@ export function withJob({ day, sums }: DaySums, job: JobRecord): DaySums {
 }
 
 /** What one job adds to the sums. */
-export function sumOf({ spec, submittedBy, state, history, used, preemptions }: JobRecord): JobSum {
+export function sumOf({ spec, submittedBy, state, history, used, gpuTime, preemptions }: JobRecord): JobSum {
   const { workspace, pool, name, nodeCount, shape } = spec;
   const { startedAt = null, endedAt = 0 } = history.at(-1) ?? {};
   const runSeconds = secondsOf(endedAt - (startedAt ?? endedAt));
@@ -78,6 +80,7 @@ export function sumOf({ spec, submittedBy, state, history, used, preemptions }: 
     jobs: 1,
     succeeded: state.kind === "succeeded" ? 1 : 0,
     ...(used ?? estimate),
+    ...(gpuTime && { gpuTime }),
   };
 }
 
@@ -101,5 +104,6 @@ function added(a: JobSum, b: JobSum): JobSum {
     gpuSeconds: a.gpuSeconds + b.gpuSeconds,
     slotSeconds: a.slotSeconds + b.slotSeconds,
     evictions: a.evictions + b.evictions,
+    ...sumGpuTimes(a.gpuTime, b.gpuTime),
   };
 }

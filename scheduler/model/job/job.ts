@@ -13,6 +13,7 @@ import type { Hang } from "./hang.ts";
 import type { JobSettings } from "../pool/job-settings.ts";
 import type { JobHold } from "./job-change.ts";
 import type { MetricReading } from "../metrics/metric.ts";
+import type { GpuTime } from "./gpu-time.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -386,6 +387,8 @@ export interface JobRecord extends Submission {
   readonly lostRunMs?: number;
   /** What its ended attempts have used; absent before the first has ended, and from before format 2. */
   readonly used?: Used;
+  /** Of all parts that have stopped. Only from format 3 on. */
+  readonly gpuTime?: GpuTime;
   /** This is what `inShort` gives. Only in memory. */
   readonly isShort?: true;
   /** The newest complete steps of its work, the newest last; absent for none. */

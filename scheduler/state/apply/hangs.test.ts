@@ -10,7 +10,7 @@ function scenario(spec: Partial<JobSpec>) {
     const before = cluster.job(job);
     cluster.skip(minutes * 60_000);
     cluster.apply({ kind: "noteHang", at: cluster.now, job, attempt: before.attempts, since });
-    return eventOfJob(before, cluster.job(job))?.kind;
+    return eventOfJob(cluster.state, before, cluster.job(job))?.kind;
   };
   return { cluster, job, hang };
 }

@@ -15,6 +15,7 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
+import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -46,7 +47,8 @@ export function reportPart(state: State, command: ReportPart): ApplyResult {
   if (part.progress.kind === "lost") return stale(`the part of job ${job.id} on node ${part.node} was lost`);
 
   const { at } = command;
-  const result = take({ state, job, current: job.state, part, at }, command.report);
+  const sampled = formatOf(state) >= 3 ? { ...job, ...sumGpuTimes(job.gpuTime, command.gpuTime) } : job;
+  const result = take({ state, job: sampled, current: job.state, part, at }, command.report);
   if (command.thenStart === true && formatOf(state) >= 3)
     startGang(state, { kind: "startGang", at, job: job.id, attempt: attempt.number });
   return result;

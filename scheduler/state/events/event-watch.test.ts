@@ -1,28 +1,6 @@
 import { expect, it } from "vitest";
-import type { Command } from "../../model/command.ts";
-import type { MeshEvent } from "../../model/events/mesh-event.ts";
-import { apply } from "../apply.ts";
-import { recordKey, recordsOf } from "../records.ts";
-import type { RecordKey } from "../state-view.ts";
-import { createState } from "../state.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
-import { EventWatch } from "./event-watch.ts";
-
-/** @param restarts the watch begins anew after each command, as after a restart of its daemon */
-function eventsOf(log: readonly Command[], restarts = false): readonly MeshEvent[] {
-  const touched = new Set<RecordKey>();
-  const state = createState((key) => touched.add(key));
-  let watch = new EventWatch();
-  return log.flatMap((command, at) => {
-    touched.clear();
-    apply(state, command, at + 1);
-    const events = watch.eventsOf(state, touched, { index: at + 1, at: command.at });
-    if (!restarts) return events;
-    watch = new EventWatch();
-    for (const record of recordsOf(state)) watch.restored(recordKey(record), record);
-    return events;
-  });
-}
+import { eventsOf } from "./events.fixture.ts";
 
 it("tells the story of jobs and nodes, also over restarts", () => {
   const cluster = new TestCluster();

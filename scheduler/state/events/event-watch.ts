@@ -8,6 +8,7 @@ import type { NodeRecord } from "../../model/node/node.ts";
 import { recordAt, type StateRecord } from "../records.ts";
 import type { RecordKey, StateView } from "../state-view.ts";
 import { eventOfArray, eventOfJob, type Happening } from "./job-events.ts";
+import { NOTICE_FAULTS } from "../../model/node/notice.ts";
 
 type Watched = JobRecord | JobArray | NodeRecord | Machine | PoolPlan;
 
@@ -58,7 +59,7 @@ export class EventWatch {
           // It ended before, and is removed now.
           if (before === undefined && record.job.state.endedAt !== at) return null;
         } else this.#known.set(key, record.job);
-        return eventOfJob(before as JobRecord | undefined, record.job);
+        return eventOfJob(view, before as JobRecord | undefined, record.job);
       case "array":
         this.#known.set(key, record.array);
         return eventOfArray(before as JobArray | undefined, record.array);
@@ -67,7 +68,7 @@ export class EventWatch {
         return eventOfNode(before as NodeRecord | undefined, record.node);
       case "machine":
         this.#known.set(key, record.machine);
-        return eventOfMachine(before as Machine | undefined, record.machine);
+        return eventOfMachine(view, record.machine, before as Machine | undefined, record.machine.state);
       case "plan":
         this.#known.set(key, record.plan);
         return eventOfPlan(before as PoolPlan | undefined, record.plan);
@@ -79,7 +80,7 @@ export class EventWatch {
           return { kind: "node.removed", nodes: [id], text: `node ${id} has left the mesh for good` };
         }
         if (!key.startsWith("machine/")) return null;
-        return machineEvent(before as Machine, "is gone");
+        return eventOfMachine(view, before as Machine, before as Machine, null);
     }
   }
 }
@@ -101,19 +102,40 @@ function eventOfNode(before: NodeRecord | undefined, node: NodeRecord): Happenin
   }
 }
 
-const MACHINE_WORDS = { asked: "is ordered", made: "is made, and starts", joined: "has joined" } as const;
+const MACHINE_WORDS = {
+  asked: "is ordered",
+  made: "is made, and starts",
+  joined: "has joined",
+  gone: "is gone",
+} as const;
 
-function eventOfMachine(before: Machine | undefined, machine: Machine): Happening | null {
-  const { state } = machine;
-  if (before?.state.kind === state.kind) return null;
-  return machineEvent(
+/** @param state null if the machine is gone */
+function eventOfMachine(
+  view: StateView,
+  { name, pool, spot }: Machine,
+  before: Machine | undefined,
+  state: Machine["state"] | null,
+): Happening | null {
+  const [was, is] = [before?.state.kind, state?.kind ?? "gone"] as const;
+  if (was === is) return null;
+  const what =
+    state?.kind === "unwanted" ? `is given up: ${state.reason}` : MACHINE_WORDS[state?.kind ?? "gone"];
+  const evicted = spot && was === "joined" && (is === "gone" || isTakenAway(view.nodes.get(name)));
+  const machine = { is, ...(was && { was }), spot, ...(evicted && { evicted }) };
+  return {
+    kind: "pool.machine",
+    nodes: [name],
+    pool,
     machine,
-    state.kind === "unwanted" ? `is given up: ${state.reason}` : MACHINE_WORDS[state.kind],
-  );
+    text: `machine ${name} of pool ${pool} ${what}`,
+  };
 }
 
-function machineEvent({ name, pool }: Machine, what: string): Happening {
-  return { kind: "pool.machine", nodes: [name], pool, text: `machine ${name} of pool ${pool} ${what}` };
+function isTakenAway(node: NodeRecord | undefined): boolean {
+  return (
+    node?.state.kind === "lost" ||
+    (node?.facts?.faults ?? []).some(({ kind }) => kind === NOTICE_FAULTS.evict)
+  );
 }
 
 function eventOfPlan(before: PoolPlan | undefined, plan: PoolPlan): Happening | null {

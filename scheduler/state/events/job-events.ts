@@ -3,6 +3,8 @@ import { activeAttempt, type Attempt, type JobRecord, type JobState } from "../.
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
+import { gpuIndexesOn } from "../nodes/held-gpus.ts";
+import type { StateView } from "../state-view.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;
@@ -10,7 +12,11 @@ export type Happening = Omit<MeshEvent, "id" | "at">;
 const NODES_NAMED_MAX = 3;
 
 /** The event for a change of a job's record; null for none. `before` is undefined for a new or reopened job. */
-export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happening | null {
+export function eventOfJob(
+  view: Pick<StateView, "nodes">,
+  before: JobRecord | undefined,
+  job: JobRecord,
+): Happening | null {
   const [kind, what] = describeChange(before, job);
   if (kind === null) return null;
   const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
@@ -23,8 +29,17 @@ export function eventOfJob(before: JobRecord | undefined, job: JobRecord): Happe
     workspace: job.spec.workspace,
     user: job.submittedBy,
     ...(nodes.length === 0 ? {} : { nodes }),
+    ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, attempt)),
     text: `job ${numberOf(job)} (${job.spec.name}) ${what}`,
   };
+}
+
+function releasedBy(
+  { nodes }: Pick<StateView, "nodes">,
+  { placedAt, parts }: Attempt,
+): Pick<Happening, "released"> {
+  const gpus = parts.slice(0, EVENT_NODES_MAX).map((part) => gpuIndexesOn(nodes.get(part.node), part.gpus));
+  return gpus.some(({ length }) => length > 0) ? { released: { placedAt, gpus } } : {};
 }
 
 /** As users type it: `12`, or `12_7` for task 7 of array 12. */

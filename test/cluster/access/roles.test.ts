@@ -91,6 +91,7 @@ it("a role for one workspace reaches no job, secret or pool of another, and the 
     ["SubmitJob", job({ workspace: "speech" }), "the job"],
     ["SubmitJob", job({ secrets: { KEY: { secret: "SPEECH_KEY" } } }), "secret SPEECH_KEY"],
     ["SubmitJob", job({ pool: "speech-gpus" }), "pool speech-gpus"],
+    ["GetPoolHistory", { pool: "speech-gpus" }, "pool speech-gpus"],
     ["PlanPool", { pool: "speech-gpus" }, "pool speech-gpus"],
   ] as const;
   const line = await lineOf("vera", { role: "contributor", workspace: "vision" });

@@ -37,12 +37,15 @@ import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequ
 import type { FinishCaRotationRequest as _gpumesh_v1_FinishCaRotationRequest, FinishCaRotationRequest__Output as _gpumesh_v1_FinishCaRotationRequest__Output } from '../../gpumesh/v1/FinishCaRotationRequest.ts';
 import type { GetBackupScheduleRequest as _gpumesh_v1_GetBackupScheduleRequest, GetBackupScheduleRequest__Output as _gpumesh_v1_GetBackupScheduleRequest__Output } from '../../gpumesh/v1/GetBackupScheduleRequest.ts';
 import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRotationRequest__Output as _gpumesh_v1_GetCaRotationRequest__Output } from '../../gpumesh/v1/GetCaRotationRequest.ts';
+import type { GetGpuHistoryRequest as _gpumesh_v1_GetGpuHistoryRequest, GetGpuHistoryRequest__Output as _gpumesh_v1_GetGpuHistoryRequest__Output } from '../../gpumesh/v1/GetGpuHistoryRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from '../../gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from '../../gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from '../../gpumesh/v1/GetMeshRequest.ts';
+import type { GetPoolHistoryRequest as _gpumesh_v1_GetPoolHistoryRequest, GetPoolHistoryRequest__Output as _gpumesh_v1_GetPoolHistoryRequest__Output } from '../../gpumesh/v1/GetPoolHistoryRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from '../../gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from '../../gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from '../../gpumesh/v1/GetUsageRequest.ts';
+import type { GpuHistory as _gpumesh_v1_GpuHistory, GpuHistory__Output as _gpumesh_v1_GpuHistory__Output } from '../../gpumesh/v1/GpuHistory.ts';
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from '../../gpumesh/v1/Job.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from '../../gpumesh/v1/JobFiles.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from '../../gpumesh/v1/JobSchema.ts';
@@ -58,6 +61,8 @@ import type { ListEventsReply as _gpumesh_v1_ListEventsReply, ListEventsReply__O
 import type { ListEventsRequest as _gpumesh_v1_ListEventsRequest, ListEventsRequest__Output as _gpumesh_v1_ListEventsRequest__Output } from '../../gpumesh/v1/ListEventsRequest.ts';
 import type { ListFileServersReply as _gpumesh_v1_ListFileServersReply, ListFileServersReply__Output as _gpumesh_v1_ListFileServersReply__Output } from '../../gpumesh/v1/ListFileServersReply.ts';
 import type { ListFileServersRequest as _gpumesh_v1_ListFileServersRequest, ListFileServersRequest__Output as _gpumesh_v1_ListFileServersRequest__Output } from '../../gpumesh/v1/ListFileServersRequest.ts';
+import type { ListFindingsReply as _gpumesh_v1_ListFindingsReply, ListFindingsReply__Output as _gpumesh_v1_ListFindingsReply__Output } from '../../gpumesh/v1/ListFindingsReply.ts';
+import type { ListFindingsRequest as _gpumesh_v1_ListFindingsRequest, ListFindingsRequest__Output as _gpumesh_v1_ListFindingsRequest__Output } from '../../gpumesh/v1/ListFindingsRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from '../../gpumesh/v1/ListJobFilesRequest.ts';
 import type { ListJobsReply as _gpumesh_v1_ListJobsReply, ListJobsReply__Output as _gpumesh_v1_ListJobsReply__Output } from '../../gpumesh/v1/ListJobsReply.ts';
 import type { ListJobsRequest as _gpumesh_v1_ListJobsRequest, ListJobsRequest__Output as _gpumesh_v1_ListJobsRequest__Output } from '../../gpumesh/v1/ListJobsRequest.ts';
@@ -92,6 +97,7 @@ import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output 
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from '../../gpumesh/v1/OpenLinkRequest.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from '../../gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from '../../gpumesh/v1/PlanPoolRequest.ts';
+import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gpumesh_v1_PoolHistory__Output } from '../../gpumesh/v1/PoolHistory.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from '../../gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from '../../gpumesh/v1/PutContentOutput.ts';
 import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from '../../gpumesh/v1/PutTreeOutput.ts';
@@ -457,6 +463,21 @@ export interface ApiClient extends grpc.Client {
   getCaRotation(argument: _gpumesh_v1_GetCaRotationRequest, callback: grpc.requestCallback<_gpumesh_v1_CaRotation__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The jobs that held the GPUs of some nodes, and when.
+   */
+  GetGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  GetGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  GetGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  GetGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  /**
+   * The jobs that held the GPUs of some nodes, and when.
+   */
+  getGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  getGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  getGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  getGpuHistory(argument: _gpumesh_v1_GetGpuHistoryRequest, callback: grpc.requestCallback<_gpumesh_v1_GpuHistory__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * One job, with its state and attempts.
    */
   GetJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
@@ -515,6 +536,21 @@ export interface ApiClient extends grpc.Client {
   getMesh(argument: _gpumesh_v1_GetMeshRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The machines of a pool over time, with evictions and cost.
+   */
+  GetPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  GetPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  GetPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  GetPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  /**
+   * The machines of a pool over time, with evictions and cost.
+   */
+  getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
   
   /**
    * One sweep and its progress.
@@ -631,6 +667,21 @@ export interface ApiClient extends grpc.Client {
   listFileServers(argument: _gpumesh_v1_ListFileServersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   listFileServers(argument: _gpumesh_v1_ListFileServersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
   listFileServers(argument: _gpumesh_v1_ListFileServersRequest, callback: grpc.requestCallback<_gpumesh_v1_ListFileServersReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The findings of `gpumesh doctor` about the mesh.
+   */
+  ListFindings(argument: _gpumesh_v1_ListFindingsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  ListFindings(argument: _gpumesh_v1_ListFindingsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  ListFindings(argument: _gpumesh_v1_ListFindingsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  ListFindings(argument: _gpumesh_v1_ListFindingsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The findings of `gpumesh doctor` about the mesh.
+   */
+  listFindings(argument: _gpumesh_v1_ListFindingsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  listFindings(argument: _gpumesh_v1_ListFindingsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  listFindings(argument: _gpumesh_v1_ListFindingsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
+  listFindings(argument: _gpumesh_v1_ListFindingsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListFindingsReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * The files that the job has written into its own folders, node by node.
@@ -1517,6 +1568,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   GetCaRotation: grpc.handleUnaryCall<_gpumesh_v1_GetCaRotationRequest__Output, _gpumesh_v1_CaRotation>;
   
   /**
+   * The jobs that held the GPUs of some nodes, and when.
+   */
+  GetGpuHistory: grpc.handleUnaryCall<_gpumesh_v1_GetGpuHistoryRequest__Output, _gpumesh_v1_GpuHistory>;
+  
+  /**
    * One job, with its state and attempts.
    */
   GetJob: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job>;
@@ -1535,6 +1591,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * An overview of the mesh.
    */
   GetMesh: grpc.handleUnaryCall<_gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh>;
+  
+  /**
+   * The machines of a pool over time, with evictions and cost.
+   */
+  GetPoolHistory: grpc.handleUnaryCall<_gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory>;
   
   /**
    * One sweep and its progress.
@@ -1575,6 +1636,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * Lists the file servers.
    */
   ListFileServers: grpc.handleUnaryCall<_gpumesh_v1_ListFileServersRequest__Output, _gpumesh_v1_ListFileServersReply>;
+  
+  /**
+   * The findings of `gpumesh doctor` about the mesh.
+   */
+  ListFindings: grpc.handleUnaryCall<_gpumesh_v1_ListFindingsRequest__Output, _gpumesh_v1_ListFindingsReply>;
   
   /**
    * The files that the job has written into its own folders, node by node.
@@ -1872,10 +1938,12 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   FinishCaRotation: MethodDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_FinishCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
   GetBackupSchedule: MethodDefinition<_gpumesh_v1_GetBackupScheduleRequest, _gpumesh_v1_BackupSchedule, _gpumesh_v1_GetBackupScheduleRequest__Output, _gpumesh_v1_BackupSchedule__Output>
   GetCaRotation: MethodDefinition<_gpumesh_v1_GetCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_GetCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
+  GetGpuHistory: MethodDefinition<_gpumesh_v1_GetGpuHistoryRequest, _gpumesh_v1_GpuHistory, _gpumesh_v1_GetGpuHistoryRequest__Output, _gpumesh_v1_GpuHistory__Output>
   GetJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Job, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Job__Output>
   GetJobSchema: MethodDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_JobSchema, _gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema__Output>
   GetLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   GetMesh: MethodDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_Mesh, _gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh__Output>
+  GetPoolHistory: MethodDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_PoolHistory, _gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory__Output>
   GetSweep: MethodDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   GetUsage: MethodDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageRequest__Output, _gpumesh_v1_GetUsageReply__Output>
   GrantJobFiles: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_TransferGrant__Output>
@@ -1884,6 +1952,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ListDataSets: MethodDefinition<_gpumesh_v1_ListDataSetsRequest, _gpumesh_v1_ListDataSetsReply, _gpumesh_v1_ListDataSetsRequest__Output, _gpumesh_v1_ListDataSetsReply__Output>
   ListEvents: MethodDefinition<_gpumesh_v1_ListEventsRequest, _gpumesh_v1_ListEventsReply, _gpumesh_v1_ListEventsRequest__Output, _gpumesh_v1_ListEventsReply__Output>
   ListFileServers: MethodDefinition<_gpumesh_v1_ListFileServersRequest, _gpumesh_v1_ListFileServersReply, _gpumesh_v1_ListFileServersRequest__Output, _gpumesh_v1_ListFileServersReply__Output>
+  ListFindings: MethodDefinition<_gpumesh_v1_ListFindingsRequest, _gpumesh_v1_ListFindingsReply, _gpumesh_v1_ListFindingsRequest__Output, _gpumesh_v1_ListFindingsReply__Output>
   ListJobFiles: MethodDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListJobs: MethodDefinition<_gpumesh_v1_ListJobsRequest, _gpumesh_v1_ListJobsReply, _gpumesh_v1_ListJobsRequest__Output, _gpumesh_v1_ListJobsReply__Output>
   ListJoinTokens: MethodDefinition<_gpumesh_v1_ListJoinTokensRequest, _gpumesh_v1_ListJoinTokensReply, _gpumesh_v1_ListJoinTokensRequest__Output, _gpumesh_v1_ListJoinTokensReply__Output>

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/nodes.proto
 
+import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from '../../gpumesh/v1/GpuReading.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -34,6 +35,11 @@ export interface Gpu {
    * When the GPU became unhealthy; 0 while it is healthy.
    */
   'sickSinceMs'?: (number | string | Long);
+  /**
+   * Absent for a MIG device, and if the node has sent none in the last 30 s.
+   */
+  'reading'?: (_gpumesh_v1_GpuReading | null);
+  '_reading'?: "reading";
 }
 
 /**
@@ -68,4 +74,9 @@ export interface Gpu__Output {
    * When the GPU became unhealthy; 0 while it is healthy.
    */
   'sickSinceMs': (number);
+  /**
+   * Absent for a MIG device, and if the node has sent none in the last 30 s.
+   */
+  'reading'?: (_gpumesh_v1_GpuReading__Output | null);
+  '_reading'?: "reading";
 }

@@ -35,7 +35,12 @@ export interface HeldShare {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number | string);
+  /**
+   * The user who submitted the job; absent if its workspace is hidden from the caller.
+   */
+  'user'?: (string);
   '_exactSlots'?: "exactSlots";
+  '_user'?: "user";
 }
 
 /**
@@ -71,5 +76,10 @@ export interface HeldShare__Output {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number);
+  /**
+   * The user who submitted the job; absent if its workspace is hidden from the caller.
+   */
+  'user'?: (string);
   '_exactSlots'?: "exactSlots";
+  '_user'?: "user";
 }

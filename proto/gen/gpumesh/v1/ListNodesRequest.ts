@@ -15,6 +15,11 @@ export interface ListNodesRequest {
    * Only the nodes of this pool; empty for all.
    */
   'pool'?: (string);
+  /**
+   * Only the nodes in this state.
+   */
+  'state'?: (string);
+  '_state'?: "state";
 }
 
 export interface ListNodesRequest__Output {
@@ -30,4 +35,9 @@ export interface ListNodesRequest__Output {
    * Only the nodes of this pool; empty for all.
    */
   'pool': (string);
+  /**
+   * Only the nodes in this state.
+   */
+  'state'?: (string);
+  '_state'?: "state";
 }

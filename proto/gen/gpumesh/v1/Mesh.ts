@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/overview.proto
 
 import type { IdleJob as _gpumesh_v1_IdleJob, IdleJob__Output as _gpumesh_v1_IdleJob__Output } from '../../gpumesh/v1/IdleJob.ts';
+import type { GpuActivity as _gpumesh_v1_GpuActivity, GpuActivity__Output as _gpumesh_v1_GpuActivity__Output } from '../../gpumesh/v1/GpuActivity.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Mesh {
@@ -51,9 +52,14 @@ export interface Mesh {
    * The number of users and API tokens that may submit jobs, but have no rights on the machines.
    */
   'confinedUsers'?: (number);
+  /**
+   * Absent from an older leader.
+   */
+  'gpuActivity'?: (_gpumesh_v1_GpuActivity | null);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
+  '_gpuActivity'?: "gpuActivity";
 }
 
 export interface Mesh__Output {
@@ -104,7 +110,12 @@ export interface Mesh__Output {
    * The number of users and API tokens that may submit jobs, but have no rights on the machines.
    */
   'confinedUsers'?: (number);
+  /**
+   * Absent from an older leader.
+   */
+  'gpuActivity'?: (_gpumesh_v1_GpuActivity__Output | null);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
+  '_gpuActivity'?: "gpuActivity";
 }

@@ -40,6 +40,11 @@ export interface Pool {
    * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
    */
   'order'?: (string);
+  /**
+   * How many of its GPUs are allocated, in whole or in part.
+   */
+  'gpusUsed'?: (number);
+  '_gpusUsed'?: "gpusUsed";
 }
 
 export interface Pool__Output {
@@ -79,4 +84,9 @@ export interface Pool__Output {
    * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
    */
   'order': (string);
+  /**
+   * How many of its GPUs are allocated, in whole or in part.
+   */
+  'gpusUsed'?: (number);
+  '_gpusUsed'?: "gpusUsed";
 }

@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/sessions.proto
 
 import type { PartActivity as _gpumesh_v1_PartActivity, PartActivity__Output as _gpumesh_v1_PartActivity__Output } from '../../gpumesh/v1/PartActivity.ts';
+import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from '../../gpumesh/v1/GpuReading.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -16,6 +17,10 @@ export interface Renewal {
    * By attempt (`12.1`): those that start slowly on this node, have been idle for long, or whose ranks have ended.
    */
   'activities'?: ({[key: string]: _gpumesh_v1_PartActivity});
+  /**
+   * By uuid. Only one renewal in 5 s has them.
+   */
+  'gpuReadings'?: ({[key: string]: _gpumesh_v1_GpuReading});
 }
 
 /**
@@ -31,4 +36,8 @@ export interface Renewal__Output {
    * By attempt (`12.1`): those that start slowly on this node, have been idle for long, or whose ranks have ended.
    */
   'activities': ({[key: string]: _gpumesh_v1_PartActivity__Output});
+  /**
+   * By uuid. Only one renewal in 5 s has them.
+   */
+  'gpuReadings': ({[key: string]: _gpumesh_v1_GpuReading__Output});
 }

@@ -14,6 +14,11 @@ export interface UsageLine {
   'succeeded'?: (number);
   'gpuHours'?: (number | string);
   'slotHours'?: (number | string);
+  /**
+   * The share of the sampled GPU time in which the GPUs computed nothing, from 0 to 1; absent without samples.
+   */
+  'idleShare'?: (number | string);
+  '_idleShare'?: "idleShare";
 }
 
 /**
@@ -29,4 +34,9 @@ export interface UsageLine__Output {
   'succeeded': (number);
   'gpuHours': (number);
   'slotHours': (number);
+  /**
+   * The share of the sampled GPU time in which the GPUs computed nothing, from 0 to 1; absent without samples.
+   */
+  'idleShare'?: (number);
+  '_idleShare'?: "idleShare";
 }

@@ -1,13 +1,34 @@
-import type { Finding } from "../../../scheduler/model/node/finding.ts";
-import type { MeshStatus, Node, Voters } from "../../client/client.ts";
-import { instant } from "../../output/times.ts";
-import { nextStep } from "../node/describe-node.ts";
+import type { Finding } from "../model/node/finding.ts";
+import { formatInstant } from "../model/text/instant.ts";
+import { nextStep, type NodeStatus } from "./node-next-step.ts";
 
-/** What the leader knows of the mesh. */
+/** The mesh in the fields of the API, so that the CLI can also examine one with an older leader. */
 export interface MeshPicture {
-  readonly status: Pick<MeshStatus, "idleJobs" | "idleCpuJobs" | "userIsolation" | "confinedUsers">;
+  readonly status: {
+    readonly idleJobs: readonly IdleJob[];
+    readonly idleCpuJobs: readonly IdleJob[];
+    readonly userIsolation?: boolean;
+    readonly confinedUsers?: number;
+  };
   readonly nodes: readonly Node[];
-  readonly voters: Pick<Voters, "members" | "doing">;
+  readonly voters: {
+    readonly members: readonly { readonly name?: string; readonly role?: string; readonly state?: string }[];
+    readonly doing: string;
+  };
+}
+
+interface IdleJob {
+  readonly jobId: number;
+  readonly name: string;
+  readonly user: string;
+  readonly gpus: number;
+  readonly sinceMs: number;
+}
+
+interface Node extends NodeStatus {
+  readonly reason: string;
+  readonly version: string;
+  readonly canMount?: boolean | undefined;
 }
 
 const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];
@@ -23,7 +44,7 @@ export function examineMesh({ status, nodes, voters }: MeshPicture): readonly Fi
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
     found.push({
       grade: gpus > 0 ? "warning" : "note",
-      what: `job ${jobId} (${name}) of ${user} ${gpus > 0 ? `holds ${gpus} GPUs, and ` : ""}has done nothing since ${instant(sinceMs)}`,
+      what: `job ${jobId} (${name}) of ${user} ${gpus > 0 ? `holds ${gpus} GPUs, and ` : ""}has done nothing since ${formatInstant(sinceMs)}`,
       why: "it may be hung, while other jobs wait",
       cure: `gpumesh job stacks ${jobId}`,
     });

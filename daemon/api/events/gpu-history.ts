@@ -1,0 +1,48 @@
+import type { GpuAllocation__Output as GpuAllocation } from "../../../proto/gen/gpumesh/v1/GpuAllocation.ts";
+import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumesh/v1/GpuHistory.ts";
+import type { MeshEvent } from "../../../scheduler/model/events/mesh-event.ts";
+import type { NodeId } from "../../../scheduler/model/ids.ts";
+import { activeAttempt } from "../../../scheduler/model/job/job.ts";
+import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
+
+const ALLOCATIONS_MAX = 2_000;
+
+interface Query extends Pick<GpuHistory, "fromMs" | "untilMs"> {
+  readonly nodes: ReadonlySet<NodeId>;
+  readonly isSeen: (workspace: string | undefined) => boolean;
+}
+
+/** Present allocations come from the state, and past ones from the events that ended them. */
+export function gpuHistory(view: StateView, events: readonly MeshEvent[], query: Query): GpuHistory {
+  const newest = [...present(view, query), ...past(view, events, query).take(ALLOCATIONS_MAX + 1)];
+  return {
+    fromMs: newest[ALLOCATIONS_MAX]?.untilMs || query.fromMs,
+    untilMs: query.untilMs,
+    allocations: newest.slice(0, ALLOCATIONS_MAX).toSorted((a, b) => a.fromMs - b.fromMs),
+  };
+}
+
+function* present(view: StateView, { nodes, isSeen }: Query): Generator<GpuAllocation> {
+  for (const node of nodes)
+    for (const { job: jobId, gpus } of view.allocationsOf(node)) {
+      const job = view.jobs.get(jobId);
+      if (job === undefined || gpus.length === 0 || !isSeen(job.spec.workspace)) continue;
+      const gpuIndexes = gpuIndexesOn(view.nodes.get(node), gpus);
+      const fromMs = activeAttempt(job)?.placedAt ?? 0;
+      yield { jobId, name: job.spec.name, user: job.submittedBy, node, gpuIndexes, fromMs, untilMs: 0 };
+    }
+}
+
+function* past(view: StateView, events: readonly MeshEvent[], query: Query): Generator<GpuAllocation> {
+  for (const { at, job: jobId, user = "", workspace, nodes = [], released } of events.toReversed()) {
+    if (jobId === undefined || released === undefined || at < query.fromMs || !query.isSeen(workspace))
+      continue;
+    const name = view.jobs.get(jobId)?.spec.name ?? "";
+    for (const [place, node] of nodes.entries())
+      if (query.nodes.has(node)) {
+        const gpuIndexes = [...(released.gpus[place] ?? [])];
+        yield { jobId, name, user, node, gpuIndexes, fromMs: released.placedAt, untilMs: at };
+      }
+  }
+}

@@ -1,0 +1,55 @@
+import { status } from "@grpc/grpc-js";
+import type { GetGpuHistoryRequest__Output as GetGpuHistoryRequest } from "../../../proto/gen/gpumesh/v1/GetGpuHistoryRequest.ts";
+import type { GetPoolHistoryRequest__Output as GetPoolHistoryRequest } from "../../../proto/gen/gpumesh/v1/GetPoolHistoryRequest.ts";
+import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumesh/v1/GpuHistory.ts";
+import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpumesh/v1/PoolHistory.ts";
+import { nodeId, poolId } from "../../../scheduler/model/ids.ts";
+import type { EventTrail } from "../../store/event-trail.ts";
+import { checkName, freshStore, type ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+import { gpuHistory } from "./gpu-history.ts";
+import { poolHistory } from "./pool-history.ts";
+
+const NODES_MAX = 200;
+
+export const historyCalls = (trail: Pick<EventTrail, "all">) => {
+  const covered = (sinceMs: number, untilMs: number): Pick<GpuHistory, "fromMs" | "untilMs"> => ({
+    fromMs: Math.min(untilMs, Math.max(sinceMs, trail.all()[0]?.at ?? untilMs)),
+    untilMs,
+  });
+  return {
+    async getGpuHistory(
+      context: ApiContext,
+      { nodes, sinceMs }: GetGpuHistoryRequest,
+      user: string,
+    ): Promise<GpuHistory> {
+      if (nodes.length > NODES_MAX)
+        throw new CallError(
+          status.INVALID_ARGUMENT,
+          `these are ${nodes.length} nodes: ask for at most ${NODES_MAX} at a time`,
+        );
+      const view = (await freshStore(context)).view();
+      const query = { nodes: new Set(nodes.map(nodeId)), isSeen: seenBy(view, user) };
+      return gpuHistory(view, trail.all(), { ...query, ...covered(sinceMs, context.now()) });
+    },
+
+    async getPoolHistory(
+      context: ApiContext,
+      request: GetPoolHistoryRequest,
+      user: string,
+    ): Promise<PoolHistory> {
+      checkName(request.pool);
+      const pool = poolId(request.pool);
+      const view = (await freshStore(context)).view();
+      if (!view.cloud.plans.has(pool))
+        throw new CallError(
+          status.NOT_FOUND,
+          `the mesh makes no machines for pool ${pool}; see gpumesh pool list`,
+        );
+      const isSeen = seenBy(view, user);
+      const events = trail.all().filter(({ workspace }) => isSeen(workspace));
+      return poolHistory(view, events, { pool, ...covered(request.sinceMs, context.now()) });
+    },
+  };
+};

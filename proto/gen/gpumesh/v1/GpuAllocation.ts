@@ -1,0 +1,35 @@
+// Original file: proto/gpumesh/v1/history.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+/**
+ * The GPUs that one attempt held on one node.
+ */
+export interface GpuAllocation {
+  'jobId'?: (number | string | Long);
+  'name'?: (string);
+  'user'?: (string);
+  'node'?: (string);
+  'gpuIndexes'?: (number)[];
+  'fromMs'?: (number | string | Long);
+  /**
+   * 0 while it lasts.
+   */
+  'untilMs'?: (number | string | Long);
+}
+
+/**
+ * The GPUs that one attempt held on one node.
+ */
+export interface GpuAllocation__Output {
+  'jobId': (number);
+  'name': (string);
+  'user': (string);
+  'node': (string);
+  'gpuIndexes': (number)[];
+  'fromMs': (number);
+  /**
+   * 0 while it lasts.
+   */
+  'untilMs': (number);
+}
