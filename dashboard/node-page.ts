@@ -7,21 +7,26 @@ import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
 import { stateMark } from "./job-table.ts";
-import { linksTo, linkTo, withLinks } from "./links.ts";
+import { linkTo, withLinks } from "./links.ts";
 import { facts, tableSection, type Column } from "./table.ts";
 import { count, memory, span, time } from "./words.ts";
+import { ago, meter } from "./amounts.ts";
+import { GpuTimeline } from "./gpu-timeline.ts";
+import { titleBar } from "./choice.ts";
 
 /** One machine: its GPUs and how they are linked, its jobs, and what users have said about it. */
 export class NodePage {
   readonly title: string;
   readonly #name: string;
   readonly #changed: () => void;
+  readonly #timeline: GpuTimeline;
   #node: Node | null = null;
 
   constructor(name: string, changed: () => void) {
     this.title = name;
     this.#name = name;
     this.#changed = changed;
+    this.#timeline = new GpuTimeline(changed);
   }
 
   async readOn(): Promise<void> {
@@ -30,6 +35,7 @@ export class NodePage {
     if (node === undefined)
       throw new Refusal({ code: "not_found", message: `there is no node ${this.#name}` });
     this.#node = node;
+    await this.#timeline.readOn([node]);
   }
 
   view(): ComponentChild {
@@ -38,12 +44,16 @@ export class NodePage {
     return h(
       "div",
       null,
-      h("h1", { tabIndex: -1 }, node.name, " ", stateMark(node)),
+      titleBar(
+        h("h1", { tabIndex: -1 }, node.name, " ", stateMark(node)),
+        actionButton(node.drain === null ? drain(node) : resume(node), this.#changed),
+      ),
       h("p", { class: "lead" }, withLinks(node.reason || useOf(node))),
-      actionButton(node.drain === null ? drain(node) : resume(node), this.#changed),
       factsView(node),
-      tableSection("GPUs", gpuColumns, node.gpus),
+      tableSection("GPUs", gpuColumns(node), node.gpus),
+      this.#timeline.view(),
       tableSection("Jobs", jobColumns, node.shares),
+      tableSection("RDMA ports", rdmaColumns, node.rdmaPorts),
       tableSection("Network", networkColumns, node.interfaces),
       tableSection("Events", eventColumns, eventsOf(node)),
     );
@@ -69,7 +79,7 @@ function drain({ name }: Node): Action {
 
 function resume({ name }: Node): Action {
   const request = (): object => ({ nodes: [name] });
-  return { title: "Let it take jobs again", needs: "operator", call: "ResumeNodes", request };
+  return { title: "Resume", needs: "operator", call: "ResumeNodes", request };
 }
 
 function factsView(node: Node): ComponentChild {
@@ -81,7 +91,7 @@ function factsView(node: Node): ComponentChild {
     ["Slots", `${node.exactSlotsUsed ?? node.slotsUsed} of ${node.slots} used`],
     ["Memory", memory(memoryMib)],
     ["Memory for jobs", `${memory(memoryUsedMib) || "none"} of ${memory(memoryForJobsMib)} reserved`],
-    ["Part in the mesh", leader ? "leader" : raftRole],
+    ["Role", leader ? "leader" : raftRole],
     ["Machine", node.spot ? "spot" : "dedicated"],
     ["Last heard", silentMs < 1_000 ? "" : `${span(silentMs)} ago`],
     ["Labels", node.labels.join(", ")],
@@ -90,30 +100,69 @@ function factsView(node: Node): ComponentChild {
   ]);
 }
 
-const gpuColumns: readonly Column<Gpu>[] = [
-  { title: "GPU", of: ({ index }) => index, look: "numeric" },
-  { title: "Model", of: ({ name }) => name, look: "name" },
-  { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "numeric" },
-  { title: "Topology", of: ({ nearest }) => nearest.join(", "), look: "numeric" },
-  { title: "Job", of: ({ jobIds }) => linksTo("job", jobIds), look: "numeric" },
-  { title: "Health", of: healthOf, look: "reason" },
-];
+function gpuColumns({ shares, gpus }: Node): readonly Column<Gpu>[] {
+  const holders = ({ jobIds }: Gpu): ComponentChild =>
+    shares
+      .filter(({ jobId }) => jobIds.includes(jobId))
+      .map(({ jobId, user }) => h("div", null, linkTo("job", jobId), " ", user));
+  const columns: readonly Column<Gpu>[] = [
+    { title: "GPU", of: ({ index }) => index, look: "numeric" },
+    { title: "Model", of: ({ name }) => name },
+    { title: "Job", of: holders },
+    {
+      title: "Utilization",
+      of: ({ reading }) => gauge(reading?.utilizationPercent, "%", 100),
+      look: "numeric",
+    },
+    { title: "Memory", of: gpuMemory, look: "numeric" },
+    {
+      title: "Power",
+      of: ({ reading }) => gauge(reading?.powerWatts, " W", reading?.powerLimitWatts),
+      look: "numeric",
+    },
+    { title: "Temp.", of: ({ reading }) => gauge(reading?.temperatureCelsius, " °C"), look: "numeric" },
+    { title: "ECC errors", of: ({ reading }) => gauge(reading?.uncorrectableErrors, ""), look: "numeric" },
+    { title: "Topology", of: ({ nearest }) => nearest.join(", "), look: "numeric" },
+    { title: "Health", of: healthOf, look: "name" },
+  ];
+  return columns.filter((column) => gpus.some((gpu) => column.of(gpu) !== ""));
+}
 
-function healthOf({ healthy, withheld, reasons, sickSinceMs }: Gpu): ComponentChild {
+function gauge(value: number | undefined, unit: string, limit?: number): ComponentChild {
+  if (value === undefined) return "";
+  const text = `${Math.round(value)}${unit}`;
+  return limit === undefined ? text : meter(value, limit, text);
+}
+
+function gpuMemory({ memoryMib, reading }: Gpu): ComponentChild {
+  const used = reading?.memoryUsedMib;
+  if (used === undefined || memoryMib === 0) return memory(memoryMib);
+  return meter(used, memoryMib, `${(used / 1_024).toFixed(1)} of ${memory(memoryMib)}`);
+}
+
+function healthOf({ healthy, withheld, reasons, sickSinceMs, reading }: Gpu): ComponentChild {
   const state = healthy ? withheld || "healthy" : "unhealthy";
   const since = sickSinceMs === 0 ? "" : `since ${time(sickSinceMs)}: `;
-  return [stateMark({ state }), since, reasons.join("; ")];
+  return [stateMark({ state }), since, [...reasons, ...(reading?.slowdowns ?? [])].join("; ")];
 }
 
 const jobColumns: readonly Column<HeldShare>[] = [
   { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
   { title: "Name", of: ({ name }) => name, look: "name" },
+  { title: "User", of: ({ user }) => user },
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus, look: "numeric" },
   { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
   { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "numeric" },
-  { title: "Started", of: ({ startedAtMs }) => time(startedAtMs), look: "numeric" },
-  { title: "Ends by", of: ({ untilMs }) => time(untilMs), look: "numeric" },
+  { title: "Started", of: ({ startedAtMs }) => ago(startedAtMs), look: "numeric" },
+  { title: "Ends by", of: ({ untilMs }) => ago(untilMs), look: "numeric" },
   { title: "State", of: stateMark },
+];
+
+const rdmaColumns: readonly Column<Node["rdmaPorts"][number]>[] = [
+  { title: "Port", of: ({ name }) => name },
+  { title: "Kind", of: ({ kind }) => kind },
+  { title: "Rate", of: ({ up, rateGbps }) => up && rateGbps > 0 && `${rateGbps} Gbit/s`, look: "numeric" },
+  { title: "State", of: ({ up }) => stateMark({ state: up ? "up" : "down" }) },
 ];
 
 const networkColumns: readonly Column<Interface>[] = [
@@ -135,8 +184,8 @@ interface Event {
 }
 
 const eventColumns: readonly Column<Event>[] = [
-  { title: "Time", of: ({ atMs }) => time(atMs) },
-  { title: "What", of: ({ what }) => what },
+  { title: "Time", of: ({ atMs }) => ago(atMs) },
+  { title: "Event", of: ({ what }) => what },
   { title: "By", of: ({ by }) => by },
   { title: "Reason", of: ({ reason }) => reason, look: "reason" },
 ];

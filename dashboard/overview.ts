@@ -1,45 +1,53 @@
 import { h, type ComponentChild } from "preact";
-import type { GetUsageReply__Output as Usage } from "../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { ListNodesReply__Output as NodePage } from "../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import type { ListSweepsReply__Output as SweepList } from "../proto/gen/gpumesh/v1/ListSweepsReply.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
-import { call } from "./calls.ts";
+import { call, unlessTooOld } from "./calls.ts";
 import { jobTable, type JobList } from "./job-table.ts";
-import { linkTo } from "./links.ts";
-import { gpuLegend, nodeList, byName } from "./node-list.ts";
+import { linkTo, withLinks } from "./links.ts";
+import { byName } from "./node-list.ts";
 import { progressOf } from "./sweep-page.ts";
 import { tableSection, type Column } from "./table.ts";
+import type { IdleJob__Output as IdleJob } from "../proto/gen/gpumesh/v1/IdleJob.ts";
+import type { ListFindingsReply__Output as ListFindingsReply } from "../proto/gen/gpumesh/v1/ListFindingsReply.ts";
+import { ago, meter, tiles } from "./amounts.ts";
+import { GpuMap } from "./gpu-map.ts";
+import { GpuTimeline } from "./gpu-timeline.ts";
 
 const JOBS_MAX = 50;
 const SWEEPS_MAX = 10;
-const USERS_MAX = 20;
-const WEEK_MS = 7 * 86_400_000;
-/** Adding up the use takes all jobs. */
-const USAGE_EVERY_MS = 60_000;
+const IDLE_HOLDERS_MAX = 10;
+const FINDINGS_OPEN_MAX = 4;
 
-/** The GPUs, what runs and what waits, and who has used the mesh. Of a large mesh it shows the nodes of one reply. */
+/** The GPUs, the problems and the queue. Of a large mesh it shows the nodes of one reply. */
 export class Overview {
   readonly title = "Overview";
   #mesh: Mesh | null = null;
   #nodes: readonly Node[] = [];
-  #usage: Usage["lines"] = [];
-  #usageAtMs = -Infinity;
+  #findings: ListFindingsReply | null = null;
   #sweeps: readonly Sweep[] = [];
   #lists: readonly (readonly [title: string, list: JobList])[] = [];
+  readonly #map: GpuMap;
+  readonly #timeline: GpuTimeline;
+
+  constructor(changed: () => void) {
+    this.#map = new GpuMap(changed);
+    this.#timeline = new GpuTimeline(changed);
+  }
 
   async readOn(): Promise<void> {
     const jobs = (states: readonly string[]): Promise<JobList> =>
       call("ListJobs", { states, limit: JOBS_MAX });
-    const [mesh, { nodes }, { sweeps }, running, waiting, ended] = await Promise.all([
+    const [mesh, { nodes }, { sweeps }, running, waiting, ended, findings] = await Promise.all([
       call<Mesh>("GetMesh"),
       call<NodePage>("ListNodes"),
       call<SweepList>("ListSweeps", { limit: SWEEPS_MAX }),
       jobs(["starting", "running", "terminating"]),
       jobs(["queued"]),
       jobs(["succeeded", "failed", "cancelled"]),
-      this.#readUsage(),
+      unlessTooOld(call<ListFindingsReply>("ListFindings")),
     ]);
     this.#mesh = mesh;
     this.#nodes = byName(nodes);
@@ -49,15 +57,8 @@ export class Overview {
       ["Waiting", waiting],
       ["Ended", ended],
     ];
-  }
-
-  async #readUsage(): Promise<void> {
-    if (performance.now() - this.#usageAtMs < USAGE_EVERY_MS) return;
-    const { lines } = await call<Usage>("GetUsage", { by: ["user"], sinceMs: Date.now() - WEEK_MS });
-    this.#usage = lines
-      .toSorted((a, b) => b.gpuHours - a.gpuHours || b.slotHours - a.slotHours)
-      .slice(0, USERS_MAX);
-    this.#usageAtMs = performance.now();
+    this.#findings = findings;
+    await this.#timeline.readOn(this.#nodes);
   }
 
   view(): ComponentChild {
@@ -70,22 +71,25 @@ export class Overview {
     const [running, waiting, ended] = this.#lists.map(([title, list]) => jobTable(title, list, Date.now()));
     const all = Object.values(this.#mesh.nodesByState).reduce((sum, some) => sum + some, 0);
     const states = Object.entries(this.#mesh.nodesByState).map(([state, some]) => `${some} ${state}`);
-    const rest = `These are the first ${this.#nodes.length} of ${all} nodes (${states.join(", ")}). A pool's page has all of its nodes.`;
+    const rest = `These are the first ${this.#nodes.length} of ${all} nodes. A pool's page has all of its nodes.`;
     return h(
       "div",
       null,
       h("h1", { tabIndex: -1 }, use),
-      [...Map.groupBy(this.#nodes, ({ pool }) => pool)].map(([pool, nodes]) => [
-        h("h2", null, "Pool ", linkTo("pool", pool)),
-        nodeList(nodes),
-      ]),
-      all > this.#nodes.length && h("p", null, rest),
-      gpus > 0 && gpuLegend,
-      running,
+      summary(this.#mesh, all, states),
+      this.#findings !== null && attention(this.#findings),
+      tableSection(
+        "Jobs with idle GPUs",
+        idleColumns,
+        this.#mesh.gpuActivity?.idleHolders.slice(0, IDLE_HOLDERS_MAX) ?? [],
+      ),
+      this.#map.view(this.#nodes),
+      all > this.#nodes.length && h("p", { class: "quiet" }, rest),
+      this.#timeline.view(),
       waiting,
+      running,
       tableSection("Newest sweeps", sweepColumns, this.#sweeps),
       ended,
-      tableSection("Use in the last 7 days", usageColumns, this.#usage),
     );
   }
 }
@@ -97,9 +101,57 @@ const sweepColumns: readonly Column<Sweep>[] = [
   { title: "Trials", of: progressOf, look: "reason" },
 ];
 
-const usageColumns: readonly Column<Usage["lines"][number]>[] = [
-  { title: "User", of: ({ by }) => by[0] },
-  { title: "Jobs", of: ({ jobs }) => jobs, look: "numeric" },
-  { title: "GPU hours", of: ({ gpuHours }) => gpuHours.toFixed(1), look: "numeric" },
-  { title: "Slot hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "numeric" },
+const idleColumns: readonly Column<IdleJob>[] = [
+  { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
+  { title: "Name", of: ({ name }) => name, look: "name" },
+  { title: "User", of: ({ user }) => user },
+  { title: "Idle GPUs", of: ({ gpus }) => gpus, look: "numeric" },
+  { title: "Since", of: ({ sinceMs }) => ago(sinceMs) },
 ];
+
+function summary(
+  { gpus, gpusUsed, gpuActivity, jobsByState }: Mesh,
+  nodes: number,
+  states: readonly string[],
+): ComponentChild {
+  const { computing = 0, idle = 0 } = gpuActivity ?? {};
+  const { queued = 0, running = 0 } = jobsByState;
+  return tiles([
+    gpus > 0 && ["GPUs allocated", gpusUsed, meter(gpusUsed, gpus, `of ${gpus}`)],
+    computing + idle > 0 && ["GPUs computing", computing, meter(computing, gpus, `${idle} idle`)],
+    ["Jobs waiting", queued, `${running} running`],
+    ["Nodes", nodes, states.join(", ")],
+  ]);
+}
+
+/** Notes ask for no action, and are left to `gpumesh doctor`. */
+function attention({ findings, more }: ListFindingsReply): ComponentChild {
+  const items = findings
+    .filter(({ grade }) => grade !== "note")
+    .map(({ grade, what, why, cure }) =>
+      h(
+        "p",
+        { class: `finding ${grade}`, title: `So ${why}.` },
+        h("b", null, grade),
+        " ",
+        withLinks(what),
+
+        h("code", null, cure),
+      ),
+    );
+  const folded = items.slice(FINDINGS_OPEN_MAX);
+  return (
+    items.length > 0 && [
+      h("h2", null, "Needs attention"),
+      items.slice(0, FINDINGS_OPEN_MAX),
+      folded.length > 0 &&
+        h(
+          "details",
+          null,
+          h("summary", null, `${folded.length} more`),
+          folded,
+          more > 0 && `For ${more} others: gpumesh doctor`,
+        ),
+    ]
+  );
+}

@@ -10,6 +10,9 @@ import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";
 import { SweepPage } from "./sweep-page.ts";
+import { NodesPage } from "./nodes-page.ts";
+import { PoolsPage } from "./pools-page.ts";
+import { UsagePage } from "./usage-page.ts";
 
 /** The page that the link names. It fetches its data on demand, and renders it. */
 interface Page {
@@ -28,6 +31,14 @@ const pages: Readonly<Record<Kind, (name: string, changed: () => void) => Page>>
   sweep: (id, changed) => new SweepPage(Number(id), changed),
 };
 
+/** The pages of the menu, each at `#/name`. */
+const menu: Readonly<Record<string, () => Page>> = {
+  Nodes: () => new NodesPage(readAgain),
+  Pools: () => new PoolsPage(),
+  Usage: () => new UsagePage(readAgain),
+  Mesh: () => new MeshPage(),
+};
+
 /** How often a page asks for output, and for everything while the watch is broken. */
 const ASK_EVERY_MS = 700;
 /** How often it reads without a delta: times and the use of GPUs change without any. */
@@ -36,7 +47,7 @@ const REFRESH_EVERY_MS = 5_000;
 const PAUSE_PER_WORK = 9;
 const BURST_MS = 300;
 
-let page = pageAt(location.hash);
+let page = pageAt(place());
 /** A screen reader begins at the heading of a page that somebody has opened. */
 let isNew = false;
 let trouble = "";
@@ -55,19 +66,35 @@ function debtMs(): number {
   return Math.max(0, paidUntilMs - PAUSE_PER_WORK * BURST_MS - performance.now());
 }
 
+/** Also if a read is under way, which began before the user's change. */
+function readAgain(): void {
+  hasChanged = true;
+  wake();
+}
+
+/** The hash without its filters. */
+function place(): string {
+  return location.hash.replace(/\?.*/, "");
+}
+
+function menuLink(name: string): ComponentChild {
+  const href = `#/${name.toLowerCase()}`;
+  return h("a", { href, "aria-current": href === place() && "page" }, name);
+}
+
 function pageAt(hash: string): Page {
-  if (hash === "#/mesh") return new MeshPage();
+  for (const [name, open] of Object.entries(menu)) if (hash === `#/${name.toLowerCase()}`) return open();
   const [, kind = "", name = ""] = /^#\/([a-z]+)\/([\w.-]{1,253})$/.exec(hash) ?? [];
-  return Object.hasOwn(pages, kind) ? pages[kind as Kind](name, () => wake()) : new Overview();
+  return Object.hasOwn(pages, kind) ? pages[kind as Kind](name, readAgain) : new Overview(readAgain);
 }
 function draw(): void {
   document.title = `${page.title} · gpumesh`;
   const isAtEnd = logs().map((log) => log.scrollHeight - log.scrollTop - log.clientHeight < 40);
-  const links = h("nav", null, h("a", { href: "#/" }, "gpumesh"), h("a", { href: "#/mesh" }, "Mesh"));
+  const links = h("nav", null, h("a", { href: "#/" }, "gpumesh"), Object.keys(menu).map(menuLink));
   const warning = trouble !== "" && !needsToken && h("p", { role: "alert" }, trouble);
   const main = needsToken ? logInView(trouble, () => wake()) : page.view();
   render(
-    [h("header", null, links, warning, logOutButton()), h("main", { key: location.hash }, main)],
+    [h("header", null, links, warning, logOutButton()), h("main", { key: place() }, main)],
     document.body,
   );
   // A log stays at its end unless somebody has scrolled up.
@@ -87,7 +114,7 @@ function rest(ms: number): Promise<void> {
 }
 
 addEventListener("hashchange", () => {
-  page = pageAt(location.hash);
+  page = pageAt(place());
   isNew = true;
   draw();
   scrollTo(0, 0);

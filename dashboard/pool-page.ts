@@ -6,18 +6,27 @@ import type { PlanPoolReply__Output as ScalingPlan } from "../proto/gen/gpumesh/
 import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolMachine__Output as PoolMachine } from "../proto/gen/gpumesh/v1/PoolMachine.ts";
 import { actionButton, type Action } from "./actions.ts";
-import { call, Refusal } from "./calls.ts";
+import { call, Refusal, unlessTooOld } from "./calls.ts";
 import { stateMark } from "./job-table.ts";
 import { linksTo, linkTo, withLinks } from "./links.ts";
-import { gpuLegend, nodeList, readNodes } from "./node-list.ts";
+import { readNodes } from "./node-list.ts";
 import { facts, tableSection, type Column } from "./table.ts";
 import { time } from "./words.ts";
+import type { PoolHistory__Output as PoolHistory } from "../proto/gen/gpumesh/v1/PoolHistory.ts";
+import { ago, meter, tiles } from "./amounts.ts";
+import { Chart } from "./chart.ts";
+import { titleBar, type Period } from "./choice.ts";
+import { GpuMap } from "./gpu-map.ts";
+import { GpuTimeline } from "./gpu-timeline.ts";
 
 /** A pool: its nodes, and the machines that the mesh makes for it. */
 export class PoolPage {
   readonly title: string;
   readonly #name: string;
   readonly #changed: () => void;
+  readonly #map: GpuMap;
+  readonly #timeline: GpuTimeline;
+  #history: PoolHistory | null = null;
   #pool: Pool | null = null;
   #nodes: readonly Node[] = [];
   /** Null for a pool for which the mesh makes no machines. */
@@ -27,6 +36,8 @@ export class PoolPage {
     this.title = `Pool ${name}`;
     this.#name = name;
     this.#changed = changed;
+    this.#map = new GpuMap(changed);
+    this.#timeline = new GpuTimeline(changed);
   }
 
   async readOn(): Promise<void> {
@@ -34,7 +45,12 @@ export class PoolPage {
     const [{ pools }, nodes] = await Promise.all([call<PoolList>("ListPools"), readNodes(name)]);
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined) throw new Refusal({ code: "not_found", message: `there is no pool ${name}` });
-    this.#scalingPlan = pool.plan === null ? null : await call<ScalingPlan>("PlanPool", { pool: name });
+    const { sinceMs } = this.#timeline.period;
+    [this.#scalingPlan, this.#history] = await Promise.all([
+      pool.plan && call<ScalingPlan>("PlanPool", { pool: name }),
+      pool.plan && unlessTooOld(call<PoolHistory>("GetPoolHistory", { pool: name, sinceMs })),
+      this.#timeline.readOn(nodes),
+    ]);
     this.#pool = pool;
     this.#nodes = nodes;
   }
@@ -46,18 +62,50 @@ export class PoolPage {
     return h(
       "div",
       null,
-      h("h1", { tabIndex: -1 }, this.title),
+      titleBar(
+        h("h1", { tabIndex: -1 }, this.title),
+        actionButton(isDrained ? resume(pool) : drain(pool), this.#changed),
+      ),
       h("p", { class: "lead" }, withLinks(leadOf(pool))),
-      actionButton(isDrained ? resume(pool) : drain(pool), this.#changed),
       factsView(pool, this.#scalingPlan),
-      h("h2", null, "Nodes ", h("small", null, pool.nodes)),
-      nodeList(this.#nodes),
-      pool.gpus > 0 && gpuLegend,
+      this.#history !== null && historyView(this.#history, this.#timeline.period),
+      this.#map.view(this.#nodes),
+      this.#timeline.view(),
       tableSection("Machines", machineColumns, pool.machines),
-      this.#scalingPlan !== null &&
-        tableSection("What the mesh does next", nextColumns, this.#scalingPlan.machines),
+      this.#scalingPlan !== null && tableSection("Scaling plan", nextColumns, this.#scalingPlan.machines),
     );
   }
+}
+
+export function gpusAllocated({ gpus, gpusUsed }: Pool): ComponentChild {
+  return gpus === 0 || gpusUsed === undefined ? "" : meter(gpusUsed, gpus);
+}
+
+export function costNow({ plan, machines }: Pool): string {
+  const paid = machines.filter(({ state }) => state !== "asked").length;
+  return plan?.pricePerHour ? `${(plan.pricePerHour * paid).toFixed(2)} an hour` : "";
+}
+
+function historyView(
+  { fromMs, untilMs, counts, evictions, machineHours, cost }: PoolHistory,
+  period: Period,
+): ComponentChild {
+  const lines = (["dedicated", "spot"] as const).map((name) => ({
+    name,
+    points: counts.flatMap((count, index) =>
+      [count.atMs, counts[index + 1]?.atMs ?? untilMs].map((ms) => [ms, count[name]] as const),
+    ),
+  }));
+  const last = evictions.at(-1);
+  return [
+    titleBar(h("h2", null, "History"), period.view("Period of the history")),
+    tiles([
+      ["Machine-hours", machineHours.toFixed(1), ["since ", ago(fromMs)]],
+      cost !== undefined && ["Cost", cost.toFixed(2), "at the pool's present price"],
+      ["Evictions", evictions.length, last !== undefined && [`last: ${last.machine}, `, ago(last.atMs)]],
+    ]),
+    h(Chart, { title: "Machines", lines, xText: time, yText: String, yMost: 1 }),
+  ];
 }
 
 function leadOf({ trouble, leaving, nodes, ready }: Pool): string {
@@ -77,16 +125,15 @@ function drain({ name }: Pool): Action {
 
 function resume({ name }: Pool): Action {
   const request = (): object => ({ pool: name });
-  return { title: "Let it take jobs again", needs: "operator", call: "ResumeNodes", request };
+  return { title: "Resume", needs: "operator", call: "ResumeNodes", request };
 }
 
 function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild {
-  const { plan, machines } = pool;
+  const { plan } = pool;
   const price = scalingPlan?.pricePerHour ?? plan?.pricePerHour ?? 0;
-  const paid = machines.filter(({ state }) => state !== "asked").length;
   const limits = (least = 0, most = 0): string => (most === 0 ? "" : `${least} to ${most}`);
   return facts([
-    ["GPUs", pool.gpus],
+    ["GPUs allocated", gpusAllocated(pool)],
     ["Goes first", pool.order === "need" ? "the smaller job" : "the earlier job"],
     ["Set-up task", pool.setupTask],
     ["Health checks", pool.healthChecks.join(", ")],
@@ -96,16 +143,16 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
     ["Dedicated", limits(plan?.dedicatedLeast, plan?.dedicatedMost)],
     ["Spot", limits(plan?.spotLeast, plan?.spotMost)],
     ["Price of a machine", price === 0 ? "" : `${price.toFixed(2)} an hour`],
-    ["Cost now", price === 0 ? "" : `${(price * paid).toFixed(2)} an hour`],
-    ["Jobs that get no machine", scalingPlan === null ? "" : linksTo("job", scalingPlan.unserved)],
+    ["Cost now", costNow(pool)],
+    ["Jobs that get no machine", scalingPlan?.unserved.length ? linksTo("job", scalingPlan.unserved) : ""],
   ]);
 }
 
 const machineColumns: readonly Column<PoolMachine>[] = [
   { title: "Machine", of: ({ name, state }) => (state === "joined" ? linkTo("node", name) : name) },
   { title: "Kind", of: ({ spot }) => (spot ? "spot" : "dedicated") },
-  { title: "Since", of: ({ sinceMs }) => time(sinceMs) },
-  { title: "Idle since", of: ({ idleSinceMs }) => time(idleSinceMs) },
+  { title: "Since", of: ({ sinceMs }) => ago(sinceMs) },
+  { title: "Idle since", of: ({ idleSinceMs }) => ago(idleSinceMs) },
   { title: "State", of: ({ state, reason }) => [stateMark({ state }), withLinks(reason)], look: "reason" },
 ];
 
@@ -113,6 +160,6 @@ const nextColumns: readonly Column<PlannedMachine>[] = [
   { title: "Machine", of: ({ name }) => name || "a new one" },
   { title: "Kind", of: ({ spot }) => (spot ? "spot" : "dedicated") },
   { title: "Step", of: ({ action }) => action },
-  { title: "When", of: ({ atMs }) => time(atMs) },
+  { title: "When", of: ({ atMs }) => ago(atMs) },
   { title: "Reason", of: ({ reason }) => withLinks(reason), look: "reason" },
 ];

@@ -1,6 +1,6 @@
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
+import { execFileSync, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axe from "axe-core";
@@ -16,13 +16,22 @@ const hostile = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 /** A folder for pictures of all pages. */
 const pictures = process.env["GPUMESH_TEST_PICTURES"];
 const folder = mkdtempSync(join(tmpdir(), "gm-page-"));
+/** Nodes send their readings every 5 s. */
+const PATIENT = { timeout: 60_000 };
 let mesh: TestMesh;
 let dashboard: ChildProcess;
 let browser: Browser;
 let link = "";
 
 beforeAll(async () => {
-  await writeFakeNvidiaSmi(folder, { xml: samplePath("xml/nvidia-k8stest-mock-qx-a100-healthy.xml") });
+  // Of each node's two GPUs, the second is idle.
+  const busy = readFileSync(samplePath("xml/nvidia-k8stest-mock-qx-a100-healthy.xml"), "utf8");
+  const xml = join(folder, "gpus.xml");
+  writeFileSync(
+    xml,
+    busy.replace(/(.*<gpu_util>)50/s, (_, before: string) => `${before}0`),
+  );
+  await writeFakeNvidiaSmi(folder, { xml });
   const environment = (): Record<string, string> => ({ PATH: `${folder}:${process.env["PATH"] ?? ""}` });
   mesh = await TestMesh.start({
     daemons: 2,
@@ -60,6 +69,9 @@ const pages = {
   "node/n1": "became ",
   "pool/default": "take jobs",
   "sweep/3": "0.01",
+  nodes: "draining",
+  pools: "joined by hand",
+  usage: "By week",
   mesh: "Voters",
 };
 
@@ -89,6 +101,58 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
   });
 });
 
+it("the overview names the holder of an idle GPU, and counts as the CLI does", async () => {
+  await expect.poll(async () => (await mesh.client.status()).gpuActivity?.idle, PATIENT).toBe(1);
+  const page = await browser.newPage();
+  await page.goto(link);
+  const { submittedBy } = await mesh.client.job(1);
+  await expect
+    .poll(() => firstRow(page, "Idle GPUs"), PATIENT)
+    .toEqual(["1", "train", submittedBy, "1", expect.stringContaining("ago")]);
+  const status = cli("status");
+  expect(status).toContain(`${await tile(page, "GPUs allocated")} of 4 used`);
+  expect(status).toContain(`${await tile(page, "GPUs computing")} computing, 1 idle`);
+  await page.getByRole("button", { name: "user" }).click();
+  await page.reload();
+  await page.getByRole("button", { name: "user", pressed: true }).waitFor();
+  await page.close();
+});
+
+it("a node's readings and timeline, and the idle share, are those of the CLI", async () => {
+  await expect.poll(async () => (await mesh.client.usage([]))[0]?.idleShare, PATIENT).toBe(0.5);
+  const node = (await mesh.client.job(1)).attempts[0]?.parts[0]?.node ?? "";
+  const page = await browser.newPage();
+  await page.goto(`${link}#/node/${node}`);
+  await page.getByTitle(/job 1 train .*\sGPU 0, 1 /).waitFor();
+  expect(cli("node", "history", node)).toMatch(/^0[-,]1 +1 +train /m);
+  const [utilization, , power, heat = ""] = (await firstRow(page, "Utilization")).slice(3);
+  expect(cli("node", "show", node)).toMatch(
+    new RegExp(`^0 +${utilization} .* ${power} +${heat.replace("°", "")}`, "m"),
+  );
+  await page.getByRole("link", { name: "Usage" }).click();
+  expect(cli("usage", "--by", "user")).toContain(` ${await tile(page, "Idle")}\n`);
+  await page.close();
+});
+
+it("the overview gets the findings of gpumesh doctor", async () => {
+  const page = await browser.newPage();
+  const reply = page.waitForResponse(/ListFindings$/);
+  await page.goto(link);
+  const { findings } = (await (await reply).json()) as { readonly findings: readonly object[] };
+  expect(findings).not.toEqual([]);
+  // Its exit code depends on the findings.
+  const { stdout } = spawnSync(process.execPath, [
+    cliProgram,
+    "--context",
+    mesh.contextDir,
+    "doctor",
+    "-o",
+    "json",
+  ]);
+  expect(JSON.parse(stdout.toString())).toEqual({ findings });
+  await page.close();
+});
+
 it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {
   const { url, token } = await mesh.client.createApiToken("viewer", { role: "reader" });
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
@@ -110,8 +174,7 @@ it("the HTTPS port shows the page to those who have a token, with the buttons of
 });
 
 it("a link logs in the first browser that opens it, and is no token", async () => {
-  const words = ["--context", mesh.contextDir, "api-token", "create", "guest", "--role", "reader", "--link"];
-  const printed = execFileSync(process.execPath, [cliProgram, ...words], { encoding: "utf8" });
+  const printed = cli("api-token", "create", "guest", "--role", "reader", "--link");
   const [url = "", token = ""] = printed.trim().split("/#link=");
   const open = (): Promise<Page> => browser.newPage({ ignoreHTTPSErrors: true });
   const [first, second] = [await open(), await open()];
@@ -170,6 +233,21 @@ it("the overview shows new jobs by itself", async () => {
   }
   console.log(`From a submit until the overview shows the job: ${times.join(", ")} ms`);
 });
+
+function cli(...words: readonly string[]): string {
+  return execFileSync(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words], {
+    encoding: "utf8",
+  });
+}
+
+function tile(page: Page, title: string): Promise<string> {
+  return page.locator(`.tiles dt:text-is("${title}") + dd`).innerText();
+}
+
+/** The cells of the first row of the table that has this column. */
+function firstRow(page: Page, column: string): Promise<readonly string[]> {
+  return page.locator(`table:has(th:text-is("${column}")) tbody tr:first-child td`).allTextContents();
+}
 
 function task(commandLine: string): object {
   return { customToolkitSettings: { commandLine } };

@@ -1,0 +1,87 @@
+import { h, type ComponentChild } from "preact";
+import type { GetUsageReply__Output as GetUsageReply } from "../proto/gen/gpumesh/v1/GetUsageReply.ts";
+import type { UsageLine__Output as UsageLine } from "../proto/gen/gpumesh/v1/UsageLine.ts";
+import { meter, percent, tiles } from "./amounts.ts";
+import { call } from "./calls.ts";
+import { Choice, titleBar } from "./choice.ts";
+import { tableSection, type Column } from "./table.ts";
+
+const KEYS = { user: "User", workspace: "Workspace", pool: "Pool" };
+const DAY_MS = 86_400_000;
+const ROWS_MAX = 200;
+/** Each sum visits all jobs. */
+const READ_EVERY_MS = 60_000;
+
+/** The report of `gpumesh usage`. */
+export class UsagePage {
+  readonly title = "Usage";
+  readonly #by: Choice<keyof typeof KEYS>;
+  readonly #since: Choice<`${number}d`>;
+  #read = { query: "", atMs: 0 };
+  #sums: readonly (readonly UsageLine[])[] | null = null;
+
+  constructor(changed: () => void) {
+    this.#by = new Choice("by", ["user", "workspace", "pool"], changed);
+    this.#since = new Choice("since", ["90d", "30d", "7d"], changed);
+  }
+
+  async readOn(): Promise<void> {
+    const [key, since] = [this.#by.value, this.#since.value];
+    const query = `${key} ${since}`;
+    if (query === this.#read.query && performance.now() - this.#read.atMs < READ_EVERY_MS) return;
+    const sinceMs = Date.now() - Number(since.slice(0, -1)) * DAY_MS;
+    const replies = await Promise.all(
+      [[], [key], ["week", key]].map((by) => call<GetUsageReply>("GetUsage", { by, sinceMs })),
+    );
+    this.#sums = replies.map(({ lines }) =>
+      lines.toSorted((a, b) => b.gpuHours - a.gpuHours || b.slotHours - a.slotHours),
+    );
+    this.#read = { query, atMs: performance.now() };
+  }
+
+  view(): ComponentChild {
+    if (this.#sums === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    const [[total] = [], byKey = [], byWeek = []] = this.#sums;
+    const key = this.#by.value;
+    const heading = titleBar(
+      h("h1", { tabIndex: -1 }, this.title),
+      this.#by.view("Group by"),
+      this.#since.view("Period"),
+    );
+    if (total === undefined) return [heading, h("p", { class: "quiet" }, "No job ran in this period.")];
+    return [
+      heading,
+      tiles([
+        ["GPU-hours", total.gpuHours.toFixed(1), `${total.slotHours.toFixed(1)} slot-hours`],
+        total.idleShare !== undefined && ["Idle", percent(total.idleShare), "of the sampled GPU time"],
+        ["Jobs", total.jobs, `${total.succeeded} succeeded`],
+      ]),
+      usageTable(`By ${key}`, [KEYS[key]], byKey),
+      usageTable(
+        "By week",
+        ["Week of", KEYS[key]],
+        byWeek.toSorted(({ by: [a = ""] }, { by: [b = ""] }) => b.localeCompare(a)),
+      ),
+      h(
+        "p",
+        { class: "quiet" },
+        byWeek.length > ROWS_MAX && `A table shows at most ${ROWS_MAX} rows. `,
+        "A job counts in the week in which it ended. In a terminal: ",
+        h("code", null, `gpumesh usage --by week,${key} --since ${this.#since.value}`),
+      ),
+    ];
+  }
+}
+
+function usageTable(title: string, keys: readonly string[], lines: readonly UsageLine[]): ComponentChild {
+  const most = Math.max(...lines.map(({ gpuHours }) => gpuHours));
+  const columns: readonly Column<UsageLine>[] = [
+    ...keys.map((key, index): Column<UsageLine> => ({ title: key, of: ({ by }) => by[index] || "(others)" })),
+    { title: "Jobs", of: ({ jobs }) => jobs, look: "numeric" },
+    { title: "Succeeded", of: ({ succeeded }) => succeeded, look: "numeric" },
+    { title: "Slot-hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "numeric" },
+    { title: "Idle", of: ({ idleShare }) => idleShare !== undefined && percent(idleShare), look: "numeric" },
+    { title: "GPU-hours", of: ({ gpuHours }) => meter(gpuHours, most, gpuHours.toFixed(1)), look: "numeric" },
+  ];
+  return tableSection(title, columns, lines.slice(0, ROWS_MAX));
+}
