@@ -175,8 +175,8 @@ function answerOf(
     const stream = requestStream === true ? call(options) : call(message, options);
     stream.on("error", done).on("end", () => done(null));
     stream.resume();
-    // It would wait for the upload.
-    if (name === "PutTree") stream.once("data", () => stream.cancel());
+    // These would stay open until the deadline.
+    if (name === "PutTree" || name === "WatchMesh") stream.once("data", () => stream.cancel());
     if (requestStream === true) {
       stream.write({ open: {} });
       stream.end();
