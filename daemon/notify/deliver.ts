@@ -65,7 +65,11 @@ function documentOf({ mesh, events, more }: Told): object {
       .replaceAll("&", "&amp;")
       .replaceAll("<", "&lt;")
       .replaceAll(">", "&gt;"),
-    events: events.map(({ at, job, released: _released, machine: _machine, ...event }) => ({ ...event, atMs: at, ...(job && { jobId: job }) })),
+    events: events.map(({ at, job, released: _released, machine: _machine, ...event }) => ({
+      ...event,
+      atMs: at,
+      ...(job && { jobId: job }),
+    })),
     more,
   };
 }
