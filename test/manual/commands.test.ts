@@ -84,6 +84,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
   [/confirm-dead/, /Make sure that the machine is off/],
   [/mesh upgrade/, /Upgrade one machine first/],
+  [/pool history/, /the mesh makes no machines for pool h100/],
 ];
 
 /** Changes that another page would notice, and the commands that undo them when the page ends. */
