@@ -88,7 +88,7 @@ const API_CALLS = {
   SubmitJob: { role: "contributor", scope: "handler" },
   SubmitJobs: { role: "contributor", scope: "handler" },
   CancelJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
-  ChangeJob: { role: "contributor", scope: { jobId: "job", pool: "pool" } },
+  ChangeJob: { role: "contributor", scope: { jobId: "job", pool: "pool" }, dashboard: true },
   RemoveJobs: { role: "contributor", scope: { jobIds: "job" } },
   NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false },
   // An upload is audited through the call that uses it.
@@ -98,7 +98,7 @@ const API_CALLS = {
   CreateSweep: { role: "contributor", scope: "handler" },
   StopSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true },
   ResubmitJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
-  ResumeJob: { role: "contributor", scope: { jobId: "job" } },
+  ResumeJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
   ResubmitSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true },
   // Into a job. A command on a node itself needs the role operator.
   Tunnel: { role: "contributor", scope: "handler", route: "local" },
