@@ -1,7 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { DataFolder } from "./data-folder.ts";
+
+const STAND_IN_FOLDER = "fake-gpus";
 
 /** Gives the daemon of this folder GPUs that exist only in the answers of a stand-in for nvidia-smi. */
 export function writeFakeGpus(folder: DataFolder, count: number): void {
@@ -17,11 +19,17 @@ export function countFakeGpus(folder: DataFolder): number {
   return existsSync(file) ? readFileSync(file, "utf8").split("\n").length - 1 : 0;
 }
 
-/** If the folder has fake GPUs, changes PATH so that they hide the machine's own. */
+/**
+ * If the folder has fake GPUs, changes PATH so that they hide the machine's own. A pool's machine inherits PATH from the
+ * daemon that started it, and must not report that one's GPUs.
+ */
 export function useFakeGpus(folder: DataFolder, env: NodeJS.ProcessEnv): void {
-  if (countFakeGpus(folder) > 0) env["PATH"] = `${standInFolder(folder)}:${env["PATH"] ?? "/usr/bin:/bin"}`;
+  const own = countFakeGpus(folder) > 0 ? [standInFolder(folder)] : [];
+  const inherited = (env["PATH"] ?? "/usr/bin:/bin").split(":");
+  const kept = inherited.filter((dir) => basename(dir) !== STAND_IN_FOLDER);
+  if (own.length > 0 || kept.length < inherited.length) env["PATH"] = [...own, ...kept].join(":");
 }
 
 function standInFolder(folder: DataFolder): string {
-  return join(folder.path, "fake-gpus");
+  return join(folder.path, STAND_IN_FOLDER);
 }
