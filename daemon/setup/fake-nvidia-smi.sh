@@ -17,14 +17,17 @@ report() {
 }
 
 # A GPU looks busy while a process has its uuid in the environment, as a job has in CUDA_VISIBLE_DEVICES.
+# Its utilization wavers below that process's FAKE_GPU_PERCENT.
 sample() {
-  busy=$(grep -ahosFf "$uuids" /proc/[0-9]*/environ || true)
-  while read -r uuid; do
-    case $busy in
-      *"$uuid"*) echo "$uuid, 95 %, 61440 MiB, 65, 350 W" ;;
-      *) echo "$uuid, 0 %, 0 MiB, 30, 60 W" ;;
-    esac
-  done <"$uuids"
+  grep -aHos -f "$uuids" -e 'FAKE_GPU_PERCENT=[0-9]*' /proc/[0-9]*/environ | awk -F '[:=]' '
+    BEGIN { srand() }
+    NF == 3 { percent[$1] = $3 > 100 ? 100 : $3 }
+    NF == 2 { holder[$2] = $1 }
+    NF == 1 {
+      level = !($1 in holder) ? 0 : (holder[$1] in percent) ? percent[holder[$1]] : 95
+      use = int(level * (1 - rand() / 10) + 0.5)
+      printf "%s, %d %%, %d MiB, %d, %d W, 400 W\n", $1, use, 720 * level, 30 + 0.4 * use, 60 + 3 * use
+    }' - "$uuids"
 }
 
 case $* in
@@ -32,7 +35,7 @@ case $* in
   '' | -L) awk -v name="$name" '{ printf "GPU %d: %s (UUID: %s)\n", NR - 1, name, $0 }' "$uuids" ;;
   --query-compute-apps=* | --gpu-reset*) ;;
   --query-gpu=*' --format=csv -l '*)
-    echo 'uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W]'
+    echo 'uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W], power.limit [W]'
     while :; do
       sample
       sleep "$4"

@@ -1,80 +1,66 @@
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connectMesh } from "../../cli/client/client.ts";
+import { parseArgs } from "node:util";
+import type { Page } from "playwright-core";
 import { repositoryRoot } from "../machine.ts";
-import { cliProgram } from "../programs.ts";
 import { launchChromium } from "./chromium.ts";
+import { startDashboard } from "./dashboard.ts";
 
-// `npm run pictures` makes the pictures in docs/images from a busy development mesh with fake GPUs.
+// Takes pictures of this checkout's dashboard on the mesh of `npm run demo`.
+//
+//   npm run pictures                                renews docs/images
+//   npm run pictures -- --out DIR overview job/1    whole pages, at two sizes and in both themes
+//   npm run pictures -- --out DIR --look phone-dark usage
 
-/** Prints a falling loss, two steps a second. */
-const TRAINING = `for step in $(seq 1200); do
-  awk "BEGIN { srand($step); print \\"step $step  loss=\\" int(1800 + 7000 / (1 + $step / 9) + 300 * rand()) / 1000 }"
-  sleep 0.5
-done`;
+const DESK = { width: 1280, height: 900 };
+const PHONE = { width: 390, height: 844 };
+const LOOKS = [
+  ["desk-light", DESK, "light"],
+  ["desk-dark", DESK, "dark"],
+  ["phone-light", PHONE, "light"],
+  ["phone-dark", PHONE, "dark"],
+] as const;
+const MANUAL = { "dashboard.png": "overview", "job.png": "job/1" };
+/** A live page is never done: its streams stay open, and its log and charts follow its heading. */
+const SETTLE_MS = 1_500;
 
-/** In the order of submission. The last one finds too few free GPUs. */
-const JOBS = [
-  { user: "nlp-team", name: "llama-pretrain", nodes: 2, gpus: 6 },
-  { user: "vision-team", name: "vit-finetune", nodes: 1, gpus: 4 },
-  { user: "speech-team", name: "whisper-eval", nodes: 1, gpus: 2 },
-  { user: "vision-team", name: "clip-embed", nodes: 1, gpus: 3 },
-  { user: "speech-team", name: "tts-train", nodes: 2, gpus: 8 },
-];
+const { values, positionals: places } = parseArgs({
+  allowPositionals: true,
+  options: { out: { type: "string", default: "." }, look: { type: "string", multiple: true } },
+});
+const context = process.env["GPUMESH_CONTEXT"];
+if (context === undefined) throw new Error("start `npm run demo`, and run the export line that it prints");
+const dashboard = await startDashboard(context);
+process.once("exit", () => dashboard.stop());
+const browser = await launchChromium();
 
-const dir = mkdtempSync(join(tmpdir(), "gm-pictures-"));
-const env = { ...process.env, GPUMESH_AGENT: "off", GPUMESH_CONTEXT: join(dir, "context") };
-
-function gpumesh(...words: readonly string[]): string {
-  return execFileSync(process.execPath, [cliProgram, ...words], { env, encoding: "utf8", stdio: "pipe" });
+async function visit(place: string, take: (page: Page) => Promise<void>): Promise<void> {
+  const page = await browser.newPage({ locale: "en-GB", viewport: DESK });
+  page.on("pageerror", (error) => console.error(`${place}: ${error.message}`));
+  page.on("console", (message) => message.type() === "error" && console.error(`${place}: ${message.text()}`));
+  await page.goto(`${dashboard.link}#/${place.replace(/^overview/, "")}`);
+  await page.locator("main h1").waitFor();
+  await page.waitForTimeout(SETTLE_MS);
+  await take(page);
+  await page.close();
 }
 
-async function submitJobs(): Promise<void> {
-  for (const user of new Set(JOBS.map((job) => job.user))) {
-    // A daemon that is not root refuses the jobs of lower roles.
-    const [, token = ""] =
-      /gpumesh login (\S+)/.exec(gpumesh("user", "create", user, "--role", "operator")) ?? [];
-    gpumesh("login", token, "--context-dir", join(dir, user));
-  }
-  for (const { user, ...job } of JOBS) {
-    const mesh = await connectMesh({ context: join(dir, user) });
-    const jobFile = { ...job, launch: { everyNode: { commandLine: TRAINING } } };
-    const submitted = await mesh.submit(JSON.stringify(jobFile)).finally(() => mesh.close());
-    if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
-  }
+async function save(page: Page, path: string, fullPage: boolean): Promise<void> {
+  // Charts follow a new size or theme in the next frame.
+  await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
+  await page.screenshot({ path, fullPage, animations: "disabled" });
+  console.log(path);
 }
 
-async function takePictures(link: string): Promise<void> {
-  const browser = await launchChromium();
-  try {
-    const page = await browser.newPage({ locale: "en-GB" });
-    const take = async (name: string, place: string, text: string, height: number): Promise<void> => {
-      await page.setViewportSize({ width: 1200, height });
-      await page.evaluate(`location.hash = "#/${place}"`);
-      await page.getByText(text).first().waitFor({ timeout: 180_000 });
-      await page.screenshot({ path: join(repositoryRoot, "docs/images", name) });
-      console.log(`docs/images/${name}`);
-    };
-    await page.goto(link);
-    // By that step the charts have several samples of the GPUs.
-    await take("job.png", "job/1", "step 70 ", 850);
-    await take("dashboard.png", "", "of 24 GPUs in use", 775);
-  } finally {
-    await browser.close();
-  }
-}
-
-try {
-  gpumesh("up", "--dev", "3", "--fake-gpus", "8", "--slots", "64", "--data", dir);
-  await submitJobs();
-  const dashboard = spawn(process.execPath, [cliProgram, "dashboard"], { env });
-  const [link] = (await once(dashboard.stdout, "data")) as [Buffer];
-  await takePictures(link.toString().trim()).finally(() => dashboard.kill());
-  gpumesh("job", "cancel", `1-${JOBS.length}`);
-} finally {
-  gpumesh("up", "--stop", "--data", dir);
-  rmSync(dir, { recursive: true, maxRetries: 10 });
-}
+if (places.length === 0)
+  for (const [name, place] of Object.entries(MANUAL))
+    await visit(place, (page) => save(page, join(repositoryRoot, "docs/images", name), false));
+for (const place of places)
+  await visit(place, async (page) => {
+    for (const [look, size, colorScheme] of LOOKS.filter(([name]) => values.look?.includes(name) ?? true)) {
+      await page.setViewportSize(size);
+      await page.emulateMedia({ colorScheme });
+      await save(page, join(values.out, `${place.replaceAll(/\W+/g, "-")}-${look}.png`), true);
+    }
+  });
+await browser.close();
+dashboard.stop();
