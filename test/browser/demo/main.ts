@@ -11,7 +11,7 @@ import { cliProgram } from "../../programs.ts";
 // `npm run demo` runs a busy mesh with fake GPUs until Ctrl-C, for work on the dashboard.
 
 const TRAIN = "sh train.sh --epochs 20000 --pause 4";
-const SEARCH = "--param lr=0.001,0.0003,0.004,0.00005,0.02 --param batch=64,256 --metric val_loss --minimize";
+const SEARCH = "--param lr=0.00005,0.004,0.02,0.001,0.0003,0.0001 --param batch=256,64 --metric val_loss --minimize";
 
 /** User, options and command, in the order of submission. */
 const WORK = [
@@ -22,7 +22,7 @@ const WORK = [
   ["speech-team", "run --name whisper-eval --gpus 2 --env FAKE_GPU_PERCENT=38", TRAIN],
   ["speech-team", "run --name tts-train --nodes 2 --gpus 8 --priority low", TRAIN],
   ["nlp-team", "run --name llama-eval --gpus 1 --after 1", TRAIN],
-  ["nlp-team", "run --name tokenize --pool cloud", "sleep 120"],
+  ["nlp-team", "run --name tokenize --pool cloud --nodes 2", "sleep 120"],
   [
     "vision-team",
     `run --name lr-search --gpus 1 --checkpoint out ${SEARCH} --early-stopping 8`,
@@ -35,7 +35,7 @@ const WORK = [
   ],
   [
     "nlp-team",
-    "run --name seeds --gpus 1 --array 0-199%4",
+    "run --name seeds --gpus 1 --array 0-59%4",
     "[ $((GPUMESH_ARRAY_INDEX % 7)) != 3 ] && sh train.sh --epochs $((1 + GPUMESH_ARRAY_INDEX)) --pause 9",
   ],
 ] as const;
@@ -86,7 +86,7 @@ try {
   await writeProject();
   await Promise.all([...new Set(WORK.map(([user]) => user))].map(addUser));
   const machine = { provider: "local", cpus: 16, memoryMib: 1_024, pricePerHour: 3.67 };
-  await mesh.client.createPool("cloud", { ...machine, spotMost: 4, idleSeconds: 60 });
+  await mesh.client.createPool("cloud", { ...machine, dedicatedLeast: 1, dedicatedMost: 1, spotMost: 4, idleSeconds: 60 });
   for (const [user, options, command] of WORK) {
     const words = [...options.split(" "), "--workdir", ".", "--detach", "--", command];
     console.log(`${(await gpumesh(words, join(mesh.dir, user))).trim()}: ${options}`);
