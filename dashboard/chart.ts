@@ -1,76 +1,140 @@
-import { Component, h, type ComponentChild } from "preact";
+import { Component, createRef, h, type ComponentChild } from "preact";
+import uPlot from "uplot";
 
 export interface Series {
   readonly name: string;
   /** By rising x. */
   readonly points: readonly (readonly [x: number, y: number])[];
+  /** Drawn in grey, and left out of the legend. */
+  readonly isFaded?: boolean;
 }
 
-interface Axes {
+interface Props {
   readonly title: string;
   readonly lines: readonly Series[];
   readonly xText: (x: number) => string;
   readonly yText: (y: number) => string;
   /** The y axis includes 0 and this. */
   readonly yMost?: number;
+  /** x is Unix ms. */
+  readonly isTime?: boolean;
+  /** Steps are for counts. Bars are stacked, and all their series have the same, evenly spaced x. */
+  readonly shape?: "steps" | "bars";
 }
 
-const WIDTH = 600;
-const HEIGHT = 150;
+const HUES = [255, 65, 165, 320, 210, 115, 5, 290];
+const HEIGHT = 200;
+const FONT = "12px system-ui, sans-serif";
+const CHARACTER_WIDTH = 7.5;
+const WHOLE_STEPS = Array.from({ length: 13 }, (_, power) =>
+  [1, 2, 5].map((step) => step * 10 ** power),
+).flat();
 
-/** Lines over time or steps, with their values where the pointer is, or else at the end. */
-export class Chart extends Component<Axes, { at: number | null }> {
-  override state = { at: null };
+/** Series with their values at the cursor, or else at the end. Dragging zooms in, and a double click out. */
+export function Chart(props: Props): ComponentChild {
+  // A plot's series are fixed, so others make a new plot.
+  const key = JSON.stringify(props.lines.map(({ name, isFaded }) => [name, isFaded]));
+  return props.lines.some(({ points }) => points.length > 1) && h(Plot, { ...props, key });
+}
 
-  render({ title, lines, xText, yText, yMost = 0 }: Axes, { at }: { at: number | null }): ComponentChild {
-    const all = lines.flatMap(({ points }) => points);
-    if (lines.every(({ points }) => points.length < 2)) return null;
-    const [left, right] = rangeOf(all.map(([x]) => x));
-    const [bottom, top] = rangeOf([0, yMost, ...all.map(([, y]) => y)]);
-    const across = (x: number): number => ((x - left) / (right - left || 1)) * WIDTH;
-    const up = (y: number): number => HEIGHT - ((y - bottom) / (top - bottom || 1)) * HEIGHT;
-    const shownX = at === null ? right : left + at * (right - left);
-    const follow = (event: PointerEvent): void => {
-      const box = (event.currentTarget as Element).getBoundingClientRect();
-      this.setState({ at: Math.min(1, Math.max(0, (event.clientX - box.left) / box.width)) });
-    };
-    const drawn = lines.map(({ name, points }, index) => {
-      const path = points.map(([x, y]) => `${across(x).toFixed(1)},${up(y).toFixed(1)}`).join(" ");
-      return h("polyline", { key: name, class: "line", style: hueOf(index), points: path });
-    });
-    const marker =
-      at !== null && h("line", { class: "marker", x1: across(shownX), x2: across(shownX), y2: HEIGHT });
-    const legend = lines.map(({ name, points }, index) => {
-      const value = valueAt(points, shownX);
-      return h(
-        "li",
-        { key: name, style: hueOf(index) },
-        name,
-        " ",
-        h("b", null, value === null ? "" : yText(value)),
+class Plot extends Component<Props, { cursorX: number | null }> {
+  override state: { cursorX: number | null } = { cursorX: null };
+  readonly #host = createRef<HTMLDivElement>();
+  readonly #theme = matchMedia("(prefers-color-scheme: dark)");
+  readonly #resizes = new ResizeObserver(() => this.#fit());
+  readonly #fit = (): void =>
+    this.#plot?.setSize({ width: this.#host.current?.clientWidth ?? 0, height: HEIGHT });
+  #plot: uPlot | null = null;
+  #isZoomed = false;
+
+  override componentDidMount(): void {
+    const host = this.#host.current;
+    if (host === null) return;
+    this.#plot = new uPlot(this.#options(host), dataOf(this.props), host);
+    this.#plot.over.addEventListener("dblclick", () => (this.#isZoomed = false));
+    this.#resizes.observe(host);
+    this.#theme.addEventListener("change", this.#fit);
+  }
+
+  override componentDidUpdate({ lines }: Props): void {
+    if (lines === this.props.lines) return;
+    this.#plot?.setData(dataOf(this.props), !this.#isZoomed);
+    if (this.#isZoomed) this.#plot?.redraw();
+  }
+
+  override componentWillUnmount(): void {
+    this.#theme.removeEventListener("change", this.#fit);
+    this.#resizes.disconnect();
+    this.#plot?.destroy();
+  }
+
+  render({ title, lines, xText, yText }: Props): ComponentChild {
+    const x = this.state.cursorX ?? Math.max(...lines.map(({ points }) => points.at(-1)?.[0] ?? -Infinity));
+    const legend = lines.map((line, index) => {
+      const value = valueAt(line.points, x);
+      const style = { "--colour": colourOf(line, index) };
+      return (
+        line.isFaded !== true &&
+        h("li", { style }, line.name, " ", h("b", null, value !== null && yText(value)))
       );
     });
     return h(
       "figure",
       { class: "chart" },
-      h("figcaption", null, title, " ", h("small", null, at === null ? "now" : xText(shownX))),
-      h("span", { class: "scale" }, yText(top)),
-      h(
-        "svg",
-        {
-          viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
-          preserveAspectRatio: "none",
-          role: "img",
-          "aria-label": title,
-          onPointerMove: follow,
-          onPointerLeave: () => this.setState({ at: null }),
-        },
-        drawn,
-        marker,
-      ),
-      h("div", { class: "scale" }, h("span", null, xText(left)), h("span", null, xText(right))),
+      h("figcaption", null, title, " ", h("small", null, xText(x))),
+      h("div", { ref: this.#host, role: "img", "aria-label": title, style: { height: `${HEIGHT}px` } }),
       h("ul", { class: "legend" }, legend),
     );
+  }
+
+  #options(host: HTMLElement): uPlot.Options {
+    const { lines, shape, isTime = false } = this.props;
+    const isBars = shape === "bars";
+    const series = lines.map((line, index) => seriesOf(shape, paint(host, colourOf(line, index))));
+    return {
+      width: host.clientWidth,
+      height: HEIGHT,
+      ms: 1,
+      legend: { show: false },
+      cursor: { y: false, drag: { x: !isBars }, points: { size: isBars ? 0 : 7 } },
+      series: [{}, ...(isBars ? series.toReversed() : series)],
+      axes: this.#axes(host),
+      scales: {
+        x: { time: isTime, ...(isBars && { range: aroundBars }) },
+        y: {
+          range: (_, least, most) => [Math.min(0, least), Math.max(this.props.yMost ?? 0, most * 1.05) || 1],
+        },
+      },
+      hooks: {
+        setCursor: [({ data, cursor }) => this.setState({ cursorX: data[0][cursor.idx ?? -1] ?? null })],
+        setSelect: [({ select }) => (this.#isZoomed ||= select.width > 0)],
+      },
+    };
+  }
+
+  #axes(host: HTMLElement): uPlot.Axis[] {
+    const { shape, isTime } = this.props;
+    const common = { font: FONT, stroke: paint(host, "var(--quiet)"), ticks: { show: false } };
+    const space: uPlot.Axis.Space = (_, _axis, _least, most) =>
+      CHARACTER_WIDTH * Math.max(6, this.props.xText(Math.round(most)).length);
+    const values: uPlot.Axis.Values = (_, ticks) => ticks.map((x) => this.props.xText(x));
+    return [
+      {
+        ...common,
+        grid: { show: false },
+        size: 26,
+        ...(isTime === true ? { space: 80, values: timeLabels } : { space, incrs: WHOLE_STEPS, values }),
+        ...(shape === "bars" && { splits: underBars }),
+      },
+      {
+        ...common,
+        grid: { stroke: paint(host, "var(--line)"), width: 1 },
+        values: (_, ticks) => ticks.map((y) => this.props.yText(y)),
+        size: (_, texts: readonly string[] | null) =>
+          10 + CHARACTER_WIDTH * Math.max(2, ...(texts ?? []).map(({ length }) => length)),
+        ...(shape === "steps" && { incrs: WHOLE_STEPS }),
+      },
+    ];
   }
 }
 
@@ -79,14 +143,57 @@ export function valueAt(points: Series["points"], x: number): number | null {
   return points.findLast(([each]) => each <= x)?.[1] ?? null;
 }
 
-/** Colours that stay apart for a few lines. */
-function hueOf(index: number): { readonly "--hue": string } {
-  return { "--hue": String((250 + index * 137) % 360) };
+/** uPlot does not stack: each bar includes those below it, and is drawn before them. */
+function dataOf({ lines, shape }: Props): uPlot.AlignedData {
+  const xs = [...new Set(lines.flatMap(({ points }) => points.map(([x]) => x)))].toSorted((a, b) => a - b);
+  const maps = lines.map(({ points }) => new Map(points.filter(([, y]) => Number.isFinite(y))));
+  if (shape !== "bars") return [xs, ...maps.map((ys) => xs.map((x) => ys.get(x)))];
+  const top = (index: number, x: number): number =>
+    maps.slice(0, index + 1).reduce((sum, ys) => sum + (ys.get(x) ?? 0), 0);
+  return [xs, ...maps.map((_, index) => xs.map((x) => top(index, x))).toReversed()];
 }
 
-function rangeOf(values: readonly number[]): readonly [least: number, most: number] {
-  return [
-    values.reduce((least, value) => Math.min(least, value)),
-    values.reduce((most, value) => Math.max(most, value)),
-  ];
+function seriesOf(shape: Props["shape"], colour: () => string): uPlot.Series {
+  const paths =
+    shape === "bars" ? uPlot.paths.bars?.({ size: [0.7, 64] }) : shape && uPlot.paths.stepped?.({ align: 1 });
+  const look = shape === "bars" ? { width: 0, fill: colour } : { width: 2, stroke: colour };
+  return { ...look, ...(paths && { paths }), points: { show: false } };
+}
+
+/** In the reader's locale, with the date at midnight. */
+function timeLabels(_: uPlot, ticks: readonly number[]): string[] {
+  const timeStyle = ticks.every((ms) => ms % 60_000 === 0) ? "short" : "medium";
+  return ticks.map((ms) =>
+    new Date(ms).toLocaleString(
+      undefined,
+      new Date(ms).setHours(0, 0, 0, 0) === ms ? { day: "numeric", month: "short" } : { timeStyle },
+    ),
+  );
+}
+
+function aroundBars({ data: [xs] }: uPlot): uPlot.Range.MinMax {
+  const [first = 0, second = 1] = xs;
+  return [first - (second - first) / 2, first + (second - first) * (xs.length - 0.5)];
+}
+
+/** As many bars as there is room for get a label, counted from the last. */
+function underBars({ data: [xs], width }: uPlot): number[] {
+  const every = Math.ceil((xs.length * 70) / width);
+  return [...xs].filter((_, index) => (xs.length - 1 - index) % every === 0);
+}
+
+/** Colours that stay apart for a few lines. */
+function colourOf({ isFaded }: Series, index: number): string {
+  const hue = HUES[index] ?? (index * 137) % 360;
+  return isFaded === true
+    ? "oklch(0.6 0 0 / 35%)"
+    : `light-dark(oklch(0.65 0.15 ${hue}), oklch(0.74 0.12 ${hue}))`;
+}
+
+/** A canvas knows neither variables nor themes, so an element resolves the colour for each drawing. */
+function paint(element: HTMLElement, colour: string): () => string {
+  return () => {
+    element.style.color = colour;
+    return getComputedStyle(element).color;
+  };
 }

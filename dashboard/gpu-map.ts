@@ -24,7 +24,8 @@ export class GpuMap {
     const users = [
       ...new Set(nodes.flatMap(({ shares }) => shares.flatMap(({ user }) => user ?? []))),
     ].toSorted();
-    const cards = nodes.map((node) =>
+    const gpusFirst = nodes.toSorted((a, b) => Math.sign(b.gpus.length) - Math.sign(a.gpus.length));
+    const cards = gpusFirst.map((node) =>
       nodeCard(
         node,
         node.gpus.map((gpu) => gpuCell(gpu, node, by, users)),

@@ -96,6 +96,10 @@ function barsOf(
       left: across(fromMs - shown.fromMs),
       right: across(shown.untilMs - untilMs),
     };
-    return h("a", { class: "held", href: `#/job/${jobId}`, title, style }, `${jobId} ${name}`);
+    return h(
+      "a",
+      { class: "held", href: `#/job/${jobId}`, title, style },
+      h("span", null, `${jobId} ${name}`),
+    );
   });
 }

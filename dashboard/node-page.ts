@@ -50,14 +50,24 @@ export class NodePage {
       ),
       h("p", { class: "lead" }, withLinks(node.reason || useOf(node))),
       factsView(node),
-      tableSection("GPUs", gpuColumns(node), node.gpus),
+      filledSection("GPUs", gpuColumns(node), node.gpus),
       this.#timeline.view(),
-      tableSection("Jobs", jobColumns, node.shares),
+      filledSection("Jobs", jobColumns, node.shares),
       tableSection("RDMA ports", rdmaColumns, node.rdmaPorts),
-      tableSection("Network", networkColumns, node.interfaces),
-      tableSection("Events", eventColumns, eventsOf(node)),
+      filledSection("Network", networkColumns, node.interfaces),
+      filledSection("Events", eventColumns, eventsOf(node)),
     );
   }
+}
+
+/** Leaves out the columns that are empty in every row. */
+function filledSection<Item>(
+  title: string,
+  columns: readonly Column<Item>[],
+  items: readonly Item[],
+): ComponentChild {
+  const filled = columns.filter(({ of }) => items.map(of).some((cell) => cell !== "" && cell !== false));
+  return tableSection(title, filled, items);
 }
 
 function useOf({ gpus, slots, slotsUsed, exactSlotsUsed, shares }: Node): string {
@@ -100,12 +110,21 @@ function factsView(node: Node): ComponentChild {
   ]);
 }
 
-function gpuColumns({ shares, gpus }: Node): readonly Column<Gpu>[] {
-  const holders = ({ jobIds }: Gpu): ComponentChild =>
+function gpuColumns({ shares }: Node): readonly Column<Gpu>[] {
+  const holders = ({ jobIds, reading }: Gpu): ComponentChild =>
     shares
       .filter(({ jobId }) => jobIds.includes(jobId))
-      .map(({ jobId, user }) => h("div", null, linkTo("job", jobId), " ", user));
-  const columns: readonly Column<Gpu>[] = [
+      .map(({ jobId, user }) =>
+        h(
+          "div",
+          null,
+          linkTo("job", jobId),
+          " ",
+          user,
+          reading?.idleMs ? h("small", { class: "quiet" }, ` idle for ${span(reading.idleMs)}`) : null,
+        ),
+      );
+  return [
     { title: "GPU", of: ({ index }) => index, look: "numeric" },
     { title: "Model", of: ({ name }) => name },
     { title: "Job", of: holders },
@@ -125,7 +144,6 @@ function gpuColumns({ shares, gpus }: Node): readonly Column<Gpu>[] {
     { title: "Topology", of: ({ nearest }) => nearest.join(", "), look: "numeric" },
     { title: "Health", of: healthOf, look: "name" },
   ];
-  return columns.filter((column) => gpus.some((gpu) => column.of(gpu) !== ""));
 }
 
 function gauge(value: number | undefined, unit: string, limit?: number): ComponentChild {
@@ -167,7 +185,8 @@ const rdmaColumns: readonly Column<Node["rdmaPorts"][number]>[] = [
 
 const networkColumns: readonly Column<Interface>[] = [
   { title: "Interface", of: ({ name }) => name },
-  { title: "Address", of: ({ address, cidr }) => cidr || address },
+  { title: "Address", of: ({ address }) => address },
+  { title: "Subnet", of: ({ cidr }) => cidr },
   {
     title: "Speed",
     of: ({ speedMbps }) => (speedMbps > 0 ? `${speedMbps / 1_000} Gbit/s` : ""),

@@ -74,7 +74,12 @@ const columns: readonly Column<Node>[] = [
   },
   { title: "Utilization", of: meanUtilization, look: "numeric" },
   { title: "Slots", of: (node) => meter(node.exactSlotsUsed ?? node.slotsUsed, node.slots), look: "numeric" },
-  { title: "State", of: (node) => [stateMark(node), withLinks(node.reason)], look: "reason" },
+  {
+    title: "Users",
+    of: ({ shares }) => [...new Set(shares.flatMap(({ user }) => user || []))].toSorted().join(", "),
+    look: "name",
+  },
+  { title: "State", of: (node) => [stateMark(node), withLinks(node.reason)], look: "name" },
 ];
 
 function meanUtilization({ gpus }: Node): ComponentChild {

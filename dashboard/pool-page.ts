@@ -11,7 +11,7 @@ import { stateMark } from "./job-table.ts";
 import { linksTo, linkTo, withLinks } from "./links.ts";
 import { readNodes } from "./node-list.ts";
 import { facts, tableSection, type Column } from "./table.ts";
-import { time } from "./words.ts";
+import { span, time } from "./words.ts";
 import type { PoolHistory__Output as PoolHistory } from "../proto/gen/gpumesh/v1/PoolHistory.ts";
 import { ago, meter, tiles } from "./amounts.ts";
 import { Chart } from "./chart.ts";
@@ -92,25 +92,36 @@ function historyView(
 ): ComponentChild {
   const lines = (["dedicated", "spot"] as const).map((name) => ({
     name,
-    points: counts.flatMap((count, index) =>
-      [count.atMs, counts[index + 1]?.atMs ?? untilMs].map((ms) => [ms, count[name]] as const),
-    ),
+    points: [
+      ...counts.map((count) => [count.atMs, count[name]] as const),
+      [untilMs, counts.at(-1)?.[name] ?? 0] as const,
+    ],
   }));
   const last = evictions.at(-1);
   return [
     titleBar(h("h2", null, "History"), period.view("Period of the history")),
     tiles([
-      ["Machine-hours", machineHours.toFixed(1), ["since ", ago(fromMs)]],
+      ["Machine-hours", machineHours.toFixed(1), `in the last ${span(untilMs - fromMs)}`],
       cost !== undefined && ["Cost", cost.toFixed(2), "at the pool's present price"],
       ["Evictions", evictions.length, last !== undefined && [`last: ${last.machine}, `, ago(last.atMs)]],
     ]),
-    h(Chart, { title: "Machines", lines, xText: time, yText: String, yMost: 1 }),
+    h(Chart, {
+      key: period.value,
+      title: "Machines",
+      lines,
+      xText: time,
+      yText: String,
+      yMost: 1,
+      isTime: true,
+      shape: "steps",
+    }),
   ];
 }
 
 function leadOf({ trouble, leaving, nodes, ready }: Pool): string {
   if (trouble !== "") return trouble;
   if (leaving) return "It goes with its last machine.";
+  if (nodes === 0) return "It has no nodes now.";
   return ready === nodes ? "All its nodes take jobs." : `${ready} of ${nodes} nodes take jobs.`;
 }
 
@@ -134,11 +145,11 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
   const limits = (least = 0, most = 0): string => (most === 0 ? "" : `${least} to ${most}`);
   return facts([
     ["GPUs allocated", gpusAllocated(pool)],
-    ["Goes first", pool.order === "need" ? "the smaller job" : "the earlier job"],
+    ["Queue order", pool.order === "need" ? "smaller jobs first" : "earlier jobs first"],
     ["Set-up task", pool.setupTask],
     ["Health checks", pool.healthChecks.join(", ")],
     ["Volumes", pool.volumes.join(", ")],
-    ["Machines come from", plan?.provider ?? ""],
+    ["Provider", plan?.provider ?? ""],
     ["Size", plan?.size ?? ""],
     ["Dedicated", limits(plan?.dedicatedLeast, plan?.dedicatedMost)],
     ["Spot", limits(plan?.spotLeast, plan?.spotMost)],

@@ -3,11 +3,17 @@ import type { GetUsageReply__Output as GetUsageReply } from "../proto/gen/gpumes
 import type { UsageLine__Output as UsageLine } from "../proto/gen/gpumesh/v1/UsageLine.ts";
 import { meter, percent, tiles } from "./amounts.ts";
 import { call } from "./calls.ts";
+import { Chart } from "./chart.ts";
 import { Choice, titleBar } from "./choice.ts";
 import { tableSection, type Column } from "./table.ts";
 
 const KEYS = { user: "User", workspace: "Workspace", pool: "Pool" };
+const OTHERS = "(others)";
 const DAY_MS = 86_400_000;
+/** Weeks begin on Monday, in UTC. */
+const A_MONDAY_MS = Date.UTC(1970, 0, 5);
+const WEEK_MS = 7 * DAY_MS;
+const SERIES_MAX = 6;
 const ROWS_MAX = 200;
 /** Each sum visits all jobs. */
 const READ_EVERY_MS = 60_000;
@@ -17,7 +23,7 @@ export class UsagePage {
   readonly title = "Usage";
   readonly #by: Choice<keyof typeof KEYS>;
   readonly #since: Choice<`${number}d`>;
-  #read = { query: "", atMs: 0 };
+  #read = { query: "", atMs: 0, sinceMs: 0 };
   #sums: readonly (readonly UsageLine[])[] | null = null;
 
   constructor(changed: () => void) {
@@ -36,7 +42,7 @@ export class UsagePage {
     this.#sums = replies.map(({ lines }) =>
       lines.toSorted((a, b) => b.gpuHours - a.gpuHours || b.slotHours - a.slotHours),
     );
-    this.#read = { query, atMs: performance.now() };
+    this.#read = { query, atMs: performance.now(), sinceMs };
   }
 
   view(): ComponentChild {
@@ -52,10 +58,15 @@ export class UsagePage {
     return [
       heading,
       tiles([
-        ["GPU-hours", total.gpuHours.toFixed(1), `${total.slotHours.toFixed(1)} slot-hours`],
+        [
+          "GPU-hours",
+          h("span", { title: total.gpuHours.toFixed(4) }, total.gpuHours.toFixed(1)),
+          `${total.slotHours.toFixed(1)} slot-hours`,
+        ],
         total.idleShare !== undefined && ["Idle", percent(total.idleShare), "of the sampled GPU time"],
         ["Jobs", total.jobs, `${total.succeeded} succeeded`],
       ]),
+      weeklyChart(byKey, byWeek, this.#read.sinceMs),
       usageTable(`By ${key}`, [KEYS[key]], byKey),
       usageTable(
         "By week",
@@ -73,10 +84,40 @@ export class UsagePage {
   }
 }
 
+/** A bar for each week, split among the first of `ranked` and all others. Without GPU-hours it shows slot-hours. */
+function weeklyChart(
+  ranked: readonly UsageLine[],
+  byWeek: readonly UsageLine[],
+  sinceMs: number,
+): ComponentChild {
+  const hasGpus = ranked.some(({ gpuHours }) => gpuHours > 0);
+  const firstMs = sinceMs - ((sinceMs - A_MONDAY_MS) % WEEK_MS);
+  const weeks = Array.from(
+    { length: Math.ceil((Date.now() - firstMs) / WEEK_MS) },
+    (_, index) => firstMs + index * WEEK_MS,
+  );
+  const named = ranked.slice(0, SERIES_MAX).flatMap(({ by: [name] }) => name || []);
+  const groups = Map.groupBy(byWeek, ({ by: [, name = ""] }) => (named.includes(name) ? name : OTHERS));
+  const hours = (name: string, weekMs: number): number =>
+    (groups.get(name) ?? [])
+      .filter(({ by: [week = ""] }) => Date.parse(week) === weekMs)
+      .reduce((sum, line) => sum + (hasGpus ? line.gpuHours : line.slotHours), 0);
+  return h(Chart, {
+    title: `${hasGpus ? "GPU" : "Slot"}-hours per week`,
+    shape: "bars",
+    lines: [...named, OTHERS]
+      .filter((name) => groups.has(name))
+      .map((name) => ({ name, points: weeks.map((ms) => [ms, hours(name, ms)] as const) })),
+    xText: (ms) =>
+      new Date(ms).toLocaleDateString(undefined, { day: "numeric", month: "short", timeZone: "UTC" }),
+    yText: (value) => `${value < 1 ? Number(value.toPrecision(2)) : Number(value.toFixed(1))} h`,
+  });
+}
+
 function usageTable(title: string, keys: readonly string[], lines: readonly UsageLine[]): ComponentChild {
   const most = Math.max(...lines.map(({ gpuHours }) => gpuHours));
   const columns: readonly Column<UsageLine>[] = [
-    ...keys.map((key, index): Column<UsageLine> => ({ title: key, of: ({ by }) => by[index] || "(others)" })),
+    ...keys.map((key, index): Column<UsageLine> => ({ title: key, of: ({ by }) => by[index] || OTHERS })),
     { title: "Jobs", of: ({ jobs }) => jobs, look: "numeric" },
     { title: "Succeeded", of: ({ succeeded }) => succeeded, look: "numeric" },
     { title: "Slot-hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "numeric" },

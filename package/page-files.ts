@@ -22,6 +22,12 @@ export const PAGE_HEADERS = {
   "x-content-type-options": "nosniff",
 };
 
+/** The browser's module of each library. */
+const LIBRARIES: Readonly<Record<string, string>> = {
+  "preact.js": "preact",
+  "uplot.js": "uplot/dist/uPlot.esm.js",
+};
+
 const known = new Map<string, PageFile>();
 
 export interface PageFile {
@@ -45,8 +51,9 @@ function read(name: string): PageFile | null {
   if (type === undefined) return null;
   if (existsSync(join(folder, name)) && !name.endsWith(".ts"))
     return { type, content: readFileSync(join(folder, name), "utf8") };
-  if (name === "preact.js")
-    return { type, content: readFileSync(fileURLToPath(import.meta.resolve("preact")), "utf8") };
+  const library = LIBRARIES[name];
+  if (library !== undefined)
+    return { type, content: readFileSync(fileURLToPath(import.meta.resolve(library)), "utf8") };
   const source = join(folder, name.replace(/\.js$/, ".ts"));
   return existsSync(source) ? { type, content: forBrowsers(readFileSync(source, "utf8")) } : null;
 }
@@ -56,7 +63,7 @@ function forBrowsers(source: string): string {
   const emitWarning = process.emitWarning.bind(process);
   process.emitWarning = () => undefined;
   try {
-    return stripTypeScriptTypes(source).replace('from "preact"', 'from "./preact.js"');
+    return stripTypeScriptTypes(source).replaceAll(/from "(preact|uplot)"/g, 'from "./$1.js"');
   } finally {
     process.emitWarning = emitWarning;
   }
