@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
+import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { cliProgram } from "../../programs.ts";
-import { browser, cli, firstRow, link, mesh, PATIENT, tile } from "../site.ts";
+import { browser, cli, faultsOf, firstRow, link, mesh, PATIENT, tile } from "../site.ts";
 
 export function fleetCases(): void {
   it("the overview names the holder of an idle GPU, and counts as the CLI does", async () => {
@@ -55,4 +56,89 @@ export function fleetCases(): void {
     expect(JSON.parse(stdout.toString())).toEqual({ findings });
     await page.close();
   });
+
+  it("the lists of nodes and pools are those of the CLI", async () => {
+    const page = await browser.newPage();
+    // Trials may run, or wait behind job 2.
+    await expect
+      .poll(async () => (await mesh.client.nodes()).flatMap(({ shares }) => shares), PATIENT)
+      .toHaveLength(1);
+    await page.goto(`${link}#/nodes`);
+    await expect
+      .poll(async () => {
+        const shown = await columns(page, "Node", "State", "GPUs allocated", "Slots");
+        return shown.map((row) => row.map((cell) => cell.replace(" of ", "/")));
+      })
+      .toEqual(printed("node", "list").map((row) => row.slice(0, 4)));
+    await page.getByRole("link", { name: "Pools" }).click();
+    await expect
+      .poll(() => columns(page, "Pool", "Nodes ready", "GPUs allocated"))
+      .toEqual(
+        printed("pool", "list").map(([name, nodes, ready, gpus]) => [
+          name,
+          `${ready} of ${nodes}`,
+          `2 of ${gpus}`,
+        ]),
+      );
+    await page.close();
+  });
+
+  it("the GPU-hours lie between two readings of the CLI", async () => {
+    const page = await browser.newPage();
+    const before = gpuHours();
+    await page.goto(`${link}#/usage`);
+    const shown = Number(
+      await page.locator('.tiles dt:text-is("GPU-hours") + dd span').getAttribute("title"),
+    );
+    expect(before).toBeGreaterThan(0);
+    expect(shown).toBeGreaterThanOrEqual(before);
+    expect(shown).toBeLessThanOrEqual(gpuHours());
+    await page.getByRole("img", { name: "GPU-hours per week" }).locator("canvas").waitFor();
+    await page.close();
+  });
+
+  it("a pool's cost is that of the CLI", async () => {
+    const { client } = mesh;
+    const machines = async (): Promise<unknown> =>
+      (await client.pools()).find(({ name }) => name === "cloud")?.machines.map(({ state }) => state);
+    const machine = { provider: "local", cpus: 1, memoryMib: 1_024, pricePerHour: 3_600, idleSeconds: 1 };
+    await client.createPool("cloud", { ...machine, dedicatedLeast: 1, dedicatedMost: 1 });
+    await expect.poll(machines, PATIENT).toEqual(["joined"]);
+    // Without a machine, the cost stands still.
+    await client.changePool("cloud", { dedicatedLeast: 0 });
+    await expect.poll(machines, PATIENT).toEqual([]);
+    const page = await browser.newPage();
+    await page.goto(`${link}#/pool/cloud`);
+    const cost = await tile(page, "Cost");
+    expect(Number(cost)).toBeGreaterThan(0);
+    expect(printed("pool", "history", "cloud")).toContainEqual(["cost", cost]);
+    await page.getByRole("img", { name: "Machines" }).locator("canvas").waitFor();
+    expect(await faultsOf(page)).toEqual([]);
+    await page.close();
+    await client.deletePool("cloud");
+  });
+}
+
+/** The cells of the CLI's lines after the first. */
+function printed(...words: readonly string[]): readonly (readonly string[])[] {
+  return cli(...words)
+    .trim()
+    .split("\n")
+    .slice(1)
+    .map((line) => line.split(/ {2,}/));
+}
+
+/** These cells of each row of the page's table. */
+async function columns(page: Page, ...titles: readonly string[]): Promise<readonly (readonly string[])[]> {
+  const cells = await Promise.all(
+    titles.map((title) => page.locator(`td[data-title="${title}"]`).allTextContents()),
+  );
+  return (cells[0] ?? []).map((_, row) => cells.map((column) => column[row] ?? ""));
+}
+
+function gpuHours(): number {
+  const { lines } = JSON.parse(cli("usage", "-o", "json")) as {
+    readonly lines: readonly { readonly gpuHours: number }[];
+  };
+  return Number(lines.reduce((sum, line) => sum + line.gpuHours, 0).toFixed(4));
 }
