@@ -176,7 +176,7 @@ function aroundBars({ data: [xs] }: uPlot): uPlot.Range.MinMax {
   return [first - (second - first) / 2, first + (second - first) * (xs.length - 0.5)];
 }
 
-/** As many bars as there is room for get a label, counted from the last. */
+/** As many bars as there is space for get a label, counted from the last. */
 function underBars({ data: [xs], width }: uPlot): number[] {
   const every = Math.ceil((xs.length * 70) / width);
   return [...xs].filter((_, index) => (xs.length - 1 - index) % every === 0);
