@@ -18,7 +18,7 @@ interface Props {
   readonly yMost?: number;
   /** x is Unix ms. */
   readonly isTime?: boolean;
-  /** Steps are for counts. Bars are stacked, and all their series have the same, evenly spaced x. */
+  /** Stacks the series, which must have the same x. Steps are for counts; bars are evenly spaced. */
   readonly shape?: "steps" | "bars";
 }
 
@@ -96,8 +96,8 @@ class Plot extends Component<Props, { cursorX: number | null }> {
       height: HEIGHT,
       ms: 1,
       legend: { show: false },
-      cursor: { y: false, drag: { x: !isBars }, points: { size: isBars ? 0 : 7 } },
-      series: [{}, ...(isBars ? series.toReversed() : series)],
+      cursor: { y: false, drag: { x: !isBars }, points: { size: shape ? 0 : 7 } },
+      series: [{}, ...(shape ? series.toReversed() : series)],
       axes: this.#axes(host),
       scales: {
         x: { time: isTime, ...(isBars && { range: aroundBars }) },
@@ -143,11 +143,11 @@ export function valueAt(points: Series["points"], x: number): number | null {
   return points.findLast(([each]) => each <= x)?.[1] ?? null;
 }
 
-/** uPlot does not stack: each bar includes those below it, and is drawn before them. */
+/** uPlot does not stack: each series includes those below it, and is drawn before them. */
 function dataOf({ lines, shape }: Props): uPlot.AlignedData {
   const xs = [...new Set(lines.flatMap(({ points }) => points.map(([x]) => x)))].toSorted((a, b) => a - b);
   const maps = lines.map(({ points }) => new Map(points.filter(([, y]) => Number.isFinite(y))));
-  if (shape !== "bars") return [xs, ...maps.map((ys) => xs.map((x) => ys.get(x)))];
+  if (shape === undefined) return [xs, ...maps.map((ys) => xs.map((x) => ys.get(x)))];
   const top = (index: number, x: number): number =>
     maps.slice(0, index + 1).reduce((sum, ys) => sum + (ys.get(x) ?? 0), 0);
   return [xs, ...maps.map((_, index) => xs.map((x) => top(index, x))).toReversed()];
@@ -156,7 +156,7 @@ function dataOf({ lines, shape }: Props): uPlot.AlignedData {
 function seriesOf(shape: Props["shape"], colour: () => string): uPlot.Series {
   const paths =
     shape === "bars" ? uPlot.paths.bars?.({ size: [0.7, 64] }) : shape && uPlot.paths.stepped?.({ align: 1 });
-  const look = shape === "bars" ? { width: 0, fill: colour } : { width: 2, stroke: colour };
+  const look = shape ? { width: 0, fill: colour } : { width: 2, stroke: colour };
   return { ...look, ...(paths && { paths }), points: { show: false } };
 }
 
