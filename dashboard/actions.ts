@@ -13,7 +13,7 @@ export async function learnRole(): Promise<void> {
   access = await call<Mesh>("GetMesh");
 }
 
-function may(needed: Role): boolean {
+export function may(needed: Role): boolean {
   const { role, workspace } = access;
   if (workspace !== "" && needed !== "contributor") return false;
   return ROLES.findIndex((each) => each === role) >= ROLES.indexOf(needed);

@@ -60,7 +60,8 @@ export async function listen(name: string, heard: () => void, signal: AbortSigna
 
 /** Bytes are base64 in JSON. */
 export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
-  return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const binary = atob(base64);
+  return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
 }
 
 async function post(name: string, request: object, signal: AbortSignal | null = null): Promise<Response> {

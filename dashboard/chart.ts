@@ -139,7 +139,7 @@ class Plot extends Component<Props, { cursorX: number | null }> {
 }
 
 /** The newest value up to this x. */
-export function valueAt(points: Series["points"], x: number): number | null {
+function valueAt(points: Series["points"], x: number): number | null {
   return points.findLast(([each]) => each <= x)?.[1] ?? null;
 }
 

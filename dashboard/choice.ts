@@ -1,4 +1,5 @@
 import { h, type ComponentChild } from "preact";
+import { param, withParams } from "./route.ts";
 
 /** One of a few values, which stands in the page's URL. The first is the default. */
 export class Choice<Value extends string> {
@@ -13,7 +14,7 @@ export class Choice<Value extends string> {
   }
 
   get value(): Value {
-    const chosen = place().searchParams.get(this.#key);
+    const chosen = param(this.#key);
     return this.#values.find((value) => value === chosen) ?? this.#values[0];
   }
 
@@ -25,9 +26,7 @@ export class Choice<Value extends string> {
   }
 
   #choose(value: Value): void {
-    const url = place();
-    url.searchParams.set(this.#key, value);
-    history.replaceState(null, "", `#${url.pathname}${url.search}`);
+    history.replaceState(null, "", withParams({ [this.#key]: value }));
     this.#changed();
   }
 }
@@ -48,8 +47,4 @@ export class Period extends Choice<keyof typeof PERIODS_MS> {
 /** A heading with its choices beside it. */
 export function titleBar(heading: ComponentChild, ...choices: readonly ComponentChild[]): ComponentChild {
   return h("div", { class: "title-bar" }, heading, ...choices);
-}
-
-function place(): URL {
-  return URL.parse(location.hash.slice(1), location.origin) ?? new URL(location.origin);
 }

@@ -1,21 +1,30 @@
 import { h, type ComponentChild } from "preact";
+import type { JobFile__Output as JobFile } from "../proto/gen/gpumesh/v1/JobFile.ts";
+import type { JobFiles__Output as Listing } from "../proto/gen/gpumesh/v1/JobFiles.ts";
+import { ago } from "./amounts.ts";
 import { bytesOf, messagesOf } from "./calls.ts";
-import { size } from "./words.ts";
+import { filterBox } from "./controls.ts";
+import { linkTo } from "./links.ts";
+import { param } from "./route.ts";
+import { table, type Column } from "./table.ts";
+import { count, size } from "./words.ts";
 
-interface FileList {
-  readonly node: string;
-  readonly files: readonly { readonly path: string; readonly size: number; readonly link: string }[];
-  readonly fault: string;
-}
+type NodeFile = JobFile & { readonly node: string };
 
 /** A file comes through the memory of the browser. */
 const BYTES_MAX = 50_000_000;
+const ROWS_MAX = 200;
+/** Each listing walks the job's folders on its nodes. */
+const EVERY_MS = 10_000;
+const BY_NAME = new Intl.Collator("en", { numeric: true });
+const WRITTEN_BY_MESH = /^(?:logs|usage)\//;
 
-/** What a job has written on its nodes. Nodes are asked only when the user wants to see it. */
+/** The files that a job has written on its nodes, its results first. */
 export class JobFiles {
   readonly #jobId: number;
   readonly #changed: () => void;
-  #lists: readonly FileList[] = [];
+  #listings: readonly Listing[] = [];
+  #readAtMs = -Infinity;
   #trouble = "";
 
   constructor(jobId: number, changed: () => void) {
@@ -23,43 +32,63 @@ export class JobFiles {
     this.#changed = changed;
   }
 
+  async readOn(): Promise<void> {
+    if (performance.now() - this.#readAtMs < EVERY_MS) return;
+    this.#listings = await messagesOf("ListJobFiles", { jobId: this.#jobId });
+    this.#readAtMs = performance.now();
+  }
+
   view(): ComponentChild {
-    const list = (): void =>
-      this.#do(async () => {
-        this.#lists = await messagesOf("ListJobFiles", { jobId: this.#jobId });
-      });
-    const rows = this.#lists.flatMap(({ node, files }) =>
-      files.map((file) =>
-        h(
-          "tr",
-          { key: `${node}/${file.path}` },
-          h("td", null, node),
-          h("td", { class: "name" }, file.path),
-          h("td", null, size(file.size)),
-          h("td", null, file.link === "" && this.#saveButton(node, file.path, file.size)),
-        ),
+    const filter = param("path").toLowerCase();
+    const files = this.#listings
+      .flatMap((listing) => listing.files.map((file) => ({ ...file, node: listing.node })))
+      .filter(({ path }) => path.toLowerCase().includes(filter))
+      .toSorted(
+        (a, b) =>
+          Number(WRITTEN_BY_MESH.test(a.path)) - Number(WRITTEN_BY_MESH.test(b.path)) ||
+          BY_NAME.compare(`${a.path} ${a.node}`, `${b.path} ${b.node}`),
+      );
+    const columns: readonly Column<NodeFile>[] = [
+      { title: "Path", of: ({ path, link }) => h("code", null, path, link && ` → ${link}`), look: "name" },
+      { title: "Node", of: ({ node }) => linkTo("node", node) },
+      { title: "Size", of: (file) => size(file.size), look: "numeric" },
+      { title: "Modified", of: ({ changedAtMs }) => ago(changedAtMs) },
+      { title: "Action", of: (file) => file.link === "" && this.#downloadButton(file) },
+    ];
+    const faults = this.#listings.map(({ node, fault }) => fault && `${node}: ${fault}`);
+    const inPlace = this.#listings.find((listing) => listing.inPlace !== "")?.inPlace;
+    const shown = `${files.length > ROWS_MAX ? `${ROWS_MAX} of ` : ""}${count(files.length, "file")}`;
+    return [
+      h(
+        "div",
+        { class: "job-tools" },
+        filterBox("path", "Filter files"),
+        h("span", { class: "quiet" }, shown),
       ),
-    );
-    const faults = this.#lists
-      .filter(({ fault }) => fault !== "")
-      .map(({ node, fault }) => `${node}: ${fault}`);
-    return h(
-      "section",
-      null,
-      h("h2", null, "Files"),
-      h("button", { onClick: list }, this.#lists.length === 0 ? "Show files" : "Refresh"),
       [...faults, this.#trouble].filter(Boolean).map((line) => h("p", { role: "alert" }, line)),
-      h("div", { class: "wide" }, h("table", null, h("tbody", null, rows))),
-    );
+      files.length > 0 && table(columns, files.slice(0, ROWS_MAX)),
+      inPlace &&
+        h(
+          "p",
+          { class: "quiet" },
+          "The job's other files are in its working directory, ",
+          h("code", null, inPlace),
+        ),
+    ];
   }
 
-  #saveButton(node: string, path: string, bytes: number): ComponentChild {
-    if (bytes > BYTES_MAX) return h("code", null, `gpumesh job files get ${this.#jobId}`);
-    const save = (): void => this.#do(() => this.#save(node, path));
-    return h("button", { onClick: save, "aria-label": `Save ${path}` }, "Save");
+  #downloadButton(file: NodeFile): ComponentChild {
+    if (file.size > BYTES_MAX) return h("code", null, `gpumesh job files get ${this.#jobId}`);
+    const onClick = (): void => {
+      this.#trouble = "";
+      this.#download(file)
+        .catch((error: unknown) => (this.#trouble = error instanceof Error ? error.message : String(error)))
+        .finally(this.#changed);
+    };
+    return h("button", { onClick, "aria-label": `Download ${file.path}` }, "Download");
   }
 
-  async #save(node: string, path: string): Promise<void> {
+  async #download({ node, path }: NodeFile): Promise<void> {
     const request = { jobId: this.#jobId, node, path };
     const pieces = await messagesOf<{ readonly data: string }>("ReadJobFile", request);
     const content = URL.createObjectURL(new Blob(pieces.map(({ data }) => bytesOf(data))));
@@ -68,12 +97,5 @@ export class JobFiles {
     link.download = path.split("/").at(-1) ?? "file";
     link.click();
     URL.revokeObjectURL(content);
-  }
-
-  #do(work: () => Promise<void>): void {
-    this.#trouble = "";
-    work()
-      .catch((error: unknown) => (this.#trouble = error instanceof Error ? error.message : String(error)))
-      .finally(this.#changed);
   }
 }

@@ -1,56 +1,97 @@
-import { bytesOf, messagesOf, Refusal } from "./calls.ts";
+import { h, type ComponentChild } from "preact";
+import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import { Choice } from "./choice.ts";
+import { empty, filterBox } from "./controls.ts";
+import { LogPane } from "./log-pane.ts";
+import { LogTail } from "./log-tail.ts";
+import { param, setParams } from "./route.ts";
 
-interface Chunk {
-  readonly offset: number;
-  readonly data: string;
-}
-
-/** What is read of a log that is there already. */
-const TAIL_BYTES = 65_536;
-const CHARACTERS_MAX = 262_144;
-
-/** The end of what one command of an attempt writes. */
-export class JobLog {
+interface Source {
   readonly attempt: number;
   readonly command: string;
-  readonly output: LogEnd;
-  readonly errors: LogEnd;
-
-  constructor(jobId: number, attempt: number, command: string) {
-    this.attempt = attempt;
-    this.command = command;
-    this.output = new LogEnd({ jobId, attempt, command, stream: "STDOUT" });
-    this.errors = new LogEnd({ jobId, attempt, command, stream: "STDERR" });
-  }
-
-  /** Adds what was written since the last call. */
-  async readOn(): Promise<void> {
-    await Promise.all([this.output.readOn(), this.errors.readOn()]);
-  }
+  readonly stdout: LogTail;
+  readonly stderr: LogTail;
 }
 
-class LogEnd {
-  text = "";
-  readonly #log: object;
-  readonly #decoder = new TextDecoder();
-  #offset = -TAIL_BYTES;
+/** The output of one command of one attempt. The URL names both; by default, the command that made the newest fail. */
+export class JobLog {
+  readonly #streams: Choice<"both" | "stdout" | "stderr">;
+  #source: Source | null = null;
 
-  constructor(log: object) {
-    this.#log = log;
+  constructor(changed: () => void) {
+    this.#streams = new Choice("stream", ["both", "stdout", "stderr"], changed);
   }
 
-  async readOn(): Promise<void> {
-    const request = { ...this.#log, offset: this.#offset };
-    for (const { offset, data } of await messagesOf<Chunk>("ReadLog", request).catch(nothingYet)) {
-      const bytes = bytesOf(data);
-      this.#offset = offset + bytes.length;
-      this.text = (this.text + this.#decoder.decode(bytes, { stream: true })).slice(-CHARACTERS_MAX);
+  get tails(): readonly LogTail[] {
+    return this.#source === null ? [] : [this.#source.stdout, this.#source.stderr];
+  }
+
+  async readOn(job: Job): Promise<void> {
+    const { attempt, command } = chooseSource(job);
+    if (command === undefined) this.#source = null;
+    else if (this.#source?.attempt !== attempt || this.#source.command !== command) {
+      const tail = (stream: "STDOUT" | "STDERR"): LogTail =>
+        new LogTail({ jobId: job.id, attempt, command, stream });
+      this.#source = { attempt, command, stdout: tail("STDOUT"), stderr: tail("STDERR") };
     }
+    await Promise.all(this.tails.map((tail) => tail.readOn()));
+  }
+
+  view(job: Job): ComponentChild {
+    const source = this.#source;
+    const filter = param("filter");
+    const order = job.state === "failed" ? (["stderr", "stdout"] as const) : (["stdout", "stderr"] as const);
+    const panes = order.flatMap((title) => {
+      if (!source?.[title].text || !["both", title].includes(this.#streams.value)) return [];
+      const key = `${source.attempt} ${source.command} ${title} ${filter}`;
+      return h(LogPane, { key, title, filter, lines: source[title].terminal.lines });
+    });
+    return [
+      h(
+        "div",
+        { class: "job-tools" },
+        filterBox("filter", "Filter lines"),
+        sourceMenus(job),
+        this.#streams.view("Stream"),
+      ),
+      panes.length === 0
+        ? empty("No output", "Lines appear here as the job prints them.")
+        : h("div", { class: "log-panes" }, panes),
+      this.tails.some(({ isPartial }) => isPartial) &&
+        h(
+          "p",
+          { class: "quiet" },
+          "This is the end of the log. For all of it: ",
+          h("code", null, `gpumesh job logs ${job.id}`),
+        ),
+    ];
   }
 }
 
-/** A command has no log before it begins. */
-function nothingYet(error: unknown): readonly Chunk[] {
-  if (error instanceof Refusal && error.code === "not_found") return [];
-  throw error;
+/** Menus for the attempt and the command, where there are several. */
+export function sourceMenus(job: Job): ComponentChild {
+  const { attempt, command, commands } = chooseSource(job);
+  const attempts = job.attempts.map(({ number }) => String(number));
+  return [menu("Attempt", attempts, String(attempt)), menu("Task", commands, command)];
+}
+
+function menu(label: string, values: readonly string[], value: string | undefined): ComponentChild {
+  const onChange = (event: Event): void =>
+    setParams({ [label.toLowerCase()]: (event.target as HTMLSelectElement).value });
+  const options = values.map((each) => h("option", { value: each }, each));
+  return values.length > 1 && h("label", null, label, " ", h("select", { value, onChange }, options));
+}
+
+function chooseSource({ attempts }: Job): {
+  attempt: number;
+  command: string | undefined;
+  commands: readonly string[];
+} {
+  const attempt = attempts.find(({ number }) => String(number) === param("attempt")) ?? attempts.at(-1);
+  const commands = attempt?.parts.flatMap((part) => part.commands) ?? [];
+  const command =
+    commands.find((name) => name === param("task")) ??
+    commands.find((name) => attempt?.reason.startsWith(`${name} on node `)) ??
+    commands[0];
+  return { attempt: attempt?.number ?? 0, command, commands };
 }

@@ -1,41 +1,64 @@
 import { h, type ComponentChild } from "preact";
-import type { AttemptPart__Output as AttemptPart } from "../proto/gen/gpumesh/v1/AttemptPart.ts";
 import type { Explanation__Output as Explanation } from "../proto/gen/gpumesh/v1/Explanation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
-import type { NodeWait__Output as NodeWait } from "../proto/gen/gpumesh/v1/NodeWait.ts";
-import type { SubmitJobReply__Output as Submitted } from "../proto/gen/gpumesh/v1/SubmitJobReply.ts";
-import { actionButton, type Action } from "./actions.ts";
+import { actionButton } from "./actions.ts";
 import { call } from "./calls.ts";
-import { Chart } from "./chart.ts";
-import { linesIn } from "./log-metrics.ts";
+import { chosenTab, tabBar } from "./controls.ts";
+import { jobActions } from "./job-actions.ts";
+import { adviceView } from "./job-advice.ts";
+import { attemptsView } from "./job-attempts.ts";
+import { commandView, jobFacts } from "./job-facts.ts";
 import { JobFiles } from "./job-files.ts";
 import { JobLog } from "./job-log.ts";
+import { JobMetrics } from "./job-metrics.ts";
 import { jobTable, stateMark, type JobList } from "./job-table.ts";
+import { updateButton } from "./job-update.ts";
 import { JobUsage } from "./job-usage.ts";
-import { linkTo, withLinks } from "./links.ts";
-import { facts, tableSection, type Column } from "./table.ts";
-import { asShown, hasEnded, jobNumber, parametersOf, short, span, time } from "./words.ts";
+import { withLinks } from "./links.ts";
+import { count, hasEnded, jobNumber, span, time } from "./words.ts";
 
-/** One job: why it is as it is, where it runs, and what it writes. */
+interface Panel {
+  readOn?(job: Job): Promise<void>;
+  view(job: Job): ComponentChild;
+}
+
+interface Tab {
+  readonly title: string;
+  readonly isFor: (job: Job) => boolean;
+  readonly panel: Panel;
+}
+
+/** One job: its state, command and facts, and tabs. Only the open tab is read. */
 export class JobPage {
   readonly #id: number;
-  readonly #files: JobFiles;
-  readonly #usage = new JobUsage();
   readonly #changed: () => void;
+  readonly #tabs: readonly Tab[];
+  readonly #loaded = new Set<Panel>();
   #job: Job | null = null;
-  #why: Explanation | null = null;
-  #members: JobList | null = null;
-  #log: JobLog | null = null;
-  /** The command whose log is shown; empty for the first one. */
-  #command = "";
-  /** Only lines with this text are shown. */
-  #search = "";
 
   /** @param changed is called when there is something new to show */
   constructor(id: number, changed: () => void) {
     this.#id = id;
-    this.#files = new JobFiles(id, changed);
     this.#changed = changed;
+    const log = new JobLog(changed);
+    const why = replyPanel(
+      () => call<Explanation>("ExplainJob", { jobId: id }),
+      (reply) => adviceView(reply, changed),
+    );
+    const tasks = replyPanel(
+      () => call<JobList>("ListJobs", { arrayId: id, limit: 100 }),
+      (reply) => jobTable("Array tasks", reply, Date.now()),
+    );
+    this.#tabs = [
+      { title: "Tasks", isFor: ({ array }) => array !== null, panel: tasks },
+      { title: "Why it waits", isFor: ({ state }) => state === "queued", panel: why },
+      { title: "Log", isFor: wasPlaced, panel: log },
+      { title: "Metrics", isFor: wasPlaced, panel: new JobMetrics(log) },
+      { title: "GPUs", isFor: wasPlaced, panel: new JobUsage() },
+      { title: "Files", isFor: wasPlaced, panel: new JobFiles(id, changed) },
+      { title: "Attempts", isFor: wasPlaced, panel: { view: attemptsView } },
+      { title: "Spec", isFor: () => true, panel: { view: specView } },
+    ];
   }
 
   get title(): string {
@@ -43,185 +66,101 @@ export class JobPage {
   }
 
   get isFlowing(): boolean {
-    return this.#job?.state !== "queued";
+    return this.#job?.attempts.at(-1)?.outcome === "";
   }
 
   async readOn(): Promise<void> {
-    const jobId = this.#id;
-    const job = await call<Job>("GetJob", { jobId });
-    this.#why = job.state === "queued" ? await call<Explanation>("ExplainJob", { jobId }) : null;
-    if (job.array !== null) this.#members = await call<JobList>("ListJobs", { arrayId: jobId, limit: 100 });
-    this.#job = job;
-    if (job.array === null) await Promise.all([this.#readLog(job), this.#usage.readOn(job)]);
-  }
-
-  async #readLog(job: Job): Promise<void> {
-    const attempt = job.attempts.at(-1);
-    const command = this.#command || attempt?.parts.flatMap((part) => part.commands)[0];
-    if (attempt === undefined || command === undefined) return;
-    if (this.#log?.attempt !== attempt.number || this.#log.command !== command)
-      this.#log = new JobLog(job.id, attempt.number, command);
-    await this.#log.readOn();
+    this.#job = await call<Job>("GetJob", { jobId: this.#id });
+    const panel = chosenTab(this.#tabsFor(this.#job))?.panel;
+    try {
+      await panel?.readOn?.(this.#job);
+    } finally {
+      // Also if a node does not answer: the menus lead to other tasks and attempts.
+      if (panel !== undefined) this.#loaded.add(panel);
+    }
   }
 
   view(): ComponentChild {
     const job = this.#job;
-    if (job === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    const asking = h("p", { class: "quiet" }, "Asking the mesh …");
+    if (job === null) return asking;
+    const tabs = this.#tabsFor(job);
+    const tab = chosenTab(tabs);
+    const buttons = jobActions(job).map((action) => actionButton(action, this.#changed));
     return h(
       "div",
-      null,
-      h("h1", { tabIndex: -1 }, `${jobNumber(job)} ${job.name}`, " ", stateMark(job)),
-      h("p", { class: "lead" }, withLinks(leadOf(job))),
-      !hasEnded(job) && actionButton(cancel(job), this.#changed),
-      hasEnded(job) && isSingle(job) && actionButton(submitAgain(job), this.#changed),
-      this.#why !== null && changesView(this.#why),
-      factsView(job),
-      partsView(job),
-      this.#members !== null && jobTable("Array tasks", this.#members, Date.now()),
-      h("div", { class: "charts" }, this.#usage.view(), this.#metricsView()),
-      job.array === null && this.#logView(job),
-      job.array === null && this.#files.view(),
-    );
-  }
-
-  /** What the program says about itself, over the part of the log that is here. */
-  #metricsView(): ComponentChild {
-    const xText = (nth: number): string => `value ${Math.round(nth)}`;
-    return linesIn(this.#log?.output.text ?? "").map((line) =>
-      h(Chart, { key: line.name, title: line.name, lines: [line], xText, yText: short }),
-    );
-  }
-
-  #logView(job: Job): ComponentChild {
-    const commands = job.attempts.at(-1)?.parts.flatMap((part) => part.commands) ?? [];
-    const choose = (event: Event): void => {
-      this.#command = (event.target as HTMLSelectElement).value;
-      this.#changed();
-    };
-    const search = (event: Event): void => {
-      this.#search = (event.target as HTMLInputElement).value.toLowerCase();
-      this.#changed();
-    };
-    const found = (text: string): string =>
-      asShown(text)
-        .split("\n")
-        .filter((line) => line.toLowerCase().includes(this.#search))
-        .join("\n");
-    const options = commands.map((command) => h("option", { key: command }, command));
-    const logs = [
-      ["Output", this.#log?.output.text ?? ""],
-      ["stderr", this.#log?.errors.text ?? ""],
-    ] as const;
-    const written = logs.filter(([, text]) => text !== "");
-    return h(
-      "section",
-      null,
-      commands.length > 1 && h("label", null, "Log of ", h("select", { onChange: choose }, options), " "),
-      written.length > 0 && h("label", null, "Filter ", h("input", { type: "search", onInput: search })),
-      written.length === 0 && h("p", { class: "quiet" }, "It has written nothing to its log."),
-      written.map(([title, text]) => [
-        h("h2", null, title),
-        h("pre", { class: "log", tabIndex: 0, "aria-label": title }, found(text)),
-      ]),
-    );
-  }
-}
-
-function cancel(job: Job): Action {
-  const request = (): object | null =>
-    confirm(`Cancel job ${jobNumber(job)} (${job.name})?`) ? { jobId: job.id } : null;
-  return { title: "Cancel job", needs: "contributor", call: "CancelJob", request };
-}
-
-function submitAgain(job: Job): Action {
-  const request = (): object | null =>
-    confirm(`Submit a new job like ${job.id} (${job.name})?`) ? { jobId: job.id } : null;
-  const answered = ({ jobId, faults }: Submitted): void => {
-    if (faults.length > 0)
-      throw new Error(faults.map(({ path, found, allowed }) => `${path}: ${found}; ${allowed}`).join("\n"));
-    location.hash = `#/job/${jobId}`;
-  };
-  return { title: "Submit again", needs: "contributor", call: "ResubmitJob", request, answered };
-}
-
-function isSingle({ array, member, trial }: Job): boolean {
-  return array === null && member === null && trial === null;
-}
-
-function leadOf(job: Job): string {
-  if (job.reason !== "") return job.reason;
-  const nodes = job.attempts.at(-1)?.parts.map(({ node }) => node) ?? [];
-  if (job.state === "running")
-    return `It has run on ${nodes.join(", ")} for ${span(Date.now() - job.startedAtMs)}.`;
-  if (job.state === "succeeded")
-    return `It ran for ${span(job.endedAtMs - job.startedAtMs)} and exited with 0.`;
-  return "";
-}
-
-function changesView({ changes, wait, starts }: Explanation): ComponentChild {
-  const line = ({ kind, to, preempts }: Explanation["changes"][number]): string => {
-    if (kind === "cancel") return `gpumesh job cancel ${to}`;
-    if (kind === "resume") return `gpumesh node resume ${to}`;
-    if (to === "") return `without ${kind}`;
-    return `${kind}: ${to}${preempts.length === 0 ? "" : `, in the place of job ${preempts.join(", ")}`}`;
-  };
-  return h(
-    "section",
-    null,
-    starts &&
+      { class: "job" },
       h(
-        "p",
-        null,
-        `Nine in ten of such jobs start between ${time(starts.nineInTenFromMs)} and ${time(starts.nineInTenToMs)}.`,
+        "div",
+        { class: "title-bar" },
+        h(
+          "h1",
+          { tabIndex: -1 },
+          h("span", { class: "quiet" }, jobNumber(job)),
+          ` ${job.name} `,
+          stateMark(job),
+        ),
+        h("div", { class: "job-tools" }, !hasEnded(job) && updateButton(job, this.#changed), buttons),
       ),
-    changes.length > 0 && h("h2", null, "Any one of these would start it now"),
-    h(
-      "ul",
-      null,
-      changes.map((change) => h("li", null, h("code", null, line(change)))),
-    ),
-    tableSection("What each node lacks", waitColumns, wait?.nodes ?? []),
-  );
-}
-
-const waitColumns: readonly Column<NodeWait>[] = [
-  { title: "Node", of: ({ node }) => linkTo("node", node) },
-  { title: "It lacks", of: ({ fits, reason }) => (fits ? "nothing" : withLinks(reason)), look: "reason" },
-];
-
-function factsView(job: Job): ComponentChild {
-  return facts([
-    ["Submitted", `${time(job.submittedAtMs)} by ${job.submittedBy}`],
-    ["Started", time(job.startedAtMs)],
-    ["Ended", time(job.endedAtMs)],
-    ["Exit code", job.state === "failed" ? job.exitCode : ""],
-    ["Priority", job.priority],
-    ["Pool", linkTo("pool", job.pool)],
-    ["Workspace", `${job.workspace}/${job.experiment}`],
-    ["Task of", job.member && linkTo("job", job.member.arrayId, `array ${job.member.arrayId}`)],
-    ["Trial of", job.trial && linkTo("sweep", job.trial.sweepId, `sweep ${job.trial.sweepId}`)],
-    ["Parameters", job.trial && parametersOf(job.trial)],
-    ["Evictions", job.evictions === 0 ? "" : `${job.evictions}, ${span(job.lostMs)} of work lost`],
-  ]);
-}
-
-const partColumns: readonly Column<AttemptPart>[] = [
-  { title: "Node", of: ({ node }) => linkTo("node", node) },
-  { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus.length, look: "numeric" },
-  { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
-  { title: "Commands", of: ({ commands }) => commands.join(", ") },
-  { title: "State", of: ({ progress, activity }) => `${progress} ${activity}`, look: "reason" },
-];
-
-/** The nodes of the newest attempt, and why earlier ones ended. */
-function partsView({ attempts }: Job): ComponentChild {
-  const earlier = attempts
-    .slice(0, -1)
-    .map(({ number, outcome, reason }) =>
-      h("li", { key: number }, `Attempt ${number} ${outcome}: `, withLinks(reason)),
+      h(
+        "div",
+        null,
+        h("p", { class: "job-reason", "data-state": job.state }, reasonView(job)),
+        commandView(job),
+        tab && [
+          tabBar(tabs),
+          h("div", { key: tab.title }, this.#loaded.has(tab.panel) ? tab.panel.view(job) : asking),
+        ],
+      ),
+      h("section", { class: "job-facts", "aria-label": "Details" }, jobFacts(job)),
     );
+  }
+
+  #tabsFor(job: Job): readonly Tab[] {
+    return job.removedAtMs > 0 ? [] : this.#tabs.filter(({ isFor }) => isFor(job));
+  }
+}
+
+function wasPlaced({ array, attempts }: Job): boolean {
+  return array === null && attempts.length > 0;
+}
+
+function replyPanel<Reply>(ask: () => Promise<Reply>, show: (reply: Reply) => ComponentChild): Panel {
+  let reply: Reply | undefined;
+  return {
+    async readOn() {
+      reply = await ask();
+    },
+    view: () => reply !== undefined && show(reply),
+  };
+}
+
+function reasonView(job: Job): ComponentChild {
+  const activity = job.attempts.at(-1)?.parts.find((part) => part.activity !== "")?.activity;
+  return withLinks([describeRun(job), shortReason(job), activity].filter(Boolean).join("; "));
+}
+
+/** In the user's time zone, and without the nodes that the first tab lists. */
+function shortReason({ state, reason, wait }: Job): string {
+  if (state === "running")
+    return reason.replaceAll(/[\d-]{10}T[\d:]{8}Z/g, (instant) => time(Date.parse(instant)));
+  return wait === null
+    ? reason
+    : reason.replace(/(?<= fits? now)(?:[:;] [\w.-]+: [^;]*)+(?:; and \d+ more)?/, "");
+}
+
+function describeRun({ state, array, attempts, startedAtMs, endedAtMs }: Job): string {
+  if (array !== null || startedAtMs === 0) return "";
+  if (state === "succeeded") return `Ran for ${span(endedAtMs - startedAtMs)}`;
+  if (state !== "running") return "";
+  const parts = attempts.at(-1)?.parts ?? [];
+  const gpus = parts.flatMap((part) => (part.gpuPart === "" ? part.gpus : [])).length;
+  return `Running for ${span(Date.now() - startedAtMs)} on ${gpus === 0 ? count(parts.length, "node") : count(gpus, "GPU")}`;
+}
+
+function specView({ specJson }: Job): ComponentChild {
   return [
-    tableSection("Nodes", partColumns, attempts.at(-1)?.parts ?? []),
-    earlier.length > 0 && h("section", null, h("h2", null, "Earlier attempts"), h("ul", null, earlier)),
+    h("p", { class: "quiet" }, "The job as the scheduler sees it, with all defaults."),
+    h("pre", { class: "job-spec" }, JSON.stringify(JSON.parse(specJson), null, 2)),
   ];
 }

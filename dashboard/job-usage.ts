@@ -2,7 +2,8 @@ import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { bytesOf, messagesOf, Refusal } from "./calls.ts";
 import { Chart, type Series } from "./chart.ts";
-import { size } from "./words.ts";
+import { empty } from "./controls.ts";
+import { short, size } from "./words.ts";
 
 /** The nodes write a line into their file each 10 s. */
 const EVERY_MS = 10_000;
@@ -31,20 +32,26 @@ export class JobUsage {
   }
 
   view(): ComponentChild {
+    if (this.#rows.values().every((rows) => rows.length < 2))
+      return empty("No readings", "Charts appear once a job has run for 20 seconds.");
     const percent = (value: number): string => `${Math.round(value)} %`;
-    const memory = (mebibytes: number): string => size(mebibytes * 1_048_576);
+    const memory = (gibibytes: number): string => `${short(gibibytes)} GiB`;
     const rate = (bytes: number): string => `${size(bytes)}/s`;
     const charts = [
-      { title: "GPU use", lines: this.#lines(/_percent$/), yText: percent, yMost: 100 },
-      { title: "GPU memory", lines: this.#lines(/_memory_mib$/), yText: memory },
+      { title: "GPU utilization", lines: this.#lines(/_percent$/), yText: percent, yMost: 100 },
+      { title: "GPU memory", lines: this.#lines(/_memory_mib$/, 1_024), yText: memory },
       { title: "Received by the machine", lines: this.#lines(/^received/), yText: rate },
       { title: "Sent by the machine", lines: this.#lines(/^sent/), yText: rate },
     ];
-    return charts.map((chart) => h(Chart, { key: chart.title, xText: timeOfDay, ...chart }));
+    return h(
+      "div",
+      { class: "charts" },
+      charts.map((chart) => h(Chart, { key: chart.title, isTime: true, xText: timeOfDay, ...chart })),
+    );
   }
 
   /** A line for each GPU of a single node; the mean of each node's GPUs where there are several. */
-  #lines(columns: RegExp): readonly Series[] {
+  #lines(columns: RegExp, unit = 1): readonly Series[] {
     const nodes = [...this.#rows].filter(([, rows]) => rows.length > 0);
     return nodes.flatMap(([node, rows]) => {
       const names = [...(rows[0]?.keys() ?? [])].filter((name) => columns.test(name));
@@ -52,7 +59,9 @@ export class JobUsage {
       const groups = isOne ? names.map((name) => [name] as const) : names.length > 0 ? [names] : [];
       return groups.map((group) => ({
         name: isOne ? (/^gpu\d+/.exec(group[0] ?? "")?.[0].replace("gpu", "GPU ") ?? "") : node,
-        points: rows.map((row) => [(row.get("unix_seconds") ?? 0) * 1_000, meanOf(row, group)] as const),
+        points: rows.map(
+          (row) => [(row.get("unix_seconds") ?? 0) * 1_000, meanOf(row, group) / unit] as const,
+        ),
       }));
     });
   }

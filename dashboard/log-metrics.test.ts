@@ -1,34 +1,13 @@
 import { expect, it } from "vitest";
-import { valueAt } from "./chart.ts";
-import { parseMetrics, linesIn } from "./log-metrics.ts";
+import { findCurves } from "./log-metrics.ts";
 
-it("finds the metrics that a program prints", () => {
-  const log =
-    '12:30:45 step=1 loss=0.5 lr: 3e-4\n{"loss": 0.25, "at": "2026-05-01"}\nhost: 10.0.0.1, loss = -1\n';
-  expect([...parseMetrics(log)]).toEqual([
-    ["step", [1]],
-    ["loss", [0.5, 0.25, -1]],
-    ["lr", [0.0003]],
-  ]);
-});
-
-it("draws those that change", () => {
-  expect(linesIn("a=1 b=1\na=2 b=1\na=3 b=1\n")).toEqual([
-    {
-      name: "a",
-      points: [
-        [1, 1],
-        [2, 2],
-        [3, 3],
-      ],
-    },
-  ]);
-});
-
-it("a line has the value of its newest point", () => {
-  const points = [
-    [10, 1],
-    [20, 2],
-  ] as const;
-  expect([5, 10, 19, 30].map((x) => valueAt(points, x))).toEqual([null, 1, 1, 2]);
+it.each([
+  ["by its steps", "seed=1\nstep=10 loss=3 lr=1\nstep=20 loss=2 lr=1\n", "step 10,3 20,2"],
+  ["without steps", '{"loss": 3}\n\u001B[1mloss\u001B[0m: tensor(2)\n', "report 1,3 2,2"],
+  ["several times in an epoch", "epoch 1 loss=3\nepoch 1 loss=2\n", "report 1,3 2,2"],
+  ["of a progress bar", "Epoch 0 loss=4\rEpoch 0 loss=3\rEpoch 1 loss=2\rEp", "epoch 0,3 1,2"],
+  ["without NaN and half a line", "loss=3\nloss=nan\nloss=2\nloss=1", "report 1,3 3,2"],
+])("finds the one metric that changes, %s", (_, output, curve) => {
+  const found = findCurves(output).map(({ name, unit, points }) => [name, unit, ...points].join(" "));
+  expect(found).toEqual([`loss ${curve}`]);
 });

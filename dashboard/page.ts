@@ -47,7 +47,8 @@ const REFRESH_EVERY_MS = 5_000;
 const PAUSE_PER_WORK = 9;
 const BURST_MS = 300;
 
-let page = pageAt(place());
+let shownPlace = place();
+let page = pageAt(shownPlace);
 /** A screen reader begins at the heading of a page that somebody has opened. */
 let isNew = false;
 let trouble = "";
@@ -55,6 +56,8 @@ let trouble = "";
 let needsToken = false;
 let wake = (): void => undefined;
 let hasChanged = false;
+/** The user waits for the next read, so no pause comes before it or is owed for it. */
+let isAwaited = true;
 /** Until when (`performance.now`) the page would have to rest for all that it has read. */
 let paidUntilMs = 0;
 const watch = new MeshWatch(() => {
@@ -68,7 +71,7 @@ function debtMs(): number {
 
 /** Also if a read is under way, which began before the user's change. */
 function readAgain(): void {
-  hasChanged = true;
+  isAwaited = true;
   wake();
 }
 
@@ -89,7 +92,6 @@ function pageAt(hash: string): Page {
 }
 function draw(): void {
   document.title = `${page.title} · gpumesh`;
-  const isAtEnd = logs().map((log) => log.scrollHeight - log.scrollTop - log.clientHeight < 40);
   const links = h("nav", null, h("a", { href: "#/" }, "gpumesh"), Object.keys(menu).map(menuLink));
   const warning = trouble !== "" && !needsToken && h("p", { role: "alert" }, trouble);
   const main = needsToken ? logInView(trouble, () => wake()) : page.view();
@@ -97,12 +99,6 @@ function draw(): void {
     [h("header", null, links, warning, logOutButton()), h("main", { key: place() }, main)],
     document.body,
   );
-  // A log stays at its end unless somebody has scrolled up.
-  for (const [index, log] of logs().entries()) if (isAtEnd[index] !== false) log.scrollTop = log.scrollHeight;
-}
-
-function logs(): readonly Element[] {
-  return [...document.querySelectorAll(".log")];
 }
 
 /** Resolves after the time, but not while nobody sees the page or it needs a token; at once when somebody does something. */
@@ -114,11 +110,14 @@ function rest(ms: number): Promise<void> {
 }
 
 addEventListener("hashchange", () => {
-  page = pageAt(place());
-  isNew = true;
+  if (place() !== shownPlace) {
+    shownPlace = place();
+    page = pageAt(shownPlace);
+    isNew = true;
+    scrollTo(0, 0);
+  }
   draw();
-  scrollTo(0, 0);
-  wake();
+  readAgain();
 });
 document.addEventListener("visibilitychange", () => (document.hidden ? watch.close() : wake()));
 
@@ -135,7 +134,9 @@ let isKnown = false;
 for (;;) {
   const asked = page;
   const begunMs = performance.now();
+  const isFree = isAwaited;
   hasChanged = false;
+  isAwaited = false;
   try {
     await openLink();
     if (!isKnown) await learnRole();
@@ -148,11 +149,12 @@ for (;;) {
     isKnown &&= !needsToken;
     trouble = error instanceof Error ? error.message : String(error);
   }
-  paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + PAUSE_PER_WORK) * (performance.now() - begunMs);
+  if (!isFree)
+    paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + PAUSE_PER_WORK) * (performance.now() - begunMs);
   if (asked !== page) continue;
   draw();
   if (isNew) document.querySelector("h1")?.focus({ preventScroll: true });
   isNew = false;
   const isTold = watch.isLive && trouble === "" && page.isFlowing !== true;
-  await rest(Math.max(debtMs(), hasChanged ? 0 : isTold ? REFRESH_EVERY_MS : ASK_EVERY_MS));
+  if (!isAwaited) await rest(Math.max(debtMs(), hasChanged ? 0 : isTold ? REFRESH_EVERY_MS : ASK_EVERY_MS));
 }

@@ -66,12 +66,3 @@ export function memory(mebibytes: number): string {
 export function time(ms: number): string {
   return ms === 0 ? "" : new Date(ms).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
 }
-
-/** The log as a terminal would show it: without colours, and with the last state of each progress bar. */
-export function asShown(log: string): string {
-  const [plain = "", ...coloured] = log.split("\u001B[");
-  return [plain, ...coloured.map((text) => text.replace(/^[0-?]*[ -/]*[@-~]/, ""))]
-    .join("")
-    .replaceAll(/\r+\n/g, "\n")
-    .replaceAll(/[^\n]*\r(?=[^\n])/g, "");
-}

@@ -4,6 +4,8 @@ import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const folder = join(import.meta.dirname, "../dashboard");
+/** The page shares these modules with the daemon. A checkout serves them beside its own. */
+const METRICS = "../scheduler/model/metrics/";
 
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
@@ -54,8 +56,10 @@ function read(name: string): PageFile | null {
   const library = LIBRARIES[name];
   if (library !== undefined)
     return { type, content: readFileSync(fileURLToPath(import.meta.resolve(library)), "utf8") };
-  const source = join(folder, name.replace(/\.js$/, ".ts"));
-  return existsSync(source) ? { type, content: forBrowsers(readFileSync(source, "utf8")) } : null;
+  const source = [".", METRICS]
+    .map((from) => join(folder, from, name.replace(/\.js$/, ".ts")))
+    .find((path) => existsSync(path));
+  return source === undefined ? null : { type, content: forBrowsers(readFileSync(source, "utf8")) };
 }
 
 function forBrowsers(source: string): string {
@@ -63,7 +67,9 @@ function forBrowsers(source: string): string {
   const emitWarning = process.emitWarning.bind(process);
   process.emitWarning = () => undefined;
   try {
-    return stripTypeScriptTypes(source).replaceAll(/from "(preact|uplot)"/g, 'from "./$1.js"');
+    return stripTypeScriptTypes(source)
+      .replaceAll(/from "(preact|uplot)"/g, 'from "./$1.js"')
+      .replaceAll(METRICS, "./");
   } finally {
     process.emitWarning = emitWarning;
   }

@@ -181,8 +181,8 @@ const codeOfTheProject: readonly Layer[] = [
   layer("proto", []),
   layer("transfer", ["scheduler/model"]),
   layer("package", []),
-  // Its code runs in browsers: of the wire it may take only types.
-  { name: "dashboard", mayImport: ["proto"], pure: false },
+  // Its code runs in browsers: of the wire it may take only types, and of the model only the reader of metrics.
+  { name: "dashboard", mayImport: ["proto", "scheduler/model"], pure: false },
   layer("cli", [
     "package",
     ...VIEW_OF_THE_SCHEDULER,

@@ -110,6 +110,14 @@ export class OutputReader {
   }
 }
 
+/** How often the output gives a number to each name. */
+export function countMetricNames(output: string): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const [, name = ""] of output.replaceAll(ESCAPE_SEQUENCE, "").matchAll(ANY_METRIC))
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  return counts;
+}
+
 /** Matches `epoch=3`, `'epoch': '3'`, `Epoch 3/10` and `Epoch [3/10]`. Its groups are the separator and the number. */
 function stepPattern(names: string): RegExp {
   const number = String.raw`(?:[1-9]\d{0,2}(?:,\d{3}){1,4}|\d{1,15})(?:\.\d+)?(?:e[-+]\d\d?)?`;

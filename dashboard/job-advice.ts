@@ -1,0 +1,68 @@
+import { h, type ComponentChild } from "preact";
+import type { Explanation__Output as Explanation } from "../proto/gen/gpumesh/v1/Explanation.ts";
+import type { JobChange__Output as Change } from "../proto/gen/gpumesh/v1/JobChange.ts";
+import type { NodeWait__Output as NodeWait } from "../proto/gen/gpumesh/v1/NodeWait.ts";
+import { actionButton, type Action } from "./actions.ts";
+import { empty } from "./controls.ts";
+import { jobAction } from "./job-actions.ts";
+import { linksTo, linkTo, withLinks } from "./links.ts";
+import { tableSection, type Column } from "./table.ts";
+import { time } from "./words.ts";
+
+const WAIT_COLUMNS: readonly Column<NodeWait>[] = [
+  { title: "Node", of: ({ node }) => linkTo("node", node) },
+  { title: "Reason", of: ({ fits, reason }) => (fits ? "fits" : withLinks(reason)), look: "reason" },
+];
+
+/** The answer of `gpumesh job why`, with a button for each change that needs no new submit. */
+export function adviceView({ changes, wait, starts }: Explanation, changed: () => void): ComponentChild {
+  const rows = changes.map((change) => {
+    const { command, kind, to, preempts } = change;
+    const action = actionFor(change);
+    const advice = command
+      ? h("code", null, command)
+      : to === ""
+        ? ["Submit it without ", h("code", null, kind)]
+        : ["Submit it with ", h("code", null, `${kind}: ${to}`)];
+    const cost =
+      preempts.length > 0 && h("div", { class: "quiet" }, "preempts job ", linksTo("job", preempts));
+    return h("li", { key: kind }, h("div", null, advice, cost), action && actionButton(action, changed));
+  });
+  if (rows.length === 0 && wait === null) return empty("No advice", "The job waits for the reason above.");
+  return [
+    starts &&
+      h(
+        "p",
+        null,
+        `Nine in ten of such jobs start between ${time(starts.nineInTenFromMs)} and ${time(starts.nineInTenToMs)}.`,
+      ),
+    rows.length > 0 &&
+      h(
+        "section",
+        null,
+        h("h2", null, "Any one of these would start it now"),
+        h("ul", { class: "job-advice" }, rows),
+      ),
+    tableSection("Nodes considered", WAIT_COLUMNS, wait?.nodes ?? []),
+  ];
+}
+
+function actionFor({ kind, to, preempts, request }: Change): Action | null {
+  if (kind === "cancel")
+    return jobAction(
+      `Cancel job ${to}`,
+      "CancelJob",
+      { jobId: Number(to) },
+      `Cancel job ${to}, so that this one starts?`,
+    );
+  if (kind === "resume")
+    return { ...jobAction(`Resume ${to}`, "ResumeNodes", { nodes: [to] }), needs: "operator" };
+  if (!request) return null;
+  const title = request.time ? `Set time limit ${request.time}` : `Set ${kind} ${to}`;
+  return jobAction(
+    title,
+    "ChangeJob",
+    request,
+    preempts.length === 0 ? undefined : `Preempt job ${preempts.join(", ")}?`,
+  );
+}

@@ -1,0 +1,90 @@
+import { h, type ComponentChild } from "preact";
+import type { CheckpointStatus__Output as Checkpoint } from "../proto/gen/gpumesh/v1/CheckpointStatus.ts";
+import type { Invocation__Output as Invocation } from "../proto/gen/gpumesh/v1/Invocation.ts";
+import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import { ago } from "./amounts.ts";
+import { linksTo, linkTo } from "./links.ts";
+import { facts } from "./table.ts";
+import { parametersOf, size, span } from "./words.ts";
+
+type Facts = Parameters<typeof facts>[0];
+
+const NODES_NAMED_MAX = 8;
+/** `gpumesh run` puts this before a command that names no file. */
+const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
+
+export function commandView({ invocation }: Job): ComponentChild {
+  const attributes = { class: "job-command", role: "region", "aria-label": "Command", tabIndex: 0 };
+  return invocation && h("pre", attributes, invocation.command.replace(OPTIONAL_DIRECTORY, ""));
+}
+
+/** The facts of `gpumesh job show`. */
+export function jobFacts(job: Job): ComponentChild {
+  const { state, array, member, trial, checkpoint, invocation } = job;
+  const parts = state === "queued" ? [] : (job.attempts.at(-1)?.parts ?? []);
+  return facts([
+    ["User", job.submittedBy],
+    ["Priority", job.priority],
+    ["Pool", linkTo("pool", job.pool)],
+    ["Nodes", nodeLinks(parts.map(({ node }) => node))],
+    ["Submitted", ago(job.submittedAtMs)],
+    ["Started", ago(job.startedAtMs) || null],
+    ["Ended", ago(job.endedAtMs) || null],
+    ["Exit code", state === "failed" && array === null ? job.exitCode : ""],
+    ["Evictions", job.evictions === 0 ? "" : `${job.evictions}, ${span(job.lostMs)} of work lost`],
+    ["Task of", member && linkTo("job", member.arrayId, `array ${member.arrayId}`)],
+    ["Trial of", trial && linkTo("sweep", trial.sweepId, `sweep ${trial.sweepId}`)],
+    ["Parameters", trial && parametersOf(trial)],
+    ...(checkpoint === null ? [] : checkpointFacts(checkpoint)),
+    ...(invocation === null ? [] : codeFacts(invocation)),
+    ["Workspace", `${job.workspace}/${job.experiment}`],
+    ["Lost", job.lostFiles ?? ""],
+    ["Removed", job.removedAtMs === 0 ? "" : [ago(job.removedAtMs), ` by ${job.removedBy}`]],
+  ]);
+}
+
+function checkpointFacts(checkpoint: Checkpoint): Facts {
+  const { directory, savedAtMs, whyNone, shared, bytes, nodes, lostNodes, problem, resumesJobId } =
+    checkpoint;
+  const place = shared ? "on shared storage" : [`${size(bytes)} on `, nodeLinks(nodes)];
+  const none = directory === "" ? "none" : `none: ${whyNone}`;
+  return [
+    [
+      "Checkpoint",
+      savedAtMs === 0 ? none : ["saved ", ago(savedAtMs), " in ", h("code", null, directory), ", ", place],
+    ],
+    ["Unreachable", nodeLinks(lostNodes)],
+    ["Warning", problem],
+    ["Continues", resumesJobId === 0 ? "" : linkTo("job", resumesJobId, `job ${resumesJobId}`)],
+  ];
+}
+
+function codeFacts({
+  git,
+  command,
+  onCopy,
+  workingDirectory,
+  pythonEnvironment,
+  image,
+  inputsFrom,
+}: Invocation): Facts {
+  return [
+    [
+      "Commit",
+      git && [
+        h("code", { title: git.commit }, git.commit.slice(0, 10)),
+        git.dirty && " with uncommitted changes",
+      ],
+    ],
+    ["Directory", onCopy ? "uploaded copy" : (OPTIONAL_DIRECTORY.exec(command)?.[1] ?? workingDirectory)],
+    ["Environment", pythonEnvironment?.prefix ?? image],
+    ["Inputs from", inputsFrom.length === 0 ? "" : linksTo("job", inputsFrom)],
+  ];
+}
+
+export function nodeLinks(nodes: readonly string[]): ComponentChild {
+  const more = nodes.length - NODES_NAMED_MAX;
+  return nodes.length === 0
+    ? null
+    : [linksTo("node", nodes.slice(0, NODES_NAMED_MAX)), more > 0 && ` and ${more} more`];
+}
