@@ -50,6 +50,7 @@ type ScopeFor<Request> =
 const API_CALLS = {
   GetJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },
   ListJobs: { role: "reader", scope: { arrayId: "job", sweepId: "job" }, dashboard: true },
+  SearchJobs: { role: "reader", scope: { arrayId: "job" }, dashboard: true },
   WatchJob: { role: "reader", scope: { jobId: "job" }, route: "watch" },
   WatchMesh: { role: "reader", scope: "shared", route: "watch", dashboard: true },
   OpenLink: { role: "reader", scope: "shared" },

@@ -20,6 +20,7 @@ import * as changeJob from "./jobs/change-job.ts";
 import * as jobCalls from "./jobs/job-calls.ts";
 import * as removalCalls from "./jobs/removal-calls.ts";
 import * as resubmitJob from "./jobs/resubmit-job.ts";
+import * as searchJobs from "./jobs/search-jobs.ts";
 import * as submitCalls from "./jobs/submit-calls.ts";
 import * as sweepCalls from "./jobs/sweep-calls.ts";
 import * as confirmDead from "./nodes/confirm-dead.ts";
@@ -68,6 +69,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...jobCalls,
     ...removalCalls,
     ...resubmitJob,
+    ...searchJobs,
     ...submitCalls,
     ...sweepCalls,
     ...confirmDead,

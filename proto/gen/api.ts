@@ -100,6 +100,7 @@ import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from './gpumesh/v1/JobFile.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from './gpumesh/v1/JobFiles.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
+import type { JobSummary as _gpumesh_v1_JobSummary, JobSummary__Output as _gpumesh_v1_JobSummary__Output } from './gpumesh/v1/JobSummary.ts';
 import type { KeepContentReply as _gpumesh_v1_KeepContentReply, KeepContentReply__Output as _gpumesh_v1_KeepContentReply__Output } from './gpumesh/v1/KeepContentReply.ts';
 import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentRequest__Output as _gpumesh_v1_KeepContentRequest__Output } from './gpumesh/v1/KeepContentRequest.ts';
 import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from './gpumesh/v1/KeepResultsInput.ts';
@@ -204,6 +205,8 @@ import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiT
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from './gpumesh/v1/RevokeApiTokenRequest.ts';
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from './gpumesh/v1/RevokeJoinTokenReply.ts';
 import type { RevokeJoinTokenRequest as _gpumesh_v1_RevokeJoinTokenRequest, RevokeJoinTokenRequest__Output as _gpumesh_v1_RevokeJoinTokenRequest__Output } from './gpumesh/v1/RevokeJoinTokenRequest.ts';
+import type { SearchJobsReply as _gpumesh_v1_SearchJobsReply, SearchJobsReply__Output as _gpumesh_v1_SearchJobsReply__Output } from './gpumesh/v1/SearchJobsReply.ts';
+import type { SearchJobsRequest as _gpumesh_v1_SearchJobsRequest, SearchJobsRequest__Output as _gpumesh_v1_SearchJobsRequest__Output } from './gpumesh/v1/SearchJobsRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
 import type { SetBackupScheduleReply as _gpumesh_v1_SetBackupScheduleReply, SetBackupScheduleReply__Output as _gpumesh_v1_SetBackupScheduleReply__Output } from './gpumesh/v1/SetBackupScheduleReply.ts';
 import type { SetBackupScheduleRequest as _gpumesh_v1_SetBackupScheduleRequest, SetBackupScheduleRequest__Output as _gpumesh_v1_SetBackupScheduleRequest__Output } from './gpumesh/v1/SetBackupScheduleRequest.ts';
@@ -369,6 +372,7 @@ export interface ProtoGrpcType {
       JobFile: MessageTypeDefinition<_gpumesh_v1_JobFile, _gpumesh_v1_JobFile__Output>
       JobFiles: MessageTypeDefinition<_gpumesh_v1_JobFiles, _gpumesh_v1_JobFiles__Output>
       JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
+      JobSummary: MessageTypeDefinition<_gpumesh_v1_JobSummary, _gpumesh_v1_JobSummary__Output>
       KeepContentReply: MessageTypeDefinition<_gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentReply__Output>
       KeepContentRequest: MessageTypeDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentRequest__Output>
       KeepResultsInput: MessageTypeDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsInput__Output>
@@ -474,6 +478,8 @@ export interface ProtoGrpcType {
       RevokeApiTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenRequest__Output>
       RevokeJoinTokenReply: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenReply__Output>
       RevokeJoinTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenRequest, _gpumesh_v1_RevokeJoinTokenRequest__Output>
+      SearchJobsReply: MessageTypeDefinition<_gpumesh_v1_SearchJobsReply, _gpumesh_v1_SearchJobsReply__Output>
+      SearchJobsRequest: MessageTypeDefinition<_gpumesh_v1_SearchJobsRequest, _gpumesh_v1_SearchJobsRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>
       SetBackupScheduleReply: MessageTypeDefinition<_gpumesh_v1_SetBackupScheduleReply, _gpumesh_v1_SetBackupScheduleReply__Output>
       SetBackupScheduleRequest: MessageTypeDefinition<_gpumesh_v1_SetBackupScheduleRequest, _gpumesh_v1_SetBackupScheduleRequest__Output>

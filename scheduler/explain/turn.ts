@@ -38,7 +38,7 @@ export function describeTurn(
     : `smaller jobs of ${job.submittedBy} go first if they are submitted before ${formatInstant(latest)} (it needs ${size})`;
 }
 
-function describeSize({ nodeCount, shape }: JobSpec): string {
+export function describeSize({ nodeCount, shape }: JobSpec): string {
   if (shape.kind === "wholeNode") return count(nodeCount, "whole node");
   if (shape.gpus > 0) return shape.part ? "a part of a GPU" : count(nodeCount * shape.gpus, "GPU");
   return shape.slots > 0 ? count(nodeCount * shape.slots, "CPU slot") : "only memory";

@@ -190,7 +190,7 @@ function countDown(highest: number, lowest: number): ListRange["placesBelow"] {
   };
 }
 
-function findArray(view: StateView, id: number): JobArray {
+export function findArray(view: StateView, id: number): JobArray {
   const array = view.array(jobId(id));
   if (array === undefined) throw new CallError(status.NOT_FOUND, `job ${id} is not an array of jobs`);
   return array;

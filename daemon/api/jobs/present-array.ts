@@ -22,8 +22,11 @@ const STATES = [
 ] as const satisfies readonly JobState["kind"][];
 
 export function stateOfArray(view: StateView, array: JobArray): JobState["kind"] {
-  const counts = view.memberCounts(array);
-  return STATES.find((kind) => counts.has(kind)) ?? "succeeded";
+  return stateOfGroup(view.memberCounts(array));
+}
+
+export function stateOfGroup(states: Pick<ReadonlySet<JobState["kind"]>, "has">): JobState["kind"] {
+  return STATES.find((kind) => states.has(kind)) ?? "succeeded";
 }
 
 /** The array as users see it, as `presentJob` does for a job. If no member runs, the next one gives the reason. */

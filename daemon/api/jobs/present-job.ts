@@ -14,6 +14,7 @@ import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
 import type { Store } from "../../store/store.ts";
+import type { ArrayMember } from "../../../proto/gen/gpumesh/v1/ArrayMember.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
 import type { AttemptNetwork } from "../../../proto/gen/gpumesh/v1/AttemptNetwork.ts";
 import type { AttemptPart } from "../../../proto/gen/gpumesh/v1/AttemptPart.ts";
@@ -63,15 +64,14 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     saveGapMs: record.saveGapMs ?? 0,
     saveMs: record.saveMs ?? 0,
     trial: presentTrial(record),
-    member:
-      spec.member === undefined
-        ? null
-        : {
-            arrayId: spec.member.array,
-            index: spec.member.index,
-            ...(record.failedItems !== undefined && { failedItems: record.failedItems }),
-          },
+    member: presentMember(record),
   };
+}
+
+/** Null for a job that is no array task. */
+export function presentMember({ spec: { member }, failedItems }: JobRecord): ArrayMember | null {
+  if (member === undefined) return null;
+  return { arrayId: member.array, index: member.index, ...(failedItems !== undefined && { failedItems }) };
 }
 
 const LOSSES_SHOWN_MAX = 10;

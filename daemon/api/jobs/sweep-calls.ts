@@ -155,7 +155,12 @@ async function change(
   return getSweep(context, { sweepId });
 }
 
-function presentSweep({ activityOf }: ApiContext, view: StateView, sweep: SweepRecord, ranked = 0): Sweep {
+export function presentSweep(
+  { activityOf }: ApiContext,
+  view: StateView,
+  sweep: SweepRecord,
+  ranked = 0,
+): Sweep {
   const trialsByState: Record<string, number> = {};
   // A trial that will be submitted again counts as not yet submitted.
   const again = new Set(sweep.stopped === null ? indexesOf(sweep.again) : []);

@@ -112,6 +112,7 @@ it("a role for one workspace reaches no job, secret or pool of another, and the 
   expect(await answerOf(api, "SubmitJob", job({}))).toMatchObject({ code: status.OK });
   const { body } = await ask("ListJobs");
   expect(body).toMatchObject({ jobs: [{ workspace: "vision", submittedBy: "vera" }] });
+  expect((await ask("SearchJobs")).body).toMatchObject({ jobs: [{ user: "vera" }], total: 1 });
   line.close();
 });
 

@@ -121,6 +121,8 @@ import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiT
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from '../../gpumesh/v1/RevokeApiTokenRequest.ts';
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from '../../gpumesh/v1/RevokeJoinTokenReply.ts';
 import type { RevokeJoinTokenRequest as _gpumesh_v1_RevokeJoinTokenRequest, RevokeJoinTokenRequest__Output as _gpumesh_v1_RevokeJoinTokenRequest__Output } from '../../gpumesh/v1/RevokeJoinTokenRequest.ts';
+import type { SearchJobsReply as _gpumesh_v1_SearchJobsReply, SearchJobsReply__Output as _gpumesh_v1_SearchJobsReply__Output } from '../../gpumesh/v1/SearchJobsReply.ts';
+import type { SearchJobsRequest as _gpumesh_v1_SearchJobsRequest, SearchJobsRequest__Output as _gpumesh_v1_SearchJobsRequest__Output } from '../../gpumesh/v1/SearchJobsRequest.ts';
 import type { SetBackupScheduleReply as _gpumesh_v1_SetBackupScheduleReply, SetBackupScheduleReply__Output as _gpumesh_v1_SetBackupScheduleReply__Output } from '../../gpumesh/v1/SetBackupScheduleReply.ts';
 import type { SetBackupScheduleRequest as _gpumesh_v1_SetBackupScheduleRequest, SetBackupScheduleRequest__Output as _gpumesh_v1_SetBackupScheduleRequest__Output } from '../../gpumesh/v1/SetBackupScheduleRequest.ts';
 import type { SetDataSetReply as _gpumesh_v1_SetDataSetReply, SetDataSetReply__Output as _gpumesh_v1_SetDataSetReply__Output } from '../../gpumesh/v1/SetDataSetReply.ts';
@@ -1169,6 +1171,21 @@ export interface ApiClient extends grpc.Client {
   revokeJoinToken(argument: _gpumesh_v1_RevokeJoinTokenRequest, callback: grpc.requestCallback<_gpumesh_v1_RevokeJoinTokenReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Filters and sorts jobs, with one entry for each array or sweep.
+   */
+  SearchJobs(argument: _gpumesh_v1_SearchJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  SearchJobs(argument: _gpumesh_v1_SearchJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  SearchJobs(argument: _gpumesh_v1_SearchJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  SearchJobs(argument: _gpumesh_v1_SearchJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Filters and sorts jobs, with one entry for each array or sweep.
+   */
+  searchJobs(argument: _gpumesh_v1_SearchJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  searchJobs(argument: _gpumesh_v1_SearchJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  searchJobs(argument: _gpumesh_v1_SearchJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  searchJobs(argument: _gpumesh_v1_SearchJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_SearchJobsReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Has the leader write backups at an interval, or ends that.
    */
   SetBackupSchedule(argument: _gpumesh_v1_SetBackupScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetBackupScheduleReply__Output>): grpc.ClientUnaryCall;
@@ -1813,6 +1830,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   RevokeJoinToken: grpc.handleUnaryCall<_gpumesh_v1_RevokeJoinTokenRequest__Output, _gpumesh_v1_RevokeJoinTokenReply>;
   
   /**
+   * Filters and sorts jobs, with one entry for each array or sweep.
+   */
+  SearchJobs: grpc.handleUnaryCall<_gpumesh_v1_SearchJobsRequest__Output, _gpumesh_v1_SearchJobsReply>;
+  
+  /**
    * Has the leader write backups at an interval, or ends that.
    */
   SetBackupSchedule: grpc.handleUnaryCall<_gpumesh_v1_SetBackupScheduleRequest__Output, _gpumesh_v1_SetBackupScheduleReply>;
@@ -1986,6 +2008,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ResumeNodes: MethodDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ResumeNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   RevokeApiToken: MethodDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenReply, _gpumesh_v1_RevokeApiTokenRequest__Output, _gpumesh_v1_RevokeApiTokenReply__Output>
   RevokeJoinToken: MethodDefinition<_gpumesh_v1_RevokeJoinTokenRequest, _gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenRequest__Output, _gpumesh_v1_RevokeJoinTokenReply__Output>
+  SearchJobs: MethodDefinition<_gpumesh_v1_SearchJobsRequest, _gpumesh_v1_SearchJobsReply, _gpumesh_v1_SearchJobsRequest__Output, _gpumesh_v1_SearchJobsReply__Output>
   SetBackupSchedule: MethodDefinition<_gpumesh_v1_SetBackupScheduleRequest, _gpumesh_v1_SetBackupScheduleReply, _gpumesh_v1_SetBackupScheduleRequest__Output, _gpumesh_v1_SetBackupScheduleReply__Output>
   SetDataSet: MethodDefinition<_gpumesh_v1_SetDataSetRequest, _gpumesh_v1_SetDataSetReply, _gpumesh_v1_SetDataSetRequest__Output, _gpumesh_v1_SetDataSetReply__Output>
   SetFileServer: MethodDefinition<_gpumesh_v1_SetFileServerRequest, _gpumesh_v1_SetFileServerReply, _gpumesh_v1_SetFileServerRequest__Output, _gpumesh_v1_SetFileServerReply__Output>

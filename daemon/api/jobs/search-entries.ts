@@ -1,0 +1,95 @@
+import type { JobId } from "../../../scheduler/model/ids.ts";
+import { indexesOf } from "../../../scheduler/model/index-set.ts";
+import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
+import { isTerminal, type JobRecord, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
+import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
+import type { Store } from "../../store/store.ts";
+import { stateOfArray, stateOfGroup } from "./present-array.ts";
+
+type StateView = ReturnType<Store["view"]>;
+
+/** A job, array or sweep, with the values by which a search filters and sorts. */
+export type Entry = {
+  readonly name: string;
+  readonly state: JobState["kind"];
+  /** For a sweep, that of its first trial, if it has one. */
+  readonly spec: JobSpec | undefined;
+  /** Undefined if it has not started. */
+  readonly run: Run | undefined;
+} & (
+  | { readonly kind: "job"; readonly record: JobRecord }
+  | { readonly kind: "array"; readonly record: JobArray }
+  | { readonly kind: "sweep"; readonly record: Sweep }
+);
+
+interface Run {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** All jobs that have a record, and all arrays and sweeps. Each of these comes after its tasks or trials. */
+export function* allEntries(view: StateView, now: number): Generator<Entry> {
+  const runs = new Map<JobId, Run>();
+  for (const id of view.jobNumbers()) {
+    const record = view.jobs.get(id) ?? view.array(id);
+    if (record === undefined) continue;
+    const { spec } = record;
+    if ("together" in record) {
+      yield {
+        kind: "array",
+        record,
+        name: spec.name,
+        state: stateOfArray(view, record),
+        spec,
+        run: runs.get(id),
+      };
+      continue;
+    }
+    const entry = jobEntry(record, now);
+    const group = groupOf(spec);
+    if (group !== undefined && entry.run !== undefined) runs.set(group, cover(entry.run, runs.get(group)));
+    yield entry;
+  }
+  for (const record of view.sweeps.values()) {
+    const { id, name } = record;
+    const spec = view.trialsOf(id).get(0)?.spec;
+    yield { kind: "sweep", record, name, state: stateOfSweep(view, record), spec, run: runs.get(id) };
+  }
+}
+
+export function* taskEntries(view: StateView, { id, indexes }: JobArray, now: number): Generator<Entry> {
+  for (const index of indexesOf(indexes)) {
+    const task = view.job(memberId(id, index));
+    if (task !== undefined) yield jobEntry(task, now);
+  }
+}
+
+/** The array of a task, or the sweep of a trial. */
+export function groupOf({ member, trial }: JobSpec): JobId | undefined {
+  return member?.array ?? trial?.sweep;
+}
+
+export function elapsedMs({ run }: Entry): number {
+  return run === undefined ? 0 : Math.max(0, run.until - run.from);
+}
+
+function jobEntry(record: JobRecord, now: number): Entry {
+  const { spec, state, history } = record;
+  const from = "startedAt" in state ? state.startedAt : history.at(-1)?.startedAt;
+  const until = "startedAt" in state ? now : history.at(-1)?.endedAt;
+  const run = from && until ? { from, until } : undefined;
+  return { kind: "job", record, name: spec.name, state: state.kind, spec, run };
+}
+
+function cover(a: Run, b = a): Run {
+  return { from: Math.min(a.from, b.from), until: Math.max(a.until, b.until) };
+}
+
+function stateOfSweep(view: StateView, sweep: Sweep): JobState["kind"] {
+  const states = new Set<JobState["kind"]>();
+  for (const { state, stoppedEarly } of view.trialsOf(sweep.id).values())
+    if (!(stoppedEarly && isTerminal(state))) states.add(state.kind);
+  if (hasTrialsLeft(sweep)) states.add("queued");
+  else if (sweep.next < sweep.trials) states.add("cancelled");
+  return stateOfGroup(states);
+}

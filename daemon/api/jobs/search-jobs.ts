@@ -1,0 +1,153 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { status } from "@grpc/grpc-js";
+import type { JobSummary } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
+import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
+import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
+import { describeSize } from "../../../scheduler/explain/turn.ts";
+import type { Store } from "../../store/store.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
+import { CallError } from "../call-error.ts";
+import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
+import { findArray } from "./job-calls.ts";
+import { presentArray } from "./present-array.ts";
+import { presentJob, presentMember } from "./present-job.ts";
+import { allEntries, elapsedMs, groupOf, taskEntries, type Entry } from "./search-entries.ts";
+import { presentSweep } from "./sweep-calls.ts";
+
+type StateView = ReturnType<Store["view"]>;
+
+const JOBS_MAX = 1_000;
+const OFFSET_MAX = 10_000;
+const TEXT_CHARACTERS_MAX = 200;
+const REASON_CHARACTERS_MAX = 1_000;
+const ENTRIES_PER_TURN = 5_000;
+const FAILURES_FIRST = ["failed", "running", "terminating", "starting", "queued", "cancelled", "succeeded"];
+
+const SORT_KEYS = new Map<string, (entry: Entry) => string | number>([
+  ["id", ({ record }) => record.id],
+  ["name", ({ name }) => name.toLowerCase()],
+  ["user", ({ record }) => record.submittedBy],
+  ["state", (entry) => (hasFailedItems(entry) ? 0 : FAILURES_FIRST.indexOf(entry.state))],
+  ["time", elapsedMs],
+]);
+
+/** One pass over the jobs, in turns. Between turns it keeps only the matches up to the end of the requested page. */
+export async function searchJobs(
+  context: ApiContext,
+  search: Search,
+  user: string,
+): Promise<SearchJobsReply> {
+  const { arrayId, offset, limit, sort } = search;
+  checkLimits(search);
+  const order = orderBy(sort || "-id");
+  const view = (await freshStore(context)).view();
+  const matches = matcher(view, search, user);
+  const states = new Set(search.states);
+  const end = offset + Math.min(limit > 0 ? limit : JOBS_MAX, JOBS_MAX);
+  const entries =
+    arrayId === 0
+      ? allEntries(view, context.now())
+      : taskEntries(view, findArray(view, arrayId), context.now());
+  const jobsByState: Record<string, number> = {};
+  let found: Entry[] = [];
+  let [visited, total] = [0, 0];
+  for (const entry of entries) {
+    if (++visited % ENTRIES_PER_TURN === 0) {
+      found = found.toSorted(order).slice(0, end);
+      await nextTurn();
+    }
+    if (!matches(entry)) continue;
+    jobsByState[entry.state] = (jobsByState[entry.state] ?? 0) + 1;
+    if (states.size > 0 && !states.has(entry.state)) continue;
+    found.push(entry);
+    total++;
+  }
+  const jobs: JobSummary[] = [];
+  for (const entry of found.toSorted(order).slice(offset, end)) {
+    jobs.push(summarize(context, view, entry));
+    await nextTurn();
+  }
+  return { jobs, total, jobsByState };
+}
+
+function checkLimits({ text, offset }: Search): void {
+  if (text.length > TEXT_CHARACTERS_MAX) refuse(`search for at most ${TEXT_CHARACTERS_MAX} characters`);
+  if (offset < 0 || offset > OFFSET_MAX)
+    refuse(`a search can skip 0 to ${OFFSET_MAX} jobs, not ${offset}: narrow it, or reverse its order`);
+}
+
+function refuse(reason: string): never {
+  throw new CallError(status.INVALID_ARGUMENT, reason);
+}
+
+function orderBy(sort: string): (a: Entry, b: Entry) => number {
+  const keyOf =
+    SORT_KEYS.get(sort.replace(/^-/, "")) ?? refuse(`sort by one of ${[...SORT_KEYS.keys()].join(", ")}`);
+  const sign = sort.startsWith("-") ? -1 : 1;
+  return (a, b) => {
+    const first = keyOf(a);
+    const second = keyOf(b);
+    return sign * (first === second ? a.record.id - b.record.id : first < second ? -1 : 1);
+  };
+}
+
+function hasFailedItems(entry: Entry): boolean {
+  return entry.kind === "job" && (entry.record.failedItems ?? 0) > 0;
+}
+
+/** All filters but that of the state. */
+function matcher(view: StateView, search: Search, user: string): (entry: Entry) => boolean {
+  const isSeen = seenBy(view, user);
+  const words: readonly string[] = search.text.toLowerCase().match(/\S+/g) ?? [];
+  return ({ kind, name, spec, record: { id, submittedBy } }) => {
+    const isGrouped = search.arrayId === 0 && kind === "job" && spec && groupOf(spec) !== undefined;
+    return (
+      (!isGrouped || words.includes(String(id))) &&
+      (search.kind === "" || search.kind === kind) &&
+      (search.user === "" || search.user === submittedBy) &&
+      words.every(
+        (word) =>
+          word === String(id) || `${name} ${submittedBy} ${spec?.pool ?? ""}`.toLowerCase().includes(word),
+      ) &&
+      isSeen(spec?.workspace ?? workspaceOfJob(view, id))
+    );
+  };
+}
+
+function summarize(context: ApiContext, view: StateView, entry: Entry): JobSummary {
+  const { kind, name, state, spec, record } = entry;
+  const { reason = "", ...details } = detailsOf(context, view, entry);
+  return {
+    id: record.id,
+    kind,
+    name,
+    user: record.submittedBy,
+    state,
+    reason: reason.slice(0, REASON_CHARACTERS_MAX),
+    size: spec === undefined ? "" : describeSize(spec),
+    submittedAtMs: record.submittedAt,
+    elapsedMs: elapsedMs(entry),
+    ...details,
+  };
+}
+
+function detailsOf(context: ApiContext, view: StateView, { kind, record, state }: Entry): JobSummary {
+  switch (kind) {
+    case "sweep":
+      return {
+        reason: record.stopped ?? "",
+        sweep: { ...presentSweep(context, view, record, 1), sweepFile: "" },
+      };
+    case "array": {
+      const { array = null, reason = "" } = presentArray(view, record, context.now());
+      return { array, reason: state === "queued" ? reason : (record.cancelled?.reason ?? "") };
+    }
+    case "job": {
+      const member = presentMember(record);
+      // An array says once why its tasks wait.
+      if (state === "queued" && member === null)
+        return { reason: presentJob(view, record, context.now()).reason ?? "" };
+      return { member, reason: "reason" in record.state ? record.state.reason : "" };
+    }
+  }
+}

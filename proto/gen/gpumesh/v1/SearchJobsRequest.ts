@@ -1,0 +1,73 @@
+// Original file: proto/gpumesh/v1/job-search.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface SearchJobsRequest {
+  /**
+   * Each word must be the number, or a part of the name, user or pool, in any case. At most 200 characters.
+   */
+  'text'?: (string);
+  /**
+   * Only these states; empty for all.
+   */
+  'states'?: (string)[];
+  /**
+   * Only the jobs of this user; empty for all.
+   */
+  'user'?: (string);
+  /**
+   * Only this kind, as in JobSummary; empty for all.
+   */
+  'kind'?: (string);
+  /**
+   * Searches the tasks of this array. With 0, a task or trial is found only by its number.
+   */
+  'arrayId'?: (number | string | Long);
+  /**
+   * id, name, user, state (failures first) or time, with `-` before it for descending order; empty means `-id`.
+   */
+  'sort'?: (string);
+  /**
+   * The number of matches to skip, up to 10000.
+   */
+  'offset'?: (number);
+  /**
+   * The most jobs in the reply, up to 1000; 0 means 1000.
+   */
+  'limit'?: (number);
+}
+
+export interface SearchJobsRequest__Output {
+  /**
+   * Each word must be the number, or a part of the name, user or pool, in any case. At most 200 characters.
+   */
+  'text': (string);
+  /**
+   * Only these states; empty for all.
+   */
+  'states': (string)[];
+  /**
+   * Only the jobs of this user; empty for all.
+   */
+  'user': (string);
+  /**
+   * Only this kind, as in JobSummary; empty for all.
+   */
+  'kind': (string);
+  /**
+   * Searches the tasks of this array. With 0, a task or trial is found only by its number.
+   */
+  'arrayId': (number);
+  /**
+   * id, name, user, state (failures first) or time, with `-` before it for descending order; empty means `-id`.
+   */
+  'sort': (string);
+  /**
+   * The number of matches to skip, up to 10000.
+   */
+  'offset': (number);
+  /**
+   * The most jobs in the reply, up to 1000; 0 means 1000.
+   */
+  'limit': (number);
+}
