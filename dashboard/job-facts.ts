@@ -26,6 +26,7 @@ export function jobFacts(job: Job): ComponentChild {
     ["User", job.submittedBy],
     ["Priority", job.priority],
     ["Pool", linkTo("pool", job.pool)],
+    ["GPUs", requestedGpus(job)],
     ["Nodes", nodeLinks(parts.map(({ node }) => node))],
     ["Submitted", ago(job.submittedAtMs)],
     ["Started", ago(job.startedAtMs) || null],
@@ -41,6 +42,15 @@ export function jobFacts(job: Job): ComponentChild {
     ["Lost", job.lostFiles ?? ""],
     ["Removed", job.removedAtMs === 0 ? "" : [ago(job.removedAtMs), ` by ${job.removedBy}`]],
   ]);
+}
+
+/** Empty for a job that asks for no number of GPUs. */
+function requestedGpus({ specJson, nodeCount, array }: Job): string {
+  const { shape } = JSON.parse(specJson) as {
+    readonly shape: { readonly gpus?: number; readonly part?: object };
+  };
+  if (!shape.gpus) return "";
+  return `${shape.part ? "a part of one" : nodeCount * shape.gpus}${array ? " per task" : ""}`;
 }
 
 function checkpointFacts(checkpoint: Checkpoint): Facts {

@@ -14,6 +14,7 @@ type NodeFile = JobFile & { readonly node: string };
 /** A file comes through the memory of the browser. */
 const BYTES_MAX = 50_000_000;
 const ROWS_MAX = 200;
+const RESULTS_MAX = 3;
 /** Each listing walks the job's folders on its nodes. */
 const EVERY_MS = 10_000;
 const BY_NAME = new Intl.Collator("en", { numeric: true });
@@ -40,8 +41,7 @@ export class JobFiles {
 
   view(): ComponentChild {
     const filter = param("path").toLowerCase();
-    const files = this.#listings
-      .flatMap((listing) => listing.files.map((file) => ({ ...file, node: listing.node })))
+    const files = this.#files()
       .filter(({ path }) => path.toLowerCase().includes(filter))
       .toSorted(
         (a, b) =>
@@ -75,6 +75,29 @@ export class JobFiles {
           h("code", null, inPlace),
         ),
     ];
+  }
+
+  /** The few files that the job wrote last, and a link to all. */
+  resultsView(): ComponentChild {
+    const rows = this.#files()
+      .filter(({ path, link }) => link === "" && !WRITTEN_BY_MESH.test(path))
+      .toSorted((a, b) => b.changedAtMs - a.changedAtMs)
+      .slice(0, RESULTS_MAX)
+      .map((file) =>
+        h(
+          "div",
+          { class: "list-tools" },
+          this.#downloadButton(file),
+          h("code", null, file.path),
+          h("span", { class: "quiet" }, size(file.size)),
+        ),
+      );
+    const trouble = this.#trouble !== "" && h("p", { role: "alert" }, this.#trouble);
+    return [rows, trouble, h("a", { href: `#/job/${this.#jobId}?tab=files` }, "All files")];
+  }
+
+  #files(): readonly NodeFile[] {
+    return this.#listings.flatMap(({ node, files }) => files.map((file) => ({ ...file, node })));
   }
 
   #downloadButton(file: NodeFile): ComponentChild {

@@ -2,6 +2,7 @@ import { h, type ComponentChild } from "preact";
 import type { Explanation__Output as Explanation } from "../proto/gen/gpumesh/v1/Explanation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { actionButton } from "./actions.ts";
+import { ArrayTasks } from "./array-tasks.ts";
 import { call } from "./calls.ts";
 import { chosenTab, tabBar } from "./controls.ts";
 import { jobActions } from "./job-actions.ts";
@@ -11,7 +12,7 @@ import { commandView, jobFacts } from "./job-facts.ts";
 import { JobFiles } from "./job-files.ts";
 import { JobLog } from "./job-log.ts";
 import { JobMetrics } from "./job-metrics.ts";
-import { jobTable, stateMark, type JobList } from "./job-table.ts";
+import { stateMark } from "./job-table.ts";
 import { updateButton } from "./job-update.ts";
 import { JobUsage } from "./job-usage.ts";
 import { withLinks } from "./links.ts";
@@ -45,12 +46,8 @@ export class JobPage {
       () => call<Explanation>("ExplainJob", { jobId: id }),
       (reply) => adviceView(reply, changed),
     );
-    const tasks = replyPanel(
-      () => call<JobList>("ListJobs", { arrayId: id, limit: 100 }),
-      (reply) => jobTable("Array tasks", reply, Date.now()),
-    );
     this.#tabs = [
-      { title: "Tasks", isFor: ({ array }) => array !== null, panel: tasks },
+      { title: "Tasks", isFor: ({ array }) => array !== null, panel: new ArrayTasks() },
       { title: "Why it waits", isFor: ({ state }) => state === "queued", panel: why },
       { title: "Log", isFor: wasPlaced, panel: log },
       { title: "Metrics", isFor: wasPlaced, panel: new JobMetrics(log) },

@@ -1,45 +1,61 @@
 import { h, type ComponentChild } from "preact";
-import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
+import { ago } from "./amounts.ts";
 import { linkTo, withLinks } from "./links.ts";
-import { table, type Column } from "./table.ts";
-import { count, hasEnded, jobNumber, span } from "./words.ts";
+import { arrayProgress, sweepProgress } from "./progress.ts";
+import type { Column } from "./table.ts";
+import { jobNumber, span } from "./words.ts";
 
-export interface JobList {
-  readonly jobs: readonly Job[];
-  /** How many older ones are not in the list. */
-  readonly more: number;
-}
+/** A shorter reason needs no folding. */
+const LINE_CHARACTERS = 44;
 
-/** Jobs as a table under a heading. */
-export function jobTable(title: string, { jobs, more }: JobList, nowMs: number): ComponentChild {
-  const columns: readonly Column<Job>[] = [
-    { title: "Job", of: (job) => linkTo("job", job.id, jobNumber(job)) },
-    { title: "Name", of: ({ name }) => name, look: "name" },
-    { title: "User", of: ({ submittedBy }) => submittedBy },
-    { title: "Size", of: describeSize },
-    { title: "Time", of: (job) => timeOf(job, nowMs) },
-    { title: "State", of: (job) => [stateMark(job), withLinks(job.reason)], look: "reason" },
-  ];
-  return h(
-    "section",
-    null,
-    h("h2", null, title, " ", h("small", null, jobs.length + more)),
-    jobs.length === 0 ? h("p", { class: "quiet" }, "None.") : table(columns, jobs),
-    more > 0 && h("p", { class: "quiet" }, `${count(more, "older job")} not shown: gpumesh job list`),
-  );
-}
+/** The sort keys are those of SearchJobs. */
+export const jobColumns: readonly Column<JobSummary>[] = [
+  { title: "ID", of: jobNumber, sortKey: "id" },
+  { title: "Name", of: nameView, look: "name", sortKey: "name" },
+  { title: "State", of: stateMark, sortKey: "state" },
+  {
+    title: "User",
+    of: ({ user }) => h("a", { href: `#/jobs?user=${encodeURIComponent(user)}`, class: "quiet" }, user),
+    sortKey: "user",
+  },
+  { title: "Size", of: ({ kind, size }) => size && (kind === "job" ? size : `${size} each`) },
+  { title: "Submitted", of: ({ submittedAtMs }) => ago(submittedAtMs) },
+  {
+    title: "Run time",
+    of: ({ elapsedMs }) => elapsedMs > 0 && span(elapsedMs),
+    look: "numeric",
+    sortKey: "-time",
+  },
+  {
+    title: "Details",
+    of: ({ array, sweep, reason }) => [
+      array && arrayProgress(array),
+      sweep && sweepProgress(sweep),
+      reasonLine(reason),
+    ],
+    look: "reason",
+  },
+];
 
-export function stateMark({ state }: Pick<Job, "state">): ComponentChild {
+export function stateMark({ state }: Pick<JobSummary, "state">): ComponentChild {
   return h("span", { class: `state ${state}` }, state);
 }
 
-function describeSize({ attempts, nodeCount }: Job): string {
-  const gpus = attempts.at(-1)?.parts.reduce((sum, part) => sum + part.gpus.length, 0) ?? 0;
-  return gpus === 0 ? count(nodeCount, "node") : count(gpus, "GPU");
+/** One line, which unfolds. Folded, a failure begins with the program's own error. */
+export function reasonLine(reason: string): ComponentChild {
+  if (reason.length <= LINE_CHARACTERS) return reason !== "" && withLinks(reason);
+  const [origin = ""] = /^\S+ on node \S+ exited with code \d+: /.exec(reason) ?? [];
+  return h(
+    "details",
+    { class: "fold" },
+    h("summary", null, h("span", null, origin), reason.slice(origin.length)),
+  );
 }
 
-/** How long it waits, runs or ran. */
-function timeOf(job: Job, nowMs: number): string {
-  if (hasEnded(job)) return job.startedAtMs === 0 ? "" : span(job.endedAtMs - job.startedAtMs);
-  return span(nowMs - (job.state === "queued" ? job.submittedAtMs : job.startedAtMs || nowMs));
+function nameView({ id, kind, name, array }: JobSummary): ComponentChild {
+  return [
+    linkTo(kind === "sweep" ? "sweep" : "job", id, name),
+    kind !== "job" && h("small", { class: "tag" }, array?.items ? "map" : kind),
+  ];
 }

@@ -80,7 +80,7 @@ export function rowsIn(csv: string): readonly Row[] {
 }
 
 /** Empty for a job that has just begun, and for one of an older daemon. */
-async function textOf(request: object): Promise<string> {
+export async function textOf(request: object): Promise<string> {
   const pieces = await messagesOf<{ readonly data: string }>("ReadJobFile", request).catch(
     (error: unknown) => {
       if (error instanceof Refusal) return [];

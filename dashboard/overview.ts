@@ -1,23 +1,20 @@
 import { h, type ComponentChild } from "preact";
 import type { ListNodesReply__Output as NodePage } from "../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
-import type { ListSweepsReply__Output as SweepList } from "../proto/gen/gpumesh/v1/ListSweepsReply.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
-import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
+import type { SearchJobsReply__Output as Found } from "../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import { call, unlessTooOld } from "./calls.ts";
-import { jobTable, type JobList } from "./job-table.ts";
+import { jobColumns } from "./job-table.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { byName } from "./node-list.ts";
-import { progressOf } from "./sweep-page.ts";
-import { tableSection, type Column } from "./table.ts";
+import { table, tableSection, type Column } from "./table.ts";
 import type { IdleJob__Output as IdleJob } from "../proto/gen/gpumesh/v1/IdleJob.ts";
 import type { ListFindingsReply__Output as ListFindingsReply } from "../proto/gen/gpumesh/v1/ListFindingsReply.ts";
 import { ago, meter, tiles } from "./amounts.ts";
 import { GpuMap } from "./gpu-map.ts";
 import { GpuTimeline } from "./gpu-timeline.ts";
 
-const JOBS_MAX = 50;
-const SWEEPS_MAX = 10;
+const JOBS_MAX = 10;
 const IDLE_HOLDERS_MAX = 10;
 const FINDINGS_OPEN_MAX = 4;
 
@@ -27,8 +24,7 @@ export class Overview {
   #mesh: Mesh | null = null;
   #nodes: readonly Node[] = [];
   #findings: ListFindingsReply | null = null;
-  #sweeps: readonly Sweep[] = [];
-  #lists: readonly (readonly [title: string, list: JobList])[] = [];
+  #queue: Found | null = null;
   readonly #map: GpuMap;
   readonly #timeline: GpuTimeline;
 
@@ -38,25 +34,15 @@ export class Overview {
   }
 
   async readOn(): Promise<void> {
-    const jobs = (states: readonly string[]): Promise<JobList> =>
-      call("ListJobs", { states, limit: JOBS_MAX });
-    const [mesh, { nodes }, { sweeps }, running, waiting, ended, findings] = await Promise.all([
+    const [mesh, { nodes }, queue, findings] = await Promise.all([
       call<Mesh>("GetMesh"),
       call<NodePage>("ListNodes"),
-      call<SweepList>("ListSweeps", { limit: SWEEPS_MAX }),
-      jobs(["starting", "running", "terminating"]),
-      jobs(["queued"]),
-      jobs(["succeeded", "failed", "cancelled"]),
+      unlessTooOld(call<Found>("SearchJobs", { states: ["queued"], limit: JOBS_MAX })),
       unlessTooOld(call<ListFindingsReply>("ListFindings")),
     ]);
     this.#mesh = mesh;
     this.#nodes = byName(nodes);
-    this.#sweeps = sweeps;
-    this.#lists = [
-      ["Running", running],
-      ["Waiting", waiting],
-      ["Ended", ended],
-    ];
+    this.#queue = queue;
     this.#findings = findings;
     await this.#timeline.readOn(this.#nodes);
   }
@@ -68,7 +54,6 @@ export class Overview {
       gpus > 0
         ? `${gpusUsed} of ${gpus} GPUs in use`
         : `${exactSlotsUsed ?? slotsUsed} of ${slots} slots in use`;
-    const [running, waiting, ended] = this.#lists.map(([title, list]) => jobTable(title, list, Date.now()));
     const all = Object.values(this.#mesh.nodesByState).reduce((sum, some) => sum + some, 0);
     const states = Object.entries(this.#mesh.nodesByState).map(([state, some]) => `${some} ${state}`);
     const rest = `These are the first ${this.#nodes.length} of ${all} nodes. A pool's page has all of its nodes.`;
@@ -86,20 +71,21 @@ export class Overview {
       this.#map.view(this.#nodes),
       all > this.#nodes.length && h("p", { class: "quiet" }, rest),
       this.#timeline.view(),
-      waiting,
-      running,
-      tableSection("Newest sweeps", sweepColumns, this.#sweeps),
-      ended,
+      this.#queue !== null && queueView(this.#queue),
     );
   }
 }
 
-const sweepColumns: readonly Column<Sweep>[] = [
-  { title: "Sweep", of: ({ id }) => linkTo("sweep", id) },
-  { title: "Name", of: ({ name }) => name, look: "name" },
-  { title: "User", of: ({ submittedBy }) => submittedBy },
-  { title: "Trials", of: progressOf, look: "reason" },
-];
+function queueView({ jobs, total }: Found): ComponentChild {
+  const columns = jobColumns.filter(({ title }) => title !== "State" && title !== "Run time");
+  return (
+    total > 0 && [
+      h("h2", null, "Waiting"),
+      h("div", { class: "list" }, table(columns, jobs, { keyOf: ({ id }) => id })),
+      total > jobs.length && h("p", null, h("a", { href: "#/jobs?state=queued" }, `Show all ${total}`)),
+    ]
+  );
+}
 
 const idleColumns: readonly Column<IdleJob>[] = [
   { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },

@@ -2,6 +2,7 @@ import { h, render, type ComponentChild } from "preact";
 import { learnRole } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
 import { JobPage } from "./job-page.ts";
+import { JobsPage } from "./jobs-page.ts";
 import type { Kind } from "./links.ts";
 import { keepToken, logInView, logOutButton } from "./log-in.ts";
 import { MeshPage } from "./mesh-page.ts";
@@ -33,6 +34,8 @@ const pages: Readonly<Record<Kind, (name: string, changed: () => void) => Page>>
 
 /** The pages of the menu, each at `#/name`. */
 const menu: Readonly<Record<string, () => Page>> = {
+  Jobs: () => new JobsPage("Jobs", readAgain),
+  Sweeps: () => new JobsPage("Sweeps", readAgain),
   Nodes: () => new NodesPage(readAgain),
   Pools: () => new PoolsPage(),
   Usage: () => new UsagePage(readAgain),

@@ -3,10 +3,10 @@ export function param(name: string): string {
   return route().searchParams.get(name) ?? "";
 }
 
-/** A link to this page with other parameters. An empty value removes one. */
+/** A link to this page with other parameters. An empty value removes one. A list returns to its first page. */
 export function withParams(values: Readonly<Record<string, string>>): string {
   const url = route();
-  for (const [name, value] of Object.entries(values)) {
+  for (const [name, value] of Object.entries({ page: "", ...values })) {
     if (value === "") url.searchParams.delete(name);
     else url.searchParams.set(name, value);
   }

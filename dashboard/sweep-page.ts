@@ -1,22 +1,32 @@
 import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import type { ListJobsReply__Output as JobList } from "../proto/gen/gpumesh/v1/ListJobsReply.ts";
 import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
 import { actionButton, type Action } from "./actions.ts";
+import { ago } from "./amounts.ts";
 import { call } from "./calls.ts";
-import { stateMark, type JobList } from "./job-table.ts";
+import { titleBar } from "./choice.ts";
+import { JobFiles } from "./job-files.ts";
+import { LearningCurves } from "./learning-curves.ts";
 import { linkTo, withLinks } from "./links.ts";
-import { facts, table, type Column } from "./table.ts";
-import { count, span, time } from "./words.ts";
+import { parallelCoordinates } from "./parallel-coordinates.ts";
+import { sweepProgress } from "./progress.ts";
+import { facts } from "./table.ts";
+import { trialTable } from "./trial-table.ts";
+import { metricText } from "./trials.ts";
+import { count, parametersOf } from "./words.ts";
 
 const TRIALS_MAX = 500;
 
-/** A sweep: how far it is, and its trials with their parameters. */
+/** A sweep: its progress, its best trial, and the comparison of all trials. */
 export class SweepPage {
   readonly title: string;
   readonly #id: number;
   readonly #changed: () => void;
+  readonly #curves = new LearningCurves();
   #sweep: Sweep | null = null;
-  #trials: JobList = { jobs: [], more: 0 };
+  #trials: JobList = { jobs: [], more: 0, cursor: 0 };
+  #best: { readonly job: Job; readonly files: JobFiles } | null = null;
 
   constructor(id: number, changed: () => void) {
     this.title = `Sweep ${id}`;
@@ -26,44 +36,86 @@ export class SweepPage {
 
   async readOn(): Promise<void> {
     const sweepId = this.#id;
-    const trials = call<JobList>("ListJobs", { sweepId, limit: TRIALS_MAX });
-    [this.#sweep, this.#trials] = await Promise.all([call<Sweep>("GetSweep", { sweepId }), trials]);
+    [this.#sweep, this.#trials] = await Promise.all([
+      call<Sweep>("GetSweep", { sweepId, ranked: TRIALS_MAX }),
+      call<JobList>("ListJobs", { sweepId, limit: TRIALS_MAX }),
+    ]);
+    await Promise.all([this.#curves.readOn(this.#sweep.ranking), this.#readBest(this.#sweep)]);
   }
 
   view(): ComponentChild {
     const sweep = this.#sweep;
     if (sweep === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    const { metric, ranking, warning } = sweep;
     const { jobs, more } = this.#trials;
-    return h(
-      "div",
-      null,
-      h("h1", { tabIndex: -1 }, `${this.title} ${sweep.name}`),
-      h("p", { class: "lead" }, progressOf(sweep)),
-      isOver(sweep) ? null : actionButton(stop(sweep), this.#changed),
-      hasFailures(sweep) && actionButton(resubmit(sweep), this.#changed),
-      facts([
-        ["Submitted", `${time(sweep.submittedAtMs)} by ${sweep.submittedBy}`],
-        ["At one time", `at most ${count(sweep.atOnce, "trial")}`],
-      ]),
-      h("section", null, h("h2", null, "Trials"), table(columnsFor(jobs), jobs)),
-      more > 0 && h("p", { class: "quiet" }, `${count(more, "older trial")} not shown.`),
+    return [
+      titleBar(
+        h("h1", { tabIndex: -1 }, h("span", { class: "quiet" }, this.title), ` ${sweep.name}`),
+        !sweep.ended && sweep.stopped === "" && actionButton(stop(sweep), this.#changed),
+        hasFailures(sweep) && actionButton(resubmit(sweep), this.#changed),
+      ),
+      warning && h("p", { class: "finding" }, withLinks(warning)),
+      h(
+        "div",
+        { class: "sweep-cards" },
+        metric && this.#bestCard(metric.name),
+        progressCard(sweep),
+        metric && [this.#curves.view(metric.name, ranking), parallelCoordinates(metric.name, ranking)],
+      ),
+      h("h2", null, "Trials"),
+      trialTable(sweep, jobs),
+      more > 0 &&
+        h("p", { class: "quiet" }, `Only the ${metric ? "best and the " : ""}newest trials are shown.`),
+    ];
+  }
+
+  async #readBest({ bestJobId: jobId }: Sweep): Promise<void> {
+    if (jobId === undefined) this.#best = null;
+    else if (jobId !== this.#best?.job.id)
+      this.#best = { job: await call<Job>("GetJob", { jobId }), files: new JobFiles(jobId, this.#changed) };
+    if (this.#best?.job.removedAtMs === 0) await this.#best.files.readOn();
+  }
+
+  #bestCard(metric: string): ComponentChild {
+    if (this.#best === null)
+      return card("Best trial", h("p", { class: "quiet" }, `No trial has succeeded with a ${metric} yet.`));
+    const { job, files } = this.#best;
+    return card(
+      ["Best trial: ", linkTo("job", job.id, `job ${job.id}`)],
+      h(
+        "p",
+        null,
+        h("strong", null, metricText(job)),
+        ` ${metric} with `,
+        h("code", null, job.trial && parametersOf(job.trial)),
+      ),
+      files.resultsView(),
     );
   }
 }
 
-/** How many trials there are in which state. */
-export function progressOf({ trials, trialsByState, stopped }: Sweep): string {
-  const states = Object.entries(trialsByState).map(([state, number]) => `${number} ${state}`);
-  return [`${count(trials, "trial")}: ${states.join(", ")}`, stopped].filter(Boolean).join("; ");
+function card(title: ComponentChild, ...content: readonly ComponentChild[]): ComponentChild {
+  return h("section", { class: "chart" }, h("h2", null, title), ...content);
 }
 
-function isOver({ trials, trialsByState, stopped }: Sweep): boolean {
-  const { succeeded = 0, failed = 0, cancelled = 0 } = trialsByState;
-  return stopped !== "" || succeeded + failed + cancelled === trials;
+function progressCard(sweep: Sweep): ComponentChild {
+  const { metric, earlyStopping } = sweep;
+  return card(
+    count(sweep.trials, "trial"),
+    sweepProgress(sweep),
+    facts([
+      ["Submitted", [ago(sweep.submittedAtMs), ` by ${sweep.submittedBy}`]],
+      ["Goal", metric ? `${metric.goal} ${metric.name}` : ""],
+      ["Early stopping", earlyStopping ? `from step ${earlyStopping.firstRung}` : ""],
+      ["At one time", sweep.atOnce < sweep.trials ? `at most ${sweep.atOnce}` : ""],
+      ["Held by", sweep.heldBy ?? ""],
+      ["Stopped", sweep.stopped],
+    ]),
+  );
 }
 
-function hasFailures({ trialsByState: { failed = 0, cancelled = 0 } }: Sweep): boolean {
-  return failed + cancelled > 0;
+function hasFailures({ trialsByState: { failed = 0, cancelled = 0 }, stoppedEarly = 0 }: Sweep): boolean {
+  return failed + cancelled > stoppedEarly;
 }
 
 function stop({ id, name }: Sweep): Action {
@@ -75,25 +127,4 @@ function stop({ id, name }: Sweep): Action {
 function resubmit({ id }: Sweep): Action {
   const request = (): object => ({ sweepId: id });
   return { title: "Submit failed trials again", needs: "contributor", call: "ResubmitSweep", request };
-}
-
-/** Each parameter has its own column. */
-function columnsFor(trials: readonly Job[]): readonly Column<Job>[] {
-  const names = new Set(trials.flatMap(({ trial }) => Object.keys(trial?.parameters ?? {})));
-  const isNumeric = (name: string): boolean =>
-    trials.every(({ trial }) => Number.isFinite(Number(trial?.parameters[name])));
-  return [
-    { title: "Job", of: ({ id }) => linkTo("job", id) },
-    ...[...names].map((name) => ({
-      title: name,
-      of: ({ trial }: Job) => trial?.parameters[name] ?? "",
-      ...(isNumeric(name) && { look: "numeric" as const }),
-    })),
-    { title: "Time", of: timeOf, look: "numeric" },
-    { title: "State", of: (job) => [stateMark(job), withLinks(job.reason)], look: "reason" },
-  ];
-}
-
-function timeOf({ startedAtMs, endedAtMs }: Job): string {
-  return startedAtMs === 0 ? "" : span((endedAtMs || Date.now()) - startedAtMs);
 }

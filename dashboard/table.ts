@@ -1,19 +1,35 @@
 import { h, type ComponentChild } from "preact";
+import { withParams } from "./route.ts";
 
 export interface Column<Item> {
   readonly title: string;
   readonly of: (item: Item) => ComponentChild;
   /** Names and reasons may be long, so they break. Numbers are aligned. */
   readonly look?: "name" | "reason" | "numeric";
+  /** Shown in place of the title. */
+  readonly head?: ComponentChild;
+  /** The URL's `sort` after a first click on the title. A leading `-` means descending. */
+  readonly sortKey?: string;
+}
+
+interface Options<Item> {
+  /** The order that the items are in; absent if users cannot change it. */
+  readonly sort?: string;
+  /** Keeps a row's focus and unfolded text with its item when rows move. */
+  readonly keyOf?: (item: Item) => number;
 }
 
 /** A row for each item. On a phone, where the headings are hidden, each number has its title before it. */
-export function table<Item>(columns: readonly Column<Item>[], items: readonly Item[]): ComponentChild {
-  const heads = columns.map(({ title, look }) => h("th", { scope: "col", class: look }, title));
+export function table<Item>(
+  columns: readonly Column<Item>[],
+  items: readonly Item[],
+  { sort, keyOf }: Options<Item> = {},
+): ComponentChild {
+  const heads = columns.map((column) => heading(column, sort));
   const rows = items.map((item) =>
     h(
       "tr",
-      null,
+      { key: keyOf?.(item) },
       columns.map(({ title, of, look }) => h("td", { class: look, "data-title": title }, of(item))),
     ),
   );
@@ -21,7 +37,18 @@ export function table<Item>(columns: readonly Column<Item>[], items: readonly It
   return h("div", { class: "wide" }, h("table", null, head, h("tbody", null, rows)));
 }
 
-/** The same with a heading and the number of items; nothing if there are none. */
+function heading<Item>({ title, head = title, look, sortKey }: Column<Item>, sort?: string): ComponentChild {
+  if (sort === undefined || sortKey === undefined) return h("th", { scope: "col", class: look }, head);
+  const reversed = sortKey.startsWith("-") ? sortKey.slice(1) : `-${sortKey}`;
+  const direction = sort.startsWith("-") ? "descending" : "ascending";
+  return h(
+    "th",
+    { scope: "col", class: look, "aria-sort": [sortKey, reversed].includes(sort) ? direction : undefined },
+    h("a", { href: withParams({ sort: sort === sortKey ? reversed : sortKey }) }, head),
+  );
+}
+
+/** A table with a heading and the number of items; nothing if there are none. */
 export function tableSection<Item>(
   title: string,
   columns: readonly Column<Item>[],

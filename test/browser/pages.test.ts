@@ -2,11 +2,13 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { fleetCases } from "./cases/fleet.ts";
 import { jobCases } from "./cases/job.ts";
+import { listCases } from "./cases/lists.ts";
 import { browser, cli, faultsOf, hostile, link, mesh, submit, task } from "./site.ts";
 
 /** What each page has to show, by its place. */
 const pages = {
   "": "of 4 GPUs in use",
+  jobs: "1 CPU slot each",
   "job/1": "loss=1",
   "job/2": "Nodes considered",
   "node/n1": "became ",
@@ -42,6 +44,7 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
 
 describe("fleet", fleetCases);
 describe("job", jobCases);
+describe("lists", listCases);
 
 it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {
   const { url, token } = await mesh.client.createApiToken("viewer", { role: "reader" });
@@ -101,7 +104,7 @@ it("markup is no job's name, and only text in the parameters of a sweep", async 
   const sweep = { name: "marked", parameters: { TAG: { values: [hostile] } }, job };
   await mesh.client.createSweep(JSON.stringify(sweep));
   const page = await browser.newPage();
-  await page.goto(link);
+  await page.goto(`${link}#/sweeps`);
   const newest = page.getByRole("row").filter({ has: page.getByText("marked", { exact: true }) });
   await newest.getByRole("link").first().click();
   await page.getByText(hostile).first().waitFor();

@@ -1,0 +1,100 @@
+import { readFileSync } from "node:fs";
+import type { Page } from "playwright-core";
+import { expect, it } from "vitest";
+import { browser, cli, faultsOf, link, mesh, PATIENT, task } from "../site.ts";
+
+async function open(place: string): Promise<Page> {
+  const page = await browser.newPage();
+  await page.goto(`${link}#/${place}`);
+  return page;
+}
+
+function column(page: Page, title: string): Promise<readonly string[]> {
+  return page.locator(`td[data-title="${title}"]`).allTextContents();
+}
+
+function small(commandLine: string): object {
+  return { ...task(commandLine), slotsPerNode: 1 };
+}
+
+export function listCases(): void {
+  it("two clicks find a failed job, with its size and its error", async () => {
+    const id = await mesh.submit({
+      name: "crash",
+      gpusPerNode: 2,
+      ...small("echo 'KeyError: label' >&2; exit 1"),
+    });
+    await mesh.inState(id, "failed");
+    const page = await open("");
+    await page.getByRole("link", { name: "Jobs", exact: true }).click();
+    await page.getByRole("button", { name: /^failed/ }).click();
+    await expect.poll(async () => new Set(await column(page, "State")), PATIENT).toEqual(new Set(["failed"]));
+    const [[size], [reason]] = [await column(page, "Size"), await column(page, "Details")];
+    expect(size).toBe("2 GPUs");
+    expect(reason).toContain("KeyError: label");
+    expect(reason).toBe((await mesh.client.job(id)).reason);
+    await page.getByRole("link", { name: "crash", exact: true }).click();
+    expect(await page.locator('dt:text-is("GPUs") + dd').innerText()).toBe("2");
+    await page.close();
+  });
+
+  it("an action applies to the selected jobs that the filter shows", async () => {
+    const waiting = (name: string): Promise<number> =>
+      mesh.submit({ name, nodeCount: 2, gpusPerNode: 1, ...task("true") });
+    const ids = [await waiting("bulk-a"), await waiting("bulk-b")];
+    const page = await open("jobs");
+    await page.getByLabel("Select all").check();
+    await page.getByLabel("Filter by").fill("bulk-");
+    await expect.poll(() => column(page, "Size"), PATIENT).toEqual(["2 GPUs", "2 GPUs"]);
+    page.on("dialog", (dialog) => void dialog.accept());
+    await page.getByRole("button", { name: "Cancel", exact: true }).click();
+    for (const id of ids) await mesh.inState(id, "cancelled");
+    expect((await mesh.client.job(2)).state).toBe("queued");
+    await page.close();
+  });
+
+  it("a running array is one row whose time goes on, and its grid begins with the failures", async () => {
+    const id = await mesh.submit({
+      name: "seeds",
+      array: "0-1",
+      ...small("[ $GPUMESH_ARRAY_INDEX = 0 ] && sleep 600"),
+    });
+    const page = await open("jobs?q=seeds");
+    await expect.poll(() => column(page, "Details"), PATIENT).toEqual(["1 failed, 1 running"]);
+    expect(cli("job", "list")).toContain("1 running, 1 failed");
+    await expect.poll(async () => (await column(page, "Run time"))[0], PATIENT).toMatch(/^[1-9]/);
+    await page.getByRole("link", { name: "seeds" }).click();
+    await expect.poll(() => page.locator(".tasks a").allTextContents(), PATIENT).toEqual(["1", "0"]);
+    expect(await faultsOf(page)).toEqual([]);
+    cli("job", "cancel", String(id));
+    await mesh.inState(id, "failed");
+    await page.close();
+  });
+
+  it("three clicks download the best trial's model", async () => {
+    const job = small("echo step=1 loss=9; echo step=2 loss=$PARAM_LR; echo $PARAM_LR >model.pt");
+    const metric = { name: "loss", goal: "minimize" };
+    await mesh.client.createSweep(
+      JSON.stringify({ name: "tune", metric, parameters: { LR: { values: [0.75, 0.25] } }, job }),
+    );
+    const page = await open("");
+    await page.getByRole("link", { name: "Sweeps" }).click();
+    await page
+      .getByRole("row")
+      .filter({ hasText: "2 succeeded" })
+      .getByRole("link", { name: "tune" })
+      .click();
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: /Download .*model.pt/ }).click();
+    expect(readFileSync(await (await download).path(), "utf8")).toBe("0.25\n");
+    expect(await column(page, "loss")).toEqual(["0.25", "0.75"]);
+    expect(cli("sweep", "show", page.url().replace(/.*\//, ""))).toMatch(
+      new RegExp(`best.* ${Number.parseInt((await column(page, "Job"))[0] ?? "", 10)}\\b`, "i"),
+    );
+    await page.getByRole("img", { name: "loss by step" }).waitFor();
+    await page.getByRole("link", { name: "Job", exact: true }).click();
+    await expect.poll(() => column(page, "loss"), PATIENT).toEqual(["0.75", "0.25"]);
+    expect(await faultsOf(page)).toEqual([]);
+    await page.close();
+  });
+}
