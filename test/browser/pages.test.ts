@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { fleetCases } from "./cases/fleet.ts";
 import { jobCases } from "./cases/job.ts";
 import { listCases } from "./cases/lists.ts";
+import { numberCases } from "./cases/numbers.ts";
 import { browser, cli, faultsOf, hostile, link, mesh, submit, task } from "./site.ts";
 
 /** What each page has to show, by its place. */
@@ -45,6 +46,7 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
 describe("fleet", fleetCases);
 describe("job", jobCases);
 describe("lists", listCases);
+describe("numbers", numberCases);
 
 it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {
   const { url, token } = await mesh.client.createApiToken("viewer", { role: "reader" });

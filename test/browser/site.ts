@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll } from "vitest";
+import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import { samplePath } from "../peers/nvidia-smi/samples.ts";
@@ -66,6 +66,17 @@ export function cli(...words: readonly string[]): string {
   return execFileSync(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words], {
     encoding: "utf8",
   });
+}
+
+export async function open(place: string): Promise<Page> {
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.goto(`${link}#/${place}`);
+  return page;
+}
+
+export function column(page: Page, title: string): Promise<readonly string[]> {
+  return page.locator(`td[data-title="${title}"]`).allTextContents();
 }
 
 export function tile(page: Page, title: string): Promise<string> {

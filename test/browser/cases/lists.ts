@@ -1,17 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { browser, cli, faultsOf, link, mesh, PATIENT, task } from "../site.ts";
-
-async function open(place: string): Promise<Page> {
-  const page = await browser.newPage();
-  await page.goto(`${link}#/${place}`);
-  return page;
-}
-
-function column(page: Page, title: string): Promise<readonly string[]> {
-  return page.locator(`td[data-title="${title}"]`).allTextContents();
-}
+import { cli, column, faultsOf, mesh, open, PATIENT, task } from "../site.ts";
 
 function small(commandLine: string): object {
   return { ...task(commandLine), slotsPerNode: 1 };
@@ -35,7 +24,6 @@ export function listCases(): void {
     expect(reason).toBe((await mesh.client.job(id)).reason);
     await page.getByRole("link", { name: "crash", exact: true }).click();
     expect(await page.locator('dt:text-is("GPUs") + dd').innerText()).toBe("2");
-    await page.close();
   });
 
   it("an action applies to the selected jobs that the filter shows", async () => {
@@ -50,7 +38,6 @@ export function listCases(): void {
     await page.getByRole("button", { name: "Cancel", exact: true }).click();
     for (const id of ids) await mesh.inState(id, "cancelled");
     expect((await mesh.client.job(2)).state).toBe("queued");
-    await page.close();
   });
 
   it("a running array is one row whose time goes on, and its grid begins with the failures", async () => {
@@ -68,7 +55,6 @@ export function listCases(): void {
     expect(await faultsOf(page)).toEqual([]);
     cli("job", "cancel", String(id));
     await mesh.inState(id, "failed");
-    await page.close();
   });
 
   it("three clicks download the best trial's model", async () => {
@@ -95,6 +81,5 @@ export function listCases(): void {
     await page.getByRole("link", { name: "Job", exact: true }).click();
     await expect.poll(() => column(page, "loss"), PATIENT).toEqual(["0.75", "0.25"]);
     expect(await faultsOf(page)).toEqual([]);
-    await page.close();
   });
 }
