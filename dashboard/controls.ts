@@ -35,3 +35,8 @@ export function filterBox(name: string, label: string): ComponentChild {
 export function empty(title: string, hint: string): ComponentChild {
   return h("p", { class: "empty" }, h("b", null, title), hint);
 }
+
+/** Stands for content until its first reply has come. */
+export function loading(): ComponentChild {
+  return h("p", { class: "loading" }, "Loading …");
+}

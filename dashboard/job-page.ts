@@ -4,7 +4,7 @@ import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { actionButton } from "./actions.ts";
 import { ArrayTasks } from "./array-tasks.ts";
 import { call } from "./calls.ts";
-import { chosenTab, tabBar } from "./controls.ts";
+import { chosenTab, tabBar, loading } from "./controls.ts";
 import { jobActions } from "./job-actions.ts";
 import { adviceView } from "./job-advice.ts";
 import { attemptsView } from "./job-attempts.ts";
@@ -79,8 +79,7 @@ export class JobPage {
 
   view(): ComponentChild {
     const job = this.#job;
-    const asking = h("p", { class: "quiet" }, "Asking the mesh …");
-    if (job === null) return asking;
+    if (job === null) return loading();
     const tabs = this.#tabsFor(job);
     const tab = chosenTab(tabs);
     const buttons = jobActions(job).map((action) => actionButton(action, this.#changed));
@@ -106,7 +105,7 @@ export class JobPage {
         commandView(job),
         tab && [
           tabBar(tabs),
-          h("div", { key: tab.title }, this.#loaded.has(tab.panel) ? tab.panel.view(job) : asking),
+          h("div", { key: tab.title }, this.#loaded.has(tab.panel) ? tab.panel.view(job) : loading()),
         ],
       ),
       h("section", { class: "job-facts", "aria-label": "Details" }, jobFacts(job)),

@@ -29,7 +29,7 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
   });
   return h(
     "form",
-    { onSubmit },
+    { class: "log-in", onSubmit },
     h("h1", { tabIndex: -1 }, "Log in"),
     h(
       "p",
@@ -39,7 +39,6 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
     ),
     !refusal.startsWith("the request has no token") && h("p", { role: "alert" }, refusal),
     h("label", null, "Token ", input),
-    " ",
     h("button", null, "Log in"),
   );
 }

@@ -6,6 +6,7 @@ import type { ListNodesReply__Output as NodePageReply } from "../proto/gen/gpume
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
+import { loading } from "./controls.ts";
 import { stateMark } from "./job-table.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { facts, tableSection, type Column } from "./table.ts";
@@ -40,7 +41,7 @@ export class NodePage {
 
   view(): ComponentChild {
     const node = this.#node;
-    if (node === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (node === null) return loading();
     return h(
       "div",
       null,

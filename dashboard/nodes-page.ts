@@ -3,6 +3,7 @@ import type { ListNodesReply__Output as ListNodesReply } from "../proto/gen/gpum
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import { meter } from "./amounts.ts";
 import { call } from "./calls.ts";
+import { empty, loading } from "./controls.ts";
 import { Choice, titleBar } from "./choice.ts";
 import { stateMark } from "./job-table.ts";
 import { linkTo, withLinks } from "./links.ts";
@@ -34,15 +35,13 @@ export class NodesPage {
   }
 
   view(): ComponentChild {
-    if (this.#reply === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (this.#reply === null) return loading();
     const { nodes, cursor } = this.#reply;
     const button = (text: string, cursors: readonly number[]): ComponentChild =>
       h("button", { onClick: () => this.#turnTo(cursors) }, text);
     return [
       titleBar(h("h1", { tabIndex: -1 }, this.title), this.#state.view("State")),
-      nodes.length === 0
-        ? h("p", { class: "quiet" }, "No node is in this state.")
-        : table(columns, byName(nodes)),
+      nodes.length === 0 ? empty("No nodes", "No node is in this state.") : table(nodeColumns, byName(nodes)),
       h(
         "p",
         null,
@@ -59,7 +58,7 @@ export class NodesPage {
   }
 }
 
-const columns: readonly Column<Node>[] = [
+export const nodeColumns: readonly Column<Node>[] = [
   { title: "Node", of: ({ name }) => linkTo("node", name) },
   { title: "Pool", of: ({ pool, spot }) => pool !== "" && [linkTo("pool", pool), spot && " (spot)"] },
   {

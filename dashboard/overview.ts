@@ -4,6 +4,7 @@ import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { SearchJobsReply__Output as Found } from "../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import { call, unlessTooOld } from "./calls.ts";
+import { loading } from "./controls.ts";
 import { jobColumns } from "./job-table.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { byName } from "./node-list.ts";
@@ -48,7 +49,7 @@ export class Overview {
   }
 
   view(): ComponentChild {
-    if (this.#mesh === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (this.#mesh === null) return loading();
     const { gpus, gpusUsed, slots, slotsUsed, exactSlotsUsed } = this.#mesh;
     const use =
       gpus > 0

@@ -1,15 +1,19 @@
 import { h, render, type ComponentChild } from "preact";
 import { learnRole } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
+import { EventsPage } from "./events-page.ts";
+import { focusSearch, header, SEARCH_PLACE } from "./header.ts";
 import { JobPage } from "./job-page.ts";
 import { JobsPage } from "./jobs-page.ts";
 import type { Kind } from "./links.ts";
-import { keepToken, logInView, logOutButton } from "./log-in.ts";
-import { MeshPage } from "./mesh-page.ts";
+import { keepToken, logInView } from "./log-in.ts";
 import { MeshWatch } from "./mesh-watch.ts";
 import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";
+import { place } from "./route.ts";
+import { SearchPage } from "./search-page.ts";
+import { SettingsPage } from "./settings-page.ts";
 import { SweepPage } from "./sweep-page.ts";
 import { NodesPage } from "./nodes-page.ts";
 import { PoolsPage } from "./pools-page.ts";
@@ -34,12 +38,14 @@ const pages: Readonly<Record<Kind, (name: string, changed: () => void) => Page>>
 
 /** The pages of the menu, each at `#/name`. */
 const menu: Readonly<Record<string, () => Page>> = {
+  Overview: () => new Overview(readAgain),
   Jobs: () => new JobsPage("Jobs", readAgain),
   Sweeps: () => new JobsPage("Sweeps", readAgain),
   Nodes: () => new NodesPage(readAgain),
   Pools: () => new PoolsPage(),
   Usage: () => new UsagePage(readAgain),
-  Mesh: () => new MeshPage(),
+  Events: () => new EventsPage(readAgain),
+  Settings: () => new SettingsPage(),
 };
 
 /** How often a page asks for output, and for everything while the watch is broken. */
@@ -52,7 +58,7 @@ const BURST_MS = 300;
 
 let shownPlace = place();
 let page = pageAt(shownPlace);
-/** A screen reader begins at the heading of a page that somebody has opened. */
+/** A screen reader begins at the heading of a page that somebody has opened, unless they are typing a search. */
 let isNew = false;
 let trouble = "";
 /** The HTTPS port of a daemon wants a token. */
@@ -78,28 +84,20 @@ function readAgain(): void {
   wake();
 }
 
-/** The hash without its filters. */
-function place(): string {
-  return location.hash.replace(/\?.*/, "");
-}
-
-function menuLink(name: string): ComponentChild {
-  const href = `#/${name.toLowerCase()}`;
-  return h("a", { href, "aria-current": href === place() && "page" }, name);
-}
-
 function pageAt(hash: string): Page {
+  if (hash === SEARCH_PLACE) return new SearchPage();
+  if (hash === "#/mesh") return new SettingsPage();
   for (const [name, open] of Object.entries(menu)) if (hash === `#/${name.toLowerCase()}`) return open();
   const [, kind = "", name = ""] = /^#\/([a-z]+)\/([\w.-]{1,253})$/.exec(hash) ?? [];
   return Object.hasOwn(pages, kind) ? pages[kind as Kind](name, readAgain) : new Overview(readAgain);
 }
+
 function draw(): void {
   document.title = `${page.title} · gpumesh`;
-  const links = h("nav", null, h("a", { href: "#/" }, "gpumesh"), Object.keys(menu).map(menuLink));
   const warning = trouble !== "" && !needsToken && h("p", { role: "alert" }, trouble);
   const main = needsToken ? logInView(trouble, () => wake()) : page.view();
   render(
-    [h("header", null, links, warning, logOutButton()), h("main", { key: place() }, main)],
+    [header(needsToken ? [] : Object.keys(menu)), h("main", { key: place() }, warning, main)],
     document.body,
   );
 }
@@ -116,12 +114,14 @@ addEventListener("hashchange", () => {
   if (place() !== shownPlace) {
     shownPlace = place();
     page = pageAt(shownPlace);
-    isNew = true;
+    isNew = shownPlace !== SEARCH_PLACE;
+    if (!needsToken) trouble = "";
     scrollTo(0, 0);
   }
   draw();
   readAgain();
 });
+addEventListener("keydown", focusSearch);
 document.addEventListener("visibilitychange", () => (document.hidden ? watch.close() : wake()));
 
 /** Exchanges a link for its token, and takes it out of the address. */

@@ -7,6 +7,7 @@ import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolMachine__Output as PoolMachine } from "../proto/gen/gpumesh/v1/PoolMachine.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal, unlessTooOld } from "./calls.ts";
+import { loading } from "./controls.ts";
 import { stateMark } from "./job-table.ts";
 import { linksTo, linkTo, withLinks } from "./links.ts";
 import { readNodes } from "./node-list.ts";
@@ -57,7 +58,7 @@ export class PoolPage {
 
   view(): ComponentChild {
     const pool = this.#pool;
-    if (pool === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (pool === null) return loading();
     const isDrained = this.#nodes.length > 0 && this.#nodes.every(({ drain }) => drain !== null);
     return h(
       "div",

@@ -2,6 +2,7 @@ import { h, type ComponentChild } from "preact";
 import type { ListPoolsReply__Output as ListPoolsReply } from "../proto/gen/gpumesh/v1/ListPoolsReply.ts";
 import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
 import { call } from "./calls.ts";
+import { loading } from "./controls.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { costNow, gpusAllocated } from "./pool-page.ts";
 import { table, type Column } from "./table.ts";
@@ -15,7 +16,7 @@ export class PoolsPage {
   }
 
   view(): ComponentChild {
-    if (this.#pools === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (this.#pools === null) return loading();
     return [h("h1", { tabIndex: -1 }, this.title), table(columns, this.#pools)];
   }
 }

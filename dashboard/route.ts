@@ -1,3 +1,8 @@
+/** The hash without its parameters. */
+export function place(): string {
+  return location.hash.replace(/\?.*/, "");
+}
+
 /** A parameter of the page's URL, such as `tab` in `#/job/12?tab=files`; empty if it has none. */
 export function param(name: string): string {
   return route().searchParams.get(name) ?? "";

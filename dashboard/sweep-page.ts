@@ -5,6 +5,7 @@ import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { ago } from "./amounts.ts";
 import { call } from "./calls.ts";
+import { loading } from "./controls.ts";
 import { titleBar } from "./choice.ts";
 import { JobFiles } from "./job-files.ts";
 import { LearningCurves } from "./learning-curves.ts";
@@ -45,7 +46,7 @@ export class SweepPage {
 
   view(): ComponentChild {
     const sweep = this.#sweep;
-    if (sweep === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (sweep === null) return loading();
     const { metric, ranking, warning } = sweep;
     const { jobs, more } = this.#trials;
     return [

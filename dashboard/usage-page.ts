@@ -3,6 +3,7 @@ import type { GetUsageReply__Output as GetUsageReply } from "../proto/gen/gpumes
 import type { UsageLine__Output as UsageLine } from "../proto/gen/gpumesh/v1/UsageLine.ts";
 import { meter, percent, tiles } from "./amounts.ts";
 import { call } from "./calls.ts";
+import { empty, loading } from "./controls.ts";
 import { Chart } from "./chart.ts";
 import { Choice, titleBar } from "./choice.ts";
 import { tableSection, type Column } from "./table.ts";
@@ -46,7 +47,7 @@ export class UsagePage {
   }
 
   view(): ComponentChild {
-    if (this.#sums === null) return h("p", { class: "quiet" }, "Asking the mesh …");
+    if (this.#sums === null) return loading();
     const [[total] = [], byKey = [], byWeek = []] = this.#sums;
     const key = this.#by.value;
     const heading = titleBar(
@@ -54,7 +55,7 @@ export class UsagePage {
       this.#by.view("Group by"),
       this.#since.view("Period"),
     );
-    if (total === undefined) return [heading, h("p", { class: "quiet" }, "No job ran in this period.")];
+    if (total === undefined) return [heading, empty("No usage", "No job ran in this period.")];
     return [
       heading,
       tiles([

@@ -66,3 +66,12 @@ export function memory(mebibytes: number): string {
 export function time(ms: number): string {
   return ms === 0 ? "" : new Date(ms).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
 }
+
+/** Whether the text contains each word of the query, in any case and order. */
+export function hasWords(text: string, query: string): boolean {
+  const lower = text.toLowerCase();
+  return query
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => lower.includes(word));
+}

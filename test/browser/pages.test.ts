@@ -4,6 +4,7 @@ import { fleetCases } from "./cases/fleet.ts";
 import { jobCases } from "./cases/job.ts";
 import { listCases } from "./cases/lists.ts";
 import { numberCases } from "./cases/numbers.ts";
+import { navigationCases } from "./cases/navigation.ts";
 import { browser, cli, faultsOf, hostile, link, mesh, submit, task } from "./site.ts";
 
 /** What each page has to show, by its place. */
@@ -18,7 +19,9 @@ const pages = {
   nodes: "draining",
   pools: "joined by hand",
   usage: "By week",
-  mesh: "Voters",
+  events: "of the newest",
+  settings: "Your role",
+  "search?q=n": "train",
 };
 
 describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
@@ -43,6 +46,7 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
   });
 });
 
+describe("navigation", navigationCases);
 describe("fleet", fleetCases);
 describe("job", jobCases);
 describe("lists", listCases);

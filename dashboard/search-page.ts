@@ -1,0 +1,57 @@
+import { h, type ComponentChild } from "preact";
+import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
+import { empty, loading } from "./controls.ts";
+import { JobSearch } from "./job-search.ts";
+import { jobColumns } from "./job-table.ts";
+import { readNodes } from "./node-list.ts";
+import { nodeColumns } from "./nodes-page.ts";
+import { param } from "./route.ts";
+import { table, tableSection } from "./table.ts";
+import { readUsers, userTable, type User } from "./user-table.ts";
+import { hasWords } from "./words.ts";
+
+const ROWS_MAX = 20;
+/** The page filters nodes and users itself, so typing does not read them again. */
+const READ_EVERY_MS = 30_000;
+
+/** The users, nodes and jobs that have all words of the search box. */
+export class SearchPage {
+  readonly title = "Search";
+  readonly #search = new JobSearch(ROWS_MAX);
+  #lists: readonly [readonly Node[], readonly User[]] | null = null;
+  #readAtMs = -Infinity;
+
+  async readOn(): Promise<void> {
+    await this.#search.read({ text: param("q") });
+    if (performance.now() - this.#readAtMs < READ_EVERY_MS) return;
+    this.#lists = await Promise.all([readNodes(), readUsers()]);
+    this.#readAtMs = performance.now();
+  }
+
+  view(): ComponentChild {
+    if (this.#lists === null) return loading();
+    const query = param("q");
+    const [allNodes, allUsers] = this.#lists;
+    const { jobs = [] } = this.#search;
+    const nodes = allNodes.filter((node) => hasWords(nodeText(node), query));
+    const users = allUsers.filter(({ name }) => hasWords(name, query));
+    return [
+      h("h1", { tabIndex: -1 }, this.title),
+      jobs.length + nodes.length + users.length === 0 &&
+        empty("Nothing found", "Try a name, a job's number, a pool or a GPU model."),
+      userTable(users),
+      tableSection("Nodes", nodeColumns, nodes.slice(0, ROWS_MAX)),
+      nodes.length > ROWS_MAX &&
+        h("p", { class: "quiet" }, `These are the first of ${nodes.length} matching nodes.`),
+      jobs.length > 0 && [
+        h("h2", null, "Jobs"),
+        h("div", { class: "list" }, table(jobColumns, jobs)),
+        this.#search.pager(),
+      ],
+    ];
+  }
+}
+
+function nodeText({ name, pool, state, gpus }: Node): string {
+  return [name, pool, state, ...gpus.map((gpu) => gpu.name)].join(" ");
+}
