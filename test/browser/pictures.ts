@@ -19,7 +19,7 @@ const LOOKS = [
   ["phone-light", PHONE, "light"],
   ["phone-dark", PHONE, "dark"],
 ] as const;
-const MANUAL = { "dashboard.png": "overview", "job.png": "job/1" };
+const MANUAL = { "dashboard.png": "overview", "job.png": "job/17" };
 /** A live page is never done: its streams stay open, and its log and charts follow its heading. */
 const SETTLE_MS = 1_500;
 
