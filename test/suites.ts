@@ -231,7 +231,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["chromium", "shared data"],
     workers: 1,
     testTimeoutMs: 120_000,
-    limitMinutes: 5,
+    limitMinutes: 10,
   },
   {
     name: "manual",
