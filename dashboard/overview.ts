@@ -34,18 +34,21 @@ export class Overview {
     this.#timeline = new GpuTimeline(changed);
   }
 
-  async readOn(): Promise<void> {
-    const [mesh, { nodes }, queue, findings] = await Promise.all([
+  async readOn(draw: () => void): Promise<void> {
+    const [mesh, { nodes }, findings] = await Promise.all([
       call<Mesh>("GetMesh"),
       call<NodePage>("ListNodes"),
-      unlessTooOld(call<Found>("SearchJobs", { states: ["queued"], limit: JOBS_MAX })),
       unlessTooOld(call<ListFindingsReply>("ListFindings")),
     ]);
     this.#mesh = mesh;
     this.#nodes = byName(nodes);
-    this.#queue = queue;
     this.#findings = findings;
-    await this.#timeline.readOn(this.#nodes);
+    // The rest is below the map, and the queue costs a pass over all jobs.
+    draw();
+    [this.#queue] = await Promise.all([
+      unlessTooOld(call<Found>("SearchJobs", { states: ["queued"], limit: JOBS_MAX })),
+      this.#timeline.readOn(this.#nodes),
+    ]);
   }
 
   view(): ComponentChild {

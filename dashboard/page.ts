@@ -24,7 +24,8 @@ interface Page {
   readonly title: string;
   /** It shows output, which the watch does not cover. */
   readonly isFlowing?: boolean;
-  readOn(): Promise<void>;
+  /** @param draw shows the data that has arrived so far */
+  readOn(draw: () => void): Promise<void>;
   view(): ComponentChild;
 }
 
@@ -145,7 +146,7 @@ for (;;) {
     if (!isKnown) await learnRole();
     if (!document.hidden) watch.open();
     [isKnown, needsToken] = [true, false];
-    await asked.readOn();
+    await asked.readOn(draw);
     trouble = "";
   } catch (error) {
     needsToken = error instanceof Refusal && error.code === "unauthenticated";
