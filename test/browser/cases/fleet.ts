@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import type { Page } from "playwright-core";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { cliProgram } from "../../programs.ts";
 import { browser, cli, faultsOf, firstRow, link, mesh, PATIENT, tile } from "../site.ts";
 
@@ -40,20 +40,23 @@ export function fleetCases(): void {
 
   it("the overview gets the findings of gpumesh doctor", async () => {
     const page = await browser.newPage();
-    const reply = page.waitForResponse(/ListFindings$/);
     await page.goto(link);
-    const { findings } = (await (await reply).json()) as { readonly findings: readonly object[] };
-    expect(findings).not.toEqual([]);
-    // Its exit code depends on the findings.
-    const { stdout } = spawnSync(process.execPath, [
-      cliProgram,
-      "--context",
-      mesh.contextDir,
-      "doctor",
-      "-o",
-      "json",
-    ]);
-    expect(JSON.parse(stdout.toString())).toEqual({ findings });
+    // A finding may come or go between the two readings.
+    await vi.waitFor(async () => {
+      const reply = page.waitForResponse(/ListFindings$/);
+      const { findings } = (await (await reply).json()) as { readonly findings: readonly object[] };
+      expect(findings).not.toEqual([]);
+      // Its exit code depends on the findings.
+      const { stdout } = spawnSync(process.execPath, [
+        cliProgram,
+        "--context",
+        mesh.contextDir,
+        "doctor",
+        "-o",
+        "json",
+      ]);
+      expect(JSON.parse(stdout.toString())).toEqual({ findings });
+    }, PATIENT);
     await page.close();
   });
 
