@@ -1,5 +1,5 @@
 import { h, type ComponentChild } from "preact";
-import { span, time } from "./words.ts";
+import { relativeTime } from "./words.ts";
 
 type Tile = readonly [title: string, value: ComponentChild, detail: ComponentChild];
 
@@ -25,7 +25,9 @@ export function percent(share: number): string {
 
 /** A moment as `5m ago` or `in 2h`, with the exact time on hover; nothing for 0. */
 export function ago(ms: number): ComponentChild {
-  const aheadMs = ms - Date.now();
-  const text = aheadMs >= 1_000 ? `in ${span(aheadMs)}` : `${span(-aheadMs)} ago`;
-  return ms !== 0 && h("time", { dateTime: new Date(ms).toISOString(), title: time(ms) }, text);
+  const text = relativeTime(ms - Date.now());
+  return (
+    ms !== 0 &&
+    h("time", { dateTime: new Date(ms).toISOString(), title: new Date(ms).toLocaleString() }, text)
+  );
 }

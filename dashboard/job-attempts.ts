@@ -10,7 +10,7 @@ import { table, tableSection, type Column } from "./table.ts";
 import { span } from "./words.ts";
 
 const PART_COLUMNS: readonly Column<Part>[] = [
-  { title: "Node", of: ({ node }) => linkTo("node", node) },
+  { title: "Node", of: ({ node }) => linkTo("node", node), look: "fact" },
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus.length, look: "numeric" },
   { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
   { title: "Commands", of: ({ commands }) => commands.join(", "), look: "name" },
@@ -26,7 +26,7 @@ export function attemptsView({ id, state, attempts }: Job): ComponentChild {
     },
     { title: "State", of: ({ outcome }) => stateMark({ state: outcome || state }) },
     { title: "Nodes", of: ({ parts }) => nodeLinks(parts.map(({ node }) => node)) },
-    { title: "Started", of: ({ startedAtMs }) => ago(startedAtMs) },
+    { title: "Started", of: ({ startedAtMs }) => ago(startedAtMs), look: "fact" },
     {
       title: "Ran",
       of: ({ startedAtMs, endedAtMs }) => startedAtMs > 0 && span((endedAtMs || Date.now()) - startedAtMs),

@@ -50,9 +50,9 @@ export class JobFiles {
       );
     const columns: readonly Column<NodeFile>[] = [
       { title: "Path", of: ({ path, link }) => h("code", null, path, link && ` → ${link}`), look: "name" },
-      { title: "Node", of: ({ node }) => linkTo("node", node) },
+      { title: "Node", of: ({ node }) => linkTo("node", node), look: "fact" },
       { title: "Size", of: (file) => size(file.size), look: "numeric" },
-      { title: "Modified", of: ({ changedAtMs }) => ago(changedAtMs) },
+      { title: "Modified", of: ({ changedAtMs }) => ago(changedAtMs), look: "fact" },
       { title: "Action", of: (file) => file.link === "" && this.#downloadButton(file) },
     ];
     const faults = this.#listings.map(({ node, fault }) => fault && `${node}: ${fault}`);

@@ -16,7 +16,7 @@ import { stateMark } from "./job-table.ts";
 import { updateButton } from "./job-update.ts";
 import { JobUsage } from "./job-usage.ts";
 import { withLinks } from "./links.ts";
-import { count, hasEnded, jobNumber, span, time } from "./words.ts";
+import { count, hasEnded, jobNumber, span } from "./words.ts";
 
 interface Panel {
   readOn?(job: Job): Promise<void>;
@@ -136,10 +136,8 @@ function reasonView(job: Job): ComponentChild {
   return withLinks([describeRun(job), shortReason(job), activity].filter(Boolean).join("; "));
 }
 
-/** In the user's time zone, and without the nodes that the first tab lists. */
-function shortReason({ state, reason, wait }: Job): string {
-  if (state === "running")
-    return reason.replaceAll(/[\d-]{10}T[\d:]{8}Z/g, (instant) => time(Date.parse(instant)));
+/** Without the nodes that the first tab lists. */
+function shortReason({ reason, wait }: Job): string {
   return wait === null
     ? reason
     : reason.replace(/(?<= fits? now)(?:[:;] [\w.-]+: [^;]*)+(?:; and \d+ more)?/, "");

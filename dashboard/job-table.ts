@@ -4,7 +4,7 @@ import { ago } from "./amounts.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { arrayProgress, sweepProgress } from "./progress.ts";
 import type { Column } from "./table.ts";
-import { jobNumber, span } from "./words.ts";
+import { jobNumber, span, withLocalTimes } from "./words.ts";
 
 /** A shorter reason needs no folding. */
 const LINE_CHARACTERS = 44;
@@ -49,7 +49,7 @@ export function reasonLine(reason: string): ComponentChild {
   return h(
     "details",
     { class: "fold" },
-    h("summary", null, h("span", null, origin), reason.slice(origin.length)),
+    h("summary", null, h("span", null, origin), withLocalTimes(reason).slice(origin.length)),
   );
 }
 

@@ -1,4 +1,5 @@
 import { h, type ComponentChild } from "preact";
+import { withLocalTimes } from "./words.ts";
 
 /** What has a page of its own. */
 export type Kind = "job" | "node" | "pool" | "sweep";
@@ -17,10 +18,12 @@ export function linksTo(kind: Kind, names: readonly (string | number)[]): Compon
   return names.map((name, index) => [index > 0 && ", ", linkTo(kind, name)]);
 }
 
-/** A text of the mesh in which each `job 12` and `sweep 9` is a link. */
+/** A text of the mesh in which each `job 12` and `sweep 9` is a link, and times are local. */
 export function withLinks(text: string): ComponentChild {
-  return text.split(/\b((?:job|sweep) \d{1,15})\b/).map((piece, index) => {
-    const [kind, id = ""] = piece.split(" ");
-    return index % 2 === 0 ? piece : linkTo(kind as Kind, id, piece);
-  });
+  return withLocalTimes(text)
+    .split(/\b((?:job|sweep) \d{1,15})\b/)
+    .map((piece, index) => {
+      const [kind, id = ""] = piece.split(" ");
+      return index % 2 === 0 ? piece : linkTo(kind as Kind, id, piece);
+    });
 }

@@ -75,3 +75,18 @@ export function hasWords(text: string, query: string): boolean {
     .split(/\s+/)
     .every((word) => lower.includes(word));
 }
+
+/** The distance to a moment. Seconds count only in the first minute, so that lists stand still. */
+export function relativeTime(aheadMs: number): string {
+  const ms = Math.abs(aheadMs);
+  const text = span(ms < 60_000 ? ms : ms - (ms % 60_000));
+  return aheadMs >= 1_000 ? `in ${text}` : `${text} ago`;
+}
+
+/** A text of the mesh with its times in the user's time zone. A program's error stays as it was printed. */
+export function withLocalTimes(text: string): string {
+  return text.replaceAll(/exited with code .*|([\d-]{10}T[\d:]{8}Z)/gs, (match, instant?: string) => {
+    const ms = Date.parse(instant ?? "");
+    return ms > 0 ? time(ms) : match;
+  });
+}
