@@ -7,7 +7,7 @@ import { Choice, titleBar } from "./choice.ts";
 import { empty, filterBox, loading } from "./controls.ts";
 import { nodeLinks } from "./job-facts.ts";
 import { stateMark } from "./job-table.ts";
-import { withLinks } from "./links.ts";
+import { linkTo, userLink, withLinks } from "./links.ts";
 import { param } from "./route.ts";
 import { table, type Column } from "./table.ts";
 import { count, hasWords } from "./words.ts";
@@ -16,7 +16,7 @@ const ROWS_MAX = 100;
 
 const KINDS = {
   all: /./,
-  problems: /\.(?:failed|requeued|unhealthy|lost|trouble)$/,
+  problems: /\.(?:failed|hung|requeued|unhealthy|lost|trouble)$/,
   jobs: /^job\./,
   nodes: /^(?:node|mesh)\./,
   pools: /^pool\./,
@@ -25,9 +25,9 @@ const KINDS = {
 const COLUMNS: readonly Column<MeshEvent>[] = [
   { title: "Time", of: ({ atMs }) => ago(atMs) },
   { title: "Kind", of: ({ kind }) => stateMark({ state: kind.replace(/^\w+\./, "") }) },
-  { title: "User", of: ({ user }) => user },
+  { title: "User", of: ({ user }) => userLink(user) },
   { title: "Nodes", of: ({ nodes }) => nodeLinks(nodes), look: "name" },
-  { title: "Event", of: ({ text }) => withLinks(text), look: "reason" },
+  { title: "Event", of: eventText, look: "reason" },
 ];
 
 /** The list of `gpumesh events`, newest first. */
@@ -70,4 +70,10 @@ export class EventsPage {
       ),
     ];
   }
+}
+
+/** A task's page goes by its job's ID, which a text such as `job 12_7` does not have. */
+function eventText({ text, jobId }: MeshEvent): ComponentChild {
+  const [task = ""] = /^job \d+_\d+/.exec(text) ?? [];
+  return [task && linkTo("job", jobId, task), withLinks(text.slice(task.length))];
 }

@@ -3,7 +3,7 @@ import type { CheckpointStatus__Output as Checkpoint } from "../proto/gen/gpumes
 import type { Invocation__Output as Invocation } from "../proto/gen/gpumesh/v1/Invocation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { ago } from "./amounts.ts";
-import { linksTo, linkTo } from "./links.ts";
+import { linksTo, linkTo, userLink } from "./links.ts";
 import { facts } from "./table.ts";
 import { parametersOf, size, span } from "./words.ts";
 
@@ -23,7 +23,7 @@ export function jobFacts(job: Job): ComponentChild {
   const { state, array, member, trial, checkpoint, invocation } = job;
   const parts = state === "queued" ? [] : (job.attempts.at(-1)?.parts ?? []);
   return facts([
-    ["User", job.submittedBy],
+    ["User", userLink(job.submittedBy)],
     ["Priority", job.priority],
     ["Pool", linkTo("pool", job.pool)],
     ["GPUs", requestedGpus(job)],

@@ -1,7 +1,7 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
 import { ago } from "./amounts.ts";
-import { linkTo, withLinks } from "./links.ts";
+import { linkTo, withLinks, userLink } from "./links.ts";
 import { arrayProgress, sweepProgress } from "./progress.ts";
 import type { Column } from "./table.ts";
 import { jobNumber, span, withLocalTimes } from "./words.ts";
@@ -14,11 +14,7 @@ export const jobColumns: readonly Column<JobSummary>[] = [
   { title: "ID", of: jobNumber, sortKey: "id" },
   { title: "Name", of: nameView, look: "name", sortKey: "name" },
   { title: "State", of: stateMark, sortKey: "state" },
-  {
-    title: "User",
-    of: ({ user }) => h("a", { href: `#/jobs?user=${encodeURIComponent(user)}`, class: "quiet" }, user),
-    sortKey: "user",
-  },
+  { title: "User", of: ({ user }) => userLink(user), sortKey: "user" },
   { title: "Size", of: ({ kind, size }) => size && (kind === "job" ? size : `${size} each`) },
   { title: "Submitted", of: ({ submittedAtMs }) => ago(submittedAtMs) },
   {

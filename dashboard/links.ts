@@ -13,6 +13,11 @@ export function linkTo(
   return name === "" ? null : h("a", { href: `#/${kind}/${name}` }, text);
 }
 
+/** A link to the user's jobs. */
+export function userLink(user = ""): ComponentChild {
+  return user && h("a", { href: `#/jobs?user=${encodeURIComponent(user)}`, class: "user" }, user);
+}
+
 /** Links with commas between them. */
 export function linksTo(kind: Kind, names: readonly (string | number)[]): ComponentChild {
   return names.map((name, index) => [index > 0 && ", ", linkTo(kind, name)]);

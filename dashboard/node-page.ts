@@ -8,7 +8,7 @@ import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
 import { loading } from "./controls.ts";
 import { stateMark } from "./job-table.ts";
-import { linkTo, withLinks } from "./links.ts";
+import { linkTo, withLinks, userLink } from "./links.ts";
 import { facts, tableSection, type Column } from "./table.ts";
 import { count, memory, span, time } from "./words.ts";
 import { ago, meter } from "./amounts.ts";
@@ -168,7 +168,7 @@ function healthOf({ healthy, withheld, reasons, sickSinceMs, reading }: Gpu): Co
 const jobColumns: readonly Column<HeldShare>[] = [
   { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
   { title: "Name", of: ({ name }) => name, look: "name" },
-  { title: "User", of: ({ user }) => user },
+  { title: "User", of: ({ user }) => userLink(user) },
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus, look: "numeric" },
   { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
   { title: "Memory", of: ({ memoryMib }) => memory(memoryMib), look: "numeric" },

@@ -6,7 +6,7 @@ import type { SearchJobsReply__Output as Found } from "../proto/gen/gpumesh/v1/S
 import { call, unlessTooOld } from "./calls.ts";
 import { loading } from "./controls.ts";
 import { jobColumns } from "./job-table.ts";
-import { linkTo, withLinks } from "./links.ts";
+import { linkTo, withLinks, userLink } from "./links.ts";
 import { byName } from "./node-list.ts";
 import { table, tableSection, type Column } from "./table.ts";
 import type { IdleJob__Output as IdleJob } from "../proto/gen/gpumesh/v1/IdleJob.ts";
@@ -94,7 +94,7 @@ function queueView({ jobs, total }: Found): ComponentChild {
 const idleColumns: readonly Column<IdleJob>[] = [
   { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
   { title: "Name", of: ({ name }) => name, look: "name" },
-  { title: "User", of: ({ user }) => user },
+  { title: "User", of: ({ user }) => userLink(user) },
   { title: "Idle GPUs", of: ({ gpus }) => gpus, look: "numeric" },
   { title: "Since", of: ({ sinceMs }) => ago(sinceMs) },
 ];

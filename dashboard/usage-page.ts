@@ -6,6 +6,7 @@ import { call } from "./calls.ts";
 import { empty, loading } from "./controls.ts";
 import { Chart } from "./chart.ts";
 import { Choice, titleBar } from "./choice.ts";
+import { userLink } from "./links.ts";
 import { tableSection, type Column } from "./table.ts";
 
 const KEYS = { user: "User", workspace: "Workspace", pool: "Pool" };
@@ -118,7 +119,10 @@ function weeklyChart(
 function usageTable(title: string, keys: readonly string[], lines: readonly UsageLine[]): ComponentChild {
   const most = Math.max(...lines.map(({ gpuHours }) => gpuHours));
   const columns: readonly Column<UsageLine>[] = [
-    ...keys.map((key, index): Column<UsageLine> => ({ title: key, of: ({ by }) => by[index] || OTHERS })),
+    ...keys.map((key, index): Column<UsageLine> => ({
+      title: key,
+      of: ({ by }) => (key === KEYS.user ? userLink(by[index]) : by[index]) || OTHERS,
+    })),
     { title: "Jobs", of: ({ jobs }) => jobs, look: "numeric" },
     { title: "Succeeded", of: ({ succeeded }) => succeeded, look: "numeric" },
     { title: "Slot-hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "numeric" },

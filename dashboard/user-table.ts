@@ -1,13 +1,14 @@
-import { h, type ComponentChild } from "preact";
+import type { ComponentChild } from "preact";
 import type { ListPeopleReply__Output as UserList } from "../proto/gen/gpumesh/v1/ListPeopleReply.ts";
 import { ago } from "./amounts.ts";
 import { call } from "./calls.ts";
+import { userLink } from "./links.ts";
 import { tableSection, type Column } from "./table.ts";
 
 export type User = UserList["people"][number];
 
 const COLUMNS: readonly Column<User>[] = [
-  { title: "User", of: ({ name }) => h("a", { href: `#/jobs?user=${name}` }, name) },
+  { title: "User", of: ({ name }) => userLink(name) },
   { title: "Role", of: ({ role }) => role },
   { title: "Workspace", of: ({ workspace }) => workspace || "all workspaces" },
   { title: "Added", of: ({ sinceMs, addedBy }) => [ago(sinceMs), addedBy && ` by ${addedBy}`] },

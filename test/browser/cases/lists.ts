@@ -53,6 +53,12 @@ export function listCases(): void {
     await page.getByRole("link", { name: "seeds" }).click();
     await expect.poll(() => page.locator(".tasks a").allTextContents(), PATIENT).toEqual(["1", "0"]);
     expect(await faultsOf(page)).toEqual([]);
+    await page.getByRole("link", { name: "Events" }).click();
+    await page
+      .getByRole("link", { name: `job ${id}_1` })
+      .first()
+      .click();
+    await page.getByRole("heading", { name: `${id}_1 seeds` }).waitFor();
     cli("job", "cancel", String(id));
     await mesh.inState(id, "failed");
   });
