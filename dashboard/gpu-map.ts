@@ -7,6 +7,7 @@ import { stateMark } from "./job-table.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { span } from "./words.ts";
 
+const JOBS_NAMED_MAX = 16;
 const COLOURINGS = ["job", "user", "utilization"] as const;
 type Colouring = (typeof COLOURINGS)[number];
 
@@ -41,9 +42,7 @@ export class GpuMap {
           h(
             "ul",
             { class: "map-key" },
-            by === "user"
-              ? users.map((user, index) => key("held", user, colourOf(index)))
-              : key("held", by === "job" ? "job number" : "utilization in %", colourOf(0)),
+            colourKey(by, nodes, users).map(([text, number]) => key("held", text, colourOf(number))),
             key("held unused", "allocated but idle", colourOf(0)),
             key("", "free"),
             key("unhealthy", "unavailable"),
@@ -56,6 +55,21 @@ export class GpuMap {
 /** Neighbouring numbers get colours that are far apart. None is red, which means a fault. */
 export function colourOf(number: number): Record<string, string> {
   return { "--hue": String(70 + ((180 + number * 161) % 260)) };
+}
+
+/** The meaning of each colour, with its number for `colourOf`. */
+function colourKey(
+  by: Colouring,
+  nodes: readonly Node[],
+  users: readonly string[],
+): readonly (readonly [string, number])[] {
+  if (by === "user") return users.map((user, index) => [user, index]);
+  if (by === "utilization") return [["utilization in %", 0]];
+  const holders = nodes.flatMap(({ gpus, shares }) =>
+    shares.filter(({ jobId }) => gpus.some(({ jobIds }) => jobIds.includes(jobId))),
+  );
+  const jobs = new Map(holders.map(({ jobId, name }) => [`${jobId} ${name}`, jobId]));
+  return jobs.size > JOBS_NAMED_MAX ? [["job number", 0]] : [...jobs].toSorted(([, a], [, b]) => a - b);
 }
 
 function nodeCard(node: Node, cells: readonly ComponentChild[]): ComponentChild {

@@ -5,6 +5,7 @@ import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { SearchJobsReply__Output as Found } from "../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import { call, unlessTooOld } from "./calls.ts";
 import { loading } from "./controls.ts";
+import { titleBar } from "./choice.ts";
 import { jobColumns } from "./job-table.ts";
 import { linkTo, withLinks, userLink } from "./links.ts";
 import { byName } from "./node-list.ts";
@@ -74,21 +75,29 @@ export class Overview {
       ),
       this.#map.view(this.#nodes),
       all > this.#nodes.length && h("p", { class: "quiet" }, rest),
+      this.#queue !== null && queueView(this.#queue, this.#mesh),
       this.#timeline.view(),
-      this.#queue !== null && queueView(this.#queue),
     );
   }
 }
 
-function queueView({ jobs, total }: Found): ComponentChild {
+/** The mesh counts each task and trial. The list has one row for an array or sweep, which may be running already. */
+function queueView({ jobs, total }: Found, { jobsByState: { queued = 0 } }: Mesh): ComponentChild {
   const columns = jobColumns.filter(({ title }) => title !== "State" && title !== "Run time");
   return (
-    total > 0 && [
-      h("h2", null, "Waiting"),
-      h("div", { class: "list" }, table(columns, jobs, { keyOf: ({ id }) => id })),
-      total > jobs.length && h("p", null, h("a", { href: "#/jobs?state=queued" }, `Show all ${total}`)),
+    total + queued > 0 && [
+      titleBar(
+        h("h2", null, "Waiting"),
+        queued > total && h("a", { href: "#/jobs" }, `${queued} including tasks and trials`),
+        total > jobs.length && stateLink("queued", `Show all ${total}`),
+      ),
+      total > 0 && h("div", { class: "list" }, table(columns, jobs, { keyOf: ({ id }) => id })),
     ]
   );
+}
+
+function stateLink(state: string, text: string): ComponentChild {
+  return h("a", { href: `#/jobs?state=${state}` }, text);
 }
 
 const idleColumns: readonly Column<IdleJob>[] = [
@@ -105,11 +114,15 @@ function summary(
   states: readonly string[],
 ): ComponentChild {
   const { computing = 0, idle = 0 } = gpuActivity ?? {};
-  const { queued = 0, running = 0 } = jobsByState;
+  const { queued = 0, running = 0, failed = 0 } = jobsByState;
   return tiles([
     gpus > 0 && ["GPUs allocated", gpusUsed, meter(gpusUsed, gpus, `of ${gpus}`)],
     computing + idle > 0 && ["GPUs computing", computing, meter(computing, gpus, `${idle} idle`)],
-    ["Jobs waiting", queued, `${running} running`],
+    [
+      "Jobs waiting",
+      queued,
+      [stateLink("running", `${running} running`), failed > 0 && [", ", stateLink("failed", "see failures")]],
+    ],
     ["Nodes", nodes, states.join(", ")],
   ]);
 }
