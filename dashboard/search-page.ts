@@ -3,7 +3,7 @@ import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import { empty, loading } from "./controls.ts";
 import { JobSearch } from "./job-search.ts";
 import { jobColumns } from "./job-table.ts";
-import { readNodes } from "./node-list.ts";
+import { NodeSearch } from "./node-list.ts";
 import { nodeColumns } from "./nodes-page.ts";
 import { param } from "./route.ts";
 import { table, tableSection } from "./table.ts";
@@ -11,30 +11,26 @@ import { readUsers, userTable, type User } from "./user-table.ts";
 import { hasWords } from "./words.ts";
 
 const ROWS_MAX = 20;
-/** The page filters nodes and users itself, so typing does not read them again. */
-const READ_EVERY_MS = 30_000;
 
 /** The users, nodes and jobs that have all words of the search box. */
 export class SearchPage {
   readonly title = "Search";
   readonly #search = new JobSearch(ROWS_MAX);
-  #lists: readonly [readonly Node[], readonly User[]] | null = null;
-  #readAtMs = -Infinity;
+  readonly #nodeSearch = new NodeSearch();
+  #nodes: readonly Node[] = [];
+  #users: readonly User[] | null = null;
 
   async readOn(): Promise<void> {
     await this.#search.read({ text: param("q") });
-    if (performance.now() - this.#readAtMs < READ_EVERY_MS) return;
-    this.#lists = await Promise.all([readNodes(), readUsers()]);
-    this.#readAtMs = performance.now();
+    this.#nodes = await this.#nodeSearch.find(param("q"));
+    this.#users ??= await readUsers();
   }
 
   view(): ComponentChild {
-    if (this.#lists === null) return loading();
-    const query = param("q");
-    const [allNodes, allUsers] = this.#lists;
+    if (this.#users === null) return loading();
     const { jobs = [] } = this.#search;
-    const nodes = allNodes.filter((node) => hasWords(nodeText(node), query));
-    const users = allUsers.filter(({ name }) => hasWords(name, query));
+    const nodes = this.#nodes;
+    const users = this.#users.filter(({ name }) => hasWords(name, param("q")));
     return [
       h("h1", { tabIndex: -1 }, this.title),
       jobs.length + nodes.length + users.length === 0 &&
@@ -50,8 +46,4 @@ export class SearchPage {
       ],
     ];
   }
-}
-
-function nodeText({ name, pool, state, gpus }: Node): string {
-  return [name, pool, state, ...gpus.map((gpu) => gpu.name)].join(" ");
 }

@@ -73,6 +73,12 @@ export function fleetCases(): void {
         return shown.map((row) => row.map((cell) => cell.replace(" of ", "/")));
       })
       .toEqual(printed("node", "list").map((row) => row.slice(0, 4)));
+    for (const first of ["0 of 2", "2 of 2"]) {
+      await page.getByRole("link", { name: "GPUs allocated" }).click();
+      await expect.poll(async () => (await columns(page, "GPUs allocated"))[0], PATIENT).toEqual([first]);
+    }
+    await page.getByLabel("Filter by").fill("N2");
+    await expect.poll(() => columns(page, "Node"), PATIENT).toEqual([["n2"]]);
     await page.getByRole("link", { name: "Pools" }).click();
     await expect
       .poll(() => columns(page, "Pool", "Nodes ready", "GPUs allocated"))
