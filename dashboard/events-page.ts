@@ -24,9 +24,9 @@ const KINDS = {
 
 const COLUMNS: readonly Column<MeshEvent>[] = [
   { title: "Time", of: ({ atMs }) => ago(atMs) },
-  { title: "Kind", of: ({ kind }) => stateMark({ state: kind.replace(/^\w+\./, "") }) },
   { title: "User", of: ({ user }) => userLink(user) },
   { title: "Nodes", of: ({ nodes }) => nodeLinks(nodes), look: "name" },
+  { title: "Kind", of: ({ kind }) => stateMark({ state: kind.replace(/^\w+\./, "") }) },
   { title: "Event", of: eventText, look: "reason" },
 ];
 

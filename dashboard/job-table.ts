@@ -14,9 +14,9 @@ export const jobColumns: readonly Column<JobSummary>[] = [
   { title: "ID", of: jobNumber, sortKey: "id" },
   { title: "Name", of: nameView, look: "name", sortKey: "name" },
   { title: "State", of: stateMark, sortKey: "state" },
-  { title: "User", of: ({ user }) => userLink(user), sortKey: "user" },
-  { title: "Size", of: ({ kind, size }) => size && (kind === "job" ? size : `${size} each`) },
-  { title: "Submitted", of: ({ submittedAtMs }) => ago(submittedAtMs) },
+  { title: "User", of: ({ user }) => userLink(user), look: "fact", sortKey: "user" },
+  { title: "Size", of: ({ kind, size }) => size && (kind === "job" ? size : `${size} each`), look: "fact" },
+  { title: "Submitted", of: ({ submittedAtMs }) => ago(submittedAtMs), look: "fact" },
   {
     title: "Run time",
     of: ({ elapsedMs }) => elapsedMs > 0 && span(elapsedMs),

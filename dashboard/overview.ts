@@ -105,7 +105,7 @@ const idleColumns: readonly Column<IdleJob>[] = [
   { title: "Name", of: ({ name }) => name, look: "name" },
   { title: "User", of: ({ user }) => userLink(user) },
   { title: "Idle GPUs", of: ({ gpus }) => gpus, look: "numeric" },
-  { title: "Since", of: ({ sinceMs }) => ago(sinceMs) },
+  { title: "Since", of: ({ sinceMs }) => ago(sinceMs), look: "fact" },
 ];
 
 function summary(

@@ -163,8 +163,8 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
 const machineColumns: readonly Column<PoolMachine>[] = [
   { title: "Machine", of: ({ name, state }) => (state === "joined" ? linkTo("node", name) : name) },
   { title: "Kind", of: ({ spot }) => (spot ? "spot" : "dedicated") },
-  { title: "Since", of: ({ sinceMs }) => ago(sinceMs) },
-  { title: "Idle since", of: ({ idleSinceMs }) => ago(idleSinceMs) },
+  { title: "Since", of: ({ sinceMs }) => ago(sinceMs), look: "fact" },
+  { title: "Idle since", of: ({ idleSinceMs }) => ago(idleSinceMs), look: "fact" },
   { title: "State", of: ({ state, reason }) => [stateMark({ state }), withLinks(reason)], look: "reason" },
 ];
 
@@ -172,6 +172,6 @@ const nextColumns: readonly Column<PlannedMachine>[] = [
   { title: "Machine", of: ({ name }) => name || "a new one" },
   { title: "Kind", of: ({ spot }) => (spot ? "spot" : "dedicated") },
   { title: "Step", of: ({ action }) => action },
-  { title: "When", of: ({ atMs }) => ago(atMs) },
+  { title: "When", of: ({ atMs }) => ago(atMs), look: "fact" },
   { title: "Reason", of: ({ reason }) => withLinks(reason), look: "reason" },
 ];

@@ -4,8 +4,8 @@ import { withParams } from "./route.ts";
 export interface Column<Item> {
   readonly title: string;
   readonly of: (item: Item) => ComponentChild;
-  /** Names and reasons may be long, so they break. Numbers are aligned. */
-  readonly look?: "name" | "reason" | "numeric";
+  /** Names and reasons may be long, so they break. Numbers are aligned. A fact is unclear without its title. */
+  readonly look?: "name" | "reason" | "numeric" | "fact";
   /** Shown in place of the title. */
   readonly head?: ComponentChild;
   /** The URL's `sort` after a first click on the title. A leading `-` means descending. */
@@ -19,7 +19,7 @@ interface Options<Item> {
   readonly keyOf?: (item: Item) => number;
 }
 
-/** A row for each item. On a phone, where the headings are hidden, each number has its title before it. */
+/** A row for each item. On a phone, where the headings are hidden, each number and fact has its title. */
 export function table<Item>(
   columns: readonly Column<Item>[],
   items: readonly Item[],

@@ -11,7 +11,7 @@ const COLUMNS: readonly Column<User>[] = [
   { title: "User", of: ({ name }) => userLink(name) },
   { title: "Role", of: ({ role }) => role },
   { title: "Workspace", of: ({ workspace }) => workspace || "all workspaces" },
-  { title: "Added", of: ({ sinceMs, addedBy }) => [ago(sinceMs), addedBy && ` by ${addedBy}`] },
+  { title: "Added", of: ({ sinceMs, addedBy }) => [ago(sinceMs), addedBy && ` by ${addedBy}`], look: "fact" },
 ];
 
 export async function readUsers(): Promise<readonly User[]> {
