@@ -44,22 +44,22 @@ async function visit(place: string, take: (page: Page) => Promise<void>): Promis
   await page.close();
 }
 
-async function save(page: Page, path: string, fullPage: boolean): Promise<void> {
+async function save(page: Page, path: string): Promise<void> {
   // Charts follow a new size or theme in the next frame.
   await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
-  await page.screenshot({ path, fullPage, animations: "disabled" });
+  await page.screenshot({ path, fullPage: true, animations: "disabled" });
   console.log(path);
 }
 
 if (places.length === 0)
   for (const [name, place] of Object.entries(MANUAL))
-    await visit(place, (page) => save(page, join(repositoryRoot, "docs/images", name), false));
+    await visit(place, (page) => save(page, join(repositoryRoot, "docs/images", name)));
 for (const place of places)
   await visit(place, async (page) => {
     for (const [look, size, colorScheme] of LOOKS.filter(([name]) => values.look?.includes(name) ?? true)) {
       await page.setViewportSize(size);
       await page.emulateMedia({ colorScheme });
-      await save(page, join(values.out, `${place.replaceAll(/\W+/g, "-")}-${look}.png`), true);
+      await save(page, join(values.out, `${place.replaceAll(/\W+/g, "-")}-${look}.png`));
     }
   });
 await browser.close();
