@@ -1,5 +1,6 @@
 import type { Finding } from "../model/node/finding.ts";
 import { formatInstant } from "../model/text/instant.ts";
+import { count } from "./demand.ts";
 import { nextStep, type NodeStatus } from "./node-next-step.ts";
 
 /** The mesh in the fields of the API, so that the CLI can also examine one with an older leader. */
@@ -44,7 +45,7 @@ export function examineMesh({ status, nodes, voters }: MeshPicture): readonly Fi
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
     found.push({
       grade: gpus > 0 ? "warning" : "note",
-      what: `job ${jobId} (${name}) of ${user} ${gpus > 0 ? `holds ${gpus} GPUs, and ` : ""}has done nothing since ${formatInstant(sinceMs)}`,
+      what: `job ${jobId} (${name}) of ${user} ${gpus > 0 ? `holds ${count(gpus, "GPU")}, and ` : ""}has done nothing since ${formatInstant(sinceMs)}`,
       why: "it may be hung, while other jobs wait",
       cure: `gpumesh job stacks ${jobId}`,
     });
