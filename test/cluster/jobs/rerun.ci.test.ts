@@ -19,7 +19,13 @@ const training = { command: `sh -c '${script}' train`, slotsPerNode: 1, checkpoi
 it("a job continues over its time limits from the checkpoints of its grace periods", async () => {
   const id = await mesh.submit({ ...training, onTimeLimit: "requeue" });
   const { attempts } = await mesh.succeeded(id);
-  expect(attempts.map(({ outcome }) => outcome)).toEqual(["requeued", "requeued", "succeeded"]);
+  // A node refuses an attempt whose port is taken, and the first jobs of all meshes on this machine get the same one.
+  const started = attempts.filter(({ startedAtMs }) => startedAtMs > 0).map(({ outcome }) => outcome);
+  expect(started, attempts.map(({ reason }) => reason).join("\n")).toEqual([
+    "requeued",
+    "requeued",
+    "succeeded",
+  ]);
 });
 
 it("a job that fails at its time limit is resumed, and a plain rerun starts from scratch", async () => {
