@@ -11,7 +11,8 @@ import { cliProgram } from "../../programs.ts";
 // `npm run demo` runs a busy mesh with fake GPUs until Ctrl-C, for work on the dashboard.
 
 const TRAIN = "sh train.sh --epochs 20000 --pause 4";
-const SEARCH = "--param lr=0.00005,0.004,0.02,0.001,0.0003,0.0001 --param batch=256,64 --metric val_loss --minimize";
+const SEARCH =
+  "--param lr=0.00005,0.004,0.02,0.001,0.0003,0.0001 --param batch=256,64 --metric val_loss --minimize";
 
 /** User, options and command, in the order of submission. */
 const WORK = [
@@ -86,7 +87,13 @@ try {
   await writeProject();
   await Promise.all([...new Set(WORK.map(([user]) => user))].map(addUser));
   const machine = { provider: "local", cpus: 16, memoryMib: 1_024, pricePerHour: 3.67 };
-  await mesh.client.createPool("cloud", { ...machine, dedicatedLeast: 1, dedicatedMost: 1, spotMost: 4, idleSeconds: 60 });
+  await mesh.client.createPool("cloud", {
+    ...machine,
+    dedicatedLeast: 1,
+    dedicatedMost: 1,
+    spotMost: 4,
+    idleSeconds: 60,
+  });
   for (const [user, options, command] of WORK) {
     const words = [...options.split(" "), "--workdir", ".", "--detach", "--", command];
     console.log(`${(await gpumesh(words, join(mesh.dir, user))).trim()}: ${options}`);
