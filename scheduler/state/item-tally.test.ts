@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import { indexSet } from "../model/index-set.ts";
 import { memberId } from "../model/job/job-array.ts";
+import { requeueOf } from "../model/job/job-change.ts";
 import { TestCluster, testExit, testSpec } from "./testing/cluster.fixture.ts";
 
 /** 25 items in three tasks, of which two items may fail. */
@@ -44,4 +45,15 @@ it("no item of a failed task is done", () => {
   const { cluster, exit, map } = startMap();
   cluster.stop(exit(0, "a", 1, 137));
   expect(map()?.tally).toMatchObject({ done: 0, failed: 1 });
+});
+
+it.each([0, 137])("a task that is requeued after exit code %i counts only its new run", (code) => {
+  const { cluster, exit, map } = startMap();
+  const job = exit(0, "a", 2, code);
+  cluster.stop(job);
+  const change = requeueOf(cluster.job(job), false);
+  cluster.must({ kind: "changeJob", at: cluster.now, requestId: "again", job, change, by: "alice" });
+  expect([map()?.tally, cluster.job(job).failedItems]).toMatchObject([{ done: 0, failed: 0 }, undefined]);
+  cluster.stop(exit(0, "a", 1));
+  expect(map()).toMatchObject({ cancelled: null, tally: { done: 9, failed: 1 } });
 });

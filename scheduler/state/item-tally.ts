@@ -24,3 +24,17 @@ export function tallyItems(
   state.putArray({ ...array, tally });
   return { failedItems };
 }
+
+/** Takes an ended task that will run again out of the tally. Returns its record without its failed items. */
+export function untallyItems(state: State, { failedItems, ...job }: JobRecord): JobRecord {
+  const { items, member } = job.spec;
+  const array = member && state.array(member.array);
+  if (!items || !member || !array?.tally || failedItems === undefined) return job;
+  const { tally } = array;
+  const done = job.state.kind === "succeeded" ? batchSize(items, member.index) - failedItems : 0;
+  state.putArray({
+    ...array,
+    tally: { ...tally, done: tally.done - done, failed: tally.failed - failedItems },
+  });
+  return job;
+}

@@ -10,6 +10,7 @@ import { holdBy, type Target } from "../change-target.ts";
 import { brokenDependency, openDependencies } from "../dependencies.ts";
 import { neededInputs } from "../files/results.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
+import { untallyItems } from "../item-tally.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import { missingSource, whyRunIsTaken } from "../source-jobs.ts";
 import type { State } from "../state.ts";
@@ -76,7 +77,7 @@ function reopen(state: State, { at, by }: ChangeJob, job: JobRecord): ApplyResul
   if (why !== null) return refuse(why);
   const waitsFor = openDependencies(state, spec.after);
   reopenJob(state, {
-    ...job,
+    ...untallyItems(state, job),
     // Its user may have lost rights since the submit.
     spec: confine(specBy(spec), confinementOf(state.mesh, submittedBy)),
     state: {
