@@ -3,7 +3,7 @@ import { indexesOf } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
 import type { JobHold } from "../model/job/job-change.ts";
 import { isTerminal, type JobRecord } from "../model/job/job.ts";
-import type { Sweep } from "../model/job/sweep.ts";
+import { hasTrialsLeft, type Sweep } from "../model/job/sweep.ts";
 import { isConfined } from "../model/users/confinement.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -48,6 +48,6 @@ export function hasWaitingTasks({ cancelled, together }: JobArray): boolean {
   return cancelled === null && together.length > 0;
 }
 
-export function isOpen({ held, stopped, next, trials, again }: Sweep): boolean {
-  return held !== undefined || (stopped === null && (next < trials || again.length > 0));
+export function isOpen(sweep: Sweep): boolean {
+  return sweep.held !== undefined || hasTrialsLeft(sweep);
 }

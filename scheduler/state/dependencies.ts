@@ -140,6 +140,7 @@ const WHAT_ENDED: Readonly<Record<End, string>> = {
   skipped: "never began, because of what it waited for",
 };
 
+/** The reason is stored, so voters of all versions must word it alike. */
 function neverHolds(view: StateView, { rule, job }: Dependency, end: End): string {
   const sweep = view.sweeps.get(job);
   const cause = sweep && whySweepFailed(view, sweep);

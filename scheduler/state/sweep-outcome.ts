@@ -1,12 +1,11 @@
 import type { JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import type { Sweep } from "../model/job/sweep.ts";
-import { bestTrial } from "../model/job/trial-ranking.ts";
+import { hasTrialsLeft, type Sweep } from "../model/job/sweep.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Whether all trials have ended, and no more will be submitted. */
-export function isOver(view: StateView, { id, stopped, next, trials, again }: Sweep): boolean {
-  return view.openTrialsOf(id) === 0 && (stopped !== null || (next >= trials && again.length === 0));
+export function isOver(view: StateView, sweep: Sweep): boolean {
+  return view.openTrialsOf(sweep.id) === 0 && !hasTrialsLeft(sweep);
 }
 
 /** Why a sweep that is over has not succeeded; null if it has. A search expects some of its trials to fail. */
@@ -27,8 +26,7 @@ export function pinBestTrials(view: StateView, spec: JobSpec): JobSpec | string 
   const inputsFrom: JobId[] = [];
   for (const id of spec.inputsFrom) {
     const sweep = view.sweeps.get(id);
-    const source =
-      sweep !== undefined && isOver(view, sweep) ? bestTrial(view.trialsOf(id).values())?.id : id;
+    const source = sweep !== undefined && isOver(view, sweep) ? view.bestTrialOf(id) : id;
     if (source === undefined)
       return `sweep ${id} has no best trial: none succeeded with a finite value of its metric; see gpumesh sweep show ${id}`;
     inputsFrom.push(source);

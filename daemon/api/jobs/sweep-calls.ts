@@ -28,7 +28,7 @@ import { checkUploadsKept, sweepAttachments } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { whyNotRemovable } from "../../../scheduler/state/apply/job-removal.ts";
+import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -182,7 +182,7 @@ export function presentSweep(
     stopped: sweep.stopped ?? "",
     ...(sweep.held && { heldBy: sweep.held.by }),
     sweepFile: sweep.file,
-    ended: whyNotRemovable(view, sweep.id) === null,
+    ended: isOver(view, sweep),
     ...defined({ earlyStopping, maxFailures }),
     ...(metric && {
       metric: { name: metric.name, goal: metric.goal },

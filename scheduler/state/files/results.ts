@@ -4,13 +4,12 @@ import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import type { Attempt, JobRecord, JobSpec, PastAttempt } from "../../model/job/job.ts";
 import type { NoteResultCopy, ResultPart } from "../../model/job/results.ts";
-import { bestTrial } from "../../model/job/trial-ranking.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
 import { formatOf } from "../format.ts";
 
-type View = Pick<PlanView, "jobs" | "array" | "arrays" | "trialsOf" | "files">;
+type View = Pick<PlanView, "jobs" | "array" | "arrays" | "bestTrialOf" | "files">;
 
 /** Where the results of a job are. Empty unless it has succeeded and is not removed. */
 export function resultParts(view: View, id: JobId): readonly ResultPart[] {
@@ -48,8 +47,8 @@ export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
   for (const { id, spec } of [...view.files.readers.values(), ...arrays])
     for (const source of spec.inputsFrom ?? []) note(source, id);
   for (const [source, reader] of needed) {
-    const best = bestTrial(view.trialsOf(source).values());
-    for (const job of best ? [best.id] : jobOrTasks(view, source)) note(job, reader);
+    const best = view.bestTrialOf(source);
+    for (const job of best ? [best] : jobOrTasks(view, source)) note(job, reader);
   }
   return needed;
 }

@@ -31,7 +31,7 @@ export interface PlanView extends Pick<
   | "preemptionCosts"
   | "array"
   | "arrays"
-  | "trialsOf"
+  | "bestTrialOf"
   | "files"
   | "placesLeft"
   | "quotas"
@@ -103,7 +103,7 @@ function delegate(view: PlanView): PlanView {
     durations: view.durations,
     files: view.files,
     arrays: () => view.arrays(),
-    trialsOf: (sweep) => view.trialsOf(sweep),
+    bestTrialOf: (sweep) => view.bestTrialOf(sweep),
     array: (id) => view.array(id),
     placesLeft: (array) => view.placesLeft(array),
   };
