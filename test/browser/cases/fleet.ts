@@ -120,7 +120,9 @@ export function fleetCases(): void {
     await page.goto(`${link}#/pool/cloud`);
     const cost = await tile(page, "Cost");
     expect(Number(cost)).toBeGreaterThan(0);
-    expect(printed("pool", "history", "cloud")).toContainEqual(["cost", cost]);
+    const history = printed("pool", "history", "cloud");
+    for (const title of ["Cost", "Machine-hours", "Evictions"])
+      expect(history).toContainEqual([title.toLowerCase(), await tile(page, title)]);
     await page.getByRole("img", { name: "Machines" }).locator("canvas").waitFor();
     expect(await faultsOf(page)).toEqual([]);
     await page.close();

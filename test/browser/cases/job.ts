@@ -3,13 +3,14 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Page } from "playwright-core";
 import { expect, it, onTestFinished } from "vitest";
-import { browser, cli, faultsOf, hostile, link, mesh, PATIENT, submit, task } from "../site.ts";
+import { cli, faultsOf, hostile, mesh, open, PATIENT, submit, task } from "../site.ts";
 
 export function jobCases(): void {
   it("a waiting job is held, released, raised and updated", async () => {
     const id = await submit("patient", 2, "true");
     onTestFinished(() => mesh.client.cancel(id));
-    const page = await open(id);
+    const page = await openAndConfirm("");
+    await page.getByRole("link", { name: "patient", exact: true }).click();
     for (const name of ["Hold", "Release"]) await press(page, name);
     await page.getByRole("button", { name: "Hold" }).waitFor();
     // Held again, it preempts no job of the other cases.
@@ -32,7 +33,7 @@ export function jobCases(): void {
     onTestFinished(() => mesh.client.cancel(holder));
     await mesh.inState(holder, "running");
     const id = await job(-1_000, "true");
-    const page = await open(id);
+    const page = await openAndConfirm(`job/${id}`);
     await page.getByRole("button", { name: "Set priority" }).click();
     await page.getByRole("heading", { name: "succeeded" }).waitFor();
   });
@@ -51,7 +52,7 @@ export function jobCases(): void {
       ...task(script.join("; ")),
     });
     await expect.poll(() => existsSync(gate), PATIENT).toBe(true);
-    const page = await open(id);
+    const page = await openAndConfirm(`job/${id}`);
     const [stdout, stderr] = [page.getByLabel("stdout"), page.getByLabel("stderr")];
     await stdout.getByText("400000").waitFor();
     expect(await stdout.locator("div").count()).toBe(500);
@@ -82,11 +83,9 @@ export function jobCases(): void {
   });
 }
 
-async function open(id: number): Promise<Page> {
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
+async function openAndConfirm(place: string): Promise<Page> {
+  const page = await open(place);
   page.on("dialog", (dialog) => void dialog.accept());
-  await page.goto(`${link}#/job/${id}`);
   return page;
 }
 

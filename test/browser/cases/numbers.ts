@@ -1,9 +1,11 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { Job } from "../../../cli/client/client.ts";
 import { span } from "../../../dashboard/words.ts";
-import { cli, column, mesh, open, PATIENT, task } from "../site.ts";
+import { cli, column, mesh, open, PATIENT, task, tile } from "../site.ts";
 
-/** The numbers of jobs and sweeps, against the CLI. Those of nodes and pools are in fleet.ts. */
+/** The numbers of jobs, maps and sweeps, against the CLI. Those of nodes and pools are in fleet.ts. */
 export function numberCases(): void {
   it("a job's times, attempts and size are the CLI's, on its page and in the list", async () => {
     const id = await mesh.submit({
@@ -35,6 +37,18 @@ export function numberCases(): void {
       .attempts.at(-1)
       ?.parts.map((part) => String(part.gpus.length));
     await expect.poll(() => column(running, "GPUs"), PATIENT).toEqual(gpus);
+  });
+
+  it("a map's items are those of job show", async () => {
+    const lines = join(mesh.dir, "items.txt");
+    writeFileSync(lines, "a\nb\nbad\nc\n");
+    const command = "! echo {items} | grep bad";
+    const id = cli("map", "-d", "--no-upload", "--slots", "1", "--lines", lines, "--", command).trim();
+    await mesh.inState(Number(id), "succeeded");
+    const page = await open(`job/${id}`);
+    const [done, failed] = [await tile(page, "Items done"), await tile(page, "Items failed")];
+    expect([done, failed]).toEqual(["3", "1"]);
+    expect(cli("job", "show", id)).toContain(`${done} of 4 items done, ${failed} failed`);
   });
 
   it("a sweep's ranking has the values, jobs and steps of sweep best", async () => {

@@ -19,7 +19,7 @@ const training = { command: `sh -c '${script}' train`, slotsPerNode: 1, checkpoi
 it("a job continues over its time limits from the checkpoints of its grace periods", async () => {
   const id = await mesh.submit({ ...training, onTimeLimit: "requeue" });
   const { attempts } = await mesh.succeeded(id);
-  // A node refuses an attempt whose port is taken, and the first jobs of all meshes on this machine get the same one.
+  // A node may refuse an attempt before it starts, for example if its port is taken.
   const started = attempts.filter(({ startedAtMs }) => startedAtMs > 0).map(({ outcome }) => outcome);
   expect(started, attempts.map(({ reason }) => reason).join("\n")).toEqual([
     "requeued",
