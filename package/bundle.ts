@@ -15,7 +15,7 @@ const ENTRIES = {
 /** Files that the code reads from its own folder, and the client's types. */
 const FILES = [
   "dashboard/*.{html,css}",
-  "{cli,daemon,runtime}/**/*.{sh,py}",
+  "{cli,daemon,runtime,slurm}/**/*.{sh,py}",
   "cli/commands/pool/pool-test/tcp-worker.ts",
   "proto/gen/client.d.ts",
   "node_modules/@grpc/grpc-js/proto/**/*.proto",

@@ -36,7 +36,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "unit",
     stage: "test",
     include: [
-      "{scheduler,daemon,dashboard,cli,proto,runtime,transfer}/**/*.test.ts",
+      "{scheduler,daemon,dashboard,cli,proto,runtime,slurm,transfer}/**/*.test.ts",
       "test/*.test.ts",
       "test/{tidy,runner,bench,chaos}/**/*.test.ts",
     ],

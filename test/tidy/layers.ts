@@ -162,6 +162,7 @@ const codeOfTheProject: readonly Layer[] = [
   pure("scheduler/simulate", wholeScheduler),
   ...daemonLayers,
   layer("daemon/main", [
+    "slurm/node",
     "package",
     ...daemonLayers.map(({ name }) => name),
     "scheduler/model",
@@ -190,6 +191,19 @@ const codeOfTheProject: readonly Layer[] = [
     "scheduler/simulate",
     "proto",
     "transfer",
+    "slurm/commands",
+  ]),
+  layer("slurm/model", ["proto", "scheduler/model", "scheduler/jobfile"]),
+  layer("slurm/commands", ["slurm/model", "cli", "proto", "scheduler/launch", ...VIEW_OF_THE_SCHEDULER]),
+  layer("slurm/node", [
+    "slurm/model",
+    "daemon/agent",
+    "daemon/executor",
+    "daemon/files",
+    "daemon/mesh",
+    "proto",
+    "scheduler/launch",
+    "scheduler/model",
   ]),
 ];
 

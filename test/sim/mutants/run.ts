@@ -67,6 +67,7 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
       "scheduler",
       "proto",
       "runtime",
+      "slurm",
       "transfer",
       "test",
       "package.json",
