@@ -191,10 +191,9 @@ const codeOfTheProject: readonly Layer[] = [
     "scheduler/simulate",
     "proto",
     "transfer",
-    "slurm/commands",
+    "slurm/model",
   ]),
   layer("slurm/model", ["proto", "scheduler/model", "scheduler/jobfile"]),
-  layer("slurm/commands", ["slurm/model", "cli", "proto", "scheduler/launch", ...VIEW_OF_THE_SCHEDULER]),
   layer("slurm/node", [
     "slurm/model",
     "daemon/agent",

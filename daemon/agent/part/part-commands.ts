@@ -74,10 +74,25 @@ export class PartCommands {
     argv: readonly string[],
     environment: Readonly<Record<string, string>>,
     launch: PartLaunch,
+    hidden: Readonly<Record<string, string>> = {},
   ): Promise<void> {
     const command = await toCommandSpec({ name, argv, environment }, launch, this.#plan, this.#secrets);
-    await this.#context.executor.start(this.#handle, command);
+    await this.#context.executor.start(this.#handle, {
+      ...command,
+      secrets: { ...command.secrets, ...hidden },
+    });
     this.watch(name);
+  }
+
+  /** Runs a shell line. It may export tokens, so it stays out of the arguments, which all users of the node can read. */
+  async runLine(
+    name: string,
+    line: string,
+    environment: Readonly<Record<string, string>>,
+    launch: PartLaunch,
+  ): Promise<void> {
+    const argv = ["/bin/sh", "-c", 'eval "unset GPUMESH_LINE; $GPUMESH_LINE"'];
+    await this.run(name, argv, environment, launch, { GPUMESH_LINE: line });
   }
 
   /** Waits for the end of a command that has started. */

@@ -1,5 +1,6 @@
 #!/bin/sh
 # gpumesh-rsh [OPTION...] HOST COMMAND...: mpirun runs this in place of ssh. HOST must be a node of the same job attempt.
+# With - as COMMAND it reads the command from stdin, where other users cannot see it.
 #
 # It needs nothing but a shell, so it works in any container. It asks the node's daemon through files in the attempt's
 # folder, rsh/rsh-ID.ENDING:
@@ -14,6 +15,7 @@ main() {
   [ "$#" -ge 2 ] || fail "usage: gpumesh-rsh HOST COMMAND..."
   host=$1
   shift
+  [ "$*" != - ] || set -- "$(cat)"
   [ -n "$GPUMESH_ATTEMPT_DIR" ] || fail "it runs only inside a gpumesh job, where GPUMESH_ATTEMPT_DIR is set"
   IFS=- read -r id1 id2 id3 _ </proc/sys/kernel/random/uuid
   base=$GPUMESH_ATTEMPT_DIR/rsh/rsh-$id1$id2$id3
