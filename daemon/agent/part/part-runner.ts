@@ -104,6 +104,12 @@ export class PartRunner implements GpuHolder {
     return this.#commands.exits;
   }
 
+  /** The variables with which a remote command starts, without the secrets. */
+  get environment(): Readonly<Record<string, string>> {
+    const { launch } = this.#commands;
+    return launch.kind === "refused" ? {} : launch.environment;
+  }
+
   /** The session of this node for which the part was placed. */
   get session(): Session | undefined {
     return this.#entry.attempt.parts[this.#entry.partIndex]?.session;
@@ -216,7 +222,7 @@ export class PartRunner implements GpuHolder {
       if (started.size >= REMOTE_COMMANDS_MAX)
         throw new Error(`attempt ${this.#handle.id} has run ${REMOTE_COMMANDS_MAX} commands on this node`);
       const own = { ...(this.#commands.task(task)?.environment ?? launch.environment), ...environment };
-      await this.#commands.run(name, ["/bin/sh", "-c", commandLine], own, launch);
+      await this.#commands.runLine(name, commandLine, own, launch);
     });
   }
 
