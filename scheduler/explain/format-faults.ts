@@ -14,6 +14,8 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["onHang", spec.onHang, "an action for hangs"],
     ["onTimeLimit", spec.onTimeLimit, "requeue"],
     ["inputsFrom", spec.inputsFrom, "inputs from another job"],
+    ["onPreempt", spec.onPreempt, "a command for preemption"],
+    ["sharedWorkingDirectory", spec.sharedWorkingDirectory, "a shared working directory"],
   ] as const;
   return fields
     .filter(([, value]) => value !== undefined)

@@ -72,6 +72,7 @@ export function normalise(file: NativeProperties): NormalisedJob {
     deadline: given(file.deadline, (time) => formatInstant(parseInstant(time) ?? 0)),
     maxRetries: file.maxRetries ?? 0,
     moveUpAfter: given(file.moveUpAfter, (duration) => isoDuration(durationSeconds(duration) ?? 0)),
+    sharedWorkingDirectory: file.sharedWorkingDirectory || undefined,
     savesOnNotice: file.savesOnNotice || undefined,
     hangAfter: given(file.hangAfter, hangAfterOf),
     containerSettings: given(file.containerSettings, containerOf),

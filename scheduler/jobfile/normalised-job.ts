@@ -47,6 +47,7 @@ interface Normalised {
   readonly outputDirectories: readonly OutputDirectory[];
   readonly data?: readonly JobData[];
   readonly maxRetries: number;
+  readonly sharedWorkingDirectory?: true;
   readonly savesOnNotice?: true;
   readonly containerSettings?: NormalisedContainer;
   readonly secrets?: readonly NormalisedSecret[];

@@ -259,6 +259,12 @@ const nativeOnlyShape = {
   workingDirectory: absolutePath("the folder in which commands start")
     .describe("The absolute path of the folder in which commands start. Default: the attempt's own folder.")
     .optional(),
+  sharedWorkingDirectory: z
+    .boolean("true or false")
+    .describe(
+      "All nodes use the first node's copy of the working directory. Default: false, each has its own.",
+    )
+    .optional(),
   data: dataSets
     .describe("Data sets that the job reads, from `gpumesh data put`. See docs/jobs/data.md.")
     .optional(),
@@ -326,6 +332,11 @@ const nativeOnlyShape = {
     .boolean("true or false")
     .describe(
       "The job saves its work within its grace period, so it is preempted before others. Default: false. See docs/jobs/preemption.md.",
+    )
+    .optional(),
+  onPreempt: filledText("a command line to run on each node before SIGTERM")
+    .describe(
+      "A command that runs on each node before SIGTERM, when the job is preempted or must leave its nodes. See docs/jobs/preemption.md.",
     )
     .optional(),
   stopGrace: readable(

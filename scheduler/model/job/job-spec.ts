@@ -258,6 +258,8 @@ export const jobSpec = z.object({
   stdOutErrPathPrefix: text.nullable(),
   /** Absolute folder in which every command starts; null is the copy of `code`, else the attempt's own folder. */
   workingDirectory: text.nullable(),
+  /** All nodes use the first node's copy of the working directory. Format 3. */
+  sharedWorkingDirectory: z.literal(true).exactOptional(),
   /** The job's uploaded code; absent if the job uses only what its nodes have. */
   code: code.exactOptional(),
   /** The data sets that the job reads. */
@@ -279,6 +281,8 @@ export const jobSpec = z.object({
   moveUpAfterSeconds: count.exactOptional(),
   /** The grace period, as the text of a duration; absent for 30 s. */
   stopGrace: name.exactOptional(),
+  /** A command line that each node runs before SIGTERM, when a running attempt must leave its nodes. Format 3. */
+  onPreempt: text.exactOptional(),
   /** The job saves its work in time after SIGTERM, so preempting it loses little. */
   savesOnNotice: z.literal(true).exactOptional(),
   /**
