@@ -128,7 +128,10 @@ export class Node {
     if (this.lease.deadlineMs <= this.#nowMs) for (const part of this.#parts.values()) this.#end(part);
     move();
     for (const { rank, isEnding } of this.#parts.values())
-      if (rank !== null && !isEnding) rank.deadlineMs = this.lease.deadlineMs;
+      if (rank !== null && !isEnding) {
+        rank.deadlineMs = this.lease.deadlineMs;
+        rank.witnesses = this.lease.relied.members;
+      }
   }
 
   #obey(): void {

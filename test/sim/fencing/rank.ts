@@ -9,6 +9,8 @@ export class Rank {
   readonly attempt: number;
   /** On tmpfs: the time of the boot clock at which the rank must end. */
   deadlineMs: number;
+  /** Those of its deadline. The node may take other witnesses between that deadline and the kill. */
+  witnesses: readonly number[];
   readonly #daemon: Daemon;
   /** In true time. */
   readonly startedAtMs: number;
@@ -18,6 +20,7 @@ export class Rank {
     this.job = job;
     this.attempt = attempt;
     this.deadlineMs = deadlineMs;
+    this.witnesses = daemon.node.lease.relied.members;
     this.#daemon = daemon;
     this.startedAtMs = daemon.world.timeline.nowMs;
     daemon.world.truth.started(this);

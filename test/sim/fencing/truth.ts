@@ -67,16 +67,15 @@ export class Truth {
   }
 
   /** Whether the node and more than half of its witnesses could talk all the time. */
-  #wasInTouch({ node, startedAtMs }: Rank): boolean {
+  #wasInTouch({ node, startedAtMs, witnesses }: Rank): boolean {
     const { daemons, network, timeline } = this.#world;
     const sinceMs = timeline.nowMs - IN_TOUCH_MS;
     const wasWell = (id: number): boolean => (daemons[id]?.machine.wellSinceMs ?? Infinity) < sinceMs;
-    const { members } = daemons[node]?.node.lease.relied ?? { members: [] };
-    const holding = members.filter((id) => {
+    const holding = witnesses.filter((id) => {
       const isOpenForMs = daemons[id]?.witness.isOpenForMs ?? 0;
       return wasWell(id) && isOpenForMs > DRIFT * IN_TOUCH_MS && network.openSinceMs(node, id) < sinceMs;
     });
-    return startedAtMs < sinceMs && wasWell(node) && 2 * holding.length > members.length;
+    return startedAtMs < sinceMs && wasWell(node) && 2 * holding.length > witnesses.length;
   }
 }
 
