@@ -28,6 +28,7 @@ const GROUPS: Readonly<Record<string, readonly Verbs[]>> = {
     ["data", async () => (await import("./commands/data.ts")).addDataCommands],
     ["secret", async () => (await import("./commands/secret.ts")).addSecretCommands],
     ["launchers", async () => (await import("./commands/job/job-layout.ts")).addLaunchersCommand],
+    ["slurm", async () => (await import("./commands/slurm/slurm.ts")).addSlurmCommands],
   ],
   "Cluster commands:": [
     ["node", async () => (await import("./commands/node/node.ts")).addNodeCommands],

@@ -1,0 +1,34 @@
+import { Argument, type Command } from "commander";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { answerAbout, COMMAND_NAMES } from "../../../slurm/model/usage.ts";
+import { NeedsOwnProcess, note, print, type Action, type Bind } from "../../cli.ts";
+import { EXIT } from "../../exit-code.ts";
+
+const COMMANDS: Readonly<Record<string, () => Promise<Action<unknown>>>> = {};
+
+/** `gpumesh slurm` */
+export function addSlurmCommands(program: Command, bind: Bind): void {
+  const group = program
+    .command("slurm")
+    .description("run Slurm's commands on the mesh, or install them under their own names")
+    .addArgument(new Argument("<name>", "one of Slurm's commands").choices(COMMAND_NAMES))
+    .argument("[arguments...]", "its options and arguments, as for Slurm")
+    .passThroughOptions();
+  bind(group, async (cli, options, [name = "", ...words]) => {
+    try {
+      const about = answerAbout(name, words);
+      if (about === null) return (await (await COMMANDS[name]?.())?.(cli, options, words)) ?? EXIT.usage;
+      await print(cli, about);
+      return EXIT.ok;
+    } catch (error) {
+      if (error instanceof NeedsOwnProcess) throw error;
+      for (const line of errorMessage(error).split("\n")) note(cli, `${name}: error: ${line}`);
+      return EXIT.failed;
+    }
+  });
+  const install = group
+    .command("install")
+    .description(`write the commands ${COMMAND_NAMES.join(", ")} into a folder`)
+    .argument("<folder>", "a folder for your PATH, e.g. ~/.local/bin");
+  bind(install, async (...call) => (await import("./install.ts")).install(...call));
+}

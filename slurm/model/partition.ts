@@ -1,0 +1,6 @@
+import { DEFAULT_POOL } from "../../scheduler/model/ids.ts";
+
+/** The pool of jobs that name no partition: the only one, or else `default`. */
+export function defaultPartition(pools: readonly { readonly name: string }[]): string {
+  return (pools.length === 1 ? pools[0]?.name : undefined) ?? DEFAULT_POOL;
+}
