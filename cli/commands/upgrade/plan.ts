@@ -63,7 +63,7 @@ export function planUpgrade(
     else if (other.build !== machine.build && from.length === 0)
       return {
         kind: "unclear",
-        why: `${other.name} runs ${other.build}, and ${machine.name} runs ${machine.build}. Name the one that all shall run like, e.g. --from ${machine.name}`,
+        why: `${other.name} runs ${other.build}, and ${machine.name} runs ${machine.build}. Name the node that has the build you want: --from ${other.name} or --from ${machine.name}`,
       };
   }
   const steps = machines

@@ -9,6 +9,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { visibleLines } from "../../output/visible.ts";
 import { digestOn, install, installArchive, lookAt, type Look } from "./machine.ts";
+import { watchInterruptions } from "./interruptions.ts";
 import { planUpgrade, versionOf, type Machine, type Plan, type UpgradeAction } from "./plan.ts";
 
 /** For a machine to load the new version, and for its installer to put the old one back. A busy machine is slow. */
@@ -151,9 +152,11 @@ export class Upgrade {
     const { name } = machine;
     note(this.#cli, `${name} gets ${basename(path)} ...`);
     try {
+      const interruptions = await watchInterruptions(this.#mesh, name);
       await installArchive(this.#mesh, name, createReadStream(path));
       const look = await lookAt(this.#mesh, name);
       if (look.kind === "installed") await this.#untilBack(name, versionOf(look.installed.build));
+      this.#warn(await interruptions());
       return name;
     } catch (error) {
       throw new CliError(`${name}: ${errorMessage(error)}\nNo other machine was changed.`, EXIT.failed);
@@ -190,6 +193,7 @@ export class Upgrade {
       try {
         const digest = digests.get(step.arch) ?? (await digestOn(this.#mesh, source.name));
         digests.set(step.arch, digest);
+        const interruptions = await watchInterruptions(this.#mesh, name);
         await install(this.#mesh, name, { installer: source.installer, digest });
         await this.#untilBack(name, version);
         const look = await lookAt(this.#mesh, name);
@@ -198,6 +202,7 @@ export class Upgrade {
           sources.set(step.arch, { name, build: source.build, installer: look.installed.installer });
         const took = span(performance.now() - begun);
         await this.#tell({ node: name, result: "upgraded", reason: "" }, `${version}  upgraded in ${took}`);
+        this.#warn(await interruptions());
       } catch (error) {
         if (await this.#hasLeft(name)) {
           note(this.#cli, `${name} has left the mesh.`);
@@ -214,6 +219,15 @@ export class Upgrade {
     }
     for (const step of steps.filter(isLeft))
       await this.#tell({ node: step.name, result: "left", reason: step.why }, `not upgraded: ${step.why}`);
+  }
+
+  #warn(interruptions: readonly string[]): void {
+    for (const text of interruptions) note(this.#cli, `warning: ${text}`);
+    if (interruptions.length > 0)
+      note(
+        this.#cli,
+        "Jobs survive a daemon's restart of at most 6 s. If other nodes are as busy, press Ctrl-C, and drain each before its upgrade.",
+      );
   }
 
   /** A pool may delete a machine during the rollout. */
