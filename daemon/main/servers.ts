@@ -22,6 +22,7 @@ import { certificatesService } from "../api/nodes/renew-service.ts";
 import { userCertificates } from "../api/users/user-certificates.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
+import { serveOwnJob } from "../api/jobs/own-job.ts";
 import { abortedBy, writeChunks } from "../api/jobs/read-log.ts";
 import type { PeerDiscovery } from "../mesh/members/peer-discovery.ts";
 import { peerIdentity, SERVER_OPTIONS } from "../mesh/tls/channels.ts";
@@ -38,6 +39,7 @@ import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import { audited } from "../api/middleware/audited.ts";
 import { contentCalls, contentPeerCalls } from "../storage/content-service.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
+import { unary } from "../storage/peer-handlers.ts";
 import { serveFolder } from "../storage/serve-folder.ts";
 import type { HttpService } from "../http/http-service.ts";
 import type { LegacyCheckpoints } from "../storage/legacy-checkpoints/legacy-checkpoints.ts";
@@ -172,6 +174,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ShareFolder: (call) => serveFolder(call, options.jobsDir, options.runAs),
     ...contentPeerCalls(options.blobStore, options.steps, options.runAs),
     ...checkpointPeerCalls(options),
+    ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
     ListHeldFiles: (call) => options.jobFiles.list(call),
     ReadHeldFile: (call) => options.jobFiles.read(call),
     ...holderCalls(options),

@@ -1,5 +1,12 @@
-import type { CallOptions, requestCallback } from "@grpc/grpc-js";
+import { setTimeout as sleep } from "node:timers/promises";
+import { status, type CallOptions, type requestCallback } from "@grpc/grpc-js";
+import { hasErrorCode } from "../../runtime/errors.ts";
 import type { PeerConnection, Peers } from "./peers.ts";
+
+const ELECTION_MS_MAX = 5_000;
+const RETRY_EVERY_MS = 250;
+
+type Send<Reply> = (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void;
 
 /** This daemon knows no leader, or not its address. The call was not sent. */
 export class NoLeader extends Error {
@@ -8,7 +15,7 @@ export class NoLeader extends Error {
   }
 }
 
-/** Calls the current leader under this daemon's certificate. It never retries: only a caller knows whether that is safe. */
+/** Calls the current leader under this daemon's certificate. */
 export class LeaderClient {
   readonly #peers: Pick<Peers, "connection">;
   /** Null while no leader is known. */
@@ -28,15 +35,23 @@ export class LeaderClient {
   }
 
   /** Makes one unary call. Rejects with `NoLeader`, or with gRPC's error and its status. */
-  call<Reply>(
-    timeoutMs: number,
-    send: (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void,
-  ): Promise<Reply> {
+  call<Reply>(timeoutMs: number, send: Send<Reply>): Promise<Reply> {
     return new Promise((resolve, reject) => {
       send(this.connection(), { deadline: Date.now() + timeoutMs }, (error, reply) => {
         if (error === null && reply !== undefined) resolve(reply);
         else reject(error ?? new Error("the leader answered nothing"));
       });
     });
+  }
+
+  /** As `call`, but retries for as long as an election takes. Only for calls that are safe to repeat. */
+  async callIdempotent<Reply>(timeoutMs: number, send: Send<Reply>): Promise<Reply> {
+    for (const until = performance.now() + ELECTION_MS_MAX; ; await sleep(RETRY_EVERY_MS))
+      try {
+        return await this.call(timeoutMs, send);
+      } catch (error) {
+        const isLeaderless = error instanceof NoLeader || hasErrorCode(error, status.UNAVAILABLE);
+        if (!isLeaderless || performance.now() > until) throw error;
+      }
   }
 }

@@ -2,12 +2,22 @@ import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AcquaintanceClient as _gpumesh_v1_AcquaintanceClient, AcquaintanceDefinition as _gpumesh_v1_AcquaintanceDefinition } from './gpumesh/v1/Acquaintance.ts';
+import type { ArrayMember as _gpumesh_v1_ArrayMember, ArrayMember__Output as _gpumesh_v1_ArrayMember__Output } from './gpumesh/v1/ArrayMember.ts';
+import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Attempt__Output } from './gpumesh/v1/Attempt.ts';
+import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from './gpumesh/v1/AttemptNetwork.ts';
+import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
 import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpumesh_v1_AuditEntry__Output } from './gpumesh/v1/AuditEntry.ts';
+import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
+import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from './gpumesh/v1/CaptureDirectoryReply.ts';
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from './gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { CertificatesClient as _gpumesh_v1_CertificatesClient, CertificatesDefinition as _gpumesh_v1_CertificatesDefinition } from './gpumesh/v1/Certificates.ts';
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from './gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from './gpumesh/v1/CertifyPortRequest.ts';
+import type { ChangeJobReply as _gpumesh_v1_ChangeJobReply, ChangeJobReply__Output as _gpumesh_v1_ChangeJobReply__Output } from './gpumesh/v1/ChangeJobReply.ts';
+import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest__Output as _gpumesh_v1_ChangeJobRequest__Output } from './gpumesh/v1/ChangeJobRequest.ts';
+import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
+import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from './gpumesh/v1/CheckpointStatus.ts';
 import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from './gpumesh/v1/ClearNodesRequest.ts';
 import type { Clearing as _gpumesh_v1_Clearing, Clearing__Output as _gpumesh_v1_Clearing__Output } from './gpumesh/v1/Clearing.ts';
 import type { CommandEnd as _gpumesh_v1_CommandEnd, CommandEnd__Output as _gpumesh_v1_CommandEnd__Output } from './gpumesh/v1/CommandEnd.ts';
@@ -17,13 +27,19 @@ import type { ConfirmDeadReply as _gpumesh_v1_ConfirmDeadReply, ConfirmDeadReply
 import type { ConfirmDeadRequest as _gpumesh_v1_ConfirmDeadRequest, ConfirmDeadRequest__Output as _gpumesh_v1_ConfirmDeadRequest__Output } from './gpumesh/v1/ConfirmDeadRequest.ts';
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
+import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from './gpumesh/v1/ControlOwnJobRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
+import type { CreateSweepRequest as _gpumesh_v1_CreateSweepRequest, CreateSweepRequest__Output as _gpumesh_v1_CreateSweepRequest__Output } from './gpumesh/v1/CreateSweepRequest.ts';
 import type { Directory as _gpumesh_v1_Directory, Directory__Output as _gpumesh_v1_Directory__Output } from './gpumesh/v1/Directory.ts';
 import type { DirectoryEntry as _gpumesh_v1_DirectoryEntry, DirectoryEntry__Output as _gpumesh_v1_DirectoryEntry__Output } from './gpumesh/v1/DirectoryEntry.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from './gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
 import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Output } from './gpumesh/v1/Drain.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
+import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from './gpumesh/v1/EarlyStopping.ts';
+import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
+import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
+import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from './gpumesh/v1/Fault.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from './gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from './gpumesh/v1/FilePiece.ts';
@@ -34,6 +50,10 @@ import type { FindFolderRequest as _gpumesh_v1_FindFolderRequest, FindFolderRequ
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from './gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from './gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from './gpumesh/v1/FromLeader.ts';
+import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
+import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
+import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
+import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
 import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from './gpumesh/v1/GpuReading.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
@@ -53,10 +73,17 @@ import type { InstallCertificateReply as _gpumesh_v1_InstallCertificateReply, In
 import type { InstallCertificateRequest as _gpumesh_v1_InstallCertificateRequest, InstallCertificateRequest__Output as _gpumesh_v1_InstallCertificateRequest__Output } from './gpumesh/v1/InstallCertificateRequest.ts';
 import type { Interface as _gpumesh_v1_Interface, Interface__Output as _gpumesh_v1_Interface__Output } from './gpumesh/v1/Interface.ts';
 import type { Introduction as _gpumesh_v1_Introduction, Introduction__Output as _gpumesh_v1_Introduction__Output } from './gpumesh/v1/Introduction.ts';
+import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpumesh_v1_Invocation__Output } from './gpumesh/v1/Invocation.ts';
 import type { IssueToUserReply as _gpumesh_v1_IssueToUserReply, IssueToUserReply__Output as _gpumesh_v1_IssueToUserReply__Output } from './gpumesh/v1/IssueToUserReply.ts';
 import type { IssueToUserRequest as _gpumesh_v1_IssueToUserRequest, IssueToUserRequest__Output as _gpumesh_v1_IssueToUserRequest__Output } from './gpumesh/v1/IssueToUserRequest.ts';
+import type { ItemProgress as _gpumesh_v1_ItemProgress, ItemProgress__Output as _gpumesh_v1_ItemProgress__Output } from './gpumesh/v1/ItemProgress.ts';
+import type { Items as _gpumesh_v1_Items, Items__Output as _gpumesh_v1_Items__Output } from './gpumesh/v1/Items.ts';
+import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from './gpumesh/v1/Job.ts';
+import type { JobArray as _gpumesh_v1_JobArray, JobArray__Output as _gpumesh_v1_JobArray__Output } from './gpumesh/v1/JobArray.ts';
+import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_v1_JobChange__Output } from './gpumesh/v1/JobChange.ts';
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from './gpumesh/v1/JobFile.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from './gpumesh/v1/JobFiles.ts';
+import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
 import type { JoinClient as _gpumesh_v1_JoinClient, JoinDefinition as _gpumesh_v1_JoinDefinition } from './gpumesh/v1/Join.ts';
 import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_v1_JoinReply__Output } from './gpumesh/v1/JoinReply.ts';
 import type { JoinRequest as _gpumesh_v1_JoinRequest, JoinRequest__Output as _gpumesh_v1_JoinRequest__Output } from './gpumesh/v1/JoinRequest.ts';
@@ -72,11 +99,15 @@ import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest
 import type { ListAuditReply as _gpumesh_v1_ListAuditReply, ListAuditReply__Output as _gpumesh_v1_ListAuditReply__Output } from './gpumesh/v1/ListAuditReply.ts';
 import type { ListAuditRequest as _gpumesh_v1_ListAuditRequest, ListAuditRequest__Output as _gpumesh_v1_ListAuditRequest__Output } from './gpumesh/v1/ListAuditRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from './gpumesh/v1/ListJobFilesRequest.ts';
+import type { ListJobsReply as _gpumesh_v1_ListJobsReply, ListJobsReply__Output as _gpumesh_v1_ListJobsReply__Output } from './gpumesh/v1/ListJobsReply.ts';
+import type { ListJobsRequest as _gpumesh_v1_ListJobsRequest, ListJobsRequest__Output as _gpumesh_v1_ListJobsRequest__Output } from './gpumesh/v1/ListJobsRequest.ts';
 import type { ListKeptFilesRequest as _gpumesh_v1_ListKeptFilesRequest, ListKeptFilesRequest__Output as _gpumesh_v1_ListKeptFilesRequest__Output } from './gpumesh/v1/ListKeptFilesRequest.ts';
 import type { ListNodesReply as _gpumesh_v1_ListNodesReply, ListNodesReply__Output as _gpumesh_v1_ListNodesReply__Output } from './gpumesh/v1/ListNodesReply.ts';
 import type { ListNodesRequest as _gpumesh_v1_ListNodesRequest, ListNodesRequest__Output as _gpumesh_v1_ListNodesRequest__Output } from './gpumesh/v1/ListNodesRequest.ts';
 import type { ListSecretsReply as _gpumesh_v1_ListSecretsReply, ListSecretsReply__Output as _gpumesh_v1_ListSecretsReply__Output } from './gpumesh/v1/ListSecretsReply.ts';
 import type { ListSecretsRequest as _gpumesh_v1_ListSecretsRequest, ListSecretsRequest__Output as _gpumesh_v1_ListSecretsRequest__Output } from './gpumesh/v1/ListSecretsRequest.ts';
+import type { ListSweepsReply as _gpumesh_v1_ListSweepsReply, ListSweepsReply__Output as _gpumesh_v1_ListSweepsReply__Output } from './gpumesh/v1/ListSweepsReply.ts';
+import type { ListSweepsRequest as _gpumesh_v1_ListSweepsRequest, ListSweepsRequest__Output as _gpumesh_v1_ListSweepsRequest__Output } from './gpumesh/v1/ListSweepsRequest.ts';
 import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from './gpumesh/v1/LocateFilesReply.ts';
 import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from './gpumesh/v1/LocateFilesRequest.ts';
 import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from './gpumesh/v1/LogChunk.ts';
@@ -85,8 +116,10 @@ import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as 
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
+import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
 import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
 import type { NodeCertificateClient as _gpumesh_v1_NodeCertificateClient, NodeCertificateDefinition as _gpumesh_v1_NodeCertificateDefinition } from './gpumesh/v1/NodeCertificate.ts';
+import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_NodeWait__Output } from './gpumesh/v1/NodeWait.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
@@ -105,6 +138,7 @@ import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__O
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from './gpumesh/v1/PutContentOutput.ts';
 import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from './gpumesh/v1/PutTreeOutput.ts';
 import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Output as _gpumesh_v1_PutTreeRequest__Output } from './gpumesh/v1/PutTreeRequest.ts';
+import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from './gpumesh/v1/PythonEnvironment.ts';
 import type { RaftClient as _gpumesh_v1_RaftClient, RaftDefinition as _gpumesh_v1_RaftDefinition } from './gpumesh/v1/Raft.ts';
 import type { RaftBatch as _gpumesh_v1_RaftBatch, RaftBatch__Output as _gpumesh_v1_RaftBatch__Output } from './gpumesh/v1/RaftBatch.ts';
 import type { RaftEntry as _gpumesh_v1_RaftEntry, RaftEntry__Output as _gpumesh_v1_RaftEntry__Output } from './gpumesh/v1/RaftEntry.ts';
@@ -113,6 +147,7 @@ import type { RaftMessage as _gpumesh_v1_RaftMessage, RaftMessage__Output as _gp
 import type { RaftOpening as _gpumesh_v1_RaftOpening, RaftOpening__Output as _gpumesh_v1_RaftOpening__Output } from './gpumesh/v1/RaftOpening.ts';
 import type { RaftReceipt as _gpumesh_v1_RaftReceipt, RaftReceipt__Output as _gpumesh_v1_RaftReceipt__Output } from './gpumesh/v1/RaftReceipt.ts';
 import type { RaftSnapshot as _gpumesh_v1_RaftSnapshot, RaftSnapshot__Output as _gpumesh_v1_RaftSnapshot__Output } from './gpumesh/v1/RaftSnapshot.ts';
+import type { RankedTrial as _gpumesh_v1_RankedTrial, RankedTrial__Output as _gpumesh_v1_RankedTrial__Output } from './gpumesh/v1/RankedTrial.ts';
 import type { RdmaLink as _gpumesh_v1_RdmaLink, RdmaLink__Output as _gpumesh_v1_RdmaLink__Output } from './gpumesh/v1/RdmaLink.ts';
 import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_RdmaPort__Output } from './gpumesh/v1/RdmaPort.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
@@ -135,7 +170,9 @@ import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gp
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from './gpumesh/v1/ResetGpusRequest.ts';
+import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from './gpumesh/v1/ResubmitJobRequest.ts';
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
+import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
 import type { SetSecretReply as _gpumesh_v1_SetSecretReply, SetSecretReply__Output as _gpumesh_v1_SetSecretReply__Output } from './gpumesh/v1/SetSecretReply.ts';
@@ -158,8 +195,15 @@ import type { SnapshotPart as _gpumesh_v1_SnapshotPart, SnapshotPart__Output as 
 import type { SnapshotReceipt as _gpumesh_v1_SnapshotReceipt, SnapshotReceipt__Output as _gpumesh_v1_SnapshotReceipt__Output } from './gpumesh/v1/SnapshotReceipt.ts';
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from './gpumesh/v1/SnapshotStatus.ts';
 import type { StartOrder as _gpumesh_v1_StartOrder, StartOrder__Output as _gpumesh_v1_StartOrder__Output } from './gpumesh/v1/StartOrder.ts';
+import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { StateRecord as _gpumesh_v1_StateRecord, StateRecord__Output as _gpumesh_v1_StateRecord__Output } from './gpumesh/v1/StateRecord.ts';
 import type { StopOrder as _gpumesh_v1_StopOrder, StopOrder__Output as _gpumesh_v1_StopOrder__Output } from './gpumesh/v1/StopOrder.ts';
+import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
+import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
+import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from './gpumesh/v1/SubmitJobsReply.ts';
+import type { SubmitJobsRequest as _gpumesh_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _gpumesh_v1_SubmitJobsRequest__Output } from './gpumesh/v1/SubmitJobsRequest.ts';
+import type { Sweep as _gpumesh_v1_Sweep, Sweep__Output as _gpumesh_v1_Sweep__Output } from './gpumesh/v1/Sweep.ts';
+import type { SweepMetric as _gpumesh_v1_SweepMetric, SweepMetric__Output as _gpumesh_v1_SweepMetric__Output } from './gpumesh/v1/SweepMetric.ts';
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
 import type { TestifyRequest as _gpumesh_v1_TestifyRequest, TestifyRequest__Output as _gpumesh_v1_TestifyRequest__Output } from './gpumesh/v1/TestifyRequest.ts';
 import type { Testimony as _gpumesh_v1_Testimony, Testimony__Output as _gpumesh_v1_Testimony__Output } from './gpumesh/v1/Testimony.ts';
@@ -167,15 +211,18 @@ import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output 
 import type { TransferProgress as _gpumesh_v1_TransferProgress, TransferProgress__Output as _gpumesh_v1_TransferProgress__Output } from './gpumesh/v1/TransferProgress.ts';
 import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from './gpumesh/v1/TreeReply.ts';
 import type { TreeRequest as _gpumesh_v1_TreeRequest, TreeRequest__Output as _gpumesh_v1_TreeRequest__Output } from './gpumesh/v1/TreeRequest.ts';
+import type { Trial as _gpumesh_v1_Trial, Trial__Output as _gpumesh_v1_Trial__Output } from './gpumesh/v1/Trial.ts';
 import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gpumesh_v1_TunnelInput__Output } from './gpumesh/v1/TunnelInput.ts';
 import type { TunnelOpen as _gpumesh_v1_TunnelOpen, TunnelOpen__Output as _gpumesh_v1_TunnelOpen__Output } from './gpumesh/v1/TunnelOpen.ts';
 import type { TunnelOpened as _gpumesh_v1_TunnelOpened, TunnelOpened__Output as _gpumesh_v1_TunnelOpened__Output } from './gpumesh/v1/TunnelOpened.ts';
 import type { TunnelOutput as _gpumesh_v1_TunnelOutput, TunnelOutput__Output as _gpumesh_v1_TunnelOutput__Output } from './gpumesh/v1/TunnelOutput.ts';
+import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from './gpumesh/v1/UploadedEnvironment.ts';
 import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsReply__Output as _gpumesh_v1_UsedContentsReply__Output } from './gpumesh/v1/UsedContentsReply.ts';
 import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedContentsRequest__Output as _gpumesh_v1_UsedContentsRequest__Output } from './gpumesh/v1/UsedContentsRequest.ts';
 import type { UserCertificatesClient as _gpumesh_v1_UserCertificatesClient, UserCertificatesDefinition as _gpumesh_v1_UserCertificatesDefinition } from './gpumesh/v1/UserCertificates.ts';
 import type { UserCommand as _gpumesh_v1_UserCommand, UserCommand__Output as _gpumesh_v1_UserCommand__Output } from './gpumesh/v1/UserCommand.ts';
 import type { VolumeSupport as _gpumesh_v1_VolumeSupport, VolumeSupport__Output as _gpumesh_v1_VolumeSupport__Output } from './gpumesh/v1/VolumeSupport.ts';
+import type { Wait as _gpumesh_v1_Wait, Wait__Output as _gpumesh_v1_Wait__Output } from './gpumesh/v1/Wait.ts';
 import type { Welcome as _gpumesh_v1_Welcome, Welcome__Output as _gpumesh_v1_Welcome__Output } from './gpumesh/v1/Welcome.ts';
 import type { WitnessSet as _gpumesh_v1_WitnessSet, WitnessSet__Output as _gpumesh_v1_WitnessSet__Output } from './gpumesh/v1/WitnessSet.ts';
 
@@ -187,7 +234,13 @@ export interface ProtoGrpcType {
   gpumesh: {
     v1: {
       Acquaintance: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_AcquaintanceClient> & { service: _gpumesh_v1_AcquaintanceDefinition }
+      ArrayMember: MessageTypeDefinition<_gpumesh_v1_ArrayMember, _gpumesh_v1_ArrayMember__Output>
+      Attempt: MessageTypeDefinition<_gpumesh_v1_Attempt, _gpumesh_v1_Attempt__Output>
+      AttemptNetwork: MessageTypeDefinition<_gpumesh_v1_AttemptNetwork, _gpumesh_v1_AttemptNetwork__Output>
+      AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
       AuditEntry: MessageTypeDefinition<_gpumesh_v1_AuditEntry, _gpumesh_v1_AuditEntry__Output>
+      CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
+      CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
       CaptureDirectoryReply: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryReply__Output>
       CaptureDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryRequest__Output>
       /**
@@ -196,6 +249,10 @@ export interface ProtoGrpcType {
       Certificates: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_CertificatesClient> & { service: _gpumesh_v1_CertificatesDefinition }
       CertifyPortReply: MessageTypeDefinition<_gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortReply__Output>
       CertifyPortRequest: MessageTypeDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortRequest__Output>
+      ChangeJobReply: MessageTypeDefinition<_gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobReply__Output>
+      ChangeJobRequest: MessageTypeDefinition<_gpumesh_v1_ChangeJobRequest, _gpumesh_v1_ChangeJobRequest__Output>
+      ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
+      CheckpointStatus: MessageTypeDefinition<_gpumesh_v1_CheckpointStatus, _gpumesh_v1_CheckpointStatus__Output>
       ClearNodesRequest: MessageTypeDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ClearNodesRequest__Output>
       Clearing: MessageTypeDefinition<_gpumesh_v1_Clearing, _gpumesh_v1_Clearing__Output>
       CommandEnd: MessageTypeDefinition<_gpumesh_v1_CommandEnd, _gpumesh_v1_CommandEnd__Output>
@@ -205,13 +262,19 @@ export interface ProtoGrpcType {
       ConfirmDeadRequest: MessageTypeDefinition<_gpumesh_v1_ConfirmDeadRequest, _gpumesh_v1_ConfirmDeadRequest__Output>
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
+      ControlOwnJobRequest: MessageTypeDefinition<_gpumesh_v1_ControlOwnJobRequest, _gpumesh_v1_ControlOwnJobRequest__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
+      CreateSweepRequest: MessageTypeDefinition<_gpumesh_v1_CreateSweepRequest, _gpumesh_v1_CreateSweepRequest__Output>
       Directory: MessageTypeDefinition<_gpumesh_v1_Directory, _gpumesh_v1_Directory__Output>
       DirectoryEntry: MessageTypeDefinition<_gpumesh_v1_DirectoryEntry, _gpumesh_v1_DirectoryEntry__Output>
       DirectoryObservation: MessageTypeDefinition<_gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryObservation__Output>
       DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
       Drain: MessageTypeDefinition<_gpumesh_v1_Drain, _gpumesh_v1_Drain__Output>
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
+      EarlyStopping: MessageTypeDefinition<_gpumesh_v1_EarlyStopping, _gpumesh_v1_EarlyStopping__Output>
+      EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
+      Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
+      Fault: MessageTypeDefinition<_gpumesh_v1_Fault, _gpumesh_v1_Fault__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>
       FetchResultsRequest: MessageTypeDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_FetchResultsRequest__Output>
       FilePiece: MessageTypeDefinition<_gpumesh_v1_FilePiece, _gpumesh_v1_FilePiece__Output>
@@ -222,6 +285,10 @@ export interface ProtoGrpcType {
       FolderBytes: MessageTypeDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>
       FromAgent: MessageTypeDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromAgent__Output>
       FromLeader: MessageTypeDefinition<_gpumesh_v1_FromLeader, _gpumesh_v1_FromLeader__Output>
+      GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
+      GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
+      GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
+      GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
       GpuReading: MessageTypeDefinition<_gpumesh_v1_GpuReading, _gpumesh_v1_GpuReading__Output>
       GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
@@ -241,10 +308,17 @@ export interface ProtoGrpcType {
       InstallCertificateRequest: MessageTypeDefinition<_gpumesh_v1_InstallCertificateRequest, _gpumesh_v1_InstallCertificateRequest__Output>
       Interface: MessageTypeDefinition<_gpumesh_v1_Interface, _gpumesh_v1_Interface__Output>
       Introduction: MessageTypeDefinition<_gpumesh_v1_Introduction, _gpumesh_v1_Introduction__Output>
+      Invocation: MessageTypeDefinition<_gpumesh_v1_Invocation, _gpumesh_v1_Invocation__Output>
       IssueToUserReply: MessageTypeDefinition<_gpumesh_v1_IssueToUserReply, _gpumesh_v1_IssueToUserReply__Output>
       IssueToUserRequest: MessageTypeDefinition<_gpumesh_v1_IssueToUserRequest, _gpumesh_v1_IssueToUserRequest__Output>
+      ItemProgress: MessageTypeDefinition<_gpumesh_v1_ItemProgress, _gpumesh_v1_ItemProgress__Output>
+      Items: MessageTypeDefinition<_gpumesh_v1_Items, _gpumesh_v1_Items__Output>
+      Job: MessageTypeDefinition<_gpumesh_v1_Job, _gpumesh_v1_Job__Output>
+      JobArray: MessageTypeDefinition<_gpumesh_v1_JobArray, _gpumesh_v1_JobArray__Output>
+      JobChange: MessageTypeDefinition<_gpumesh_v1_JobChange, _gpumesh_v1_JobChange__Output>
       JobFile: MessageTypeDefinition<_gpumesh_v1_JobFile, _gpumesh_v1_JobFile__Output>
       JobFiles: MessageTypeDefinition<_gpumesh_v1_JobFiles, _gpumesh_v1_JobFiles__Output>
+      JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
       Join: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_JoinClient> & { service: _gpumesh_v1_JoinDefinition }
       JoinReply: MessageTypeDefinition<_gpumesh_v1_JoinReply, _gpumesh_v1_JoinReply__Output>
       JoinRequest: MessageTypeDefinition<_gpumesh_v1_JoinRequest, _gpumesh_v1_JoinRequest__Output>
@@ -260,11 +334,15 @@ export interface ProtoGrpcType {
       ListAuditReply: MessageTypeDefinition<_gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditReply__Output>
       ListAuditRequest: MessageTypeDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditRequest__Output>
       ListJobFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_ListJobFilesRequest__Output>
+      ListJobsReply: MessageTypeDefinition<_gpumesh_v1_ListJobsReply, _gpumesh_v1_ListJobsReply__Output>
+      ListJobsRequest: MessageTypeDefinition<_gpumesh_v1_ListJobsRequest, _gpumesh_v1_ListJobsRequest__Output>
       ListKeptFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_ListKeptFilesRequest__Output>
       ListNodesReply: MessageTypeDefinition<_gpumesh_v1_ListNodesReply, _gpumesh_v1_ListNodesReply__Output>
       ListNodesRequest: MessageTypeDefinition<_gpumesh_v1_ListNodesRequest, _gpumesh_v1_ListNodesRequest__Output>
       ListSecretsReply: MessageTypeDefinition<_gpumesh_v1_ListSecretsReply, _gpumesh_v1_ListSecretsReply__Output>
       ListSecretsRequest: MessageTypeDefinition<_gpumesh_v1_ListSecretsRequest, _gpumesh_v1_ListSecretsRequest__Output>
+      ListSweepsReply: MessageTypeDefinition<_gpumesh_v1_ListSweepsReply, _gpumesh_v1_ListSweepsReply__Output>
+      ListSweepsRequest: MessageTypeDefinition<_gpumesh_v1_ListSweepsRequest, _gpumesh_v1_ListSweepsRequest__Output>
       LocateFilesReply: MessageTypeDefinition<_gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesReply__Output>
       LocateFilesRequest: MessageTypeDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesRequest__Output>
       LogChunk: MessageTypeDefinition<_gpumesh_v1_LogChunk, _gpumesh_v1_LogChunk__Output>
@@ -274,11 +352,13 @@ export interface ProtoGrpcType {
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
+      NetworkCut: MessageTypeDefinition<_gpumesh_v1_NetworkCut, _gpumesh_v1_NetworkCut__Output>
       Node: MessageTypeDefinition<_gpumesh_v1_Node, _gpumesh_v1_Node__Output>
       /**
        * The leader calls this on each node during a rotation of the CA key. Only daemons may call it.
        */
       NodeCertificate: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_NodeCertificateClient> & { service: _gpumesh_v1_NodeCertificateDefinition }
+      NodeWait: MessageTypeDefinition<_gpumesh_v1_NodeWait, _gpumesh_v1_NodeWait__Output>
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
       NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
@@ -297,6 +377,7 @@ export interface ProtoGrpcType {
       PutContentOutput: MessageTypeDefinition<_gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentOutput__Output>
       PutTreeOutput: MessageTypeDefinition<_gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeOutput__Output>
       PutTreeRequest: MessageTypeDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeRequest__Output>
+      PythonEnvironment: MessageTypeDefinition<_gpumesh_v1_PythonEnvironment, _gpumesh_v1_PythonEnvironment__Output>
       /**
        * Consensus between the voters. A stream has only messages of its sender, whose member number must belong to the name
        * in its certificate. After the hello, a healthy stream gets no answers.
@@ -312,6 +393,7 @@ export interface ProtoGrpcType {
       RaftOpening: MessageTypeDefinition<_gpumesh_v1_RaftOpening, _gpumesh_v1_RaftOpening__Output>
       RaftReceipt: MessageTypeDefinition<_gpumesh_v1_RaftReceipt, _gpumesh_v1_RaftReceipt__Output>
       RaftSnapshot: MessageTypeDefinition<_gpumesh_v1_RaftSnapshot, _gpumesh_v1_RaftSnapshot__Output>
+      RankedTrial: MessageTypeDefinition<_gpumesh_v1_RankedTrial, _gpumesh_v1_RankedTrial__Output>
       RdmaLink: MessageTypeDefinition<_gpumesh_v1_RdmaLink, _gpumesh_v1_RdmaLink__Output>
       RdmaPort: MessageTypeDefinition<_gpumesh_v1_RdmaPort, _gpumesh_v1_RdmaPort__Output>
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
@@ -334,7 +416,9 @@ export interface ProtoGrpcType {
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
       ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>
       ResetGpusRequest: MessageTypeDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusRequest__Output>
+      ResubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_ResubmitJobRequest__Output>
       ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
+      ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>
       ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>
       SetSecretReply: MessageTypeDefinition<_gpumesh_v1_SetSecretReply, _gpumesh_v1_SetSecretReply__Output>
@@ -357,8 +441,15 @@ export interface ProtoGrpcType {
       SnapshotReceipt: MessageTypeDefinition<_gpumesh_v1_SnapshotReceipt, _gpumesh_v1_SnapshotReceipt__Output>
       SnapshotStatus: MessageTypeDefinition<_gpumesh_v1_SnapshotStatus, _gpumesh_v1_SnapshotStatus__Output>
       StartOrder: MessageTypeDefinition<_gpumesh_v1_StartOrder, _gpumesh_v1_StartOrder__Output>
+      StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       StateRecord: MessageTypeDefinition<_gpumesh_v1_StateRecord, _gpumesh_v1_StateRecord__Output>
       StopOrder: MessageTypeDefinition<_gpumesh_v1_StopOrder, _gpumesh_v1_StopOrder__Output>
+      SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
+      SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
+      SubmitJobsReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsReply__Output>
+      SubmitJobsRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobsRequest, _gpumesh_v1_SubmitJobsRequest__Output>
+      Sweep: MessageTypeDefinition<_gpumesh_v1_Sweep, _gpumesh_v1_Sweep__Output>
+      SweepMetric: MessageTypeDefinition<_gpumesh_v1_SweepMetric, _gpumesh_v1_SweepMetric__Output>
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
       TestifyRequest: MessageTypeDefinition<_gpumesh_v1_TestifyRequest, _gpumesh_v1_TestifyRequest__Output>
       Testimony: MessageTypeDefinition<_gpumesh_v1_Testimony, _gpumesh_v1_Testimony__Output>
@@ -366,15 +457,18 @@ export interface ProtoGrpcType {
       TransferProgress: MessageTypeDefinition<_gpumesh_v1_TransferProgress, _gpumesh_v1_TransferProgress__Output>
       TreeReply: MessageTypeDefinition<_gpumesh_v1_TreeReply, _gpumesh_v1_TreeReply__Output>
       TreeRequest: MessageTypeDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeRequest__Output>
+      Trial: MessageTypeDefinition<_gpumesh_v1_Trial, _gpumesh_v1_Trial__Output>
       TunnelInput: MessageTypeDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelInput__Output>
       TunnelOpen: MessageTypeDefinition<_gpumesh_v1_TunnelOpen, _gpumesh_v1_TunnelOpen__Output>
       TunnelOpened: MessageTypeDefinition<_gpumesh_v1_TunnelOpened, _gpumesh_v1_TunnelOpened__Output>
       TunnelOutput: MessageTypeDefinition<_gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelOutput__Output>
+      UploadedEnvironment: MessageTypeDefinition<_gpumesh_v1_UploadedEnvironment, _gpumesh_v1_UploadedEnvironment__Output>
       UsedContentsReply: MessageTypeDefinition<_gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsReply__Output>
       UsedContentsRequest: MessageTypeDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsRequest__Output>
       UserCertificates: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_UserCertificatesClient> & { service: _gpumesh_v1_UserCertificatesDefinition }
       UserCommand: MessageTypeDefinition<_gpumesh_v1_UserCommand, _gpumesh_v1_UserCommand__Output>
       VolumeSupport: MessageTypeDefinition<_gpumesh_v1_VolumeSupport, _gpumesh_v1_VolumeSupport__Output>
+      Wait: MessageTypeDefinition<_gpumesh_v1_Wait, _gpumesh_v1_Wait__Output>
       Welcome: MessageTypeDefinition<_gpumesh_v1_Welcome, _gpumesh_v1_Welcome__Output>
       WitnessSet: MessageTypeDefinition<_gpumesh_v1_WitnessSet, _gpumesh_v1_WitnessSet__Output>
     }

@@ -1,12 +1,9 @@
-import { status } from "@grpc/grpc-js";
 import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
 import { replicaCandidates } from "../../../scheduler/explain/checkpoint-replicas.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt } from "../../../scheduler/model/job/job.ts";
 import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
 import { noteCheckpoint } from "./job-calls.ts";
+import { findOwnAttempt } from "./own-job.ts";
 
 const PROBLEM_LENGTH_MAX = 1_000;
 
@@ -17,17 +14,7 @@ export async function takeCheckpointReport(
   caller: string,
 ): Promise<ReportCheckpointReply> {
   const store = await freshStore(context);
-  const job = store.view().job(jobId(request.jobId));
-  const attempt = job && activeAttempt(job);
-  if (
-    job === undefined ||
-    attempt?.number !== request.attempt ||
-    !attempt.parts.some(({ node }) => node === caller)
-  )
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `attempt ${request.attempt} of job ${request.jobId} is over`,
-    );
+  const { job, attempt } = findOwnAttempt(store.view(), request, caller);
   if (request.stepJson !== "") await noteCheckpoint(context, request);
   if (request.problem !== "") {
     const change = {

@@ -7,6 +7,7 @@ import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, Ca
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from '../../gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from '../../gpumesh/v1/CertifyPortRequest.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from '../../gpumesh/v1/ContentPiece.ts';
+import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from '../../gpumesh/v1/ControlOwnJobRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
@@ -25,6 +26,7 @@ import type { HoldAnswer as _gpumesh_v1_HoldAnswer, HoldAnswer__Output as _gpume
 import type { HoldPing as _gpumesh_v1_HoldPing, HoldPing__Output as _gpumesh_v1_HoldPing__Output } from '../../gpumesh/v1/HoldPing.ts';
 import type { HttpPiece as _gpumesh_v1_HttpPiece, HttpPiece__Output as _gpumesh_v1_HttpPiece__Output } from '../../gpumesh/v1/HttpPiece.ts';
 import type { HttpRequest as _gpumesh_v1_HttpRequest, HttpRequest__Output as _gpumesh_v1_HttpRequest__Output } from '../../gpumesh/v1/HttpRequest.ts';
+import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from '../../gpumesh/v1/Job.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from '../../gpumesh/v1/JobFiles.ts';
 import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_v1_JoinReply__Output } from '../../gpumesh/v1/JoinReply.ts';
 import type { JoinRequest as _gpumesh_v1_JoinRequest, JoinRequest__Output as _gpumesh_v1_JoinRequest__Output } from '../../gpumesh/v1/JoinRequest.ts';
@@ -131,6 +133,21 @@ export interface PeerClient extends grpc.Client {
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
   clearJobs(argument: _gpumesh_v1_HeldJobsRequest, callback: grpc.requestCallback<_gpumesh_v1_HeldJobsReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * To the leader, from a node of the job's present attempt. It acts as the job's submitter. Safe to repeat.
+   */
+  ControlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  ControlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  ControlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  ControlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  /**
+   * To the leader, from a node of the job's present attempt. It acts as the job's submitter. Safe to repeat.
+   */
+  controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   
   /**
    * The leader has such a node send all folders to another one, with FetchResults.
@@ -547,6 +564,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ClearJobs: grpc.handleUnaryCall<_gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply>;
   
   /**
+   * To the leader, from a node of the job's present attempt. It acts as the job's submitter. Safe to repeat.
+   */
+  ControlOwnJob: grpc.handleUnaryCall<_gpumesh_v1_ControlOwnJobRequest__Output, _gpumesh_v1_Job>;
+  
+  /**
    * The leader has such a node send all folders to another one, with FetchResults.
    */
   CopyResults: grpc.handleUnaryCall<_gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply>;
@@ -700,6 +722,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   CaptureDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_CaptureDirectoryReply__Output>
   CertifyPort: MethodDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortRequest__Output, _gpumesh_v1_CertifyPortReply__Output>
   ClearJobs: MethodDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply__Output>
+  ControlOwnJob: MethodDefinition<_gpumesh_v1_ControlOwnJobRequest, _gpumesh_v1_Job, _gpumesh_v1_ControlOwnJobRequest__Output, _gpumesh_v1_Job__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
