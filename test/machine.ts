@@ -70,6 +70,11 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     works("prometheus", ["--version"]) && works("promtool", ["--version"])
       ? undefined
       : "no prometheus and promtool (install prometheus)",
+  slurm: () =>
+    ["slurmctld", "slurmd", "munged"].every((daemon) => works(daemon, ["-V"])) &&
+    existsSync("/usr/bin/sbatch")
+      ? undefined
+      : "no Slurm (install slurmctld slurmd slurm-client munge)",
   tmux: () => (works("tmux", ["-V"]) ? undefined : "no tmux command (install tmux)"),
   chromium: () => (works("chromium", ["--version"]) ? undefined : "no chromium command (install chromium)"),
   "storage servers": () => {

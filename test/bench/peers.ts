@@ -1,16 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { whyNot } from "../machine.ts";
+import { SLURM_NETWORK } from "../slurm/slurm-daemons.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { hasNomad } from "./peers/nomad.ts";
-import { slurmMissing } from "./peers/slurm.ts";
 import { percentile } from "./percentile.ts";
 import { etcdMissing } from "./raft/etcd-group.ts";
 import { readRawLog } from "./raw-log.ts";
-
-/** Slurm finds no addresses on a machine that has loopback alone (AI_ADDRCONFIG). */
-const NETWORK =
-  "ip link set lo up; ip link add one type veth; ip address add 10.0.0.1/24 dev one; hostname bench";
 
 /**
  * gpumesh's archive beside Slurm, in turns, as users use them from a shell. Commands are also set beside a Node that does
@@ -26,9 +23,10 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   });
   if (!/^[1-9]\d*$/.test(values.rounds))
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
-  const missing = slurmMissing() ?? etcdMissing();
+  const slurmMissing = whyNot("slurm");
+  const missing = slurmMissing ?? etcdMissing();
   if (missing !== null && !values.commands) throw new Error(missing);
-  if (slurmMissing() !== null) console.error(`Slurm is left out: ${slurmMissing()}`);
+  if (slurmMissing !== undefined) console.error(`Slurm is left out: ${slurmMissing}`);
   if (!hasNomad()) console.error("Nomad is left out: there is no nomad on PATH; conda-forge has it");
   const main = [
     process.execPath,
@@ -37,7 +35,7 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
     values.rounds,
     values.commands ? "commands" : "all",
   ];
-  const words = ["--net", "--uts", "sh", "-ec", `${NETWORK}; exec "$@"`, "sh", ...main];
+  const words = ["--net", "--uts", "sh", "-ec", `${SLURM_NETWORK}; hostname bench; exec "$@"`, "sh", ...main];
   const { status } = spawnSync("unshare", words, { stdio: "inherit" });
   if (status !== 0) throw new Error(`the measurement ended with ${status}`);
 

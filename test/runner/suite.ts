@@ -9,6 +9,7 @@ export type Need =
   | "linters"
   | "strace"
   | "prometheus"
+  | "slurm"
   | "chromium"
   | "tmux"
   | "storage servers"

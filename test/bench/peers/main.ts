@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestMesh } from "../../harness/test-mesh.ts";
+import { whyNot } from "../../machine.ts";
 import { measure } from "../raft.ts";
 import { startEtcd } from "../raft/etcd-group.ts";
 import { startTied } from "../raft/tied-process.ts";
@@ -10,7 +11,7 @@ import { commandLoops } from "./command-loops.ts";
 import type { Contender } from "./contender.ts";
 import { startGpumesh } from "./gpumesh.ts";
 import { hasNomad, startNomad } from "./nomad.ts";
-import { slurmMissing, startSlurm } from "./slurm.ts";
+import { startSlurm } from "./slurm.ts";
 import { afterCrash, atRest, onFreeNodes, onFullNodes, typed, type Metrics } from "./trials.ts";
 
 /** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events, the number of rounds, and `all` or `commands`. */
@@ -31,7 +32,7 @@ try {
   const gpumesh = own(await startGpumesh(join(folder, "archive")));
   const systems = [
     gpumesh,
-    ...(slurmMissing() === null ? [own(await startSlurm(join(folder, "slurm")))] : []),
+    ...(whyNot("slurm") === undefined ? [own(await startSlurm(join(folder, "slurm")))] : []),
   ];
   const nomad = hasNomad() ? own(await startNomad(join(folder, "nomad"))) : null;
   for await (const [system, metrics] of commandLoops(systems, nomad, Number(rounds))) keep(system, metrics);
