@@ -2,7 +2,7 @@
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
 # Docker, tools for networks and processes, and with micromamba the linters and the frameworks of test/journeys.
-# `long` adds qemu, Prometheus and the programs of test/tools to that, for `npm run test:long`.
+# `long` adds qemu, Prometheus, Slurm and the programs of test/tools to that, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
@@ -85,6 +85,10 @@ fi
 if [ "$level" = long ]; then
   want qemu-system-x86 command -v qemu-system-x86_64
   want prometheus command -v prometheus
+  want slurmctld command -v slurmctld
+  want slurmd command -v slurmd
+  want slurm-client test -x /usr/bin/sbatch
+  want munge command -v munged
 fi
 servers=node_modules/.servers
 if wants_all && ! [ -e "$servers/node_modules/azurite" ]; then

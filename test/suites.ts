@@ -31,6 +31,9 @@ const MANY_JOB_FILES = "test/retention/**/*.long.test.ts";
 /** Further kinds of losses, networks, installations and calls. CI has one of each, and the simulators. */
 const VARIANT_FILES = "test/{cluster,faults,hosts,install,recipes}/**/*.long.test.ts";
 
+/** Debian's Slurm, whose recorded results the suite "slurm" expects of gpumesh. */
+const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
+
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "unit",
@@ -214,6 +217,25 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     testTimeoutMs: 180_000,
     limitMinutes: 5,
+  },
+  {
+    name: "slurm",
+    stage: "ci",
+    include: ["test/slurm/*.test.ts"],
+    exclude: [REAL_SLURM_FILES],
+    needs: ["mpi"],
+    workers: 1,
+    testTimeoutMs: 180_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "real slurm",
+    stage: "long",
+    include: [REAL_SLURM_FILES],
+    needs: ["root", "network namespaces", "mpi", "slurm"],
+    workers: 1,
+    testTimeoutMs: 180_000,
+    limitMinutes: 20,
   },
   {
     name: "tools",

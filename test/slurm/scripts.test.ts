@@ -1,0 +1,55 @@
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { DataFolder } from "../../daemon/setup/data-folder.ts";
+import { writeFakeGpus } from "../../daemon/setup/fake-gpus.ts";
+import { TestMesh } from "../harness/test-mesh.ts";
+import { cliProgram } from "../programs.ts";
+import { CPUS_PER_NODE, GPUS_PER_NODE, runScript, type Cluster } from "./run-script.ts";
+import { recordingPath, SCRIPTS } from "./scripts.ts";
+
+/** Texts of the recordings that differ on gpumesh. Each needs a line in docs/from-slurm.md. */
+const DIFFERENCES: readonly { readonly script: string; readonly slurm: string; readonly gpumesh: string }[] =
+  [
+    // Slurm knows this option only with a site's plugin.
+    { script: "site-options", slurm: "--auto-resume: 255\n", gpumesh: "--auto-resume: 0\n" },
+  ];
+
+let mesh: TestMesh;
+let cluster: Cluster;
+
+beforeAll(async () => {
+  mesh = await TestMesh.start({
+    daemons: 2,
+    slots: CPUS_PER_NODE,
+    pool: () => "main",
+    beforeStart: (daemon) => writeFakeGpus(new DataFolder(daemon.folder), GPUS_PER_NODE),
+  });
+  const bin = join(mesh.dir, "bin");
+  await promisify(execFile)(process.execPath, [cliProgram, "slurm", "install", bin]);
+  cluster = {
+    folder: mesh.dir,
+    nodes: mesh.daemons.map(({ name, address }) => ({ name, address: address.replace(/:\d+$/, "") })),
+    environment: {
+      PATH: `${bin}:${process.env["PATH"] ?? ""}`,
+      GPUMESH_CONTEXT: mesh.contextDir,
+      GPUMESH_AGENT: "off",
+      // If a script reaches Debian's commands by mistake, they fail instead of searching DNS for a controller.
+      SLURM_CONF: "/dev/null",
+    },
+    wrap: [],
+  };
+});
+afterAll(() => mesh?.stop());
+
+it.each(SCRIPTS)("%s.sbatch gives the same result as on Slurm", async (name) => {
+  let expected = readFileSync(recordingPath(name), "utf8");
+  for (const { slurm, gpumesh } of DIFFERENCES.filter(({ script }) => script === name)) {
+    expect(expected).toContain(slurm);
+    expected = expected.replaceAll(slurm, () => gpumesh);
+  }
+  const { transcript, messages } = await runScript(cluster, name);
+  expect(transcript, messages).toBe(expected);
+});
