@@ -14,6 +14,9 @@ export interface JobsOptions {
   readonly sweep?: number;
   /** Only jobs with this number or a lower one. */
   readonly upTo?: number;
+  /** As in `ListJobsRequest`. Older daemons ignore both. */
+  readonly filter?: { readonly users?: string[]; readonly names?: string[]; readonly sinceMs?: number };
+  readonly fold?: boolean;
 }
 
 const PAGE_JOBS_MAX = 1_000;
@@ -21,7 +24,7 @@ const PAGE_JOBS_MAX = 1_000;
 /** See `Mesh.jobPages`. */
 export async function* jobPages(
   connection: Connection,
-  { states = [], limit = Infinity, array = 0, sweep = 0, upTo }: JobsOptions = {},
+  { states = [], limit = Infinity, array = 0, sweep = 0, upTo, filter, fold }: JobsOptions = {},
 ): AsyncGenerator<JobList, void> {
   let [left, cursor, more] = [limit, upTo === undefined ? 0 : upTo + 1, 0];
   do {
@@ -31,6 +34,8 @@ export async function* jobPages(
       arrayId: array,
       sweepId: sweep,
       cursor,
+      ...(filter && { filter }),
+      ...(fold && { fold }),
     };
     const page = await connection.unary<ListJobsReply__Output>((api, call, done) =>
       api.listJobs(request, call, done),

@@ -308,6 +308,12 @@ interface JobArray__Output {
   'items'?: (ItemProgress__Output | null);
   '_items'?: "items";
 }
+interface TaskIndexes__Output {
+  /**
+   * Ascending.
+   */
+  'indexes': (number)[];
+}
 interface ArrayMember__Output {
   'arrayId': (number);
   'index': (number);
@@ -315,7 +321,12 @@ interface ArrayMember__Output {
    * For an ended task of a map: the number of items in its file work/failed-items.txt.
    */
   'failedItems'?: (number);
+  /**
+   * Only in a list with `fold`: the tasks for which this one stands, including itself.
+   */
+  'folded'?: (TaskIndexes__Output | null);
   '_failedItems'?: "failedItems";
+  '_folded'?: "folded";
 }
 interface Trial__Output {
   'sweepId': (number);
@@ -2513,6 +2524,13 @@ interface JobsOptions {
   readonly sweep?: number;
   /** Only jobs with this number or a lower one. */
   readonly upTo?: number;
+  /** As in `ListJobsRequest`. Older daemons ignore both. */
+  readonly filter?: {
+    readonly users?: string[];
+    readonly names?: string[];
+    readonly sinceMs?: number;
+  };
+  readonly fold?: boolean;
 }
 interface TerminalSize {
   readonly rows: number;

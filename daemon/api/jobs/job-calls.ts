@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
+import { countIndexes } from "../../../scheduler/model/index-set.ts";
 import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
@@ -19,7 +20,7 @@ import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts
 import { CallError } from "../call-error.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { withActivity } from "./job-activity.ts";
-import { presentArray, stateOfArray } from "./present-array.ts";
+import { presentArray, presentFolded, stateOfArray } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";
 import { findSweep } from "./sweep-calls.ts";
 import { withLiveReading } from "./present-trials.ts";
@@ -96,11 +97,14 @@ export async function listJobs(
   const view = store.view();
   const isSeen = seenBy(view, user);
   const limit = Math.min(request.limit > 0 ? request.limit : JOBS_LISTED_MAX, JOBS_LISTED_MAX);
-  const states = new Set(request.states);
+  const matches = jobMatcher(view, request);
+  const isListed = (one: JobRecord | JobArray): boolean => isSeen(one.spec.workspace) && matches(one);
   const { placesBelow, at } = rangeOf(view, request);
   const isFirst = request.cursor === 0;
   const jobs: Job[] = [];
-  let [bytes, more, last] = [0, 0, 0];
+  const folds = isFirst && request.fold === true && request.arrayId !== 0;
+  const folded = folds ? presentFolded(view, findArray(view, request.arrayId), isListed, context.now()) : [];
+  let [bytes, more, last] = [Buffer.byteLength(JSON.stringify(folded)), 0, 0];
   let turnEnds = performance.now() + TURN_MS_MAX;
   for (const place of placesBelow(isFirst ? Infinity : request.cursor)) {
     if (performance.now() > turnEnds) {
@@ -109,8 +113,7 @@ export async function listJobs(
     }
     if (call?.cancelled === true) throw new CallError(status.CANCELLED, "the caller has left");
     const one = at(place);
-    if (one === undefined || !isSeen(one.spec.workspace)) continue;
-    if (states.size > 0 && !states.has(stateOf(view, one))) continue;
+    if (one === undefined || !isListed(one)) continue;
     if (more === 0 && jobs.length < limit) {
       const job = presentAny(view, "together" in one ? one : await store.wholeJob(one), context);
       const listed: Job = { ...job, wait: job.wait ? { ...job.wait, nodes: [] } : null };
@@ -124,7 +127,37 @@ export async function listJobs(
     more++;
     if (!isFirst) break;
   }
-  return { jobs, more, cursor: more === 0 ? 0 : last };
+  return { jobs: [...folded, ...jobs], more, cursor: more === 0 ? 0 : last };
+}
+
+function jobMatcher(
+  view: StateView,
+  { states, filter }: ListJobsRequest__Output,
+): (one: JobRecord | JobArray) => boolean {
+  const [isState, isUser, isName] = [anyOf(states), anyOf(filter?.users), anyOf(filter?.names)];
+  const since = filter?.sinceMs ?? 0;
+  return (one) =>
+    isUser(one.submittedBy) &&
+    isName(one.spec.name) &&
+    isState(stateOf(view, one)) &&
+    lastsUntil(view, one, since);
+}
+
+/** An empty list allows every value. */
+function anyOf(values: readonly string[] = []): (value: string) => boolean {
+  const allowed = new Set(values);
+  return (value) => allowed.size === 0 || allowed.has(value);
+}
+
+function lastsUntil(view: StateView, one: JobRecord | JobArray, time: number): boolean {
+  if (one.submittedAt >= time) return true;
+  if (!("together" in one)) return !("endedAt" in one.state) || one.state.endedAt >= time;
+  if (one.together.length > 0 && (one.cancelled?.at ?? Infinity) >= time) return true;
+  return view
+    .jobNumbers(lastMemberId(one) + 1)
+    .take(countIndexes(one.indexes) - countIndexes(one.together))
+    .map((id) => view.jobs.get(id))
+    .some((task) => task !== undefined && lastsUntil(view, task, time));
 }
 
 /** The job or the array with this number. Throws a CallError if there is neither. */
@@ -164,12 +197,12 @@ interface ListRange {
   readonly at: (place: number) => JobRecord | JobArray | undefined;
 }
 
-function rangeOf(view: StateView, { arrayId, sweepId }: ListJobsRequest__Output): ListRange {
+function rangeOf(view: StateView, { arrayId, sweepId, fold }: ListJobsRequest__Output): ListRange {
   if (arrayId !== 0) {
     const array = findArray(view, arrayId);
     return {
       placesBelow: countDown(lastMemberId(array), memberId(array.id, 0)),
-      at: (id) => view.job(jobId(id)),
+      at: (id) => (fold === true ? view.jobs.get(jobId(id)) : view.job(jobId(id))),
     };
   }
   if (sweepId !== 0) {

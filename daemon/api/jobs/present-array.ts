@@ -72,6 +72,23 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
   };
 }
 
+/** The tasks without a record of their own: one entry for each hold, and one for the rest. */
+export function presentFolded(
+  view: StateView,
+  { id, together, holds = [] }: JobArray,
+  isListed: (task: JobRecord) => boolean,
+  now: number,
+): Job[] {
+  const held = holds.map(({ indexes }) => [...indexesOf(indexes)]);
+  const allHeld = new Set(held.flat());
+  return [[...indexesOf(together)].filter((index) => !allHeld.has(index)), ...held].flatMap((indexes) => {
+    const first = indexes[0] === undefined ? undefined : view.job(memberId(id, indexes[0]));
+    if (first === undefined || !isListed(first)) return [];
+    const job = presentJob(view, first, now);
+    return [{ ...job, member: { ...job.member, folded: { indexes } } }];
+  });
+}
+
 /** The first queued array task. */
 export function nextOf(view: StateView, { id, indexes }: JobArray): JobRecord | undefined {
   return indexesOf(indexes)

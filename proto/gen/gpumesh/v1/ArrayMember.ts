@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/jobs.proto
 
+import type { TaskIndexes as _gpumesh_v1_TaskIndexes, TaskIndexes__Output as _gpumesh_v1_TaskIndexes__Output } from '../../gpumesh/v1/TaskIndexes.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ArrayMember {
@@ -9,7 +10,12 @@ export interface ArrayMember {
    * For an ended task of a map: the number of items in its file work/failed-items.txt.
    */
   'failedItems'?: (number);
+  /**
+   * Only in a list with `fold`: the tasks for which this one stands, including itself.
+   */
+  'folded'?: (_gpumesh_v1_TaskIndexes | null);
   '_failedItems'?: "failedItems";
+  '_folded'?: "folded";
 }
 
 export interface ArrayMember__Output {
@@ -19,5 +25,10 @@ export interface ArrayMember__Output {
    * For an ended task of a map: the number of items in its file work/failed-items.txt.
    */
   'failedItems'?: (number);
+  /**
+   * Only in a list with `fold`: the tasks for which this one stands, including itself.
+   */
+  'folded'?: (_gpumesh_v1_TaskIndexes__Output | null);
   '_failedItems'?: "failedItems";
+  '_folded'?: "folded";
 }

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/jobs.proto
 
+import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_v1_JobFilter__Output } from '../../gpumesh/v1/JobFilter.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ListJobsRequest {
@@ -23,6 +24,18 @@ export interface ListJobsRequest {
    * The cursor of the previous reply, for the next page; 0 for the first page.
    */
   'cursor'?: (number | string | Long);
+  /**
+   * Older daemons ignore this and `fold`.
+   */
+  'filter'?: (_gpumesh_v1_JobFilter | null);
+  /**
+   * With `array_id`: tasks that never had nodes and differ only in their index are listed as one, see
+   * `ArrayMember.folded`. These entries begin the first page, beyond its limit. A task that starts meanwhile may also be
+   * listed alone.
+   */
+  'fold'?: (boolean);
+  '_filter'?: "filter";
+  '_fold'?: "fold";
 }
 
 export interface ListJobsRequest__Output {
@@ -46,4 +59,16 @@ export interface ListJobsRequest__Output {
    * The cursor of the previous reply, for the next page; 0 for the first page.
    */
   'cursor': (number);
+  /**
+   * Older daemons ignore this and `fold`.
+   */
+  'filter'?: (_gpumesh_v1_JobFilter__Output | null);
+  /**
+   * With `array_id`: tasks that never had nodes and differ only in their index are listed as one, see
+   * `ArrayMember.folded`. These entries begin the first page, beyond its limit. A task that starts meanwhile may also be
+   * listed alone.
+   */
+  'fold'?: (boolean);
+  '_filter'?: "filter";
+  '_fold'?: "fold";
 }

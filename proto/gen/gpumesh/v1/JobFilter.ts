@@ -1,0 +1,33 @@
+// Original file: proto/gpumesh/v1/jobs.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface JobFilter {
+  /**
+   * Only the jobs of these users; empty for all.
+   */
+  'users'?: (string)[];
+  /**
+   * Only jobs with one of these names; empty for all.
+   */
+  'names'?: (string)[];
+  /**
+   * Leaves out jobs that ended before this time, and arrays whose tasks all did.
+   */
+  'sinceMs'?: (number | string | Long);
+}
+
+export interface JobFilter__Output {
+  /**
+   * Only the jobs of these users; empty for all.
+   */
+  'users': (string)[];
+  /**
+   * Only jobs with one of these names; empty for all.
+   */
+  'names': (string)[];
+  /**
+   * Leaves out jobs that ended before this time, and arrays whose tasks all did.
+   */
+  'sinceMs': (number);
+}
