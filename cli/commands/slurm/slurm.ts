@@ -1,5 +1,6 @@
 import { Argument, type Command } from "commander";
 import { errorMessage } from "../../../runtime/errors.ts";
+import type { QueryName } from "../../../slurm/model/queries/queries.ts";
 import { answerAbout, COMMAND_NAMES } from "../../../slurm/model/usage.ts";
 import { NeedsOwnProcess, note, print, type Action, type Bind } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
@@ -17,7 +18,7 @@ export function addSlurmCommands(program: Command, bind: Bind): void {
   bind(group, async (cli, options, [name = "", ...words]) => {
     try {
       const about = answerAbout(name, words);
-      if (about === null) return (await (await COMMANDS[name]?.())?.(cli, options, words)) ?? EXIT.usage;
+      if (about === null) return await (await loadCommand(name))(cli, options, words);
       await print(cli, about);
       return EXIT.ok;
     } catch (error) {
@@ -31,4 +32,8 @@ export function addSlurmCommands(program: Command, bind: Bind): void {
     .description(`write the commands ${COMMAND_NAMES.join(", ")} into a folder`)
     .argument("<folder>", "a folder for your PATH, e.g. ~/.local/bin");
   bind(install, async (...call) => (await import("./install.ts")).install(...call));
+}
+
+async function loadCommand(name: string): Promise<Action<unknown>> {
+  return COMMANDS[name]?.() ?? (await import("./query.ts")).query(name as QueryName);
 }
