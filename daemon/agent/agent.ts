@@ -194,6 +194,7 @@ export class Agent {
       part.adopt(commands.map(({ name }) => name));
       if (there?.ended === true) this.#endPart(part, stopGraceMs(entry.spec));
       else if (there === undefined && entry.kind === "started") this.#endPart(part, 0);
+      else if (entry.killAt !== undefined) this.#background(this.#preempt(part, stopGraceMs(entry.spec)));
       else if (entry.kind === "started") this.#waitingForLease.set(part, part.session ?? null);
       else this.#background(part.prepare());
     }
@@ -361,11 +362,18 @@ export class Agent {
     const part = this.#parts.get(attemptKey(job, order.attempt));
     if (part !== undefined) {
       this.#waitingForLease.delete(part);
+      if (!part.secrets.areKnown) part.secrets.tell(order.secrets);
       if (part.isEnding) this.#background(part.stop(order.graceMs, order.ranksEnded));
+      else if (order.runOnPreempt) this.#background(this.#preempt(part, order.graceMs));
       else this.#endPart(part, order.graceMs);
     } else if (order.fence !== null) {
       await this.#bury(job, order.attempt, order.fence);
     }
+  }
+
+  async #preempt(part: PartRunner, graceMs: number): Promise<void> {
+    await part.preempt(graceMs);
+    if (!this.#stopped && !part.isEnding) this.#endPart(part, graceMs);
   }
 
   /** Tries until the part is proven gone, and reports nothing before that. */

@@ -46,6 +46,8 @@ export interface AssignedEntry {
   readonly partIndex: number;
   /** How its commands ended; complete once the attempt has stopped. */
   readonly exits: readonly ReportedExit[];
+  /** The end of a grace period that has begun with `onPreempt` (Unix ms). */
+  readonly killAt?: number;
   /** As in the report that the attempt has stopped. */
   readonly noRankBegan?: true;
   readonly reading?: MetricReading;
@@ -251,6 +253,7 @@ const envelope = z.discriminatedUnion("kind", [
     attempt: z.unknown(),
     partIndex: z.int().min(0),
     exits: z.unknown(),
+    killAt: z.number().exactOptional(),
     noRankBegan: z.literal(true).exactOptional(),
     reading: metricReading.exactOptional(),
   }),
@@ -293,6 +296,7 @@ function parseEntry(text: string, path: string): LedgerEntry {
     attempt: attempt.value,
     partIndex: entry.partIndex,
     exits: report.value.exits,
+    ...(entry.killAt !== undefined && { killAt: entry.killAt }),
     ...(entry.noRankBegan && { noRankBegan: true }),
     ...(entry.reading && { reading: entry.reading }),
   };

@@ -105,6 +105,26 @@ describe("orders", () => {
     expect(stop?.message().stop?.graceMs).toBe(NOTICE_MS);
   });
 
+  it.each(["requeue", "cancel"])("run onPreempt on all nodes of a drained gang, until a %s", (kind) => {
+    const cluster = new TestCluster();
+    for (const name of ["n1", "n2"]) cluster.register(name, { format: 3 });
+    cluster.run(cluster.submit({ nodeCount: 2, onPreempt: "save" }), "n1", "n2");
+    cluster.drain(["n1"], { forMs: 0 });
+    cluster.must({ kind: "moveGang", at: cluster.now, job, attempt: 1 });
+    expect([...ordersOf(cluster), ...ordersOf(cluster, "n2")]).toEqual(["preempt 1.1", "preempt 1.1"]);
+    if (kind === "requeue")
+      cluster.must({
+        kind: "changeJob",
+        at: cluster.now,
+        requestId: "r",
+        job,
+        by: "alice",
+        change: { kind },
+      });
+    else cluster.cancel(job);
+    expect(ordersOf(cluster)).toEqual(["stop 1.1"]);
+  });
+
   it("give a job 30 s to save its work, less before its deadline, and none if it failed or is killed", () => {
     const cluster = new TestCluster();
     cluster.register("n1");

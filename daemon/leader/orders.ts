@@ -115,6 +115,13 @@ function orderFor(
             stop: { ...address, graceMs: Math.min(graceMs, STOP_GRACE_MS), ranksEnded: true },
           }),
         };
+      if (graceMs > 0 && job.spec.onPreempt !== undefined && isEvicted(state))
+        return {
+          key: `preempt ${name}`,
+          message: () => ({
+            stop: { ...address, graceMs, runOnPreempt: true, secrets: secretsOfJob(view, ofNodes) },
+          }),
+        };
       return {
         key: `${graceMs === 0 ? "kill" : "stop"} ${name}`,
         message: () => ({ stop: { ...address, graceMs } }),
@@ -143,6 +150,13 @@ function graceMsOf(view: StateView, { spec }: JobRecord, state: Terminating, now
     .map(({ node }) => endOf(view.nodes.get(node) ?? { facts: null }));
   const leftMs = Math.min(spec.deadline ?? Infinity, ...ends) - LAST_WORD_MS - now;
   return Math.min(graceMs, leftMs > 0 ? leftMs : STOP_GRACE_MS);
+}
+
+/** Whether a running attempt must leave its nodes. A drain and a spot notice are moves. */
+function isEvicted({ startedAt, outcome }: Terminating): boolean {
+  return (
+    startedAt !== null && outcome.kind === "retry" && ["preemption", "move"].includes(outcome.cause.kind)
+  );
 }
 
 /** Whether the attempt ends without a failure, and so may save its work. */

@@ -111,6 +111,8 @@ export interface JobCheckpoints {
   restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness>;
   /** Replicates what the attempt saves, until `finish`. */
   watch(place: CheckpointLocation): void;
+  /** Waits for up to a second, so that `stopping` does not take a save that has just ended for one in progress. */
+  settle(entry: AssignedEntry): Promise<void>;
   /** To be awaited before the ranks get SIGTERM. */
   stopping(entry: AssignedEntry): Promise<void>;
   /** Nothing of the attempt runs here any more. Resolves once its last save is replicated, or cannot be. */

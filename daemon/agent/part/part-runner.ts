@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
@@ -19,6 +20,7 @@ import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
 import { NEVER_MS } from "../link/lease.ts";
+import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartExits } from "./part-exits.ts";
@@ -60,6 +62,8 @@ export class PartRunner implements GpuHolder {
   readonly #tcp = new TcpWatch();
   #entry: AssignedEntry;
   #state: PartState;
+  /** As in the entry, but set before that is written; Infinity for none. */
+  #killAt: number;
   readonly #ending = new AbortController();
   readonly #operations = new SerialQueue();
 
@@ -67,6 +71,7 @@ export class PartRunner implements GpuHolder {
     this.#context = context;
     this.#entry = entry;
     this.#state = stateOf(entry);
+    this.#killAt = entry.killAt ?? Infinity;
     this.gpus = entry.attempt.parts[entry.partIndex]?.gpus ?? [];
     this.gpuPart = gpuPartOf(entry.spec.shape);
     const plan = planPart(context, entry);
@@ -192,8 +197,7 @@ export class PartRunner implements GpuHolder {
       this.#usage.begin(watching);
       this.#metric?.begin(watching);
       if (this.#entry.attempt.parts.length > 1) this.#tcp.begin(watching);
-      const place = checkpointLocation(this.#entry, this.#plan);
-      if (place !== null) this.#context.storage.checkpoints.watch(place);
+      this.#watchDirectory();
       const deadlineMs = this.isNeverFenced ? NEVER_MS : this.#context.deadlineMs();
       await this.#context.executor.setDeadline(this.#handle, deadlineMs);
       if (!this.secrets.areKnown) return;
@@ -252,11 +256,29 @@ export class PartRunner implements GpuHolder {
   }
 
   /**
+   * Begins the grace period with the job's `onPreempt` command, and resolves when it is time for `stop`. Until then the
+   * part runs as before, under its lease. Safe to repeat, also by the next daemon. Never rejects.
+   */
+  async preempt(graceMs: number): Promise<void> {
+    const { kind, spec } = this.#entry;
+    if (kind !== "started" || spec.onPreempt === undefined) return;
+    this.#killAt = Math.min(this.#killAt, Date.now() + graceMs);
+    const limitMs = Math.max(0, this.#killAt - Date.now() - reservedForSigtermMs(graceMs));
+    const signal = AbortSignal.any([this.#ending.signal, this.#commands.watching]);
+    try {
+      await Promise.race([this.#runOnPreempt(spec.onPreempt, signal), sleep(limitMs, undefined, { signal })]);
+    } catch (error) {
+      if (!signal.aborted) this.#context.log(`onPreempt of ${this.name}: ${String(error)}`, "warn");
+    }
+  }
+
+  /**
    * Ends all of the attempt here and proves it, checks whether its GPUs are free, writes that to the ledger and only then
    * reports it. Throws if something is left or the ledger cannot be written: call again. Of several calls the earliest KILL
    * counts.
    */
-  stop(graceMs: number, haveRanksEnded = false): Promise<void> {
+  stop(graceMsMax: number, haveRanksEnded = false): Promise<void> {
+    const graceMs = Math.max(0, Math.min(graceMsMax, this.#killAt - Date.now()));
     const { executor, gpus, log } = this.#context;
     const told = Promise.all([
       this.#context.storage.checkpoints.stopping(this.#entry),
@@ -354,6 +376,21 @@ export class PartRunner implements GpuHolder {
       this.#exited(notStarted(name, error));
       return false;
     }
+  }
+
+  async #runOnPreempt(commandLine: string, signal: AbortSignal): Promise<void> {
+    this.#watchDirectory();
+    await this.#operations.run(() => this.#write({ ...this.#entry, killAt: this.#killAt }));
+    await writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, this.#killAt);
+    await this.runRemote(ON_PREEMPT, withPreemptLog(commandLine));
+    await this.waitRemote(ON_PREEMPT, signal);
+    await this.#context.storage.checkpoints.settle(this.#entry);
+  }
+
+  /** Safe to repeat. */
+  #watchDirectory(): void {
+    const place = checkpointLocation(this.#entry, this.#plan);
+    if (place !== null) this.#context.storage.checkpoints.watch(place);
   }
 
   #exited(exit: ReportedExit): void {

@@ -13,6 +13,7 @@ export const fullStorage: JobStorage = {
   checkpoints: {
     restore: async () => READY,
     watch: () => undefined,
+    settle: async () => undefined,
     stopping: async () => undefined,
     finish: async () => undefined,
   },

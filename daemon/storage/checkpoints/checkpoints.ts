@@ -128,6 +128,10 @@ export class Checkpoints implements JobCheckpoints {
     if (looked !== undefined) await Promise.race([looked, sleep(STOP_DELAY_MS_MAX)]);
   }
 
+  async settle(entry: AssignedEntry): Promise<void> {
+    await this.#watches.get(entryKey(entry))?.directory.settle();
+  }
+
   async finish(place: CheckpointLocation): Promise<void> {
     const { entry } = place;
     const { steps, transfers, log } = this.#options;

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
@@ -55,6 +56,12 @@ export class WatchedDirectory {
 
   merge(input: Parameters<typeof calls.merge>[0]): Promise<ReturnType<typeof calls.merge>> {
     return this.#worker.call("merge", input);
+  }
+
+  /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
+  async settle(): Promise<void> {
+    const { quietMs } = await this.#worker.call("observe", { ...this.#directory, isFresh: true });
+    await sleep(Math.max(0, SHORT_QUIET_MS - quietMs));
   }
 
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off. */

@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/orders.proto
 
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from '../../gpumesh/v1/Fence.ts';
+import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from '../../gpumesh/v1/Secrets.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -17,6 +18,14 @@ export interface StopOrder {
    * The ranks that mpirun started have ended on all nodes, so they no longer wait for each other.
    */
   'ranksEnded'?: (boolean);
+  /**
+   * The grace period begins with the job's `onPreempt` command. A later order without this cuts the command short.
+   */
+  'runOnPreempt'?: (boolean);
+  /**
+   * For that command, in case the daemon has restarted.
+   */
+  'secrets'?: (_gpumesh_v1_Secrets | null);
 }
 
 /**
@@ -33,4 +42,12 @@ export interface StopOrder__Output {
    * The ranks that mpirun started have ended on all nodes, so they no longer wait for each other.
    */
   'ranksEnded': (boolean);
+  /**
+   * The grace period begins with the job's `onPreempt` command. A later order without this cuts the command short.
+   */
+  'runOnPreempt': (boolean);
+  /**
+   * For that command, in case the daemon has restarted.
+   */
+  'secrets': (_gpumesh_v1_Secrets__Output | null);
 }
