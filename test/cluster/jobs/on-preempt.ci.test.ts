@@ -27,11 +27,13 @@ it("each node of a preempted job runs onPreempt, and the next attempt has the sa
     schedulingPriority: "low",
     checkpoint: "out",
     customToolkitSettings: { commandLine: TRAINING },
+    stopGrace: "10m",
     onPreempt: ON_PREEMPT,
   });
   await mesh.inState(id, "running");
   await mesh.until(async () => (await mesh.log(id)).includes("ready"), "the handler");
   await mesh.submit({ schedulingPriority: "high", command: "true" });
+  await mesh.client.wait(id);
   await mesh.succeeded(id);
   expect(await mesh.log(id)).toBe("node 1\n");
 });
