@@ -29,6 +29,14 @@ describe("remote commands of a part", () => {
     await expect(node.part.runRemote("rsh-0002", "true")).rejects.toThrow("does not run on this node");
   });
 
+  it("are refused or attached to at once during the grace period", async () => {
+    const { part } = await headWith(() => ({ ...RUNS, onTerm: "ignore" }));
+    const stopped = part.stop(30_000);
+    await expect(part.runRemote("rsh-0002", "true")).rejects.toThrow("does not run on this node");
+    await part.runRemote("rsh-0001", "true");
+    await Promise.all([stopped, part.stop(0)]);
+  });
+
   it("that are cut off leave mpirun time to exit with a better reason", async () => {
     const node = await headWith(({ name }) => (name === "task-0" ? { ...FAILS, runsForMs: 2_000 } : RUNS));
     node.executor.loseShim(handleOf(node), "rsh-0001");

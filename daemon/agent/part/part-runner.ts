@@ -218,16 +218,18 @@ export class PartRunner implements GpuHolder {
 
   /** Runs a command line that is not in the launch, as a part of the job. A second call with the same name attaches to it. */
   runRemote(name: string, commandLine: string, { task = "", environment }: Surroundings = {}): Promise<void> {
-    return this.#operations.run(async () => {
+    const run = async (): Promise<void> => {
       const { launch, started } = this.#commands;
+      if (started.has(name)) return;
       if (this.#entry.kind !== "started" || this.isEnding || launch.kind === "refused")
         throw new Error(`attempt ${this.#handle.id} does not run on this node now`);
-      if (started.has(name)) return;
       if (started.size >= REMOTE_COMMANDS_MAX)
         throw new Error(`attempt ${this.#handle.id} has run ${REMOTE_COMMANDS_MAX} commands on this node`);
       const own = { ...(this.#commands.task(task)?.environment ?? launch.environment), ...environment };
       await this.#commands.runLine(name, commandLine, own, launch);
-    });
+    };
+    // The stop may be waiting for the caller to exit, so the answer must not wait for the stop.
+    return this.isEnding ? run() : this.#operations.run(run);
   }
 
   /** Ends a remote command, after a start that may still be under way. */
