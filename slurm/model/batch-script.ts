@@ -1,0 +1,108 @@
+import { SlurmError } from "./getopt.ts";
+import { Options } from "./options.ts";
+
+/** A script reaches its node in variables, and Linux usually allows 2 MiB for all of them. */
+const SCRIPT_LENGTH_MAX = 256_000;
+
+/** The input variables of sbatch(1) that have an effect here, with their options. */
+const INPUT_VARIABLES = {
+  SBATCH_ARRAY_INX: "array",
+  SBATCH_CPUS_PER_GPU: "cpus-per-gpu",
+  SBATCH_ERROR: "error",
+  SBATCH_EXPORT: "export",
+  SBATCH_GPUS: "gpus",
+  SBATCH_GPUS_PER_NODE: "gpus-per-node",
+  SBATCH_GPUS_PER_TASK: "gpus-per-task",
+  SBATCH_GRES: "gres",
+  SBATCH_JOB_NAME: "job-name",
+  SBATCH_MEM_PER_CPU: "mem-per-cpu",
+  SBATCH_MEM_PER_GPU: "mem-per-gpu",
+  SBATCH_MEM_PER_NODE: "mem",
+  SBATCH_NO_REQUEUE: "no-requeue",
+  SBATCH_NO_UPLOAD: "no-upload",
+  SBATCH_OPEN_MODE: "open-mode",
+  SBATCH_OUTPUT: "output",
+  SBATCH_PARTITION: "partition",
+  SBATCH_SIGNAL: "signal",
+  SBATCH_TIMELIMIT: "time",
+};
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface BatchScript {
+  /** As the user named it; `sbatch` or `wrap` for a script that has no file. */
+  readonly path: string;
+  readonly text: string;
+  readonly arguments: readonly string[];
+  readonly options: Options;
+}
+
+/** Reads the `#SBATCH` lines, and then the input variables, which go before them. Throws a SlurmError. */
+export function readBatchScript(path: string, saved: string, environment: Environment): BatchScript {
+  if (saved.length > SCRIPT_LENGTH_MAX)
+    throw new SlurmError(
+      `${path} has more than ${SCRIPT_LENGTH_MAX} characters: move a part into a file that it calls`,
+    );
+  const text = saved
+    .trimStart()
+    .replaceAll(/^#![^\n]*\r/.test(saved.trimStart()) ? /\r{1,2}\n|\r/g : /\r\n/g, "\n");
+  if (!/^#!.*\S/.test(text))
+    throw new SlurmError(
+      `${path} does not look like a batch script: begin it with a line such as #!/bin/bash`,
+    );
+  const options = new Options("sbatch");
+  options.set("job-name", path.slice(path.lastIndexOf("/") + 1));
+  let isHeader = true;
+  for (const [index, line] of saved.split(/\r{0,2}\n|\r/).entries()) {
+    isHeader &&= /^\s*(?:#|$)/.test(line);
+    if (!/^\s*#SBATCH/.test(line)) continue;
+    const place = `${path}:${index + 1}: `;
+    if (isHeader && line.startsWith("#")) readDirective(options, line.slice("#SBATCH".length), place);
+    else
+      options.warnings.push(
+        `${place}as on Slurm, #SBATCH is ignored ${isHeader ? "if indented" : "after the first command"}`,
+      );
+    if (!isHeader) break;
+  }
+  for (const [variable, name] of Object.entries(INPUT_VARIABLES)) {
+    const value = environment[variable];
+    if (value) options.set(name, value, `${variable}: `);
+  }
+  return { path, text, arguments: [], options };
+}
+
+const DIRECTIVE_WORDS_MAX = 200;
+
+function readDirective(options: Options, line: string, place: string): void {
+  let words = splitDirective(line, place);
+  if (words.length > DIRECTIVE_WORDS_MAX)
+    throw new SlurmError(`${place}a line has at most ${DIRECTIVE_WORDS_MAX} words`);
+  while (words.length > 0) {
+    const warnings = options.warnings.length;
+    const [stray, ...rest] = options.read(words, place);
+    // After an unknown option, the word is its value.
+    if (stray !== undefined && options.warnings.length === warnings)
+      throw new SlurmError(place + whyStray(stray));
+    words = rest;
+  }
+}
+
+function whyStray(word: string): string {
+  if (/^(?:hetjob|packjob)$/i.test(word))
+    return "heterogeneous jobs are not supported: submit each component as a job of its own";
+  if (/^[\u2010-\u2015\u2212]/.test(word)) return `${word} begins with a typographic dash: write --`;
+  return `${word} is no option: write --NAME=VALUE without spaces around =, and quote a value that has spaces`;
+}
+
+/** As `get_argument` in Slurm's src/sbatch/opt.c: quotes and backslashes protect, and `#` begins a comment anywhere. */
+function splitDirective(line: string, place: string): readonly string[] {
+  const words: string[] = [];
+  for (const [word] of line.matchAll(/(?:"[^"]*"|'[^']*'|\\.|[^\s"'#])+|["'#]/g)) {
+    if (word === "#") break;
+    if (/^["']$/.test(word)) throw new SlurmError(`${place}the quote ${word} is not closed`);
+    if (/=[\u2018\u201C\u201E]/.test(word))
+      throw new SlurmError(`${place}${word} has a typographic quote: write "`);
+    words.push(word.replaceAll(/"([^"]*)"|'([^']*)'|\\(.)/g, "$1$2$3"));
+  }
+  return words;
+}

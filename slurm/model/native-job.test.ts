@@ -1,0 +1,123 @@
+import { describe, expect, it } from "vitest";
+import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
+import { readBatchScript } from "./batch-script.ts";
+import { errorOfFaults, nativeJob } from "./native-job.ts";
+import { packSubmitted, unpackScript } from "./submitted.ts";
+
+const scriptWith = (directive: string, environment = {}) =>
+  readBatchScript("jobs/a.sbatch", `#!/bin/bash\n#SBATCH ${directive}\nsrun hostname\n`, environment);
+
+describe("directives", () => {
+  it.each([
+    ["", { name: "a.sbatch", nodeCount: 1, slotsPerNode: 1 }],
+    ["-N2 --tasks-per-node 4 -c 3 # -c 9", { nodeCount: 2, slotsPerNode: 12 }],
+    ["-N 2 -n 3 --mem-per-cpu=1GB", { slotsPerNode: 2, resources: { memory: "2048MiB" } }],
+    ["--mem-per-cpu=1G --mem=100", { resources: { memory: "100MiB" } }],
+    ["-N4 -n2", { nodeCount: 2 }],
+    ["-n8 --ntasks-per-node=4", { nodeCount: 2, slotsPerNode: 4 }],
+    [
+      "-n4",
+      { nodeCount: 1, slotsPerNode: 4, alternatives: [{ nodeCount: 2 }, { nodeCount: 4, slotsPerNode: 1 }] },
+    ],
+    ["-N2-3", { nodeCount: 3, alternatives: [{ nodeCount: 2 }] }],
+    ["--gpus=32", { nodeCount: 2, gpusPerNode: 16 }],
+    ["--gres=gpu:v100:4 --mem-per-gpu=1G", { gpusPerNode: 4, gpu: "v100", resources: { memory: "4096MiB" } }],
+    ["--gres=gpu --exclusive", { gpusPerNode: 1, wholeNodes: true, gpuIds: "index" }],
+    ["--ntasks-per-node=2 --gpus-per-task=l40s:1", { gpusPerNode: 2, gpu: "l40s" }],
+    ["--gres=gpu:2 --ntasks-per-gpu=2", { gpusPerNode: 2, slotsPerNode: 4 }],
+    ["-p a,b", { pool: "a", alternatives: [{ pool: "b" }] }],
+    ['-J "my job#1"', { name: "my_job_1" }],
+    ["-t 15", { time: "15m" }],
+    ["-t 1:30", { time: "2m" }],
+    ["-t 1:30:00", { time: "90m" }],
+    ["-t 1-2", { time: "1560m" }],
+    ["--time=30-00:00:00", { time: "43200m" }],
+    [
+      "-d after:1,afterany:2:3_4,afterok:5,singleton",
+      { after: ["afterstart:1", "after:2", "after:3_4", "afterok:5"] },
+    ],
+    ["--begin=now+1hour", { begin: "1970-01-01T01:00:00Z" }],
+    ["--signal=B:SIGUSR1@90 --no-requeue", { stopGrace: "90s", onNodeLost: "fail" }],
+  ])("%s", (directive, properties) => {
+    const job = nativeJob(scriptWith(directive), 0);
+    expect(job).toMatchObject(properties);
+    expect(parseJobFile(JSON.stringify(job))).toMatchObject({ kind: "job" });
+  });
+
+  it.each([
+    ["--nodes=$N", /--nodes=\$N: give a number .* no shell reads/],
+    ["--time=2h", /D-H:M:S/],
+    ["--gres=fpga:1", /no other generic resources/],
+    ["-w gpu-1", /cannot choose nodes by name/],
+    ["-d afterok:1?afterok:2", /give singleton/],
+    ["-d aftercorr:1", /give singleton/],
+    ["--uid=7", /--uid is not supported/],
+    ["-m plane=2", /block or cyclic/],
+    ["--nt=2", /ambiguous/],
+    ["hetjob", /heterogeneous/],
+    ["\u2013nodes=2", /typographic dash/],
+    ["--nodes = 2", /without spaces/],
+    ['-J "a', /not closed/],
+    ["--mem", /needs a value/],
+  ])("refuses %s with its line", (directive, message) => {
+    expect(() => nativeJob(scriptWith(directive), 0)).toThrow(
+      new RegExp(`^jobs/a.sbatch:2: .*${message.source}`),
+    );
+  });
+
+  it("names an unknown option and a directive that comes too late, and goes on", () => {
+    const script = readBatchScript("a", "#!/bin/sh\n#SBATCH --colour red -N2 -A x\ndate\n#SBATCH -N3\n", {});
+    expect(script.options.warnings).toEqual([
+      "a:2: unknown option --colour is ignored",
+      "a:4: as on Slurm, #SBATCH is ignored after the first command",
+    ]);
+    expect(nativeJob(script, 0)).toHaveProperty("nodeCount", 2);
+  });
+
+  it("lets a variable go before a directive, and names the source of a fault", () => {
+    const { options } = scriptWith("-p a", { SBATCH_PARTITION: "b" });
+    expect(errorOfFaults([{ path: "pool", found: "b", allowed: "c" }], options).message).toMatch(
+      /^SBATCH_PARTITION: --partition=b: /,
+    );
+  });
+
+  it.each(["\r\n", "\r", "\r\r\n"])("reads the line end %j", (end) => {
+    const { text } = scriptWith("-N2");
+    expect(readBatchScript("jobs/a.sbatch", text.replaceAll("\n", end), {}).text).toBe(text);
+  });
+});
+
+describe("the submitter's variables", () => {
+  const caller = {
+    A: "$B",
+    B: "",
+    PATH: "/p",
+    CUDA_VISIBLE_DEVICES: "3",
+    NCCL_SOCKET_IFNAME: "wlan0",
+    SLURM_NTASKS: "9",
+  };
+
+  it.each([
+    ["", { A: "$B", B: "", SBATCH_PATH: "/p" }],
+    ["--export=NONE", { SLURM_EXPORT_ENV: "NONE" }],
+    [
+      "--export=NCCL_SOCKET_IFNAME,C=x=y",
+      { NCCL_SOCKET_IFNAME: "wlan0", C: "x=y", SLURM_EXPORT_ENV: "NCCL_SOCKET_IFNAME,C=x=y" },
+    ],
+  ])("with %j", (directive, variables) => {
+    const script = scriptWith(directive);
+    expect(packSubmitted(script, caller, false)).toEqual({ ...variables, SBATCH_SCRIPT_0: script.text });
+  });
+
+  it("keeps values out of the part of the job that others can read", () => {
+    expect(JSON.stringify(nativeJob(scriptWith("--export=ALL,KEY=hunter2"), 0))).not.toContain("hunter2");
+  });
+
+  it("carries a long script whole, and refuses one that is too long", () => {
+    const script = readBatchScript("a", `#!/bin/sh\n#${"\u{1F600}".repeat(100_000)}`, {});
+    const secrets = packSubmitted(script, {}, false);
+    expect(parseJobFile(JSON.stringify({ ...nativeJob(script, 0), secrets })).kind).toBe("job");
+    expect(unpackScript(secrets).text).toBe(script.text);
+    expect(() => readBatchScript("a", script.text.repeat(2), {})).toThrow("more than 256000 characters");
+  });
+});

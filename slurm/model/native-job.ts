@@ -1,0 +1,149 @@
+import { defined } from "../../scheduler/model/defined.ts";
+import { describeFault, type Fault } from "../../scheduler/model/fault.ts";
+import { formatInstant } from "../../scheduler/model/text/instant.ts";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { ALTERNATIVES_MAX } from "../../scheduler/jobfile/limits.ts";
+import { NODE_OPTIONS } from "./allocation.ts";
+import type { BatchScript } from "./batch-script.ts";
+import { SlurmError } from "./getopt.ts";
+import { INSTANT_FORMATS, parseSlurmInstant } from "./instant.ts";
+import { nativeName } from "./job-name.ts";
+import type { Options } from "./options.ts";
+import { nodeCounts, nodeNeeds, readResources, taskCount } from "./resources.ts";
+import { parseSignalOption } from "./signal-option.ts";
+import { distributionOf } from "./step.ts";
+import { parseTimeLimit, TIME_FORMATS } from "./time-limit.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../scheduler/model/job/time-limits.ts";
+import { PRIORITY_POINTS_MAX } from "../../scheduler/model/job/job.ts";
+
+/** A node of an earlier release has no such variable. */
+const BATCH = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch"';
+const GRACE_SECONDS_MIN = 30;
+
+/** The native job file of a script, without its working directory and secrets. Throws a SlurmError. */
+export function nativeJob({ path, arguments: words, options }: BatchScript, now: number) {
+  distributionOf(options);
+  options.parsed("open-mode", (text) => /^(?:append|truncate)$/.exec(text), "append or truncate");
+  const signal = options.parsed(
+    "signal",
+    parseSignalOption,
+    "a signal and the seconds before the time limit: USR1@90, or B:USR1@90 for the script",
+  );
+  return defined({
+    ...queueProperties(options, now),
+    array: options.text("array"),
+    onNodeLost: options.has("no-requeue") ? "fail" : undefined,
+    stopGrace: signal && `${clamp(signal.seconds, GRACE_SECONDS_MIN, STOP_GRACE_SECONDS_MAX)}s`,
+    onPreempt: signal && `exec "$GPUMESH_BIN/slurm/preempt" ${options.text("signal")}`,
+    image: options.text("container-image"),
+    customToolkitSettings: {
+      commandLine: [BATCH, ...[...options.words(NODE_OPTIONS), "--", path, ...words].map(shellWord)].join(
+        " ",
+      ),
+    },
+  });
+}
+
+/** The properties that say where and when a job runs. Throws a SlurmError. */
+export function queueProperties(options: Options, now: number) {
+  for (const name of ["nodelist", "exclude"])
+    if (options.text(name))
+      throw options.error(name, "a job cannot choose nodes by name: use --partition, or drain a faulty node");
+  const seconds = options.parsed("time", parseTimeLimit, TIME_FORMATS) ?? Infinity;
+  const [begin, deadline] = ["begin", "deadline"].map((name) => {
+    const at = options.parsed(name, (text) => parseSlurmInstant(text, now), INSTANT_FORMATS);
+    return at === undefined ? undefined : formatInstant(at);
+  });
+  const nice = options.parsed(
+    "nice",
+    (text) => (/^(?:[-+]?\d+)?$/.test(text) ? Number(text || 100) : null),
+    "a whole number",
+  );
+  const pools = options.text("partition")?.split(",") ?? [undefined];
+  const [preferred, ...others] = shapes(options).flatMap((shape) =>
+    pools.map((pool) => defined({ pool, ...shape })),
+  );
+  const after = readDependencies(options).filter((one) => one !== SINGLETON);
+  return defined({
+    name: nativeName(options.text("job-name") ?? ""),
+    ...preferred,
+    alternatives: others.length === 0 ? undefined : others.slice(0, ALTERNATIVES_MAX),
+    time: seconds === Infinity ? undefined : `${seconds / 60}m`,
+    priority: nice && clamp(-nice, -PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX),
+    begin,
+    deadline,
+    after: after.length === 0 ? undefined : after,
+  });
+}
+
+/** All nodes of a gang are equal, so each gets what the one with the most tasks needs. */
+function shapes(options: Options) {
+  const asked = readResources(options);
+  const isExclusive = options.text("exclusive") === "";
+  return nodeCounts(asked).map((nodeCount) => {
+    const tasks = Math.ceil((taskCount(asked, nodeCount) ?? nodeCount) / nodeCount);
+    const { cpus, gpus = 0, memoryMiB } = nodeNeeds(asked, nodeCount, tasks);
+    return {
+      nodeCount,
+      ...(isExclusive ? { wholeNodes: true } : { slotsPerNode: cpus }),
+      ...(gpus > 0 && { gpusPerNode: gpus, gpu: asked.gpuType }),
+      ...((gpus > 0 || isExclusive) && { gpuIds: "index" }),
+      ...(memoryMiB > 0 && { resources: { memory: `${memoryMiB}MiB` } }),
+    };
+  });
+}
+
+export const SINGLETON = "singleton";
+/** Slurm's `after` waits for a start, and gpumesh's for an end. */
+const NATIVE_RULES: Readonly<Record<string, string>> = {
+  after: "afterstart",
+  afterany: "after",
+  afterok: "afterok",
+  afternotok: "afternotok",
+};
+
+/** The entries of a native `after`, and `SINGLETON`. Throws a SlurmError. */
+export function readDependencies(options: Options): readonly string[] {
+  let rule = "afterany";
+  return (options.text("dependency")?.match(/[^,]+/g) ?? []).flatMap((item) => {
+    if (item === SINGLETON) return item;
+    const [, own = rule, jobs] =
+      /^(?:(after(?:any|ok|notok)?):)?(\d+(?:_\d+)?(?::\d+(?:_\d+)?)*)$/.exec(item) ?? [];
+    if (jobs === undefined)
+      throw options.error(
+        "dependency",
+        "give singleton, or after, afterany, afterok or afternotok with jobs: afterok:12:13",
+      );
+    rule = own;
+    return jobs.split(":").map((job) => `${NATIVE_RULES[own]}:${job}`);
+  });
+}
+
+/** The options from which a native property comes, the likeliest first. */
+const SOURCES: readonly (readonly [path: RegExp, options: string])[] = [
+  [/pool|cluster/, "partition"],
+  [/nodeCount/, "nodes ntasks gpus"],
+  [/slots/, "cpus-per-task cpus-per-gpu ntasks-per-node ntasks mincpus"],
+  [/gpu/, "gpus-per-node gres gpus-per-task gpus"],
+  [/memory/, "mem mem-per-cpu mem-per-gpu"],
+  [/^after/, "dependency"],
+  [/^array/, "array"],
+  [/^time|^constraints/, "time"],
+  [/^deadline/, "deadline"],
+  [/^begin/, "begin"],
+];
+
+/** The faults of the native job, each with the directive that has caused it. */
+export function errorOfFaults(faults: readonly Fault[], options: Options): SlurmError {
+  const lines = faults.map((fault) => {
+    const name = SOURCES.find(([path]) => path.test(fault.path))?.[1]
+      .split(" ")
+      .find((one) => options.has(one));
+    return name === undefined ? describeFault(fault) : options.error(name, describeFault(fault)).message;
+  });
+  return new SlurmError(lines.join("\n"));
+}
+
+function clamp(value: number, least: number, most: number): number {
+  return Math.min(Math.max(value, least), most);
+}

@@ -1,0 +1,67 @@
+import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../scheduler/jobfile/limits.ts";
+import { VARIABLES_LENGTH_MAX } from "../../scheduler/model/text/environment-limits.ts";
+import type { BatchScript, Environment } from "./batch-script.ts";
+import { OF_NODE, parseExport, pick, SHELL_NAME, type Variables } from "./exports.ts";
+import { SlurmError } from "./getopt.ts";
+
+/** These describe the submitter's machine or another job. They travel only if `--export` names them. */
+const OF_SUBMITTER =
+  /^(?:SLURMD?_(?!MPI_TYPE|KILL_BAD_EXIT|LABELIO|UNBUFFEREDIO|OVERLAP|WAIT)|SBATCH_SCRIPT_|(?:TMPDIR|USER|LOGNAME|HOSTNAME|XDG_RUNTIME_DIR|CUDA_DEVICE_ORDER|(?:NCCL|GLOO)_SOCKET_IFNAME|NCCL_IB_HCA|UCX_NET_DEVICES)$)/;
+/** These would hide the programs of a container's image. */
+const OF_FILE_SYSTEM =
+  /^(?:CONDA_|(?:\w*PATH(?<!_PATH)|\w*LIBRARY_PATH|LD_PRELOAD|HOME|CUDA_HOME|PYTHONHOME|VIRTUAL_ENV|BASH_ENV|OPAL_PREFIX)$)/;
+/** The node's own values start the job, and `batch.sh` then combines them with the submitter's. */
+const COMBINED: ReadonlySet<string> = new Set(["PATH", "HOME", "PYTHONPATH"]);
+
+/** Two UTF-16 units at most for each character, so a piece fits into one secret. */
+const SCRIPT_PIECE = new RegExp(`[^]{1,${TEXT_LENGTH_MAX / 2}}`, "gu");
+
+/** The script and the submitter's variables, as the job's secrets: both may hold tokens. Throws a SlurmError. */
+export function packSubmitted(
+  { text, options }: BatchScript,
+  caller: Environment,
+  inContainer: boolean,
+): Variables {
+  const asked = options.text("export") ?? "ALL";
+  const { all, named } = parseExport(asked, caller);
+  const implied = pick(
+    caller,
+    (name) =>
+      (all || name === "HOME") && !OF_SUBMITTER.test(name) && !(inContainer && OF_FILE_SYSTEM.test(name)),
+  );
+  const variables = Object.entries(
+    pick({ ...implied, ...named }, (name) => SHELL_NAME.test(name) && !OF_NODE.test(name)),
+  );
+  const pieces = (text.match(SCRIPT_PIECE) ?? []).map(
+    (piece, nth) => [`SBATCH_SCRIPT_${nth}`, piece] as const,
+  );
+  const refuse = (why: string): SlurmError =>
+    new SlurmError(`${why}: unset what the job does not need, or name its variables in --export`);
+  for (const [name, value] of variables)
+    if (value.length > TEXT_LENGTH_MAX)
+      throw refuse(`your variable ${name} has more than ${TEXT_LENGTH_MAX} characters`);
+  if (variables.length > VARIABLES_MAX || variables.flat().join("").length > VARIABLES_LENGTH_MAX)
+    throw refuse(
+      `your environment has more than ${VARIABLES_MAX} variables or ${VARIABLES_LENGTH_MAX} characters`,
+    );
+  return {
+    ...Object.fromEntries(
+      variables.map(([name, value]) => [COMBINED.has(name) ? `SBATCH_${name}` : name, value]),
+    ),
+    ...Object.fromEntries(pieces),
+    ...(options.has("export") && !/^all$/i.test(asked) && { SLURM_EXPORT_ENV: asked }),
+  };
+}
+
+/** Leaves some of a job's secrets for the script. */
+const VARIABLES_MAX = LIST_ENTRIES_MAX - 100;
+
+/** The script among a job's secrets, and the names of the variables that hold it. */
+export function unpackScript(secrets: Environment): {
+  readonly text: string;
+  readonly names: readonly string[];
+} {
+  const names: string[] = [];
+  while (`SBATCH_SCRIPT_${names.length}` in secrets) names.push(`SBATCH_SCRIPT_${names.length}`);
+  return { text: names.map((name) => secrets[name]).join(""), names };
+}

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
+import { readBatchScript } from "../../slurm/model/batch-script.ts";
+import { SlurmError } from "../../slurm/model/getopt.ts";
+import { nativeJob } from "../../slurm/model/native-job.ts";
+import { Options } from "../../slurm/model/options.ts";
+
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
+const rows = read("../../../shared/data/sbatch/sbatch-survey.tsv")
+  .trimEnd()
+  .split("\n")
+  .slice(1)
+  .map((line) => line.split("\t"));
+/** Templates have these where their user must fill in a value. */
+const PLACEHOLDER = /\{\}|<partition>|\$NUM_NODES|your_own_\w+/g;
+
+function isAccepted(directives: string, steps: string): boolean {
+  try {
+    const script = readBatchScript(
+      "a.sbatch",
+      `#!/bin/sh\n#SBATCH ${directives.replaceAll("=VALUE", "=value")}`,
+      {},
+    );
+    const step = new Options("srun");
+    for (const word of steps.split(" ")) if (word.startsWith("--")) step.read([word]);
+    const { kind } = parseJobFile(JSON.stringify(nativeJob(script, 0)));
+    return kind === "job" && script.options.warnings.length + step.warnings.length === 0;
+  } catch (error) {
+    if (error instanceof SlurmError) return false;
+    throw error;
+  }
+}
+
+it("accepts the options of as many public scripts as the manual says", () => {
+  const filledIn = rows.filter(([, , , directives = "", steps = ""]) =>
+    isAccepted(directives.replaceAll(PLACEHOLDER, "1"), steps),
+  );
+  const templates = filledIn.filter(([, , , directives = "", steps = ""]) => !isAccepted(directives, steps));
+  const page = read("../../docs/from-slurm.md").replaceAll("\n", " ");
+  const said = /(\d+) of (\d+) public scripts.*? (\d+) of them are templates/
+    .exec(page)
+    ?.slice(1)
+    .map(Number);
+  expect(said).toEqual([filledIn.length, rows.length, templates.length]);
+});
