@@ -11,6 +11,7 @@ import { readGpuUsers } from "../agent/gpus/gpu-users.ts";
 import type { Lease } from "../agent/link/lease.ts";
 import { findNetwork } from "../agent/network/find-network.ts";
 import { JobFilesService } from "../agent/output/job-files-service.ts";
+import { serveSlurmCommands } from "../../slurm/node/serve.ts";
 import { ShellRequests } from "../agent/remote-shell/shell-requests.ts";
 import { ExecSessions } from "../agent/tunnel/exec-sessions.ts";
 import { NodeCommands } from "../agent/tunnel/node-commands.ts";
@@ -299,6 +300,8 @@ export class Daemon {
     const shell = new ShellRequests({ agent, peers: this.#peers, self: this.#config.name, folder });
     this.#stopBeforeRaft.push(() => shell.stop());
     await shell.start();
+    const mesh = { peers: this.#peers, leaderName: (): string | null => this.#leaderName() };
+    this.#stopBeforeRaft.push(await serveSlurmCommands(agent, mesh, folder));
   }
 
   #createHttpService(): HttpService {

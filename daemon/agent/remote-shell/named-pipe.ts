@@ -7,10 +7,17 @@ import { hasErrorCode } from "../../../runtime/errors.ts";
  *
  * @param owner uid that must own the pipe; null for this process's own
  */
-export function openPipe(path: string, end: "reader" | "writer", owner: number | null): number | null {
-  const { O_RDONLY, O_WRONLY, O_NONBLOCK, O_NOFOLLOW } = constants;
+export function openPipe(
+  path: string,
+  end: "reader" | "writer" | "both",
+  owner: number | null,
+): number | null {
+  const { O_RDONLY, O_WRONLY, O_RDWR, O_NONBLOCK, O_NOFOLLOW } = constants;
   try {
-    const fd = openSync(path, (end === "reader" ? O_RDONLY : O_WRONLY) | O_NONBLOCK | O_NOFOLLOW);
+    const fd = openSync(
+      path,
+      { reader: O_RDONLY, writer: O_WRONLY, both: O_RDWR }[end] | O_NONBLOCK | O_NOFOLLOW,
+    );
     const found = fstatSync(fd);
     if (found.isFIFO() && (owner === null || found.uid === owner)) return fd;
     closeSync(fd);

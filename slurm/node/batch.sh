@@ -1,0 +1,68 @@
+# shellcheck shell=sh disable=SC2154
+# Runs a batch script. The daemon's answer (batch.ts) sets gm_in, gm_out, gm_err, gm_mode and gm_time_signal.
+
+# gm_batch COMMAND...
+gm_batch() {
+  gm_combine_variables
+  # The output goes to its files as on Slurm, and from there to the job's logs.
+  exec 5</dev/null 6</dev/null
+  for gm_file in "$gm_out" "$gm_err"; do
+    gm_open "$gm_file" "$gm_mode" || gm_fail "cannot write $gm_file on $GPUMESH_NODE: change --output or --error"
+  done
+  [ -r "$gm_in" ] || gm_fail "cannot read $gm_in on $GPUMESH_NODE: change --input"
+  if gm_is_plain "$gm_out"; then exec 5<"$gm_out"; fi
+  if gm_is_plain "$gm_err" && [ "$gm_err" != "$gm_out" ]; then exec 6<"$gm_err"; fi
+  gm_copy_output >/dev/null 2>&1
+  gm_keep_copying &
+  gm_copier=$!
+  [ -z "$gm_time_signal" ] || until "$GPUMESH_BIN/slurm/time-limit" "$gm_time_signal"; do sleep 1; done 2>/dev/null &
+
+  trap : TERM
+  # In the foreground, because a background child ignores INT and QUIT.
+  { (gm_become "$@"); gm_code=$?; } 3>&2 2>/dev/null
+  rm -f "$gm_dir/script" "$gm_dir/slurm_script"
+  # In the grace period, tasks may outlive the script.
+  while [ -s "$GPUMESH_STOP_FILE" ] && gm_exists "$gm_dir"/*.step; do sleep 0.2; done 2>/dev/null
+  { kill -s USR1 "$gm_copier" && wait "$gm_copier"; } 2>/dev/null
+  (trap '' TERM && gm_copy_output)
+  exit "$gm_code"
+}
+
+gm_become() {
+  exec 2>&3 3>&- 5<&- 6<&-
+  exec <"$gm_in" >>"$gm_out" 2>>"$gm_err"
+  read -r gm_pid _ </proc/self/stat
+  echo "$gm_pid" >"$gm_dir/script"
+  export SLURM_TASK_PID="$gm_pid"
+  exec "$@"
+}
+
+gm_combine_variables() {
+  PATH=$GPUMESH_BIN/slurm/bin:${SBATCH_PATH:+$SBATCH_PATH:}$PATH
+  PYTHONPATH=${SBATCH_PYTHONPATH:+$SBATCH_PYTHONPATH:}$PYTHONPATH
+  [ ! -w "$SBATCH_HOME" ] || HOME=$SBATCH_HOME
+  unset SBATCH_PATH SBATCH_PYTHONPATH SBATCH_HOME
+  export SLURM_JOB_USER="$USER" SLURM_TMPDIR="$GPUMESH_JOB_TEMP"
+  export SLURM_SUBMIT_DIR="${SLURM_SUBMIT_DIR:-$GPUMESH_WORKING_DIRECTORY}"
+  [ -z "$CUDA_VISIBLE_DEVICES" ] || export SLURM_JOB_GPUS="$CUDA_VISIBLE_DEVICES"
+}
+
+# False for /dev/stdout, which is the log itself.
+gm_is_plain() {
+  [ -f "$1" ] && [ ! -h "$1" ]
+}
+
+gm_copy_output() {
+  cat <&5
+  cat <&6 >&2
+}
+
+gm_keep_copying() {
+  trap '' TERM
+  trap 'kill -s KILL "$!" 2>/dev/null; exit' USR1
+  while :; do
+    sleep 1 &
+    wait "$!"
+    gm_copy_output
+  done
+}

@@ -1,0 +1,75 @@
+import { chmod, copyFile, mkdir, rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Agent } from "../../daemon/agent/agent.ts";
+import { controlOwnJob } from "../../daemon/agent/own-job.ts";
+import type { PartRunner } from "../../daemon/agent/part/part-runner.ts";
+import { untilFolderShows } from "../../daemon/executor/folder-watch.ts";
+import type { PartCalls } from "./part-calls.ts";
+
+const CLIENT = new URL("./client.sh", import.meta.url);
+/** The names of client.sh. Only those in `bin` are on a job's PATH. */
+const NAMES = [
+  ...["sbatch", "srun", "squeue", "scancel", "sacct", "sinfo", "scontrol"].map((name) => `bin/${name}`),
+  "batch",
+  "rsh",
+  "time-limit",
+  "preempt",
+];
+/** For calls that the bell did not announce, and for steps whose srun was killed. */
+const LOOK_INTERVAL_MS = 1_000;
+
+/** Gives Slurm's commands to the jobs that sbatch has made, and answers them. Returns the stop function. */
+export async function serveSlurmCommands(
+  agent: Agent,
+  mesh: Parameters<typeof controlOwnJob>[0],
+  bin: string,
+): Promise<() => void> {
+  const folder = join(bin, "slurm");
+  await install(folder);
+  const stopped = new AbortController();
+  const served = new Map<PartRunner, PartCalls>();
+  const look = async (): Promise<undefined> => {
+    const parts = new Set([...agent.parts()].filter(runsBatchScript));
+    for (const [part, calls] of served) if (!parts.has(part) && served.delete(part)) calls.close();
+    for (const part of parts) {
+      // Most meshes never need this code.
+      const loaded = await import("./part-calls.ts");
+      if (stopped.signal.aborted) return;
+      const calls =
+        served.get(part) ?? new loaded.PartCalls(part, (action) => controlOwnJob(mesh, part.entry, action));
+      served.set(part, calls);
+      await calls.look();
+    }
+  };
+  untilFolderShows(folder, look, { pollMs: LOOK_INTERVAL_MS, signal: stopped.signal }).catch(() => undefined);
+  return () => {
+    stopped.abort();
+    for (const calls of served.values()) calls.close();
+  };
+}
+
+function runsBatchScript({
+  entry: {
+    kind,
+    spec: { toolkit },
+  },
+}: PartRunner): boolean {
+  return (
+    kind === "started" && toolkit.kind === "customToolkit" && toolkit.commandLine.includes("/slurm/batch")
+  );
+}
+
+/** Each file is replaced in one step, because a running job may start it now. */
+async function install(folder: string): Promise<void> {
+  await mkdir(join(folder, "bin"), { recursive: true });
+  for (const path of [folder, join(folder, "bin")]) await chmod(path, 0o755);
+  const next = join(folder, "next");
+  for (const name of NAMES) {
+    await copyFile(CLIENT, next);
+    await chmod(next, 0o755);
+    await rename(next, join(folder, name));
+  }
+  await writeFile(join(folder, "bell"), "");
+  // Jobs may run as any user. A write to the bell only makes the daemon look for calls.
+  await chmod(join(folder, "bell"), 0o622);
+}

@@ -1,0 +1,129 @@
+# shellcheck shell=sh disable=SC2154
+# srun itself: starts a step's tasks on its nodes, passes signals on, and waits. The daemon's answer (srun.ts) sets
+# gm_tasks to the shell code of the tasks, and the variables that tasks.sh lists.
+
+# gm_srun NODE...
+gm_srun() {
+  gm_nodes=$*
+  mkfifo "$gm_call.exits"
+  exec 6<&0 7<>"$gm_call.exits" 8<"$gm_call.alive"
+  gm_outlive <&8 >/dev/null 2>&1 6<&- 9>&- &
+  # shellcheck disable=SC2064 # The name is meant to be expanded now.
+  for gm_name in USR1 USR2 ALRM; do trap "gm_tell gm_signal $gm_name" "$gm_name"; done
+  trap 'gm_tell gm_end TERM' TERM HUP INT QUIT
+  gm_redirect_step || gm_fail "cannot write the step's output: change --output or --error"
+
+  if gm_is_mpi; then
+    gm_left=1
+    gm_report gm_mpirun <&6 9>&- &
+  else
+    gm_left=$#
+    gm_spool_input
+    for gm_node; do gm_attend "$#" 6<&- 9>&- & done
+  fi
+  exec 6<&-
+
+  gm_highest=0
+  while [ "$gm_left" -gt 0 ]; do
+    read -r gm_code <&7 || continue
+    gm_left=$((gm_left - 1))
+    [ "$gm_code" -le "$gm_highest" ] || gm_highest=$gm_code
+    [ "$gm_left" = 0 ] || gm_after_exit
+  done
+  # shellcheck disable=SC2086 # Either may be absent.
+  kill $gm_timer $gm_spooler 2>/dev/null
+  echo >&9
+  gm_release
+  exit "$gm_highest"
+}
+
+gm_after_exit() {
+  if [ -n "$gm_kill_on_bad_exit" ] && [ "$gm_code" != 0 ]; then
+    gm_kill_on_bad_exit=
+    gm_tell gm_end TERM
+  elif [ -n "$gm_wait" ] && [ -z "$gm_timer" ]; then
+    (exec >/dev/null 2>&1 8<&- 9>&- && sleep "$gm_wait" && gm_tell gm_end KILL) &
+    gm_timer=$!
+  fi
+}
+
+# gm_tell FUNCTION SIGNAL: calls a function of signals.sh on the step's nodes.
+# shellcheck disable=SC2086
+gm_tell() {
+  (exec >/dev/null 2>&1 8<&- 9>&- && gm_on "$1 $2 $gm_id" $gm_nodes) &
+}
+
+# Kills the tasks if srun ends without writing its last line.
+gm_outlive() {
+  trap '' TERM HUP USR1 USR2
+  read -r _ && return
+  gm_tell gm_end KILL
+  wait
+  gm_release
+}
+
+gm_release() {
+  rm -f "$gm_call".alive "$gm_call".step "$gm_call".exit* "$gm_call".in*
+  : >"$GPUMESH_BIN/slurm/bell"
+}
+
+# Runs the tasks of gm_node. With several nodes, a piece of one's output could end in the middle of a line.
+gm_attend() {
+  trap '' TERM HUP USR1 USR2
+  if [ "$1" -gt 1 ] && [ -n "$gm_buffered" ]; then gm_in_lines "" "" gm_call_node; else gm_call_node; fi
+  cat "$gm_call.exit-$gm_node" >&7 2>/dev/null || echo 1 >&7
+}
+
+gm_call_node() {
+  trap '' TERM
+  printf '%s\n' "$gm_tasks" "gm_run_node $gm_input_node" | "$GPUMESH_BIN/gpumesh-rsh" "$gm_node" -
+  echo "$?" >"$gm_call.exit-$gm_node"
+}
+
+gm_report() {
+  trap : TERM
+  ("$@")
+  echo "$?" >&7
+}
+
+# Each task reads stdin at its own pace, from a file of at most 256 MiB.
+gm_spool_input() {
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef.
+  [ -z "$gm_own_input" ] && ! [ /proc/self/fd/6 -ef /dev/null ] || return 0
+  gm_input_node=$GPUMESH_NODE
+  : >"$gm_call.in"
+  (
+    exec >>"$gm_call.in" 8<&- 9>&-
+    (trap '' XFSZ && ulimit -f 524288 && exec cat <&6 2>/dev/null) &
+    trap 'kill "$!" 2>/dev/null; exit' TERM
+    wait "$!" || echo "srun: error: stdin was cut off, its limit is 256 MiB: name a file with --input" >&2
+    : >"$gm_call.in.eof"
+  ) &
+  gm_spooler=$!
+}
+
+# Without --mpi, a program that is linked with MPI gets it, as on a cluster with MpiDefault=pmix.
+gm_is_mpi() {
+  case $gm_mpi in
+    yes) ;;
+    linked) gm_links 'libmpi(ch)?' ;;
+    *) return 1 ;;
+  esac
+}
+
+gm_links() {
+  ldd "$(command -v "$gm_program" || echo "./$gm_program")" | grep -qE "$1[.]so"
+} 2>/dev/null
+
+# mpirun reaches the other nodes by the command `rsh` (remote-shell.ts), which takes SRUN_TASKS along.
+gm_mpirun() {
+  command -v mpirun >/dev/null || gm_fail "MPI steps start through mpirun, which is not on PATH; without MPI, give --mpi=none"
+  # Debian installs both MPIs side by side.
+  gm_links libmpich && gm_launcher=$(command -v mpirun.mpich) || gm_launcher=mpirun
+  gm_hosts=$TMPDIR/$gm_id
+  gm_write_hosts "$gm_hosts" "$gm_hosts.mpich" || exit
+  export OMPI_MCA_orte_default_hostfile="$gm_hosts" PRTE_MCA_prte_default_hostfile="$gm_hosts"
+  export HYDRA_HOST_FILE="$gm_hosts.mpich" I_MPI_HYDRA_HOST_FILE="$gm_hosts.mpich" SRUN_TASKS="$gm_tasks"
+  # shellcheck disable=SC2016
+  exec "$gm_launcher" -np "$gm_task_count" -bind-to none -map-by slot /bin/sh -c 'eval "$SRUN_TASKS"; gm_run_rank' 6<&- 7<&- 8<&-
+}

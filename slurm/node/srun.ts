@@ -1,0 +1,160 @@
+import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { asText } from "../model/allocation.ts";
+import { parseExport, pick, type Variables } from "../model/exports.ts";
+import { SlurmError } from "../model/getopt.ts";
+import { distributionOf, stepVariables, type Step, type StepNode } from "../model/step.ts";
+import { parseTimeLimit, TIME_FORMATS } from "../model/time-limit.ts";
+import type { Call } from "./call.ts";
+import {
+  assign,
+  carryVariables,
+  enterCode,
+  fileWord,
+  hostFilesCode,
+  printCode,
+  readFunctions,
+  SIGNALS,
+  STREAMS,
+} from "./shell-code.ts";
+
+const SRUN = readFunctions(new URL("./srun.sh", import.meta.url));
+const TASKS = readFunctions(new URL("./tasks.sh", import.meta.url));
+/** The code of the tasks travels in one variable, for which Linux allows 131,072 bytes. */
+const TASKS_CODE_BYTES_MAX = 128_000;
+
+export interface PlacedStep extends Step {
+  readonly id: number;
+  readonly nodes: readonly StepNode[];
+}
+
+/** The answer to `srun`: see srun.sh. Throws a SlurmError. */
+export function srunCode(call: Call, step: PlacedStep): string {
+  const { options, nodes } = step;
+  const tasks = tasksCode(call, step);
+  if (Buffer.byteLength(tasks) > TASKS_CODE_BYTES_MAX)
+    throw new SlurmError(
+      "the step's command and the variables that the script has set are too long: at most about 100 kB",
+    );
+  const hosts =
+    distributionOf(options) === "cyclic"
+      ? "gm_fail 'an MPI step needs --distribution=block'"
+      : hostFilesCode(
+          nodes.map((one) => [one.node, one.tasks.length]),
+          '"$1"',
+          '"$2"',
+        );
+  return [
+    printCode(options.warnings.map((text) => `srun: warning: ${text}\n`).join(""), "&2"),
+    `gm_tasks=${quote(tasks)}; eval "$gm_tasks"`,
+    SRUN,
+    `gm_redirect_step() { ${redirectCode(call, step, "step")}; }`,
+    `gm_write_hosts() { ${hosts}; }`,
+    `gm_srun ${nodes.map(({ node }) => quote(node.name)).join(" ")}`,
+  ].join("\n");
+}
+
+/** See tasks.sh. It is the same for all nodes. */
+function tasksCode(call: Call, step: PlacedStep): string {
+  const {
+    options,
+    nodes,
+    command: [program, ...words],
+  } = step;
+  const count = nodes.reduce((sum, { tasks }) => sum + tasks.length, 0);
+  const limit = options.parsed("time", parseTimeLimit, TIME_FORMATS);
+  const sharesOutput = !namesTask(options.text("output") ?? "");
+  const { code, prefix } = carryVariables(call, {
+    ...exported(call, step),
+    ...stepVariables(step.id, nodes, options),
+  });
+  return [
+    SIGNALS,
+    STREAMS,
+    TASKS,
+    assign({
+      gm_id: call.id,
+      gm_program: program,
+      gm_task_count: count,
+      gm_label_width: options.has("label") && String(count - 1).length,
+      gm_buffered: count > 1 && sharesOutput && !options.has("unbuffered"),
+      gm_kill_on_bad_exit: (options.text("kill-on-bad-exit") ?? "0") !== "0",
+      gm_wait: options.count("wait", 0) || undefined,
+      gm_time_limit: limit !== Infinity && limit,
+      gm_own_input: !/^(?:all|\d+)$/.test(options.text("input") ?? "all"),
+      gm_mpi: mpiOf(step, count),
+    }),
+    `case $GPUMESH_NODE in\n${nodes.map((node, nth) => nodeCase(node, nth, options.count("cpus-per-task"))).join("")}esac`,
+    `gm_enter() { ${enterCode(call)} && cd -- ${quote(options.text("chdir") ?? ".")}; }`,
+    `gm_redirect_task() { ${redirectCode(call, step, "task")} && ${inputCode(call, step)}; }`,
+    `gm_exec() {\n${code}\ngm_export_node; gm_settle; exec ${prefix}"$gm_program" ${words.map(quote).join(" ")}\n}`,
+  ].join("\n");
+}
+
+function nodeCase({ node, tasks }: StepNode, nth: number, cpusPerTask = Infinity): string {
+  const own = assign({
+    gm_node_id: nth,
+    gm_address: node.address,
+    gm_node_tasks: tasks.map(({ rank, gpus }) => `${rank}:${gpus.join(",")}`).join(" "),
+  });
+  const variables = asText({
+    SLURM_NODEID: nth,
+    SLURMD_NODENAME: node.address,
+    SLURM_CPUS_ON_NODE: Math.min(node.cpus, tasks.length * cpusPerTask),
+    SLURM_GPUS_ON_NODE: node.gpus === 0 ? undefined : new Set(tasks.flatMap(({ gpus }) => gpus)).size,
+    SLURM_GTIDS: tasks.map(({ rank }) => rank).join(","),
+  });
+  return `${quote(node.name)}) ${own}; gm_export_node() { export ${assign(variables)}; } ;;\n`;
+}
+
+/** Whatever `--export` says, a task keeps Slurm's variables, gpumesh's settings, and a PATH. */
+function exported({ environment, settings }: Call, { options }: Step): Variables {
+  const { all, named } = parseExport(options.text("export") ?? "ALL", environment);
+  return {
+    ...pick(environment, (name) => all || name in settings || /^(?:SLURM|PATH$)/.test(name)),
+    ...named,
+  };
+}
+
+/** `linked` leaves it to the program's libraries. */
+function mpiOf({ options }: Step, tasks: number): "yes" | "no" | "linked" {
+  const type = options.parsed(
+    "mpi",
+    (text) => /^(?:none|pmi2|pmix(?:_v\d)?)$/.exec(text)?.[0] ?? null,
+    "pmix, pmi2 or none",
+  );
+  if (type === undefined) return tasks > 1 ? "linked" : "no";
+  return type === "none" ? "no" : "yes";
+}
+
+/** srun itself writes a file for all tasks, because several nodes cannot safely append to one. */
+function redirectCode(call: Call, step: PlacedStep, writer: "step" | "task"): string {
+  const { options } = step;
+  const output = options.text("output");
+  const redirects = [output, options.text("error") ?? output].flatMap((pattern, nth) => {
+    if (pattern === undefined || pattern === "all" || /%\d{0,9}[tnN]/.test(pattern) !== (writer === "task"))
+      return [];
+    // Tasks of one node would empty their file while the others write.
+    const mode = writer === "task" && !namesTask(pattern) ? "append" : (options.text("open-mode") ?? "");
+    const file = stepFile(call, step, pattern);
+    return [`gm_open ${file} ${quote(mode)} && exec ${nth + 1}>>${file}`];
+  });
+  return [":", ...redirects].join(" && ");
+}
+
+function inputCode(call: Call, step: PlacedStep): string {
+  const input = step.options.text("input") ?? "all";
+  if (input === "all") return ":";
+  if (/^\d+$/.test(input)) return `{ [ "$gm_rank" = ${input} ] || exec </dev/null; }`;
+  const file = stepFile(call, step, input);
+  return `[ -r ${file} ] && exec <${file}`;
+}
+
+function stepFile({ allocation, environment }: Call, { id }: PlacedStep, pattern: string): string {
+  return /^(?:none)?$/.test(pattern)
+    ? "/dev/null"
+    : fileWord(pattern, allocation, environment["SLURM_JOB_NAME"] ?? "", id);
+}
+
+function namesTask(pattern: string): boolean {
+  return /%\d{0,9}t/.test(pattern);
+}

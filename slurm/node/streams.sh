@@ -1,0 +1,48 @@
+# shellcheck shell=sh
+# Copies the input and output of tasks.
+
+# gm_lines LABEL END_FILE: writes whole lines, so that those of several tasks do not mix. As Slurm does, it writes a long
+# line in pieces of 1,024 bytes: a progress bar never ends its line. Only bash can do that. A process that a task has left
+# may keep the pipe open, so a line that ends with ^D ends the copy, once END_FILE exists.
+# shellcheck disable=SC2016
+gm_lines() {
+  trap '' TERM
+  gm_shell=/bin/bash
+  [ -x "$gm_shell" ] || gm_shell=/bin/sh
+  exec env -i "$gm_shell" -c '
+    label=$1 end=$(printf "\4")
+    while IFS= read -r ${BASH_VERSION:+-n 1024} line; do
+      case $line in *"$end") [ ! -e "$2" ] || { line=${line%?}; break; } ;; esac
+      if [ -n "$BASH_VERSION" ] && [ "${#line}" = 1024 ]; then
+        printf %s "$label$line" || exit
+        label=
+      else
+        printf "%s\n" "$label$line" || exit
+        label=$1
+      fi
+    done
+    [ -z "$line" ] || printf "%s${1:+\\n}" "$label$line"' lines "$@"
+}
+
+# gm_in_lines LABEL END_FILE COMMAND...: both streams of the command go through gm_lines.
+gm_in_lines() {
+  gm_label=$1 gm_end_file=$2
+  shift 2
+  {
+    trap : TERM
+    "$@" 2>&1 >&4 4>&- | gm_lines "$gm_label" "$gm_end_file" >&2 4>&-
+  } 4>&1 | gm_lines "$gm_label" "$gm_end_file"
+}
+
+# gm_follow FILE [END_FILE]: prints a growing file, until FILE.eof or END_FILE exists or the file is removed.
+# shellcheck disable=SC2094 # The file is only read.
+gm_follow() {
+  while [ -e "$1" ] && [ ! -e "$1.eof" ] && [ ! -e "$2" ]; do cat && sleep 0.2 || return; done
+  cat
+} <"$1"
+
+# gm_open FILE MODE: makes a file for output, and empties it unless the mode is `append`.
+gm_open() {
+  case $1 in ?*/*) [ -d "${1%/*}" ] || mkdir -p -- "${1%/*}" ;; esac
+  true >>"$1" && { [ "$2" = append ] || [ -h "$1" ] || true >"$1"; }
+} 2>/dev/null
