@@ -219,7 +219,7 @@ describe("faults", () => {
     ],
     [
       "#!/bin/bash\n#SBATCH --nodes=2\nsrun hostname",
-      "job file: found a script; allowed: YAML or JSON; gpumesh run",
+      "job file: found a script; allowed: YAML or JSON; submit a batch script by itself",
     ],
     ["#!/bin/sh\nfor a in 1: do\n\t- b: [", "job file: found a script"],
     [

@@ -23,7 +23,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     ...(array === null ? [] : [["tasks", membersOf(array)] as const]),
     ...(array?.items ? [["progress", describeItems(array.items)] as const] : []),
     ...(job.trial === null ? [] : [["sweep", `${job.trial.sweepId}: ${parametersOf(job)}`] as const]),
-    ...(job.secrets.length === 0 ? [] : [["secrets", job.secrets.join(", ")] as const]),
+    ...(job.secrets.length === 0 ? [] : [["secrets", describeSecrets(job.secrets)] as const]),
     ...(job.removedAtMs === 0
       ? []
       : [["removed", `${instant(job.removedAtMs)} by ${job.removedBy}, with its files`] as const]),
@@ -143,4 +143,13 @@ function attemptRows(attempt: Attempt): readonly (readonly string[])[] {
     ...(index === 0 ? whole : whole.map(() => " ")),
     (index === 0 ? attempt.reason : "") || part.activity || (index === 0 ? "" : " "),
   ]);
+}
+
+const SECRETS_NAMED_MAX = 12;
+
+/** A batch script has one for each of its submitter's variables. */
+function describeSecrets(names: readonly string[]): string {
+  return names.length <= SECRETS_NAMED_MAX
+    ? names.join(", ")
+    : `${names.length} variables; --output json lists them`;
 }

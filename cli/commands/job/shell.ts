@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { quoteWord } from "../../../scheduler/launch/shell.ts";
 import type { Mesh } from "../../client/client.ts";
-import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
+import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { A_SHELL, runExecSession } from "./exec-session.ts";
@@ -31,34 +31,42 @@ export function addShellCommand(program: Command, bind: Bind): void {
     .command("shell")
     .description("open a shell with GPUs of its own; they are free again when you leave it")
     .option("--idle <duration>", "end it when nothing was typed or printed for this time (default: 30m)");
-  bind<ShellFlags>(addJobOptions(command), async (cli, options) => {
-    const { idle = "30m" } = options;
-    const idleMs = spanOf("--idle", idle);
-    if (idleMs === 0 || idleMs > IDLE_MS_MAX)
-      throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
-    const customToolkitSettings = { commandLine: KEEP_PLACE };
-    const { workdir: _, ...others } = withCallerValues(cli, options);
-    const document = {
-      name: "shell",
-      onNodeLost: "fail",
-      hangAfter: "never",
-      ...jobProperties(others),
-      customToolkitSettings,
-    };
-    return withMesh(cli, options, async (mesh) => {
-      const place = await findWorkingDirectory(cli, mesh, requestFromOptions(cli, options, ""));
-      const jobFile = JSON.stringify(withPlace(document, place));
-      const submitted = await mesh.submit(jobFile, {
-        secrets: await ownSecrets(cli, jobFile),
-        ...(place.kind === "copy" && { code: place.code }),
-      });
-      if (submitted.kind === "faults")
-        return printFaults(cli, { output: "table" }, { faults: faultsOfOptions(submitted.faults, options) });
-      notePlace(cli, place);
-      return (await begun(cli, mesh, submitted.jobId))
-        ? use(cli, mesh, submitted.jobId, idleMs)
-        : EXIT.interrupted;
+  bind<ShellFlags>(addJobOptions(command), (cli, options) => openShell(cli, options));
+}
+
+/** @param properties of the job file, over those of the options */
+export async function openShell(
+  cli: Cli,
+  options: ShellFlags & GlobalOptions,
+  properties: object = {},
+): Promise<number> {
+  const { idle = "30m" } = options;
+  const idleMs = spanOf("--idle", idle);
+  if (idleMs === 0 || idleMs > IDLE_MS_MAX)
+    throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
+  const customToolkitSettings = { commandLine: KEEP_PLACE };
+  const { workdir: _, ...others } = withCallerValues(cli, options);
+  const document = {
+    name: "shell",
+    onNodeLost: "fail",
+    hangAfter: "never",
+    ...jobProperties(others),
+    ...properties,
+    customToolkitSettings,
+  };
+  return withMesh(cli, options, async (mesh) => {
+    const place = await findWorkingDirectory(cli, mesh, requestFromOptions(cli, options, ""));
+    const jobFile = JSON.stringify(withPlace(document, place));
+    const submitted = await mesh.submit(jobFile, {
+      secrets: await ownSecrets(cli, jobFile),
+      ...(place.kind === "copy" && { code: place.code }),
     });
+    if (submitted.kind === "faults")
+      return printFaults(cli, { output: "table" }, { faults: faultsOfOptions(submitted.faults, options) });
+    notePlace(cli, place);
+    return (await begun(cli, mesh, submitted.jobId))
+      ? use(cli, mesh, submitted.jobId, idleMs)
+      : EXIT.interrupted;
   });
 }
 

@@ -5,7 +5,10 @@ import { answerAbout, COMMAND_NAMES } from "../../../slurm/model/usage.ts";
 import { NeedsOwnProcess, note, print, type Action, type Bind } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 
-const COMMANDS: Readonly<Record<string, () => Promise<Action<unknown>>>> = {};
+const COMMANDS: Readonly<Record<string, () => Promise<Action<unknown>>>> = {
+  sbatch: async () => (await import("./sbatch.ts")).sbatch,
+  srun: async () => (await import("./srun.ts")).srun,
+};
 
 /** `gpumesh slurm` */
 export function addSlurmCommands(program: Command, bind: Bind): void {

@@ -42,7 +42,7 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
   const check = group
     .command("validate")
     .description(
-      "check a job file, a sweep file, a pool file, or the job files of a pipeline; needs no mesh",
+      "check a job file, a Slurm batch script, a sweep file, a pool file, or the job files of a pipeline; needs no mesh",
     );
   bind<FileOption>(addFiles(check, "YAML or JSON; - for stdin"), async (cli, options, words) => {
     const paths = filesOf(options, words);
@@ -50,7 +50,9 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     const path = fileOf(options, words);
     const { validate } = await import("./validate.ts");
     const text = await readJobFile(cli, path);
-    const checked = await validate(text, dirname(path));
+    const checked = isBatchScript(path, text)
+      ? await (await import("../slurm/script-file.ts")).validateScriptFile(cli, path, text)
+      : await validate(text, dirname(path));
     if (checked.kind === "faults") return printFaults(cli, options, { faults: checked.faults });
     noteOddLetter(cli, path, text);
     for (const line of checked.notes) note(cli, line);
@@ -116,8 +118,16 @@ export function addSubmitOptions(command: Command): Command {
   return addResumeOptions(addCommonOptions(command));
 }
 
+/** A job file may have comments that begin with `#!` or `#SBATCH` too. */
+function isBatchScript(path: string, text: string): boolean {
+  if (!/^\s*#!/.test(text)) return /\.(?:sbatch|slurm|sh)$/.test(path) && /^#SBATCH/m.test(text);
+  return /^#SBATCH/m.test(text) || /^\s*#!.*[/ ](?:ba|da|z)?sh\b/.test(text);
+}
+
 async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: string): Promise<number> {
   const text = await readJobFile(cli, path);
+  if (isBatchScript(path, text))
+    return (await import("../slurm/script-file.ts")).submitScriptFile(cli, options, path, text);
   // Most files are no sweeps, so they need not be parsed here.
   const sweeps = /\bparameters\b/.test(text) ? await import("../sweep/submit-file.ts") : null;
   if (sweeps?.isSweepFile(text)) {
@@ -243,7 +253,8 @@ export function fileOf(options: FileOption, words: readonly string[]): string {
 }
 
 export const ARRAY_HELP = "one job for each index, e.g. 0-999%50 to run at most 50 at one time";
-const FILES_HELP = "job files, as with -f, or one sweep file; a file that is named twice makes two jobs";
+const FILES_HELP =
+  "job files, as with -f, or one sweep file or Slurm batch script; a file that is named twice makes two jobs";
 export const FILE_HELP = "the job file: YAML or JSON, native or Batch AI's job.json; - for stdin";
 
 const nameOf = (path: string): string => (path === "-" ? "stdin" : path);

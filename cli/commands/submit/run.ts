@@ -132,7 +132,7 @@ async function runJob(
 }
 
 /** Decides where the command line starts, and uploads the code and the environment that it needs. */
-async function prepare(
+export async function prepare(
   cli: Cli,
   mesh: Mesh,
   flags: RunFlags,
@@ -214,7 +214,7 @@ function nodeCounts(text: string | undefined): Readonly<Record<string, number>> 
  * Shows the job's state and output until it has ended. The first Ctrl-C cancels the job. The second returns while the
  * job still saves its work.
  */
-async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Promise<number> {
+export async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Promise<number> {
   note(cli, `job ${jobId} is submitted; Ctrl-C cancels it`);
   if (array !== undefined)
     note(

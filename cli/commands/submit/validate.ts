@@ -7,7 +7,7 @@ import type { Fault } from "../../../scheduler/model/fault.ts";
 import { expandFileParameters } from "./file-parameters.ts";
 import { readPipeline, type PipelineFile } from "./pipeline-files.ts";
 
-type Validated =
+export type Validated =
   | { readonly kind: "faults"; readonly faults: readonly Fault[] }
   | {
       readonly kind: "valid";

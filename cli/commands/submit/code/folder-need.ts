@@ -45,7 +45,7 @@ function isInProject(folder: string): boolean {
 }
 
 /** The home folder, the temporary folder and those above them are no projects, whatever lies in them. */
-function isCatchAll(folder: string): boolean {
+export function isCatchAll(folder: string): boolean {
   return [homedir(), tmpdir(), "/"].some(
     (path) => existsSync(path) && `${realpathSync(path)}/`.startsWith(join(folder, "/")),
   );

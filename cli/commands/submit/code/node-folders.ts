@@ -58,13 +58,22 @@ export async function whyMissing(
   return null;
 }
 
-/**
- * Whether every node of the job sees this machine's `path`, and lets the job write there. A folder of the same name
- * proves nothing, so the nodes must find a new one with a random name. Lost nodes and future machines cannot be asked.
- */
+/** `areSharing` for every node of the job. Lost nodes and future machines cannot be asked. */
 export async function isShared(mesh: Mesh, nodes: JobNodes, path: string): Promise<boolean> {
   const { names, unknown } = await findCandidates(mesh, nodes);
-  if (unknown !== null || names.length === 0) return false;
+  return unknown === null && names.length > 0 && areSharing(mesh, names, nodes.runAs, path);
+}
+
+/**
+ * Whether these nodes see this machine's `path`, and let the job write there. A folder of the same name proves nothing, so
+ * the nodes must find a new one with a random name.
+ */
+export async function areSharing(
+  mesh: Mesh,
+  names: readonly string[],
+  runAs: string,
+  path: string,
+): Promise<boolean> {
   let parent = path;
   while (!existsSync(parent)) parent = dirname(parent);
   const probe = await mkdtemp(join(parent, ".gpumesh-probe-")).catch(() => null);
@@ -74,7 +83,7 @@ export async function isShared(mesh: Mesh, nodes: JobNodes, path: string): Promi
     const { mode } = await stat(parent);
     // Some file systems have no modes.
     await chmod(probe, 0o700 | ((mode & 0o022) >> 1)).catch(() => undefined);
-    return (await whyMissing(mesh, names, nodes.runAs, probe)) === null;
+    return (await whyMissing(mesh, names, runAs, probe)) === null;
   } finally {
     await rmdir(probe);
   }

@@ -1,0 +1,54 @@
+import { readBatchScript, type BatchScript } from "../../../slurm/model/batch-script.ts";
+import { SlurmError } from "../../../slurm/model/getopt.ts";
+import { errorOfFaults, nativeJob } from "../../../slurm/model/native-job.ts";
+import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import type { SubmitFlags } from "../submit/job-file.ts";
+import { leaveRunning } from "../submit/leave-running.ts";
+import { validate, type Validated } from "../submit/validate.ts";
+import { submitScript, whereOutputIs } from "./submit-script.ts";
+
+/** `gpumesh job submit train.sbatch` */
+export function submitScriptFile(
+  cli: Cli,
+  flags: GlobalOptions & SubmitFlags,
+  path: string,
+  text: string,
+): Promise<number> {
+  return withScript(cli, path, text, (script) => {
+    if (flags.array !== undefined) script.options.set("array", flags.array);
+    if (flags.name !== undefined) script.options.set("job-name", flags.name);
+    return withMesh(cli, flags, async (mesh) => {
+      const { jobId, isInPlace } = await submitScript(cli, mesh, script, flags);
+      if (!isInPlace) note(cli, whereOutputIs(jobId, script).join("\n"));
+      return leaveRunning(cli, flags, mesh, jobId);
+    });
+  });
+}
+
+/** `gpumesh job validate train.sbatch` */
+export function validateScriptFile(cli: Cli, path: string, text: string): Promise<Validated> {
+  return withScript(cli, path, text, async (script) => {
+    const checked = await validate(JSON.stringify(nativeJob(script, Date.now())), ".");
+    if (checked.kind === "faults") throw errorOfFaults(checked.faults, script.options);
+    return {
+      ...checked,
+      notes: ["a submit adds the working directory, and the script and your variables as secrets"],
+    };
+  });
+}
+
+async function withScript<T>(
+  cli: Cli,
+  path: string,
+  text: string,
+  work: (script: BatchScript) => Promise<T>,
+): Promise<T> {
+  try {
+    const script = readBatchScript(path === "-" ? "sbatch" : path, text, cli.environment);
+    for (const warning of script.options.warnings) note(cli, `warning: ${warning}`);
+    return await work(script);
+  } catch (error) {
+    throw error instanceof SlurmError ? new CliError(error.message, EXIT.usage) : error;
+  }
+}

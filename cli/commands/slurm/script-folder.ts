@@ -1,0 +1,54 @@
+import { existsSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { isWithin } from "../../../scheduler/launch/layout.ts";
+import type { BatchScript } from "../../../slurm/model/batch-script.ts";
+import type { Cli } from "../../cli.ts";
+import type { Mesh } from "../../client/client.ts";
+import { isCatchAll } from "../submit/code/folder-need.ts";
+import { areSharing, findCandidates, type JobNodes } from "../submit/code/node-folders.ts";
+import { requestFromOptions, type PlaceRequest } from "../submit/code/working-directory.ts";
+import { filePath } from "../submit/file-path.ts";
+import type { SubmitFlags } from "../submit/job-file.ts";
+
+/** The script's commands as the guesses of `gpumesh run` take them: without comments, and without srun before a program. */
+export function commandsOf({ text, arguments: words }: BatchScript): string {
+  return `${text.replaceAll(/^[ \t]*#.*|\bsrun(?: +-\S+)*/gm, "")} ${words.join(" ")}`;
+}
+
+/**
+ * Decides between the submitter's folder and a copy, and makes the paths in the script's options fit that place. A home
+ * folder travels only if the script names a file in it.
+ */
+export async function requestFolder(
+  cli: Cli,
+  mesh: Mesh,
+  script: BatchScript,
+  flags: SubmitFlags,
+  nodes: JobNodes,
+): Promise<PlaceRequest> {
+  const { options } = script;
+  const top = resolve(cli.cwd, flags.workdir ?? ".");
+  const start = resolve(top, options.text("chdir") ?? ".");
+  const travels = flags.upload ?? (existsSync(start) && !(await isSharedFolder(mesh, nodes, start)));
+  const folder = travels && isWithin(start, top) && !isCatchAll(top) ? top : start;
+  if (options.has("chdir")) options.set("chdir", relative(folder, start) || ".");
+  for (const name of travels ? ["input", "output", "error"] : []) {
+    const path = options.text(name) ?? "";
+    if (isWithin(path, folder)) options.set(name, relative(start, path));
+  }
+  const request = { ...requestFromOptions(cli, { ...flags, workdir: folder }, commandsOf(script)), nodes };
+  const isNeedless =
+    travels && flags.upload === undefined && isCatchAll(folder) && request.named.length === 0;
+  return isNeedless
+    ? { ...request, workdir: undefined }
+    : { ...request, workdir: filePath(".", folder), upload: travels };
+}
+
+/**
+ * Tools such as submitit work only in a shared folder, so a lost node or a machine that is yet to come must not turn it into
+ * a copy. Two nodes that share it speak for those; a single one may be the submitter's own machine.
+ */
+async function isSharedFolder(mesh: Mesh, nodes: JobNodes, folder: string): Promise<boolean> {
+  const { names, unknown } = await findCandidates(mesh, nodes);
+  return names.length >= (unknown === null ? 1 : 2) && areSharing(mesh, names, nodes.runAs, folder);
+}

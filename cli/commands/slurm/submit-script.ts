@@ -1,0 +1,132 @@
+import { hostname } from "node:os";
+import type { BatchScript } from "../../../slurm/model/batch-script.ts";
+import { errorOfFaults, nativeJob, readDependencies, SINGLETON } from "../../../slurm/model/native-job.ts";
+import type { Options } from "../../../slurm/model/options.ts";
+import { defaultPartition } from "../../../slurm/model/partition.ts";
+import { packSubmitted } from "../../../slurm/model/submitted.ts";
+import type { Cli } from "../../cli.ts";
+import type { Mesh } from "../../client/client.ts";
+import { withJobNumbers } from "../submit/after-names.ts";
+import { variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
+import type { SubmitFlags } from "../submit/job-file.ts";
+import { withOptions, withPlace } from "../submit/over-file.ts";
+import type { Submission } from "../submit/prepare-files.ts";
+import { prepare } from "../submit/run.ts";
+import { commandsOf, requestFolder } from "./script-folder.ts";
+
+export interface ScriptSubmission extends Submission {
+  /** It runs in the submitter's own folder. */
+  readonly isInPlace: boolean;
+}
+
+/** A job that is to be held is submitted with this begin time, so that it cannot start before the hold. */
+const UNTIL_HELD = "9999-01-01T00:00:00Z";
+
+/**
+ * Queues a batch script. Throws a SlurmError.
+ *
+ * @param flags those of `gpumesh job submit`
+ */
+export async function submitScript(
+  cli: Cli,
+  mesh: Mesh,
+  script: BatchScript,
+  flags: SubmitFlags = {},
+): Promise<{ readonly jobId: number; readonly isInPlace: boolean }> {
+  const isHeld = script.options.has("hold");
+  const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, {
+    ...flags,
+    ...(isHeld && { begin: UNTIL_HELD }),
+  });
+  const submitted = await mesh.submit(jobFile, attached);
+  if (submitted.kind === "faults") throw errorOfFaults(submitted.faults, script.options);
+  if (isHeld) {
+    await mesh.holdJob(submitted.jobId);
+    await mesh.updateJob(submitted.jobId, {
+      begin: flags.begin ?? nativeJob(script, Date.now()).begin ?? "now",
+    });
+  }
+  return { jobId: submitted.jobId, isInPlace };
+}
+
+/** Makes the native job, and uploads what it needs. */
+export async function prepareScript(
+  cli: Cli,
+  mesh: Mesh,
+  script: BatchScript,
+  typed: SubmitFlags,
+): Promise<ScriptSubmission> {
+  const { options } = script;
+  const { env: _, ...flags } = withUploadOptions(script, typed);
+  const nodes = { pools: await choosePools(mesh, options), runAs: "" };
+  // Before anything is uploaded, this finds the faults of the options.
+  const { name, image, after = [] } = nativeJob(script, Date.now());
+  const variables = packSubmitted(script, cli.environment, image !== undefined);
+  const withImage = { ...flags, ...(image !== undefined && { image }) };
+  const request = await requestFolder(cli, mesh, script, withImage, nodes);
+  const { place, attached } = await prepare(cli, mesh, withImage, request, commandsOf(script));
+  const isInPlace = place.kind === "there";
+  const secrets = {
+    ...variables,
+    ...Object.fromEntries(
+      variablesOfOptions(withCallerValues(cli, typed)).map((one) => [one.name, one.value]),
+    ),
+    SLURM_SUBMIT_HOST: hostname(),
+    ...(isInPlace && { SLURM_SUBMIT_DIR: cli.cwd }),
+  };
+  const job = {
+    ...nativeJob(script, Date.now()),
+    // On Slurm the folder is the same for all nodes, and outlasts a requeue.
+    ...(!isInPlace && {
+      sharedWorkingDirectory: true,
+      ...(!options.has("no-requeue") && { checkpoint: "." }),
+    }),
+    ...(readDependencies(options).includes(SINGLETON) && {
+      after: [...after, ...(await afterNamesakes(mesh, name))],
+    }),
+    secrets,
+  };
+  const placed = withPlace(JSON.parse(await withOptions(JSON.stringify(job), flags)) as typeof job, place);
+  return { jobFile: await withJobNumbers(mesh, JSON.stringify(placed)), ...attached, isInPlace };
+}
+
+/** Sets the default partition if there is none. A script from another site usually names one that this mesh lacks. */
+export async function choosePools(mesh: Mesh, options: Options): Promise<readonly string[]> {
+  const pools = await mesh.pools();
+  const names = pools.map(({ name }) => name);
+  if (!options.text("partition")) options.set("partition", defaultPartition(pools));
+  const chosen = options.text("partition")?.split(",") ?? [];
+  if (chosen.every((name) => names.includes(name))) return chosen;
+  throw options.error(
+    "partition",
+    `invalid partition specified; give -p with one of the pools: ${names.join(", ")}`,
+  );
+}
+
+function withUploadOptions({ options }: BatchScript, flags: SubmitFlags): SubmitFlags {
+  return {
+    ...(options.has("upload-env") && { uploadEnv: true }),
+    ...(options.has("no-upload") && { upload: false }),
+    ...((options.has("upload") || flags.workdir !== undefined) && { upload: true }),
+    ...flags,
+  };
+}
+
+/** The dependencies for `singleton`: on the caller's jobs of that name that have not ended. */
+async function afterNamesakes(mesh: Mesh, name: string): Promise<readonly string[]> {
+  const { jobs } = await mesh.jobs({ states: ["queued", "starting", "running", "terminating"] });
+  return jobs
+    .filter((job) => job.name === name && job.submittedBy === mesh.user)
+    .map(({ id }) => `after:${id}`);
+}
+
+/** For a job that does not run in the submitter's folder. */
+export function whereOutputIs(jobId: number, { options }: BatchScript): readonly string[] {
+  const array = options.text("array");
+  const job = array === undefined ? jobId : `${jobId}_${Number.parseInt(array, 10)}`;
+  return [
+    "the job does not share this folder, so its output will not appear here",
+    `to follow the output: gpumesh job logs -f ${job}`,
+    `to fetch its files:   gpumesh job files get ${job}`,
+  ];
+}

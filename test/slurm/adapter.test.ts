@@ -1,0 +1,110 @@
+import { execFile, spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { TestMesh } from "../harness/test-mesh.ts";
+import { cliProgram } from "../programs.ts";
+
+// The behaviour that Slurm cannot show. scripts.test.ts compares the rest with it.
+
+const TOKEN = randomUUID();
+const POLL = { timeout: 90_000, interval: 200 };
+let mesh: TestMesh;
+let folder: string;
+
+beforeAll(async () => void (mesh = await TestMesh.start({ daemons: 2, slots: 2 })));
+beforeEach(() => void (folder = mkdtempSync(join(mesh.dir, "work-"))));
+afterAll(() => mesh?.stop());
+
+function gpumesh(...words: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
+  const env = { PATH: "/usr/bin:/bin", GPUMESH_CONTEXT: mesh.contextDir, GPUMESH_AGENT: "off", TOKEN };
+  return new Promise((resolve) => {
+    execFile(process.execPath, [cliProgram, ...words], { cwd: folder, env }, (error, stdout, stderr) =>
+      resolve({ code: error?.code ?? 0, stdout, stderr }),
+    );
+  });
+}
+
+async function submit(directive: string, body: string): Promise<number> {
+  writeFileSync(join(folder, "a.sbatch"), `#!/bin/bash\n#SBATCH -N2 -o out ${directive}\n${body}\n`);
+  const { code, stdout, stderr } = await gpumesh("job", "submit", "a.sbatch");
+  expect(code, stderr).toBe(0);
+  return Number(stdout);
+}
+
+function lines(): string[] {
+  const path = join(folder, "out");
+  return existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1).toSorted() : [];
+}
+
+it("keeps variables off the disks and out of arguments, and steps alive while the daemons restart", async () => {
+  const id = await submit(
+    "",
+    `export OWN=x\${TOKEN:1}
+srun -l sh -c 'echo \${#TOKEN} \${#OWN}; until [ -e go ]; do sleep 0.2; done; echo done'
+srun -l printenv SLURM_STEP_ID`,
+  );
+  await expect.poll(lines, POLL).toEqual(["0: 36 36", "1: 36 36"]);
+  const find = (text: string, places: string): string =>
+    spawnSync("sh", ["-c", `grep -rlsFf - ${places}`], { input: text, encoding: "utf8" }).stdout;
+  expect(find(TOKEN, "/proc/[0-9]*/environ")).not.toBe("");
+  expect(find(TOKEN, mesh.dir) + find(TOKEN.slice(1), "/proc/[0-9]*/cmdline")).toBe("");
+
+  for (const daemon of mesh.daemons) await daemon.kill();
+  writeFileSync(join(folder, "go"), "");
+  for (const daemon of mesh.daemons) await daemon.start();
+  expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
+  expect(lines()).toEqual(["0: 1", "0: 36 36", "0: done", "1: 1", "1: 36 36", "1: done"]);
+});
+
+const SAVER = `srun -l /usr/bin/python3 -c '
+import os, signal
+signals = {signal.SIGUSR1, signal.SIGTERM}
+signal.pthread_sigmask(signal.SIG_BLOCK, signals)
+print("run", os.environ.get("SLURM_RESTART_COUNT", 0))
+print(signal.sigwait(signals).name)'`;
+
+it("sends --signal at a preemption, and only SIGTERM at a cancel, which ends with the tasks", async () => {
+  const id = await submit("--signal=USR1@600 --open-mode=append --nice=1000", SAVER);
+  await expect.poll(lines, POLL).toHaveLength(2);
+  await mesh.succeeded(await mesh.submit({ schedulingPriority: "high", command: "true" }));
+  await expect.poll(() => lines().filter((line) => line.endsWith("run 1")), POLL).toHaveLength(2);
+  await mesh.client.cancel(id);
+  await mesh.inState(id, "cancelled");
+  expect(lines()).toEqual(
+    [0, 1].flatMap((rank) => ["SIGTERM", "SIGUSR1", "run 0", "run 1"].map((text) => `${rank}: ${text}`)),
+  );
+});
+
+it("never runs an MPI program as copies of rank 0", async () => {
+  const main =
+    'int size; MPI_Init(0, 0); MPI_Comm_size(MPI_COMM_WORLD, &size); printf("size %d\\n", size); MPI_Finalize();';
+  writeFileSync(join(folder, "size.c"), `#include <mpi.h>\n#include <stdio.h>\nint main() { ${main} }\n`);
+  const id = await submit(
+    "-e err",
+    `for mpi in openmpi mpich; do
+  mpicc.$mpi size.c -o size
+  srun ./size
+  srun sh -c ./size >&2 || echo refused
+done`,
+  );
+  await mesh.succeeded(id);
+  const errors = readFileSync(join(folder, "err"), "utf8");
+  expect(lines(), errors).toEqual(["refused", "refused", "size 2", "size 2", "size 2", "size 2"]);
+  expect(errors).toContain("give srun --mpi=pmix");
+});
+
+it("runs srun outside a job as a job of one step", async () => {
+  const { code, stdout } = await gpumesh("slurm", "srun", "-n3", "sh", "-c", "echo $SLURM_NNODES; exit 4");
+  expect({ code, stdout }).toEqual({ code: 4, stdout: "2\n2\n2\n" });
+});
+
+it("shows the native job of a script, and refuses with its line what the mesh lacks", async () => {
+  writeFileSync(join(folder, "a.sbatch"), "#!/bin/sh\n#SBATCH -c 64\ntrue\n");
+  expect((await gpumesh("job", "validate", "a.sbatch")).stdout).toContain("slotsPerNode: 64");
+  expect(await gpumesh("slurm", "sbatch", "a.sbatch")).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/^sbatch: error: a.sbatch:2: --cpus-per-task=64: .* at most 2/),
+  });
+});
