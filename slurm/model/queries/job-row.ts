@@ -1,3 +1,4 @@
+import { isAbsolute, join } from "node:path";
 import type { Job__Output as Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { priorityPoints, type JobSpec } from "../../../scheduler/model/job/job.ts";
 import { formatSlurmInstant } from "../instant.ts";
@@ -30,7 +31,8 @@ export function jobRow(job: Job, now: number) {
     /** The value of one of sbatch's options. */
     option,
     command: (batch?.command ?? job.invocation?.command ?? "").slice(0, TEXT_LENGTH_MAX),
-    directory: spec.workingDirectory,
+    /** Relative for a job that runs in an uploaded copy. */
+    directory: within(spec.workingDirectory, option("chdir")),
     priority: priorityPoints(spec.priority),
     dependency: reason === "Dependency" ? describeDependencies(spec) : "(null)",
     restarts: Math.max(0, (job.attempts.at(-1)?.number ?? 0) - (job.state === "queued" ? 0 : 1)),
@@ -64,8 +66,12 @@ export function instant(ms: number, unknown = "Unknown"): string {
   return ms > 0 && ms < Infinity ? formatSlurmInstant(ms) : unknown;
 }
 
+export function within(folder: string | null, path = "."): string {
+  return isAbsolute(path) ? path : join(folder ?? ".", path);
+}
+
 function times(
-  { endedAtMs }: Job,
+  { endedAtMs, attempts }: Job,
   { maxRunSeconds = Infinity, begin = 0 }: JobSpec,
   startedAt: number,
   now: number,
@@ -75,7 +81,9 @@ function times(
     expectedStart: startedAt || begin,
     expectedEnd: endedAtMs || (startedAt && startedAt + maxRunSeconds * 1_000),
     limitSeconds: maxRunSeconds,
-    usedSeconds: startedAt && Math.max(0, Math.floor(((endedAtMs || now) - startedAt) / 1_000)),
+    usedSeconds:
+      startedAt &&
+      Math.max(0, Math.floor(((attempts.at(-1)?.endedAtMs || endedAtMs || now) - startedAt) / 1_000)),
   };
 }
 

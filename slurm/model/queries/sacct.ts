@@ -70,7 +70,7 @@ const FIELDS: readonly Field[] = [
   ],
   ["TotalCPU", 10, () => duration(0)],
   ["User", 9, ({ job }) => job.submittedBy],
-  ["WorkDir", 20, (row) => row.directory ?? ""],
+  ["WorkDir", 20, (row) => row.directory],
   ...Object.entries(OF_STEPS).map(([name, width]): Field => [name, width, () => ""]),
 ];
 

@@ -5,7 +5,7 @@ import { SLURM_VERSION } from "../usage.ts";
 import { allows } from "./arguments.ts";
 import { CLUSTER_NAME, type Cluster } from "./cluster.ts";
 import { duration, lines, memory, oneLine, tres } from "./format.ts";
-import { instant, type JobRow } from "./job-row.ts";
+import { instant, within, type JobRow } from "./job-row.ts";
 import { NODE_STATES, readPartitions, sum, type NodeRow, type Partition } from "./node-row.ts";
 import { compressHostlist } from "./ranges.ts";
 import { matchedRows, MIN_JOB_AGE_SECONDS, selectJobs, splitIds } from "./select-jobs.ts";
@@ -103,7 +103,38 @@ function jobRecord(row: JobRow): readonly string[] {
     `TRES=${row.tres}`,
     `MinCPUsNode=${row.cpusPerNode} MinMemoryNode=${memory(row.memoryMiB)}`,
     `Command=${row.command}`,
-    `WorkDir=${row.directory ?? "(null)"}`,
+    `WorkDir=${row.directory}`,
+    ...(row.isBatch ? streamLines(row) : []),
+  ];
+}
+
+/** Placeholders that only a node can fill stay as they are. */
+function streamLines({
+  job: { member },
+  number,
+  indexes,
+  name,
+  directory,
+  option,
+}: JobRow): readonly string[] {
+  const values: Readonly<Record<string, string | number | undefined>> = {
+    "%": "%",
+    x: name.slice(0, 255),
+    A: member?.arrayId ?? number,
+    ...(indexes.length <= 1 && { j: number, J: number, a: indexes[0] }),
+  };
+  const path = (pattern: string): string => {
+    const file = pattern.replaceAll(/%(\d?)(.)/g, (whole, width: string, letter: string) => {
+      const value = values[letter] ?? whole;
+      return typeof value === "number" ? String(value).padStart(Number(width), "0") : value;
+    });
+    return within(directory, file);
+  };
+  const output = option("output") ?? (member ? "slurm-%A_%a.out" : "slurm-%j.out");
+  return [
+    `StdErr=${path(option("error") ?? output)}`,
+    `StdIn=${path(option("input") ?? "/dev/null")}`,
+    `StdOut=${path(output)}`,
   ];
 }
 

@@ -25,8 +25,8 @@ const SYNTAX: Syntax = {
 /** The first format whose options are all given counts. */
 const FORMATS: readonly (readonly [options: readonly string[], format: string])[] = [
   [["summarize"], "%#P %.5a %.10l %.16F %N"],
-  [["Node", "long"], "%#N  %.6D %#P %.11T %4c %.8z %.6m %.8d %.6w %.8f %20E"],
-  [["Node"], "%#N  %.6D %#P %6t"],
+  [["Node", "long"], "%#N  %.6D %.#P %.11T %4c %.8z %.6m %.8d %.6w %.8f %20E"],
+  [["Node"], "%#N  %.6D %.#P %6t"],
   [["list-reasons"], "%20E %9u %19H %N"],
   [["long"], "%#P %.5a %.10l %.10s %.4r %.8h %.10g %.6D %.11T %N"],
 ];
