@@ -8,23 +8,19 @@ const bench = new TestBench();
 beforeEach(() => bench.begin());
 afterEach(() => bench.end());
 
-it(
-  "writes wrappers that call this program, and inside a job the node's client",
-  { timeout: 60_000 },
-  async () => {
-    const folder = join(bench.folder, "ada's bin");
-    expect((await bench.run(["slurm", "install", folder])).stdout).toContain("export PATH=");
-    expect(await bench.run(["slurm", "install", folder])).toMatchObject({ exitCode: 0 });
-    const run = (variables: object): string =>
-      execFileSync(join(folder, "scontrol"), ["-o", "show", "hostnames", "a[1-2] b"], {
-        env: { PATH: process.env["PATH"], GPUMESH_AGENT: "off", GPUMESH_CONTEXT: bench.folder, ...variables },
-      }).toString();
-    expect(run({})).toBe("a1\na2\nb\n");
-    mkdirSync(join(bench.folder, "slurm/bin"), { recursive: true });
-    writeFileSync(join(bench.folder, "slurm/bin/scontrol"), '#!/bin/sh\necho "node: $4"', { mode: 0o755 });
-    expect(run({ GPUMESH_BIN: bench.folder, SLURM_JOB_ID: "1" })).toBe("node: a[1-2] b\n");
-  },
-);
+it("writes wrappers that call this program, and inside a job the node's client", async () => {
+  const folder = join(bench.folder, "ada's bin");
+  expect((await bench.run(["slurm", "install", folder])).stdout).toContain("export PATH=");
+  expect(await bench.run(["slurm", "install", folder])).toMatchObject({ exitCode: 0 });
+  const run = (variables: object): string =>
+    execFileSync(join(folder, "scontrol"), ["-o", "show", "hostnames", "a[1-2] b"], {
+      env: { PATH: process.env["PATH"], GPUMESH_AGENT: "off", GPUMESH_CONTEXT: bench.folder, ...variables },
+    }).toString();
+  expect(run({})).toBe("a1\na2\nb\n");
+  mkdirSync(join(bench.folder, "slurm/bin"), { recursive: true });
+  writeFileSync(join(bench.folder, "slurm/bin/scontrol"), '#!/bin/sh\necho "node: $4"', { mode: 0o755 });
+  expect(run({ GPUMESH_BIN: bench.folder, SLURM_JOB_ID: "1" })).toBe("node: a[1-2] b\n");
+});
 
 it("installs nothing beside another program's command", async () => {
   const file = join(bench.folder, "sinfo");
