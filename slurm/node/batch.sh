@@ -25,6 +25,8 @@ gm_batch() {
   while [ -s "$GPUMESH_STOP_FILE" ] && gm_exists "$gm_dir"/*.step; do sleep 0.2; done 2>/dev/null
   { kill -s USR1 "$gm_copier" && wait "$gm_copier"; } 2>/dev/null
   (trap '' TERM && gm_copy_output)
+  # Programs exit with any code after a requeue. Taken for a crash, that would keep their last save out of the checkpoint.
+  [ ! -e "$gm_dir/requeued" ] || exit 0
   exit "$gm_code"
 }
 
