@@ -25,6 +25,8 @@ export interface Cluster {
   readonly environment: Readonly<Record<string, string>>;
   /** Words to put before a command. */
   readonly wrap: readonly string[];
+  /** Waits for a job's end at less cost than polling. */
+  readonly wait?: (id: number, signal: AbortSignal) => Promise<unknown>;
 }
 
 interface ScriptResult {
@@ -58,6 +60,7 @@ export async function runScript(cluster: Cluster, name: string): Promise<ScriptR
     return stdout;
   };
   const untilEnded = async (id: string): Promise<readonly JobFields[]> => {
+    await cluster.wait?.(Number(id), AbortSignal.timeout(SCRIPT_MS_MAX)).catch(() => undefined);
     for (;;) {
       const shown = await shell(`scontrol show job ${id}`);
       const jobs = parseJobs(shown);

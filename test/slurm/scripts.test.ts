@@ -1,16 +1,14 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { DataFolder } from "../../daemon/setup/data-folder.ts";
 import { writeFakeGpus } from "../../daemon/setup/fake-gpus.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
-import { cliProgram } from "../programs.ts";
+import { installCommands } from "./install-commands.ts";
 import { CPUS_PER_NODE, GPUS_PER_NODE, runScript, type Cluster } from "./run-script.ts";
 import { recordingPath, SCRIPTS } from "./scripts.ts";
 
-/** Texts of the recordings that differ on gpumesh. Each needs a line in docs/from-slurm.md. */
+/** Texts of the recordings that differ on gpumesh. Each needs a line in docs/slurm. */
 const DIFFERENCES: readonly { readonly script: string; readonly slurm: string; readonly gpumesh: string }[] =
   [
     // Slurm knows this option only with a site's plugin.
@@ -28,7 +26,7 @@ beforeAll(async () => {
     beforeStart: (daemon) => writeFakeGpus(new DataFolder(daemon.folder), GPUS_PER_NODE),
   });
   const bin = join(mesh.dir, "bin");
-  await promisify(execFile)(process.execPath, [cliProgram, "slurm", "install", bin]);
+  await installCommands(bin);
   cluster = {
     folder: mesh.dir,
     nodes: mesh.daemons.map(({ name, address }) => ({ name, address: address.replace(/:\d+$/, "") })),
@@ -40,6 +38,7 @@ beforeAll(async () => {
       SLURM_CONF: "/dev/null",
     },
     wrap: [],
+    wait: (id, signal) => mesh.client.wait(id, { signal }),
   };
 });
 afterAll(() => mesh?.stop());
