@@ -1,8 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import { countIndexes } from "../../../scheduler/model/index-set.ts";
+import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
@@ -153,9 +152,7 @@ function lastsUntil(view: StateView, one: JobRecord | JobArray, time: number): b
   if (one.submittedAt >= time) return true;
   if (!("together" in one)) return !("endedAt" in one.state) || one.state.endedAt >= time;
   if (one.together.length > 0 && (one.cancelled?.at ?? Infinity) >= time) return true;
-  return view
-    .jobNumbers(lastMemberId(one) + 1)
-    .take(countIndexes(one.indexes) - countIndexes(one.together))
+  return recordedTasks(view, one)
     .map((id) => view.jobs.get(id))
     .some((task) => task !== undefined && lastsUntil(view, task, time));
 }
@@ -201,8 +198,11 @@ function rangeOf(view: StateView, { arrayId, sweepId, fold }: ListJobsRequest__O
   if (arrayId !== 0) {
     const array = findArray(view, arrayId);
     return {
-      placesBelow: countDown(lastMemberId(array), memberId(array.id, 0)),
-      at: (id) => (fold === true ? view.jobs.get(jobId(id)) : view.job(jobId(id))),
+      placesBelow:
+        fold === true
+          ? (limit) => recordedTasks(view, array, limit)
+          : countDown(lastMemberId(array), memberId(array.id, 0)),
+      at: (id) => view.job(jobId(id)),
     };
   }
   if (sweepId !== 0) {
@@ -215,6 +215,14 @@ function rangeOf(view: StateView, { arrayId, sweepId, fold }: ListJobsRequest__O
     return job?.spec.member === undefined ? job : undefined;
   };
   return { placesBelow: (limit) => view.jobNumbers(limit), at };
+}
+
+/** The numbers of the tasks that have a record of their own, the highest first. */
+function* recordedTasks(view: StateView, array: JobArray, below = Infinity): Generator<JobId> {
+  for (const id of view.jobNumbers(Math.min(below, lastMemberId(array) + 1))) {
+    if (id <= array.id) return;
+    yield id;
+  }
 }
 
 function countDown(highest: number, lowest: number): ListRange["placesBelow"] {
