@@ -17,6 +17,9 @@ export const FRAMEWORKS_PREFIX = "/var/cache/gpumesh-tests/frameworks";
 /** The conda environment that test/set-up.sh makes from test/tools/environment.yml. */
 export const TOOLS_PREFIX = "/var/cache/gpumesh-tests/tools";
 
+/** The conda environment that test/set-up.sh makes from test/slurm/tools/environment.yml. */
+export const SLURM_TOOLS_PREFIX = "/var/cache/gpumesh-tests/slurm-tools";
+
 /** The commit of each released version. Programs written against it, and data stored with it, have to go on working. */
 export const RELEASED_COMMITS = {
   "0.1.0": "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e",
@@ -75,6 +78,10 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     existsSync("/usr/bin/sbatch")
       ? undefined
       : "no Slurm (install slurmctld slurmd slurm-client munge)",
+  "slurm tools": () =>
+    isInstalled("test/slurm/tools", SLURM_TOOLS_PREFIX) && existsSync("/usr/bin/snakemake")
+      ? undefined
+      : "the programs of test/slurm/tools are missing or outdated (test/set-up.sh long installs them)",
   tmux: () => (works("tmux", ["-V"]) ? undefined : "no tmux command (install tmux)"),
   chromium: () => (works("chromium", ["--version"]) ? undefined : "no chromium command (install chromium)"),
   "storage servers": () => {

@@ -2,7 +2,7 @@
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
 # Docker, tools for networks and processes, and with micromamba the linters and the frameworks of test/journeys.
-# `long` adds qemu, Prometheus, Slurm and the programs of test/tools to that, for `npm run test:long`.
+# `long` adds qemu, Prometheus, Slurm and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
@@ -89,6 +89,7 @@ if [ "$level" = long ]; then
   want slurmd command -v slurmd
   want slurm-client test -x /usr/bin/sbatch
   want munge command -v munged
+  want snakemake test -x /usr/bin/snakemake
 fi
 servers=node_modules/.servers
 if wants_all && ! [ -e "$servers/node_modules/azurite" ]; then
@@ -108,7 +109,10 @@ if wants_all && command -v micromamba >/dev/null; then
   if [ "$(id -u)" -eq 0 ]; then
     # Outside the checkout, so that all clones share these gigabytes.
     conda_environment test/journeys/environment.yml /var/cache/gpumesh-tests/frameworks
-    [ "$level" != long ] || conda_environment test/tools/environment.yml /var/cache/gpumesh-tests/tools
+    if [ "$level" = long ]; then
+      conda_environment test/tools/environment.yml /var/cache/gpumesh-tests/tools
+      conda_environment test/slurm/tools/environment.yml /var/cache/gpumesh-tests/slurm-tools
+    fi
   fi
 fi
 [ -n "$missing" ] || exit 0

@@ -33,6 +33,8 @@ const VARIANT_FILES = "test/{cluster,faults,hosts,install,recipes}/**/*.long.tes
 
 /** Debian's Slurm, whose recorded results the suite "slurm" expects of gpumesh. */
 const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
+/** Programs with a back end for Slurm. */
+const SLURM_TOOL_FILES = "test/slurm/tools.long.test.ts";
 
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
@@ -222,7 +224,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "slurm",
     stage: "ci",
     include: ["test/slurm/*.test.ts"],
-    exclude: [REAL_SLURM_FILES],
+    exclude: [REAL_SLURM_FILES, SLURM_TOOL_FILES],
     needs: ["mpi"],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -235,6 +237,15 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["root", "network namespaces", "mpi", "slurm"],
     workers: 1,
     testTimeoutMs: 180_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "slurm tools",
+    stage: "long",
+    include: [SLURM_TOOL_FILES],
+    needs: ["root", "network namespaces", "slurm tools"],
+    workers: 1,
+    testTimeoutMs: 360_000,
     limitMinutes: 20,
   },
   {

@@ -46,6 +46,11 @@ export class Hosts {
     return [...inNamespace(this.#host(number)), "unshare", "--uts", "sh", "-c", script, "sh"];
   }
 
+  /** The command line that runs another command in that host's network. Unlike with `wrap`, it still sees the control groups. */
+  inNetwork(number: number): readonly string[] {
+    return ["nsenter", `--net=/run/netns/${this.#host(number)}`];
+  }
+
   /**
    * The command line that runs another command beside the hosts: in the namespace of their bridge `br0`, with the files that
    * this process sees. It works on the hosts too.
@@ -147,9 +152,9 @@ export class Hosts {
   }
 
   /** Opens a port on this machine's loopback that leads to a port of that host. Resolves with `host:port`. */
-  async endpoint(number: number, port: number, folder: string): Promise<string> {
+  async endpoint(number: number, port: number, folder: string, ip = this.address(number)): Promise<string> {
     const path = join(folder, `sock-${number}`);
-    const words = [process.execPath, relayProgram, path, this.address(number), String(port)];
+    const words = [process.execPath, relayProgram, path, ip, String(port)];
     const [program = "", ...args] = [...inNamespace(this.#host(number)), ...words];
     const relay = spawn(program, args, { stdio: "inherit" });
     this.#relays.push(relay);

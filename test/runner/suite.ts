@@ -10,6 +10,7 @@ export type Need =
   | "strace"
   | "prometheus"
   | "slurm"
+  | "slurm tools"
   | "chromium"
   | "tmux"
   | "storage servers"
