@@ -4,16 +4,10 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { DataFolder } from "../../daemon/setup/data-folder.ts";
 import { writeFakeGpus } from "../../daemon/setup/fake-gpus.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
+import { DIFFERENCES } from "./differences.ts";
 import { installCommands } from "./install-commands.ts";
 import { CPUS_PER_NODE, GPUS_PER_NODE, runScript, type Cluster } from "./run-script.ts";
 import { recordingPath, SCRIPTS } from "./scripts.ts";
-
-/** Texts of the recordings that differ on gpumesh. Each needs a line in docs/slurm. */
-const DIFFERENCES: readonly { readonly script: string; readonly slurm: string; readonly gpumesh: string }[] =
-  [
-    // Slurm knows this option only with a site's plugin.
-    { script: "site-options", slurm: "--auto-resume: 255\n", gpumesh: "--auto-resume: 0\n" },
-  ];
 
 let mesh: TestMesh;
 let cluster: Cluster;
@@ -45,10 +39,10 @@ afterAll(() => mesh?.stop());
 
 it.each(SCRIPTS)("%s.sbatch gives the same result as on Slurm", async (name) => {
   let expected = readFileSync(recordingPath(name), "utf8");
-  for (const { slurm, gpumesh } of DIFFERENCES.filter(({ script }) => script === name)) {
+  for (const [slurm, gpumesh] of DIFFERENCES[name] ?? []) {
     expect(expected).toContain(slurm);
     expected = expected.replaceAll(slurm, () => gpumesh);
   }
   const { transcript, messages } = await runScript(cluster, name);
-  expect(transcript, messages).toBe(expected);
+  expect(transcript.replaceAll(/(?<=SLURM_TMPDIR=)\/.*/g, "<folder>"), messages).toBe(expected);
 });

@@ -9,11 +9,11 @@ export function formatRanges(numbers: readonly string[]): string {
   return ranges.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(",");
 }
 
-/** The reverse of `expandHostlist`; it keeps the order. */
+/** The reverse of `expandHostlist`; it keeps the order, and leaves addresses as they are in `SLURM_JOB_NODELIST`. */
 export function compressHostlist(hosts: readonly string[]): string {
   const groups: { readonly prefix: string; readonly numbers: string[] }[] = [];
   for (const host of hosts) {
-    const [number = ""] = /\d+$/.exec(host.slice(-9)) ?? [];
+    const [number = ""] = (!/^[\d.]+$|:/.test(host) && /\d+$/.exec(host.slice(-9))) || [];
     const prefix = host.slice(0, host.length - number.length);
     const group = groups.at(-1);
     if (number && group?.prefix === prefix && group.numbers[0]) group.numbers.push(number);
