@@ -98,7 +98,12 @@ function whyStray(word: string): string {
 function splitDirective(line: string, place: string): readonly string[] {
   const words: string[] = [];
   for (const [word] of line.matchAll(/(?:"[^"]*"|'[^']*'|\\.|[^\s"'#])+|["'#]/g)) {
-    if (word === "#") break;
+    if (word === "#") {
+      // Slurm would take the registry for the image.
+      if (/--container-image[= ]+[^\s"'#\\]+#\w/.test(line.slice(0, line.indexOf("#") + 2).slice(-300)))
+        throw new SlurmError(`${place}# begins a comment here: write / for it in the image's name`);
+      break;
+    }
     if (/^["']$/.test(word)) throw new SlurmError(`${place}the quote ${word} is not closed`);
     if (/=[\u2018\u201C\u201E]/.test(word))
       throw new SlurmError(`${place}${word} has a typographic quote: write "`);

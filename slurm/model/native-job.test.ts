@@ -106,7 +106,7 @@ describe("the submitter's variables", () => {
     ],
   ])("with %j", (directive, variables) => {
     const script = scriptWith(directive);
-    expect(packSubmitted(script, caller, false)).toEqual({ ...variables, SBATCH_SCRIPT_0: script.text });
+    expect(packSubmitted(script, caller)).toEqual({ ...variables, SBATCH_SCRIPT_0: script.text });
   });
 
   it("keeps values out of the part of the job that others can read", () => {
@@ -115,7 +115,7 @@ describe("the submitter's variables", () => {
 
   it("carries a long script whole, and refuses one that is too long", () => {
     const script = readBatchScript("a", `#!/bin/sh\n#${"\u{1F600}".repeat(100_000)}`, {});
-    const secrets = packSubmitted(script, {}, false);
+    const secrets = packSubmitted(script, {});
     expect(parseJobFile(JSON.stringify({ ...nativeJob(script, 0), secrets })).kind).toBe("job");
     expect(unpackScript(secrets).text).toBe(script.text);
     expect(() => readBatchScript("a", script.text.repeat(2), {})).toThrow("more than 256000 characters");

@@ -4,7 +4,7 @@ import { formatInstant } from "../../scheduler/model/text/instant.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ALTERNATIVES_MAX } from "../../scheduler/jobfile/limits.ts";
 import { NODE_OPTIONS } from "./allocation.ts";
-import type { BatchScript } from "./batch-script.ts";
+import type { PlannedScript } from "./container/job-container.ts";
 import { SlurmError } from "./getopt.ts";
 import { INSTANT_FORMATS, parseSlurmInstant } from "./instant.ts";
 import { nativeName } from "./job-name.ts";
@@ -21,7 +21,7 @@ const BATCH = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch"';
 const GRACE_SECONDS_MIN = 30;
 
 /** The native job file of a script, without its working directory and secrets. Throws a SlurmError. */
-export function nativeJob({ path, arguments: words, options }: BatchScript, now: number) {
+export function nativeJob({ path, arguments: words, options, container }: PlannedScript, now: number) {
   distributionOf(options);
   options.parsed("open-mode", (text) => /^(?:append|truncate)$/.exec(text), "append or truncate");
   const signal = options.parsed(
@@ -35,7 +35,9 @@ export function nativeJob({ path, arguments: words, options }: BatchScript, now:
     onNodeLost: options.has("no-requeue") ? "fail" : undefined,
     stopGrace: signal && `${clamp(signal.seconds, GRACE_SECONDS_MIN, STOP_GRACE_SECONDS_MAX)}s`,
     onPreempt: signal && `exec "$GPUMESH_BIN/slurm/preempt" ${options.text("signal")}`,
-    image: options.text("container-image"),
+    image: container?.image,
+    entrypoint: container?.entrypoint || undefined,
+    inputDirectories: container?.mounts.map(({ source }, nth) => ({ id: `MOUNT${nth}`, path: source })),
     customToolkitSettings: {
       commandLine: [BATCH, ...[...options.words(NODE_OPTIONS), "--", path, ...words].map(shellWord)].join(
         " ",

@@ -5,14 +5,15 @@ const OF_BOTH = `nodes,N= ntasks,n= ntasks-per-node,tasks-per-node= ntasks-per-g
   mincpus= gres= gpus,G= gpus-per-node= gpus-per-task= gpu-bind= mem= mem-per-cpu= mem-per-gpu= exclusive? overcommit,O
   distribution,m= nodelist,w= exclude,x= partition,p= time,t= begin,b= deadline= dependency,d= hold,H nice? signal=
   job-name,J= chdir,D= input,i= output,o= error,e= open-mode= export= quiet,Q test-only
-  container-image= container-mounts= container-workdir= container-entrypoint upload no-upload upload-env`;
+  container-image= container-mounts= container-workdir= container-env= container-entrypoint no-container-entrypoint
+  container-mount-home no-container-mount-home upload no-upload upload-env`;
 
 const WITHOUT_EFFECT = `account,A= qos,q= constraint,C= prefer= reservation= comment= wckey= mcs-label= licenses,L=
   clusters,M= cluster-constraint= priority= mail-type= mail-user= time-min= tmp= hint= ntasks-per-core= threads-per-core=
   ntasks-per-socket= cores-per-socket= sockets-per-node= extra-node-info,B= core-spec,S= thread-spec= cpu-freq= gpu-freq=
   mem-bind= gres-flags= oversubscribe,s contiguous spread-job switches= use-min-nodes network= power= profile= acctg-freq=
-  propagate? no-kill,k? reboot delay-boot= verbose,v module= container-name= container-mount-home no-container-mount-home
-  container-remap-root no-container-remap-root no-container-entrypoint container-writable container-readonly container-env=`;
+  propagate? no-kill,k? reboot delay-boot= verbose,v module= container-name= container-remap-root no-container-remap-root
+  container-writable container-readonly`;
 
 const AS_SUBMITTER = "jobs run under the account of the user who submits them";
 const IN_SCRIPT = "call that program from the script";
@@ -51,7 +52,12 @@ const RIVALS = [
   ["mem", "mem-per-cpu", "mem-per-gpu"],
   ["requeue", "no-requeue"],
   ["upload", "no-upload"],
+  ["container-entrypoint", "no-container-entrypoint"],
+  ["container-mount-home", "no-container-mount-home"],
 ];
+
+/** Repeated values of these add up, as in pyxis. Those of the command line still replace all others. */
+const LISTS: ReadonlySet<string> = new Set(["container-mounts", "container-env"]);
 
 const COUNT_MAX = 100_000;
 
@@ -85,7 +91,11 @@ export class Options {
     const advice = Object.entries(REFUSED).find(([word]) => word.split(/[,=?]/)[0] === name)?.[1];
     if (advice !== undefined) throw new SlurmError(`--${name} is not supported: ${advice}`);
     for (const rival of RIVALS.find((group) => group.includes(name)) ?? []) this.#given.delete(rival);
-    this.#given.set(name, { value, place });
+    const earlier = LISTS.has(name) ? this.#given.get(name) : undefined;
+    const adds = earlier !== undefined && (earlier.place === "") === (place === "");
+    this.#given.set(name, { value: adds ? `${earlier.value},${value}` : value, place });
+    // Shifter's option.
+    if (name === "image") this.set("container-image", value.replace(/^docker:(?!\/)/, ""), place);
   }
 
   has(name: string): boolean {

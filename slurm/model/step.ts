@@ -6,8 +6,11 @@ import { expandHostlist } from "./hostlist.ts";
 import { Options } from "./options.ts";
 import { nodeNeeds, readResources, spreadTasks, taskCount, upTo, type Resources } from "./resources.ts";
 
-/** The input variables of srun(1) that have an effect here, with their options. */
+/** The input variables of srun(1) and pyxis that have an effect here, with their options. */
 const INPUT_VARIABLES = {
+  PYXIS_CONTAINER_IMAGE: "container-image",
+  PYXIS_CONTAINER_MOUNTS: "container-mounts",
+  PYXIS_CONTAINER_WORKDIR: "container-workdir",
   SLURM_CPUS_PER_TASK: "cpus-per-task",
   SRUN_CPUS_PER_TASK: "cpus-per-task",
   SLURM_DISTRIBUTION: "distribution",

@@ -1,15 +1,19 @@
 import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../scheduler/jobfile/limits.ts";
 import { VARIABLES_LENGTH_MAX } from "../../scheduler/model/text/environment-limits.ts";
-import type { BatchScript, Environment } from "./batch-script.ts";
+import type { Environment } from "./batch-script.ts";
+import { CONTAINER_VARIABLE, type PlannedScript } from "./container/job-container.ts";
 import { OF_NODE, parseExport, pick, SHELL_NAME, type Variables } from "./exports.ts";
 import { SlurmError } from "./getopt.ts";
 
 /** These describe the submitter's machine or another job. They travel only if `--export` names them. */
 const OF_SUBMITTER =
   /^(?:SLURMD?_(?!MPI_TYPE|KILL_BAD_EXIT|LABELIO|UNBUFFEREDIO|OVERLAP|WAIT)|SBATCH_SCRIPT_|(?:TMPDIR|USER|LOGNAME|HOSTNAME|XDG_RUNTIME_DIR|CUDA_DEVICE_ORDER|(?:NCCL|GLOO)_SOCKET_IFNAME|NCCL_IB_HCA|UCX_NET_DEVICES)$)/;
-/** These would hide the programs of a container's image. */
-const OF_FILE_SYSTEM =
-  /^(?:CONDA_|(?:\w*PATH(?<!_PATH)|\w*LIBRARY_PATH|LD_PRELOAD|HOME|CUDA_HOME|PYTHONHOME|VIRTUAL_ENV|BASH_ENV|OPAL_PREFIX)$)/;
+/** These would hide the programs, libraries, locales and certificates of a container's image. */
+const OF_FILE_SYSTEM = new RegExp(
+  `^(?:${String.raw`(?:C|MAN|PYTHON|CLASS|MODULE)?PATH \w*(?:LIBRARY|INCLUDE)_PATH (?:CUDA|PKG_CONFIG|CMAKE_PREFIX)_PATH
+    (?:CUDA_|JAVA_|MPI_|NCCL_|PYTHON)?HOME LD_PRELOAD CONDA_\w+ VIRTUAL_ENV BASH_ENV SHELL CC CXX OPAL_PREFIX
+    (?:CUDA|NCCL)_VERSION LANG LANGUAGE LC_\w+ SSL_CERT_\w+ \w+_CA_BUNDLE`.replaceAll(/\s+/g, "|")})$`,
+);
 /** The node's own values start the job, and `batch.sh` then combines them with the submitter's. */
 const COMBINED: ReadonlySet<string> = new Set(["PATH", "HOME", "PYTHONPATH"]);
 
@@ -17,17 +21,14 @@ const COMBINED: ReadonlySet<string> = new Set(["PATH", "HOME", "PYTHONPATH"]);
 const SCRIPT_PIECE = new RegExp(`[^]{1,${TEXT_LENGTH_MAX / 2}}`, "gu");
 
 /** The script and the submitter's variables, as the job's secrets: both may hold tokens. Throws a SlurmError. */
-export function packSubmitted(
-  { text, options }: BatchScript,
-  caller: Environment,
-  inContainer: boolean,
-): Variables {
+export function packSubmitted({ text, options, container }: PlannedScript, caller: Environment): Variables {
   const asked = options.text("export") ?? "ALL";
   const { all, named } = parseExport(asked, caller);
+  const isOfImage = (name: string): boolean =>
+    container !== undefined && OF_FILE_SYSTEM.test(name) && !container.variables.includes(name);
   const implied = pick(
     caller,
-    (name) =>
-      (all || name === "HOME") && !OF_SUBMITTER.test(name) && !(inContainer && OF_FILE_SYSTEM.test(name)),
+    (name) => (all || name === "HOME") && !OF_SUBMITTER.test(name) && !isOfImage(name),
   );
   const variables = Object.entries(
     pick({ ...implied, ...named }, (name) => SHELL_NAME.test(name) && !OF_NODE.test(name)),
@@ -49,6 +50,7 @@ export function packSubmitted(
       variables.map(([name, value]) => [COMBINED.has(name) ? `SBATCH_${name}` : name, value]),
     ),
     ...Object.fromEntries(pieces),
+    ...(container && { [CONTAINER_VARIABLE]: JSON.stringify(container) }),
     ...(options.has("export") && !/^all$/i.test(asked) && { SLURM_EXPORT_ENV: asked }),
   };
 }

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154
-# Runs a batch script. The daemon's answer (batch.ts) sets gm_in, gm_out, gm_err, gm_mode and gm_time_signal.
+# Runs a batch script. The daemon's answer (batch.ts) sets gm_in, gm_out, gm_err, gm_mode and gm_time_signal, and
+# defines gm_enter_container.
 
 # gm_batch COMMAND...
 gm_batch() {
@@ -33,6 +34,7 @@ gm_batch() {
 gm_become() {
   exec 2>&3 3>&- 5<&- 6<&-
   exec <"$gm_in" >>"$gm_out" 2>>"$gm_err"
+  gm_enter_container
   read -r gm_pid _ </proc/self/stat
   echo "$gm_pid" >"$gm_dir/script"
   export SLURM_TASK_PID="$gm_pid"

@@ -3,6 +3,7 @@ import { jobTasks, jobVariables } from "../model/allocation.ts";
 import { Options } from "../model/options.ts";
 import { unpackScript } from "../model/submitted.ts";
 import type { Call } from "./call.ts";
+import { scriptContainerCode } from "./container.ts";
 import { assign, fileWord, hostFilesCode, printCode, readFunctions, SIGNALS, STREAMS } from "./shell-code.ts";
 
 const BATCH = readFunctions(new URL("./batch.sh", import.meta.url));
@@ -24,7 +25,8 @@ const MPI_SETTINGS = [
 ];
 
 /** The answer to `batch OPTIONS -- PATH ARGUMENTS`, the command of a job that sbatch has made. */
-export function batchCode({ words, environment, secrets, allocation }: Call): string {
+export function batchCode(call: Call): string {
+  const { words, environment, secrets, allocation } = call;
   const options = new Options("sbatch");
   const [, ...scriptArguments] = options.read(words);
   const script = unpackScript(secrets);
@@ -62,6 +64,7 @@ export function batchCode({ words, environment, secrets, allocation }: Call): st
       gm_time_signal: options.text("signal"),
     }),
     `gm_in=${file(options.text("input") ?? "/dev/null")} gm_out=${file(output)} gm_err=${file(options.text("error") ?? output)}`,
+    `gm_enter_container() {\n${scriptContainerCode(call)}\n}`,
     `gm_batch ${[...shell.map(quote), SCRIPT, ...scriptArguments.map(quote)].join(" ")}`,
   ].join("\n");
 }

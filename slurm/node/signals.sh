@@ -6,12 +6,23 @@ gm_dir=$GPUMESH_ATTEMPT_DIR/rsh/slurm
 # With an instant it waits for that, so that all nodes act together: a handler that saves may need all ranks.
 gm_signal() {
   gm_pids=$(cat "$gm_dir/$2"*.pid | while read -r gm_pid; do gm_family "$gm_pid"; done)
-  if [ -n "$3" ] && gm_now=$(date +%s%3N) && [ "$gm_now" -lt "$3" ] && [ "$gm_now" -gt "$(($3 - 2000))" ]; then
-    sleep "$(($3 - gm_now))e-3"
-  fi
+  [ -z "$3" ] || gm_sleep_until "$3"
   for gm_pid in $gm_pids; do kill -s "$1" "$gm_pid"; done
   return 0
 } 2>/dev/null
+
+# gm_sleep_until UNIX_MS: returns at once if that is far off, because then the clocks differ.
+gm_sleep_until() {
+  gm_now=$(date +%s%3N)
+  case $gm_now in
+    ??????????[0-9][0-9][0-9])
+      gm_ms=$(($1 - gm_now))
+      [ "$gm_ms" -le 0 ] || [ "$gm_ms" -ge 2000 ] || sleep "$(printf %d.%03d "$((gm_ms / 1000))" "$((gm_ms % 1000))")"
+      ;;
+    # BusyBox's date may know only seconds, so all nodes wait for the next full one.
+    *) while gm_now=$(date +%s)000 && [ "$gm_now" -lt "$1" ] && [ "$gm_now" -gt "$(($1 - 3000))" ]; do sleep 0.01; done ;;
+  esac
+}
 
 # Prints a pid and those of its descendants.
 gm_family() {

@@ -5,6 +5,7 @@ import { SlurmError } from "../model/getopt.ts";
 import { distributionOf, stepVariables, type Step, type StepNode } from "../model/step.ts";
 import { parseTimeLimit, TIME_FORMATS } from "../model/time-limit.ts";
 import type { Call } from "./call.ts";
+import { stepContainerCode } from "./container.ts";
 import {
   assign,
   carryVariables,
@@ -30,7 +31,8 @@ export interface PlacedStep extends Step {
 /** The answer to `srun`: see srun.sh. Throws a SlurmError. */
 export function srunCode(call: Call, step: PlacedStep): string {
   const { options, nodes } = step;
-  const tasks = tasksCode(call, step);
+  const container = stepContainerCode(call, options);
+  const tasks = tasksCode(call, step, container.code);
   if (Buffer.byteLength(tasks) > TASKS_CODE_BYTES_MAX)
     throw new SlurmError(
       "the step's command and the variables that the script has set are too long: at most about 100 kB",
@@ -44,7 +46,10 @@ export function srunCode(call: Call, step: PlacedStep): string {
           '"$2"',
         );
   return [
-    printCode(options.warnings.map((text) => `srun: warning: ${text}\n`).join(""), "&2"),
+    printCode(
+      [...options.warnings, ...container.warnings].map((text) => `srun: warning: ${text}\n`).join(""),
+      "&2",
+    ),
     `gm_tasks=${quote(tasks)}; eval "$gm_tasks"`,
     SRUN,
     `gm_redirect_step() { ${redirectCode(call, step, "step")}; }`,
@@ -54,7 +59,7 @@ export function srunCode(call: Call, step: PlacedStep): string {
 }
 
 /** See tasks.sh. It is the same for all nodes. */
-function tasksCode(call: Call, step: PlacedStep): string {
+function tasksCode(call: Call, step: PlacedStep, containerCode: string): string {
   const {
     options,
     nodes,
@@ -86,7 +91,7 @@ function tasksCode(call: Call, step: PlacedStep): string {
     `case $GPUMESH_NODE in\n${nodes.map((node, nth) => nodeCase(node, nth, options.count("cpus-per-task"))).join("")}esac`,
     `gm_enter() { ${enterCode(call)} && cd -- ${quote(options.text("chdir") ?? ".")}; }`,
     `gm_redirect_task() { ${redirectCode(call, step, "task")} && ${inputCode(call, step)}; }`,
-    `gm_exec() {\n${code}\ngm_export_node; gm_settle; exec ${prefix}"$gm_program" ${words.map(quote).join(" ")}\n}`,
+    `gm_exec() {\n${containerCode}\n${code}\ngm_export_node; gm_settle; exec ${prefix}"$gm_program" ${words.map(quote).join(" ")}\n}`,
   ].join("\n");
 }
 

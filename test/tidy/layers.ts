@@ -193,7 +193,7 @@ const codeOfTheProject: readonly Layer[] = [
     "transfer",
     "slurm/model",
   ]),
-  layer("slurm/model", ["proto", "scheduler/model", "scheduler/jobfile"]),
+  layer("slurm/model", ["proto", "scheduler/model", "scheduler/jobfile", "scheduler/launch"]),
   layer("slurm/node", [
     "slurm/model",
     "daemon/agent",

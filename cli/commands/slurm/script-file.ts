@@ -1,4 +1,5 @@
 import { readBatchScript, type BatchScript } from "../../../slurm/model/batch-script.ts";
+import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { errorOfFaults, nativeJob } from "../../../slurm/model/native-job.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
@@ -29,11 +30,15 @@ export function submitScriptFile(
 /** `gpumesh job validate train.sbatch` */
 export function validateScriptFile(cli: Cli, path: string, text: string): Promise<Validated> {
   return withScript(cli, path, text, async (script) => {
-    const checked = await validate(JSON.stringify(nativeJob(script, Date.now())), ".");
+    const { container, warnings } = planContainer(script, cli.environment, cli.cwd);
+    const checked = await validate(JSON.stringify(nativeJob({ ...script, container }, Date.now())), ".");
     if (checked.kind === "faults") throw errorOfFaults(checked.faults, script.options);
     return {
       ...checked,
-      notes: ["a submit adds the working directory, and the script and your variables as secrets"],
+      notes: [
+        ...warnings,
+        "a submit adds the working directory, and the script and your variables as secrets",
+      ],
     };
   });
 }

@@ -10,10 +10,7 @@ import { testOnly } from "./sbatch.ts";
 import { choosePools, submitScript } from "./submit-script.ts";
 
 /** The options that the step does not inherit from its job. */
-const STEP_OPTIONS =
-  "label unbuffered kill-on-bad-exit wait mpi input output error container-mounts container-workdir".split(
-    " ",
-  );
+const STEP_OPTIONS = "label unbuffered kill-on-bad-exit wait mpi input output error".split(" ");
 
 /** `srun` outside a job: as `gpumesh run`, with a job of one step. */
 export async function srun(cli: Cli, global: GlobalOptions, words: readonly string[]): Promise<number> {

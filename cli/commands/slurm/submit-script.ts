@@ -1,10 +1,11 @@
 import { hostname } from "node:os";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
+import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { errorOfFaults, nativeJob, readDependencies, SINGLETON } from "../../../slurm/model/native-job.ts";
 import type { Options } from "../../../slurm/model/options.ts";
 import { defaultPartition } from "../../../slurm/model/partition.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
-import type { Cli } from "../../cli.ts";
+import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "../submit/after-names.ts";
 import { variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
@@ -60,8 +61,11 @@ export async function prepareScript(
   const { env: _, ...flags } = withUploadOptions(script, typed);
   const nodes = { pools: await choosePools(mesh, options), runAs: "" };
   // Before anything is uploaded, this finds the faults of the options.
-  const { name, image, after = [] } = nativeJob(script, Date.now());
-  const variables = packSubmitted(script, cli.environment, image !== undefined);
+  const { container, warnings } = planContainer(script, cli.environment, cli.cwd);
+  for (const warning of warnings) note(cli, `warning: ${warning}`);
+  const planned = { ...script, container };
+  const { name, image, after = [] } = nativeJob(planned, Date.now());
+  const variables = packSubmitted(planned, cli.environment);
   const withImage = { ...flags, ...(image !== undefined && { image }) };
   const request = await requestFolder(cli, mesh, script, withImage, nodes);
   const { place, attached } = await prepare(cli, mesh, withImage, request, commandsOf(script));
@@ -75,7 +79,7 @@ export async function prepareScript(
     ...(isInPlace && { SLURM_SUBMIT_DIR: cli.cwd }),
   };
   const job = {
-    ...nativeJob(script, Date.now()),
+    ...nativeJob(planned, Date.now()),
     // On Slurm the folder is the same for all nodes, and outlasts a requeue.
     ...(!isInPlace && {
       sharedWorkingDirectory: true,
