@@ -35,7 +35,7 @@ function entryCode(call: Call, { paths, workdir }: ContainerEntry, command: stri
     ...paths.map((path) =>
       orFail(
         `[ -e ${quote(path)} ]`,
-        `cannot mount ${path}: it must exist when the job starts, within reach of the job's account`,
+        `cannot mount ${path}: it must exist when the job starts, and the job's account needs access`,
       ),
     ),
     ...(workdir === undefined
