@@ -51,7 +51,7 @@ export function packSubmitted({ text, options, container }: PlannedScript, calle
     ),
     ...Object.fromEntries(pieces),
     ...(container && { [CONTAINER_VARIABLE]: JSON.stringify(container) }),
-    ...(options.has("export") && !/^all$/i.test(asked) && { SLURM_EXPORT_ENV: asked }),
+    ...(!all && { SLURM_EXPORT_ENV: asked }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isLoopback } from "../../scheduler/launch/networks.ts";
 import { quote } from "../../scheduler/model/text/shell-word.ts";
 import { asText } from "../model/allocation.ts";
 import { parseExport, pick, type Variables } from "../model/exports.ts";
@@ -67,9 +68,11 @@ function tasksCode(call: Call, step: PlacedStep, containerCode: string): string 
   } = step;
   const count = nodes.reduce((sum, { tasks }) => sum + tasks.length, 0);
   const limit = options.parsed("time", parseTimeLimit, TIME_FORMATS);
+  const caller = call.allocation.nodes[Number(call.settings["GPUMESH_NODE_INDEX"])]?.address;
   const sharesOutput = !namesTask(options.text("output") ?? "");
   const { code, prefix } = carryVariables(call, {
     ...exported(call, step),
+    ...asText({ SLURM_LAUNCH_NODE_IPADDR: caller, SLURM_SRUN_COMM_HOST: caller }),
     ...stepVariables(step.id, nodes, options),
   });
   return [
@@ -88,20 +91,22 @@ function tasksCode(call: Call, step: PlacedStep, containerCode: string): string 
       gm_own_input: !/^(?:all|\d+)$/.test(options.text("input") ?? "all"),
       gm_mpi: mpiOf(step, count),
     }),
-    `case $GPUMESH_NODE in\n${nodes.map((node, nth) => nodeCase(node, nth, options.count("cpus-per-task"))).join("")}esac`,
+    `case $GPUMESH_NODE in\n${nodes.map((node, nth) => nodeCase(step, node, nth)).join("")}esac`,
     `gm_enter() { ${enterCode(call)} && cd -- ${quote(options.text("chdir") ?? ".")}; }`,
     `gm_redirect_task() { ${redirectCode(call, step, "task")} && ${inputCode(call, step)}; }`,
     `gm_exec() {\n${containerCode}\n${code}\ngm_export_node; gm_settle; exec ${prefix}"$gm_program" ${words.map(quote).join(" ")}\n}`,
   ].join("\n");
 }
 
-function nodeCase({ node, tasks }: StepNode, nth: number, cpusPerTask = Infinity): string {
+function nodeCase(step: PlacedStep, { node, tasks }: StepNode, nth: number): string {
+  const cpusPerTask = step.options.count("cpus-per-task") ?? Infinity;
   const own = assign({
     gm_node_id: nth,
     gm_address: node.address,
     gm_node_tasks: tasks.map(({ rank, gpus }) => `${rank}:${gpus.join(",")}`).join(" "),
   });
   const variables = asText({
+    ...(tasks.length === 1 && torchrunDefaults(step, node.address, nth === 0)),
     SLURM_NODEID: nth,
     SLURMD_NODENAME: node.address,
     SLURM_CPUS_ON_NODE: Math.min(node.cpus, tasks.length * cpusPerTask),
@@ -109,6 +114,17 @@ function nodeCase({ node, tasks }: StepNode, nth: number, cpusPerTask = Infinity
     SLURM_GTIDS: tasks.map(({ rank }) => rank).join(","),
   });
   return `${quote(node.name)}) ${own}; gm_export_node() { export ${assign(variables)}; } ;;\n`;
+}
+
+/**
+ * With `--rdzv-backend=c10d`, torchrun hosts the rendezvous only if its host name resolves to the endpoint, and tells the
+ * others to call that name (torch/distributed/elastic/rendezvous: `_matches_machine_hostname`, `RendezvousStoreInfo.build`).
+ * On a Slurm cluster both work. Here names need not resolve, so its options get defaults that do without.
+ */
+function torchrunDefaults({ nodes, environment }: PlacedStep, address: string, isFirst: boolean): Variables {
+  if (nodes.length === 1 || isLoopback(address)) return {};
+  const defaults = { PET_LOCAL_ADDR: address, ...(isFirst && { PET_RDZV_CONF: "is_host=1" }) };
+  return pick(defaults, (name) => environment[name] === undefined);
 }
 
 /** Whatever `--export` says, a task keeps Slurm's variables, gpumesh's settings, and a PATH. */
