@@ -398,3 +398,12 @@ describe("gpumesh", () => {
     expect(ran.stderr).toContain('"gpumesh init"');
   });
 });
+
+it("a refused --expires is shown as it was typed", async () => {
+  await bench.serve({
+    SetPerson: ({ request: { validMs } }, reply) =>
+      reply(failure(status.INVALID_ARGUMENT, `valid_ms is ${validMs}; it must be 0 to 604800000 (7 days)`)),
+  });
+  const { stderr } = await gpumesh("user", "create", "ann", "--expires", "3000d");
+  expect(stderr).toBe('gpumesh: --expires "3000d": it must be at most 7 days\n');
+});
