@@ -10,6 +10,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
     ["containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
     ["resumeArgs", spec.resumeArgs, "arguments for resuming"],
+    ["after", spec.after?.find(({ rule }) => rule === "afterstart"), "afterstart"],
     ["begin", spec.begin, "a begin time"],
     ["onHang", spec.onHang, "an action for hangs"],
     ["onTimeLimit", spec.onTimeLimit, "requeue"],

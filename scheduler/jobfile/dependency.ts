@@ -11,9 +11,9 @@ export const JOB_PATTERN = new RegExp(`^${JOB}$`);
 export const JOB_ALLOWED = "a job's number or name, such as 12 or train";
 
 /** `afterok:12`; alone, a job means `afterok`. */
-export const DEPENDENCY_PATTERN = new RegExp(`^(?:(after|afterok|afternotok):)?${JOB}$`);
+export const DEPENDENCY_PATTERN = new RegExp(`^(?:(${DEPENDENCY_RULES.join("|")}):)?${JOB}$`);
 export const DEPENDENCY_ALLOWED =
-  "a job's number or name, such as 12, or after, afterok or afternotok with it, such as afternotok:12";
+  "a job's number or name, such as 12, or after, afterok, afternotok or afterstart with it, such as afternotok:12";
 
 /** The text with its rule. */
 export function fullDependency(text: string): string {

@@ -6,6 +6,8 @@ import { TestCluster, testSpec } from "./testing/cluster.fixture.ts";
 
 type Rule = Dependency["rule"];
 
+const END_RULES = DEPENDENCY_RULES.filter((rule) => rule !== "afterstart");
+
 /** How a job ends, and which rules let jobs start that wait for it. */
 interface Case {
   readonly ending: string;
@@ -67,12 +69,12 @@ function free(on: TestCluster, waiting: ReadonlyMap<Rule, JobId>): readonly Rule
 }
 
 function followersOf(on: TestCluster, job: JobId): ReadonlyMap<Rule, JobId> {
-  return new Map(DEPENDENCY_RULES.map((rule) => [rule, on.submit({ after: [{ rule, job }] })]));
+  return new Map(END_RULES.map((rule) => [rule, on.submit({ after: [{ rule, job }] })]));
 }
 
 /** The rules with which a new job is still accepted. */
 function taken(on: TestCluster, job: JobId): readonly Rule[] {
-  return DEPENDENCY_RULES.filter((rule) => {
+  return END_RULES.filter((rule) => {
     const spec = testSpec({ after: [{ rule, job }] });
     const requestId = `late-${rule}-${job}`;
     return on.apply({ kind: "submitJob", at: on.now, requestId, spec, submittedBy: "alice" }).kind === "job";
@@ -127,5 +129,60 @@ describe("a job that waits for one", () => {
     const waiting = followersOf(on, skipped);
     run(on, first, 0);
     expect(free(on, waiting)).toEqual(["after", "afternotok"]);
+  });
+});
+
+describe("afterstart", () => {
+  const follow = (on: TestCluster, job: JobId): JobId => on.submit({ after: [{ rule: "afterstart", job }] });
+  const isFree = (on: TestCluster, id: JobId): boolean => {
+    const { state } = on.job(id);
+    return state.kind === "queued" && state.waitsFor === undefined;
+  };
+
+  it("holds from the start of the ranks on, also after a lost node, and releases no other rule", () => {
+    const on = cluster(3);
+    const job = on.submit();
+    const early = follow(on, job);
+    const both = on.submit({
+      after: [
+        { rule: "afterstart", job },
+        { rule: "afterok", job },
+      ],
+    });
+    on.place(job, "n1");
+    on.prepare(job, "n1");
+    expect(isFree(on, early)).toBe(false);
+    on.start(job);
+    expect(isFree(on, early)).toBe(true);
+    expect(on.job(both).state).toMatchObject({ waitsFor: [{ rule: "afterok", job }] });
+    on.expire("n1");
+    expect(isFree(on, follow(on, job))).toBe(true);
+  });
+
+  it("holds for a job that was cancelled, by a user or by its own dependency", () => {
+    const on = cluster(3);
+    const job = on.submit();
+    const skipped = on.submit({ after: [{ rule: "afterok", job }] });
+    const waiting = [follow(on, job), follow(on, skipped)];
+    on.cancel(job);
+    expect([...waiting, follow(on, skipped)].map((id) => isFree(on, id))).toEqual([true, true, true]);
+  });
+
+  it.each(["starts", "is cancelled"])("holds for an array when its last task %s", (event) => {
+    const on = cluster(3);
+    on.register("n2", { format: 3 });
+    const array = on.submitArray(2);
+    const [ofAll, ofFirst] = [follow(on, array), follow(on, memberId(array, 0))];
+    const last = memberId(array, 1);
+    on.run(memberId(array, 0), "n1");
+    on.place(last, "n2");
+    on.prepare(last, "n2");
+    expect([isFree(on, ofAll), isFree(on, ofFirst)]).toEqual([false, true]);
+    if (event === "starts") on.start(last);
+    else {
+      on.cancel(last);
+      on.stop(last);
+    }
+    expect(isFree(on, ofAll)).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 import type { JobId } from "../model/ids.ts";
 import { indexesOf } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
-import { isTerminal, type Dependency, type JobRecord } from "../model/job/job.ts";
+import { isTerminal, isYetToStart, type Dependency, type JobRecord } from "../model/job/job.ts";
 import type { Sweep } from "../model/job/sweep.ts";
 import { formatOf } from "./format.ts";
 import type { State } from "./state.ts";
@@ -31,12 +31,27 @@ export function endOf(view: StateView, id: JobId): "open" | End | undefined {
   return kinds.every((kind) => kind === "succeeded") ? "succeeded" : "failed";
 }
 
-/** The dependencies on jobs that have not ended; undefined if there are none. */
+/** `started`: the job has run and not ended. Of an array, each task has run or ended. */
+type Progress = "open" | "started" | End;
+
+function progressOf(view: StateView, id: JobId): Progress | undefined {
+  const end = endOf(view, id);
+  if (end !== "open") return end;
+  const [array, job] = [view.array(id), view.job(id)];
+  const isWaiting = array ? view.hasTasksToStart(array) : job === undefined || isYetToStart(job);
+  return isWaiting ? "open" : "started";
+}
+
+function isUndecided({ rule }: Dependency, progress: Progress | undefined): boolean {
+  return progress === "open" || (progress === "started" && rule !== "afterstart");
+}
+
+/** The dependencies that are not decided yet; undefined if there are none. */
 export function openDependencies(
   view: StateView,
   after: readonly Dependency[] | undefined,
 ): readonly Dependency[] | undefined {
-  const open = after?.filter(({ job }) => endOf(view, job) === "open") ?? [];
+  const open = after?.filter((one) => isUndecided(one, progressOf(view, one.job))) ?? [];
   return open.length === 0 ? undefined : open;
 }
 
@@ -48,6 +63,8 @@ export function brokenDependency(view: StateView, after: readonly Dependency[] =
       return `array ${array} has no member ${index}`;
     if (view.sweeps.has(dependency.job) && formatOf(view) < 3)
       return `the older gpumesh on some nodes cannot wait for sweep ${dependency.job}: gpumesh mesh upgrade`;
+    if (view.sweeps.has(dependency.job) && dependency.rule === "afterstart")
+      return `afterstart takes a job or an array, and ${dependency.job} is a sweep`;
     const end = endOf(view, dependency.job);
     if (end === undefined) return `there is no job ${dependency.job}`;
     if (end !== "open" && !holds(dependency, end)) return neverHolds(view, dependency, end);
@@ -56,7 +73,7 @@ export function brokenDependency(view: StateView, after: readonly Dependency[] =
 }
 
 /**
- * Releases the jobs that have waited for this job, or for the array or sweep that ends with it. A job whose
+ * Releases the jobs that have waited for this job, or for the array or sweep that starts or ends with it. A job whose
  * dependency can no longer hold is cancelled, and so are the jobs that wait for that one.
  */
 export function letFollow(state: State, first: JobRecord | JobArray | Sweep, at: number): void {
@@ -67,14 +84,14 @@ export function letFollow(state: State, first: JobRecord | JobArray | Sweep, at:
   for (const id of ended) {
     if (isWhole.has(id)) ended.push(...followedMembers(state, id));
     isWhole.delete(id);
-    const end = endOf(state, id);
-    if (end === "open" || end === undefined) continue;
+    const progress = progressOf(state, id);
+    if (progress === "open" || progress === undefined) continue;
     const { member, trial } = state.job(id)?.spec ?? {};
     if (member !== undefined) ended.push(member.array);
     if (trial !== undefined) ended.push(trial.sweep);
     // Sorted, so that all replicas use the same order, whatever the order of their records.
     for (const dependent of [...state.dependentsOf(id)].toSorted((a, b) => a - b)) {
-      if (!goOn(state, { dependent, target: id, end, at })) continue;
+      if (!goOn(state, { dependent, target: id, progress, at })) continue;
       ended.push(dependent);
       if (state.array(dependent) !== undefined) isWhole.add(dependent);
     }
@@ -89,27 +106,31 @@ function followedMembers(state: State, id: JobId): readonly JobId[] {
     .filter((member) => !Iterator.from(state.dependentsOf(member)).next().done);
 }
 
-interface DependencyEnd {
+interface TargetProgress {
   readonly dependent: JobId;
   readonly target: JobId;
-  readonly end: End;
+  readonly progress: Exclude<Progress, "open">;
   readonly at: number;
 }
 
 /** True if this ended the dependent job. */
-function goOn(state: State, { dependent, target, end, at }: DependencyEnd): boolean {
+function goOn(state: State, { dependent, target, progress, at }: TargetProgress): boolean {
   const array = state.array(dependent);
   const job = state.jobs.get(dependent);
   const queued = job?.state.kind === "queued" ? job.state : null;
   if (array !== undefined && array.cancelled !== null) return false;
   const waitsFor = array?.waitsFor ?? queued?.waitsFor ?? [];
-  const own = waitsFor.filter((dependency) => dependency.job === target);
+  const isDecided = (one: Dependency): boolean => one.job === target && !isUndecided(one, progress);
+  const own = waitsFor.filter(isDecided);
   const asked = (array ?? job)?.spec;
   if (asked === undefined || own.length === 0) return false;
-  const broken = own.find((dependency) => !holds(dependency, end));
-  const left = waitsFor.filter((dependency) => dependency.job !== target);
+  const [broken] =
+    progress === "started"
+      ? []
+      : own.filter((one) => !holds(one, progress)).map((one) => neverHolds(state, one, progress));
+  const left = waitsFor.filter((one) => !isDecided(one));
   const rest = left.length === 0 ? {} : { waitsFor: left };
-  const outcome = broken === undefined ? pinBestTrials(state, asked) : neverHolds(state, broken, end);
+  const outcome = broken ?? pinBestTrials(state, asked);
   const isCancelled = typeof outcome === "string";
   const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
   const why = { reason, ...(formatOf(state) >= 2 ? { skipped: true as const } : {}) };
@@ -130,6 +151,7 @@ function goOn(state: State, { dependent, target, end, at }: DependencyEnd): bool
 }
 
 function holds({ rule }: Dependency, end: End): boolean {
+  if (rule === "afterstart") return true;
   if (end === "skipped") return false;
   return rule === "after" || (rule === "afterok") === (end === "succeeded");
 }

@@ -125,6 +125,8 @@ export interface StateView {
   arrays(): Iterable<JobArray>;
   array(id: JobId): JobArray | undefined;
   memberCounts(array: JobArray): MemberCounts;
+  /** Whether one of its tasks has neither run nor ended. */
+  hasTasksToStart(array: JobArray): boolean;
   /** How many more tasks of the array may start before others have ended. */
   placesLeft(array: JobArray): number;
   /** By `quotaKey`. */

@@ -170,6 +170,9 @@ export class State implements StateView {
   memberCounts(array: JobArray): MemberCounts {
     return this.#arrayIndex.counts(array);
   }
+  hasTasksToStart(array: JobArray): boolean {
+    return this.#arrayIndex.hasTasksToStart(array);
+  }
   placesLeft(array: JobArray): number {
     return this.#arrayIndex.placesLeft(array);
   }

@@ -55,4 +55,6 @@ export function moveJob(state: State, next: JobRecord): void {
   if (next.state.kind === "failed" || (next.state.kind === "succeeded" && next.failedItems))
     for (const cancelled of countFailure(state, next, next.state.endedAt)) moveJob(state, cancelled);
   if ("endedAt" in next.state) letFollow(state, next, next.state.endedAt);
+  else if (current.state.kind === "starting" && next.state.kind === "running")
+    letFollow(state, next, next.state.startedAt);
 }

@@ -284,7 +284,7 @@ const nativeOnlyShape = {
     .optional(),
   after: list(z.string(DEPENDENCY_ALLOWED).regex(DEPENDENCY_PATTERN, DEPENDENCY_ALLOWED))
     .describe(
-      "Jobs that must end first: `afterok:12` (or just `12`) with success, `afternotok:12` without, `after:13_7` in any way.",
+      "Jobs that must end first: `afterok:12` (or just `12`) with success, `afternotok:12` without, `after:13_7` in any way. `afterstart:12` waits only for a start.",
     )
     .optional(),
   array: text('indexes such as "0-999%50"', ARRAY_TEXT_LENGTH_MAX)

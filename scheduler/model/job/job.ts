@@ -81,10 +81,10 @@ export type ExitCodeRule =
 export const NODE_LOSS_RULES = ["restart", "wait", "fail"] as const;
 export type NodeLossRule = (typeof NODE_LOSS_RULES)[number];
 
-/** How another job must end before this one may begin; the words are Slurm's. */
-export const DEPENDENCY_RULES = ["after", "afterok", "afternotok"] as const;
+/** How far another job must be before this one may begin. `afterstart` is from format 3 on. */
+export const DEPENDENCY_RULES = ["after", "afterok", "afternotok", "afterstart"] as const;
 
-/** The other job or array must have ended: in any way, with success, or without. */
+/** The other job or array must have ended: in any way, with success, or without. For `afterstart`, its start will do too. */
 export interface Dependency {
   readonly rule: (typeof DEPENDENCY_RULES)[number];
   readonly job: JobId;
@@ -290,7 +290,7 @@ export type JobState =
       readonly room?: readonly ReservedPart[];
       /** When the reservation is expected to be free (Unix ms), if no job was told to leave. */
       readonly roomFreeAt?: number;
-      /** Those of its dependencies that have not ended; absent once the job may begin. */
+      /** Those of its dependencies that do not hold yet; absent once the job may begin. */
       readonly waitsFor?: readonly Dependency[];
     }
   | { readonly kind: "starting"; readonly attempt: Attempt }
@@ -416,6 +416,12 @@ export const UNTRIED = {
   preemptions: 0,
   history: [],
 } as const;
+
+/** Whether the job has neither run nor ended. An attempt that was only prepared does not count. */
+export function isYetToStart({ state, history }: JobRecord): boolean {
+  if (isTerminal(state) || ("startedAt" in state && state.startedAt !== null)) return false;
+  return history.every(({ startedAt }) => startedAt === null);
+}
 
 /** The attempt that holds resources now, or null. */
 export function activeAttempt(job: JobRecord): Attempt | null {

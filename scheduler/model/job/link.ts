@@ -28,9 +28,9 @@ export function listInputs<Source>(
   return sources;
 }
 
-const ENDS = { after: "end", afterok: "succeed", afternotok: "fail" } as const;
+const NEEDS = { after: "end", afterok: "succeed", afternotok: "fail", afterstart: "start" } as const;
 
 /** Completes "needs ...", as in `job 12 to succeed`. */
 export function describeNeed(source: string, rule: Dependency["rule"]): string {
-  return `${source} to ${ENDS[rule]}`;
+  return `${source} to ${NEEDS[rule]}`;
 }

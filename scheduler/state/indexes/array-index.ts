@@ -2,7 +2,7 @@ import sortedBTree from "sorted-btree";
 import { countIndexes } from "../../model/index-set.ts";
 import type { JobId } from "../../model/ids.ts";
 import { countUnheld, memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
-import { isTerminal, type JobRecord, type JobState } from "../../model/job/job.ts";
+import { isTerminal, isYetToStart, type JobRecord, type JobState } from "../../model/job/job.ts";
 import { requestOf, type JobClass } from "./job-index.ts";
 
 const { default: BTree } = sortedBTree;
@@ -17,6 +17,8 @@ export class ArrayIndex {
   readonly #open = new Map<JobId, JobArray>();
   /** For each array, the states of the members that have a record of their own. */
   readonly #apart = new Map<JobId, Map<JobState["kind"], number>>();
+  /** For each array, how many of those are yet to start. */
+  readonly #yetToStart = new Map<JobId, number>();
 
   /** Sorted by number. */
   all(): Iterable<JobArray> {
@@ -42,12 +44,19 @@ export class ArrayIndex {
   }
 
   /** Counts the new state of a member that has a record of its own. */
-  move(before: JobRecord | undefined, { spec, state }: JobRecord): void {
+  move(before: JobRecord | undefined, job: JobRecord): void {
+    const { spec, state } = job;
     if (spec.member === undefined) return;
     const counts = this.#apart.get(spec.member.array) ?? new Map<JobState["kind"], number>();
     this.#apart.set(spec.member.array, counts);
     if (before !== undefined) add(counts, before.state.kind, -1);
     add(counts, state.kind, 1);
+    if (before !== undefined && isYetToStart(before)) add(this.#yetToStart, spec.member.array, -1);
+    if (isYetToStart(job)) add(this.#yetToStart, spec.member.array, 1);
+  }
+
+  hasTasksToStart({ id, cancelled, together }: JobArray): boolean {
+    return this.#yetToStart.has(id) || (cancelled === null && together.length > 0);
   }
 
   counts(array: JobArray): MemberCounts {

@@ -102,7 +102,7 @@ function checkNodes(view: StateView): void {
   }
 }
 
-/** A job waits for others exactly as long as one of them has not ended. */
+/** A job waits for others exactly as long as one of its dependencies is undecided. */
 function checkDependencies(view: StateView, { id, spec, state, attempts, reopened }: JobRecord): void {
   const waits = state.kind === "queued" ? (state.waitsFor ?? []) : [];
   // A resubmitted sweep or a requeued job is open again, and the jobs that it has released stay released.
