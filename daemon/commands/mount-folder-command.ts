@@ -9,8 +9,8 @@ import { joinStream } from "../mesh/relay.ts";
 import { DataFolder, SetupError } from "../setup/data-folder.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
 
-/** What other nodes have written is seen at once: two programs may append to one file. */
-const OPTIONS = "passive,direct_io,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
+/** The changes of other nodes are seen at once. */
+const OPTIONS = "passive,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
 const isRoot = process.getuid?.() === 0;
 
 interface MountedFolder {
@@ -22,6 +22,11 @@ interface MountedFolder {
   /** The job's user, by name; empty for the one that the other node gives to such jobs. */
   readonly user: string;
   readonly readOnly: boolean;
+  /**
+   * Shared mappings, such as `numpy.memmap`, fail without the page cache (`fuse_file_mmap` in Linux). Each open drops
+   * it. But it splits writes at pages, so lines that two nodes append to one file at once may be torn.
+   */
+  readonly pageCache: boolean;
 }
 
 /** `gpumeshd mount-folder`, which daemons run for the volumes of jobs. */
@@ -33,13 +38,21 @@ export function mountFolderCommand(): Command {
     .requiredOption("--target <dir>", "where to mount it")
     .option("--user <name>", "whose rights it has on the other node", "")
     .option("--read-only", "only for reading", false)
+    .option("--page-cache", "let programs map its files", false)
     .action(async (options: MountedFolder) => {
       process.exit(await mountFolder(options));
     });
 }
 
 /** Mounts a folder of another node, and serves it over a stream of the mesh until it is unmounted. Returns the exit code. */
-async function mountFolder({ data, source, target, user, readOnly }: MountedFolder): Promise<number> {
+async function mountFolder({
+  data,
+  source,
+  target,
+  user,
+  readOnly,
+  pageCache,
+}: MountedFolder): Promise<number> {
   const folder = new DataFolder(data);
   const { credentials } = await readOwnDaemon(folder);
   const colon = source.indexOf(":");
@@ -55,6 +68,7 @@ async function mountFolder({ data, source, target, user, readOnly }: MountedFold
   });
   call.write({ open: { user, shared: path.startsWith("/") ? "" : path } });
   const more = [...(isRoot ? ["allow_other", "default_permissions"] : []), ...(readOnly ? ["ro"] : [])];
+  if (!pageCache) more.push("direct_io");
   const words = ["-f", "-o", [OPTIONS, ...more].join(","), `mesh:${path}`, target];
   const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
   joinStream(Duplex.from({ readable: sshfs.stdout, writable: sshfs.stdin }), call, (bytes) => ({

@@ -30,6 +30,12 @@ it("goes by marks in the form {path}", () => {
   });
 });
 
+it("shares no working directory that gpumesh has not made", () => {
+  expect(admit("sharedWorkingDirectory: true, workingDirectory: /w")).toEqual([
+    expect.stringMatching(/^sharedWorkingDirectory.*in place in \/w/),
+  ]);
+});
+
 it("waits once for each job whose outputs it takes", () => {
   expect(admit("inputsFrom: [4, 3], after: [3]")).toMatchObject({
     inputsFrom: [4, 3],

@@ -13,11 +13,11 @@ export function resumeRules(job: DocumentView, report: Report): void {
 }
 
 /**
- * Reports a checkpoint directory or inputs in a folder of the nodes: gpumesh restores only into folders that it has
+ * Reports a checkpoint directory, inputs or sharing in a folder of the nodes: gpumesh manages only folders that it has
  * created. The command line resolves this if it can prove that the nodes share the folder.
  */
 export function reportForeignFolders(
-  { checkpoint, inputsFrom, workingDirectory }: NormalisedJob,
+  { checkpoint, inputsFrom, workingDirectory, sharedWorkingDirectory }: NormalisedJob,
   report: Report,
 ): void {
   const start = workingDirectory === undefined ? "ownFolder" : locatePath(workingDirectory);
@@ -29,6 +29,8 @@ export function reportForeignFolders(
       inPlace,
       `${onCopy}, because inputs overwrite files; to wait for a job without its files, use --after`,
     );
+  if (sharedWorkingDirectory && workingDirectory !== undefined)
+    report("sharedWorkingDirectory", inPlace, `${onCopy}, because gpumesh shares only its own copy`);
   if (typeof checkpoint !== "string") return;
   const place = locatePath(checkpoint);
   const unproven = "not proven to be shared and writable on all nodes";

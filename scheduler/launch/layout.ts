@@ -45,9 +45,10 @@ export const SETUP_LINK_NAME = "setup";
 export const TMP_FOLDER_NAME = "tmp";
 
 /** Whether the job has a folder `code`. Without uploaded code it is empty at first. */
-export function hasCodeFolder({ code, workingDirectory, checkpoint, inputsFrom, items }: JobSpec): boolean {
+export function hasCodeFolder(spec: JobSpec): boolean {
+  const { code, workingDirectory, checkpoint, inputsFrom, items, sharedWorkingDirectory } = spec;
   const isNeeded = checkpoint?.automatic === true || inputsFrom !== undefined || items !== undefined;
-  return code !== undefined || (workingDirectory === null && isNeeded);
+  return code !== undefined || sharedWorkingDirectory === true || (workingDirectory === null && isNeeded);
 }
 
 /** Whether the path is the folder or lies below it. Both are normalised. */

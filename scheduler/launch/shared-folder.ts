@@ -13,6 +13,11 @@ export function isFolderOfFirstNode(spec: JobSpec, attempt: Pick<Attempt, "parts
   );
 }
 
+/** Whether other nodes use the first one's folder `code`. */
+export function sharesCode(spec: JobSpec, attempt: Pick<Attempt, "parts">): boolean {
+  return attempt.parts.length > 1 && spec.sharedWorkingDirectory === true;
+}
+
 /** The folder that the job's nodes share, as a template; null if they share none. */
 export function sharedFolder(spec: JobSpec, attempt: Pick<Attempt, "parts">, segment: string): string | null {
   if (attempt.parts.length === 1 || isFolderOfFirstNode(spec, attempt))

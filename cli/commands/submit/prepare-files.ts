@@ -136,7 +136,8 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
   // Such a job starts in an empty folder of its own, into which everything can be restored.
   if (upload === false && (need.workdir === undefined || need.isGuess))
     return { ...request, checkpoint: undefined, inputsFrom: [] };
-  return request;
+  const needsCopy = job.sharedWorkingDirectory === true && need.workdir !== undefined;
+  return needsCopy ? { ...request, upload: upload ?? true } : request;
 }
 
 /** Jobs of one submit pass files from copy to copy. A source that needs no folder has an empty one of its own. */

@@ -18,6 +18,7 @@ import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import { files } from "../../files/files.ts";
 import type { AssignedEntry } from "../ledger.ts";
+import { isLink } from "../part/job-folder.ts";
 import type { WrittenFolder } from "../part/job-storage.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
@@ -28,6 +29,9 @@ const PIECE_BYTES = 262_144;
 
 /** Exists in the attempt's folder once all inputs are in the working directory. */
 export const INPUTS_MARK = "code.inputs";
+
+/** Exists in the first node's attempt folder once other nodes may use its working directory. */
+export const CODE_READY_MARK = "code.ready";
 
 /** The daemon makes these in an attempt's folder, and nobody needs them after the job's end. */
 export const TRACES = [
@@ -41,6 +45,7 @@ export const TRACES = [
   STOP_FILE_NAME,
   SETUP_LINK_NAME,
   INPUTS_MARK,
+  CODE_READY_MARK,
 ] as const;
 const DAEMON_NAMES = [
   ...TRACES,
@@ -53,6 +58,11 @@ const DAEMON_NAMES = [
 
 /** Beside the job's copy of a folder: made when the copy was complete. Newer files were written by the job. */
 export const unpackedMark = (folder: string): string => `${folder}.unpacked`;
+
+/** Whether the part uses the first node's copy of the code. That node alone fills, saves, lists and cleans it. */
+export function isCodeLinked({ spec, partIndex }: AssignedEntry, attemptDir: string): boolean {
+  return spec.sharedWorkingDirectory === true && partIndex > 0 && isLink(join(attemptDir, CODE_FOLDER_NAME));
+}
 
 /** Where the attempts of this node have their files. */
 export type JobPlaces = Pick<PartContext, "jobsDir" | "paths" | "runAs">;
@@ -76,6 +86,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   for (const { id } of entry.spec.outputDirectories)
     add(`outputs/${id}`, environment[`GPUMESH_OUTPUT_${id}`]);
 
+  if (isCodeLinked(entry, dir)) return written;
   if (hasCodeFolder(entry.spec)) {
     const path = join(dir, CODE_FOLDER_NAME);
     folders.unshift({ name: CODE_FOLDER_NAME, path, newerThan: unpackedMark(path) });

@@ -33,6 +33,6 @@ function holderLink(jobFolder: string): string {
   return `${jobFolder}.attempt`;
 }
 
-function isLink(path: string): boolean {
+export function isLink(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 }

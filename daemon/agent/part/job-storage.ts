@@ -97,6 +97,11 @@ export interface CheckpointLocation extends LegacyCheckpointFolder {
   readonly attemptDir: string;
   /** It is on a volume or a shared file system, and is not copied. */
   readonly isShared: boolean;
+  /**
+   * The ranks save in the first node's directory, and this one stays empty. Through it the node still reports its
+   * marks and the end of its ranks, for which snapshots wait.
+   */
+  readonly isStandIn?: true;
 }
 
 export interface RestoreProgress {

@@ -2,11 +2,21 @@ import { dirname, join } from "node:path";
 import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
+import {
+  isFolderOfFirstNode,
+  SHARED_FOLDER_NAME,
+  sharesCode,
+} from "../../../scheduler/launch/shared-folder.ts";
 import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
 import { isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { GANG_FOLDER, isOfPool, POOL_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
+import {
+  FIRST_PART_FOLDER,
+  GANG_FOLDER,
+  isOfPool,
+  POOL_FOLDER,
+  type Volume,
+} from "../../../scheduler/model/job/volume.ts";
 import type { PartHandle, PartSetup } from "../../executor/executor.ts";
 import { mountFor, type FolderMount } from "../../executor/containers/folder-mount.ts";
 import { findUser, hasDaemonRights, runAs, userOfJob } from "../../executor/run-as.ts";
@@ -145,12 +155,18 @@ function planReadOnlyMounts(
   return { readable, grafts: grafts.length === 0 ? undefined : grafts };
 }
 
-/** Those of the job and its pool, and the folder of the first node that this one shares. */
+/** Those of the job and its pool, and the folders of the first node that this one shares. */
 function volumesOf({ job, spec, attempt, partIndex }: AssignedEntry): readonly Volume[] {
   const { volumes = [] } = spec;
-  if (partIndex === 0 || !isFolderOfFirstNode(spec, attempt)) return volumes;
-  const source = `${attempt.parts[0]?.node}:${attemptKey(job, attempt.number)}/${SHARED_FOLDER_NAME}`;
-  return [...volumes, { path: GANG_FOLDER, kind: "node", source }];
+  if (partIndex === 0) return volumes;
+  const first = `${attempt.parts[0]?.node}:${attemptKey(job, attempt.number)}`;
+  const mount = (path: string, name: string): Volume => ({ path, kind: "node", source: `${first}/${name}` });
+  return [
+    ...volumes,
+    ...(isFolderOfFirstNode(spec, attempt) ? [mount(GANG_FOLDER, SHARED_FOLDER_NAME)] : []),
+    // The dot follows the link that `moveToJobFolder` leaves.
+    ...(sharesCode(spec, attempt) ? [mount(FIRST_PART_FOLDER, ".")] : []),
+  ];
 }
 
 /** Why this node may not run the job as this user; null if it may. */

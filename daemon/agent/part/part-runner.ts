@@ -142,7 +142,10 @@ export class PartRunner implements GpuHolder {
 
   /** What takes long before the start, or has done nothing for long after it; null if nothing does. */
   get activity(): HangWatch["activity"] {
-    const warning = this.isEnding || this.#hangs.activity !== null ? null : this.#tcp.warning;
+    const warning =
+      this.isEnding || this.#hangs.activity !== null
+        ? null
+        : (this.#preparation.warning ?? this.#tcp.warning);
     const text = this.#preparation.activity ?? warning;
     return text === null ? this.#hangs.activity : { text, stillSinceMs: 0 };
   }

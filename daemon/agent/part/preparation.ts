@@ -13,6 +13,7 @@ import { filesOf } from "./hooks/files.ts";
 import { inputsOf } from "./hooks/inputs.ts";
 import { JobCommands } from "./hooks/job-commands.ts";
 import { freePorts } from "./hooks/ports.ts";
+import { linkCode, offerCode } from "./hooks/shared-code.ts";
 import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
 import { resultsOf } from "./hooks/results.ts";
@@ -54,10 +55,13 @@ export class Preparation {
       [dataOf(context), linkFolder(context, plan)],
       // A prolog needs free GPUs, and may make files that the container mounts.
       ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
+      [linkCode(plan, this.#volumes)],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan)],
       [checkpointOf(context, plan)],
       [commands],
+      // The cache of a setup must not take up the files that other nodes write.
+      [offerCode(plan)],
       // A setup that saw the files of a batch would run again for each task.
       [bringItems(context, plan)],
     ];
@@ -80,6 +84,11 @@ export class Preparation {
       if (activity !== null) return activity;
     }
     return null;
+  }
+
+  /** Says that the part runs without something that the job has asked for; null if it has all. */
+  get warning(): string | null {
+    return this.#volumes.whyNotShared;
   }
 
   /** True if the command of this name, which an earlier daemon has begun, belongs to the preparation. */

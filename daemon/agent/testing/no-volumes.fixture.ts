@@ -6,6 +6,7 @@ export const noVolumes: VolumeMounts = {
   mount: async () => READY,
   extend: async () => undefined,
   activity: () => null,
+  whyNotShared: () => null,
   save: async () => null,
   free: async () => undefined,
   unmount: async () => undefined,

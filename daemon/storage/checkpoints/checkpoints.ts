@@ -69,7 +69,8 @@ export class Checkpoints implements JobCheckpoints {
     const { signal, onFetched: onBytes } = progress;
     if (place.isShared) return READY;
     const { entry } = place;
-    const { from: step, parts } = entry.attempt;
+    const { from, parts } = entry.attempt;
+    const step = place.isStandIn ? undefined : from;
     try {
       if (step?.snapshot !== undefined) return await this.#restoreTree(place, step, progress);
       const gang = parts.map(({ node }) => node);

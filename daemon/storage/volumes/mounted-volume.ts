@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "../../../runtime/logger.ts";
-import { GANG_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
+import { FIRST_PART_FOLDER, GANG_FOLDER, type Volume } from "../../../scheduler/model/job/volume.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
 import { attempt } from "./attempt.ts";
@@ -24,6 +24,11 @@ const LOG_BYTES = 8_192;
 /** The part of the free disk that the copies of one volume may take. */
 const CACHE_PART = 0.2;
 const NAMED_MAX = 3;
+/** A node that lacks the tool for one of these volumes has a folder of its own instead. */
+const OPTIONAL = new Map([
+  [GANG_FOLDER, "an AZ_BATCHAI_SHARED_JOB_TEMP"],
+  [FIRST_PART_FOLDER, "a working directory"],
+]);
 
 /**
  * Writes the text of `Mounting.file` where only this user can read it, and the pid of the program that follows. The text
@@ -62,6 +67,7 @@ export class MountedVolume {
   /** How many helpers were started. The newest one may run. */
   #starts: number;
   #trouble: string | null = null;
+  #whyNotShared: string | null = null;
   #saving: SaveProgress | null = null;
 
   constructor(options: VolumeOptions) {
@@ -75,13 +81,18 @@ export class MountedVolume {
     return this.#saving?.text ?? this.#trouble;
   }
 
+  get whyNotShared(): string | null {
+    return this.#whyNotShared;
+  }
+
   /** Mounts the volume, unless an earlier daemon has. Returns why that fails, or null. */
   async mount(password: string): Promise<string | null> {
     this.#password = password;
     const { target } = this.#options.place;
     const tool = toolFor(this.volume);
-    if (this.volume.path === GANG_FOLDER && "missing" in tool) {
-      this.#trouble = `has an AZ_BATCHAI_SHARED_JOB_TEMP of its own, not that of the other nodes: ${tool.missing}`;
+    const folder = OPTIONAL.get(this.volume.path);
+    if (folder !== undefined && this.volume.kind === "node" && "missing" in tool) {
+      this.#whyNotShared = `has ${folder} of its own, not that of the other nodes: ${tool.missing}`;
       return null;
     }
     const helper = this.#helper;
@@ -190,13 +201,17 @@ export class MountedVolume {
       stderrPath: log,
     });
     const untilMs = performance.now() + MOUNT_MS_MAX;
-    while (!isMounted(place.target)) {
+    for (;;) {
+      if (isMounted(place.target)) {
+        const fault = await lookInto(place.target, MOUNT_MS_MAX);
+        if (fault !== null) return (await this.#lastError()) ?? fault;
+        // sshfs mounts before it connects. If it has given up since, the empty mount point has answered.
+        if (isMounted(place.target)) break;
+      }
       if (!(await this.#isHelperAlive())) return (await this.#lastError()) ?? `${argv[0]} ended at once`;
       if (performance.now() > untilMs) return `${argv[0]} does not mount within ${MOUNT_MS_MAX / 1_000} s`;
       await sleep(LOOK_MS);
     }
-    const fault = await lookInto(place.target, MOUNT_MS_MAX);
-    if (fault !== null) return (await this.#lastError()) ?? fault;
     if (existence !== undefined && (await isEmpty(place.target))) {
       const found = await attempt(existence, EXISTENCE_MS_MAX, secrets);
       if (found !== null && found.code !== 0) return `there is no ${this.volume.source}: ${found.said}`;

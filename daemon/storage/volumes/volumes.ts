@@ -81,6 +81,12 @@ export class Volumes implements VolumeMounts {
     return this.#mounted.get(part)?.find(({ activity }) => activity !== null)?.activity ?? null;
   }
 
+  whyNotShared({ part }: PartVolumes): string | null {
+    return (
+      this.#mounted.get(part)?.findLast(({ whyNotShared }) => whyNotShared !== null)?.whyNotShared ?? null
+    );
+  }
+
   async save(wanted: PartVolumes): Promise<string | null> {
     await keepOutputs(wanted);
     const faults = await Promise.all((await this.#of(wanted)).map((mounted) => mounted.save()));

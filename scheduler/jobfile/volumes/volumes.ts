@@ -2,7 +2,7 @@ import { ACCOUNT_PLACEHOLDER, KEY_PLACEHOLDER } from "../batch-ai/placeholders.t
 import type { z } from "zod";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
-import { POOL_FOLDER, type Volume } from "../../model/job/volume.ts";
+import { FIRST_PART_FOLDER, POOL_FOLDER, type Volume } from "../../model/job/volume.ts";
 import { FILE_SERVER_FOLDER } from "../../model/data/file-server.ts";
 import { volumeSecretName } from "../../model/secrets/secret.ts";
 import type { mountVolumes } from "../schema/resource-schema.ts";
@@ -84,6 +84,7 @@ export function faultsOfVolumes(file: GivenVolumes): readonly Fault[] {
     if (what !== 1)
       return fault(what === 0 ? "nothing to mount" : "several", "one of url, rclone and command");
     if (path === "") return fault("no folder", "a folder below the mount root, such as data");
+    if (isWithin(path, FIRST_PART_FOLDER)) return fault(path, "another folder: gpumesh uses this name");
     if (isWithin(path, POOL_FOLDER)) return fault(path, "another folder: the volumes of the pool are there");
     if (password !== undefined && secret !== undefined) return fault("password and secret", "one of the two");
     if (password !== undefined && rclone === undefined && /[\r\n]/.test(password))

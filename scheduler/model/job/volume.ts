@@ -34,6 +34,9 @@ export const POOL_FOLDER = ".pool";
 /** Where a job's mount root has the folder of its first node that all of its nodes share. */
 export const GANG_FOLDER = ".gang";
 
+/** Where it has the first node's attempt folder, for a job with `sharedWorkingDirectory`. */
+export const FIRST_PART_FOLDER = ".first";
+
 export function isOfPool({ path }: Pick<Volume, "path">): boolean {
   return path.startsWith(`${POOL_FOLDER}/`);
 }

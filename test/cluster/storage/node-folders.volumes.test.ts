@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -66,6 +66,46 @@ it("the nodes of a job that names it have AZ_BATCHAI_SHARED_JOB_TEMP in common",
   const [first] = (await mesh.client.job(id)).attempts[0]?.parts ?? [];
   const { folder } = mesh.daemon(first?.node ?? "");
   expect(readFileSync(join(folder, `jobs/${id}.1/shared/met`), "utf8")).toBe("here\nhere\n");
+});
+
+it("all nodes use the first one's working directory, which a checkpoint restores", async () => {
+  const project = join(mesh.dir, "project");
+  mkdirSync(project);
+  writeFileSync(
+    join(project, "run.sh"),
+    `set -e
+    there() { "$GPUMESH_BIN/gpumesh-rsh" "$(tail -n 1 "$GPUMESH_HOSTFILE" | cut -d ' ' -f 1)" "cd $(pwd -P) && $1" </dev/null; }
+    if [ -e saved ]; then there 'cat saved >result'; exit; fi
+    there '! test -e tool'
+    echo 'echo 1' >tool; there 'sh tool >seen'
+    echo 'echo 2' >tool; there 'sh tool >>seen'
+    echo 'echo 3' >>tool; chmod +x tool; there './tool >>seen'
+    there 'echo "echo 4" >tool'; ./tool >>seen
+    there 'cp seen saved'`,
+  );
+  const job = {
+    name: "shared",
+    nodeCount: 2,
+    sharedWorkingDirectory: true,
+    checkpoint: ".",
+    customToolkitSettings: { commandLine: "sh run.sh" },
+  };
+  writeFileSync(join(project, "job.json"), JSON.stringify(job));
+  const gpumesh = (...words: string[]) =>
+    promisify(execFile)(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words], {
+      cwd: project,
+    });
+  const id = Number((await gpumesh("job", "submit", "job.json", "--upload")).stdout);
+  await mesh.succeeded(id);
+  await gpumesh("job", "requeue", String(id));
+  const { attempts } = await mesh.succeeded(id);
+  const [first = "", other = ""] = (attempts.at(-1)?.parts ?? []).map(({ node }) =>
+    join(mesh.daemon(node).folder, `jobs/${id}.2`),
+  );
+  await mesh.until(() => !readdirSync(other).includes("code"), "the removal of the link");
+  expect(readFileSync(join(first, "code/result"), "utf8")).toBe("1\n2\n2\n3\n4\n");
+  const { stdout: listed } = await gpumesh("job", "files", String(id));
+  expect(listed.match(/\bresult\b/g), listed).toHaveLength(1);
 });
 
 it("a node that does not exist is named when the job starts", async () => {

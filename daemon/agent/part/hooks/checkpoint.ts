@@ -1,6 +1,12 @@
 import { join } from "node:path";
-import { CHECKPOINT_MARK_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import {
+  CHECKPOINT_MARK_NAME,
+  CODE_FOLDER_NAME,
+  isWithin,
+  TMP_FOLDER_NAME,
+} from "../../../../scheduler/launch/layout.ts";
 import type { AssignedEntry } from "../../ledger.ts";
+import { isCodeLinked } from "../../output/job-files.ts";
 import type { CheckpointLocation } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
@@ -11,9 +17,13 @@ import { formatBytes } from "../../../../runtime/byte-size.ts";
 export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): CheckpointLocation | null {
   const { handle, setup, launch, checkpointDir } = plan;
   if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
+  const code = join(handle.dir, CODE_FOLDER_NAME);
+  const isOnFirstNode =
+    checkpointDir !== null && isWithin(checkpointDir, code) && isCodeLinked(entry, handle.dir);
   return {
     entry,
     folder: checkpointDir ?? launch.environment["GPUMESH_CHECKPOINT_DIR"] ?? "",
+    ...(isOnFirstNode && { folder: `${code}.empty`, isStandIn: true }),
     isShared: checkpointDir === null,
     attemptDir: handle.dir,
     held: join(handle.dir, TMP_FOLDER_NAME, ".steps"),

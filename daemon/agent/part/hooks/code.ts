@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
-import { unpackedMark } from "../../output/job-files.ts";
+import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
@@ -18,10 +18,11 @@ export function codeOf(
   let bytes: number | null = null;
   const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
   return {
-    begin: async ({ spec, attempt }, signal) => {
+    begin: async (entry, signal) => {
+      const { spec, attempt } = entry;
       const { code } = spec;
       const folder = join(handle.dir, CODE_FOLDER_NAME);
-      if (!hasCodeFolder(spec)) return READY;
+      if (!hasCodeFolder(spec) || isCodeLinked(entry, handle.dir)) return READY;
       if (code === undefined)
         return readyUnless(await runScript(MAKE_EMPTY, [folder, unpackedMark(folder)], setup.user));
       const gang = attempt.parts.map(({ node }) => node);

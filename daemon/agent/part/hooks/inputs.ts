@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
-import { INPUTS_MARK, unpackedMark } from "../../output/job-files.ts";
+import { INPUTS_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
@@ -18,10 +18,11 @@ export function inputsOf(
 ): PreparationHook {
   let activity: string | null = null;
   return {
-    begin: async ({ spec, attempt: { inputs } }, signal) => {
+    begin: async (entry, signal) => {
+      const { inputs } = entry.attempt;
       const [folder, done] = [join(handle.dir, CODE_FOLDER_NAME), join(handle.dir, INPUTS_MARK)];
-      if (inputs === undefined || existsSync(done)) return READY;
-      if (!hasCodeFolder(spec)) return readyUnless(IN_PLACE);
+      if (inputs === undefined || existsSync(done) || isCodeLinked(entry, handle.dir)) return READY;
+      if (!hasCodeFolder(entry.spec)) return readyUnless(IN_PLACE);
       for (const input of inputs) {
         let bytes = 0;
         const onBytes = (more: number): void => {

@@ -1,7 +1,11 @@
 import { existsSync } from "node:fs";
 import { symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../../scheduler/launch/shared-folder.ts";
+import {
+  isFolderOfFirstNode,
+  SHARED_FOLDER_NAME,
+  sharesCode,
+} from "../../../../scheduler/launch/shared-folder.ts";
 import { GANG_FOLDER } from "../../../../scheduler/model/job/volume.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 import { files } from "../../../files/files.ts";
@@ -10,14 +14,14 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook } from "./hook.ts";
 
-/** Makes the folder on the first node that the job's nodes share. The others wait for it, so it comes before all that takes long. */
+/** Makes the folders on the first node that the others mount. They wait for them, so this comes before all that takes long. */
 export function offerFolder(
   { executor }: Pick<PartContext, "executor">,
   { handle, setup }: PartPlan,
 ): PreparationHook {
   return {
     begin: async ({ spec, attempt, partIndex }) => {
-      if (partIndex > 0 || !isFolderOfFirstNode(spec, attempt)) return READY;
+      if (partIndex > 0 || !(isFolderOfFirstNode(spec, attempt) || sharesCode(spec, attempt))) return READY;
       await executor.openPart(handle, setup);
       const as = runAs(setup.user);
       await files.makeFolder(

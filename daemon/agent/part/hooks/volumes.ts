@@ -44,6 +44,8 @@ export interface VolumeMounts {
   ): Promise<Readiness>;
   extend(wanted: PartVolumes, deadlineMs: number): Promise<void>;
   activity(wanted: PartVolumes): string | null;
+  /** After `mount`: why this node does without the folders of the first node; null if it has them, or needs none. */
+  whyNotShared(wanted: PartVolumes): string | null;
   /** Waits until all that was written is where it belongs. Returns why that fails, or null. */
   save(wanted: PartVolumes): Promise<string | null>;
   /** Frees processes that wait for a volume whose server does not answer. */
@@ -76,6 +78,10 @@ export class VolumesHook implements PreparationHook {
   /** They are mounted under the lease that the node had then. */
   get isMounted(): boolean {
     return this.#isMounted;
+  }
+
+  get whyNotShared(): string | null {
+    return this.#isNone ? null : this.#context.storage.volumes.whyNotShared(this.#wanted);
   }
 
   readonly begin = async ({ attempt, partIndex }: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {

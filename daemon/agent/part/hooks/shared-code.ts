@@ -1,0 +1,57 @@
+// With `sharedWorkingDirectory`, the folder `code` of the other nodes is a link to that of the first. It is no mount,
+// because root must not mount on a name that the job's user can replace, and because no removal follows a link.
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { sharesCode } from "../../../../scheduler/launch/shared-folder.ts";
+import { FIRST_PART_FOLDER } from "../../../../scheduler/model/job/volume.ts";
+import { files } from "../../../files/files.ts";
+import { CODE_READY_MARK, isCodeLinked } from "../../output/job-files.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { runScript } from "./run-script.ts";
+import type { VolumesHook } from "./volumes.ts";
+
+const LOOK_MS = 200;
+
+/** Tells the other nodes that the first one's copy is complete. */
+export function offerCode({ handle, setup }: PartPlan): PreparationHook {
+  return {
+    begin: async ({ spec, attempt, partIndex }) => {
+      if (partIndex > 0 || !sharesCode(spec, attempt)) return READY;
+      return readyUnless(await runScript(`touch "$1"`, [join(handle.dir, CODE_READY_MARK)], setup.user));
+    },
+  };
+}
+
+/** Waits for that copy, and links to it. A node that cannot mount it goes on to get a copy of its own. */
+export function linkCode(
+  { handle, setup, mountRoot }: PartPlan,
+  volumes: Pick<VolumesHook, "whyNotShared">,
+): PreparationHook {
+  const [mounted, link] = [join(mountRoot, FIRST_PART_FOLDER), join(handle.dir, CODE_FOLDER_NAME)];
+  let activity: string | null = null;
+  return {
+    begin: async (entry, signal) => {
+      const { spec, attempt, partIndex } = entry;
+      if (partIndex === 0 || !sharesCode(spec, attempt)) return READY;
+      if (volumes.whyNotShared !== null || isCodeLinked(entry, handle.dir)) return READY;
+      activity = `waits for ${attempt.parts[0]?.node} to prepare the working directory`;
+      try {
+        // The mount fails while that node's daemon restarts. If the node is lost, the leader ends the attempt.
+        while ((await files.look(join(mounted, CODE_READY_MARK)).catch(() => null)) === null)
+          await sleep(LOOK_MS, undefined, { signal });
+      } finally {
+        activity = null;
+      }
+      return readyUnless(
+        await runScript(`ln -sT "$1" "$2"`, [join(mounted, CODE_FOLDER_NAME), link], setup.user),
+      );
+    },
+    activity: () => activity,
+    end: async (entry) => {
+      if (isCodeLinked(entry, handle.dir)) await rm(link);
+    },
+  };
+}
