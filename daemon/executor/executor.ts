@@ -150,6 +150,8 @@ export interface PartLimits {
   readonly memoryMiB?: number | undefined;
   /** CPU time: 1.5 is the time of one and a half CPUs. */
   readonly cpus?: number | undefined;
+  /** Limits that this machine cannot keep are left out. */
+  readonly bestEffort?: true | undefined;
 }
 
 export interface CommandSpec {

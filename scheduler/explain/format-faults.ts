@@ -11,6 +11,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
     ["resumeArgs", spec.resumeArgs, "arguments for resuming"],
     ["after", spec.after?.find(({ rule }) => rule === "afterstart"), "afterstart"],
+    ["resources.bestEffort", spec.limits?.bestEffort, "limits that a node may leave out"],
     ["begin", spec.begin, "a begin time"],
     ["onHang", spec.onHang, "an action for hangs"],
     ["onTimeLimit", spec.onTimeLimit, "requeue"],

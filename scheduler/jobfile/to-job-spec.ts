@@ -119,11 +119,17 @@ function retryOnOf(job: NormalisedJob): ExitCodeRule {
   return { kind: "any" };
 }
 
-function limitsOf({ memory, cpus, processes }: NonNullable<NormalisedJob["resources"]>): NodeLimits {
+function limitsOf({
+  memory,
+  cpus,
+  processes,
+  bestEffort,
+}: NonNullable<NormalisedJob["resources"]>): NodeLimits {
   return defined({
     memoryMiB: given(memory, (size) => valueOf(memoryMiB, size)),
     cpus,
     processes,
+    bestEffort: bestEffort || undefined,
   });
 }
 

@@ -25,6 +25,8 @@ export function optionTable(text: string): OptionTable {
   return new Map(entries);
 }
 
+const OPTIONS_MAX = 1_000;
+
 export interface ParsedWords {
   /** In the order of the words, so that the last one counts in a `Map`. A flag has the empty value. */
   readonly options: readonly (readonly [name: string, value: string])[];
@@ -49,6 +51,8 @@ export function getopt(table: OptionTable, words: readonly string[], until: "ope
       if (until === "operand") break;
       continue;
     }
+    if (options.length + unknown.length >= OPTIONS_MAX)
+      throw new SlurmError(`give at most ${OPTIONS_MAX} options`);
     const isLong = word.startsWith("--");
     const [, spelling = "", attached] = (isLong ? /^([^=]*)(?:=(.*))?$/s : /^(..)(.+)?$/s).exec(word) ?? [];
     const found = isLong ? findLong(table, spelling) : table.get(spelling);

@@ -90,7 +90,7 @@ function shapes(options: Options) {
       ...(isExclusive ? { wholeNodes: true } : { slotsPerNode: cpus }),
       ...(gpus > 0 && { gpusPerNode: gpus, gpu: asked.gpuType }),
       ...((gpus > 0 || isExclusive) && { gpuIds: "index" }),
-      ...(memoryMiB > 0 && { resources: { memory: `${memoryMiB}MiB` } }),
+      ...(memoryMiB > 0 && { resources: { memory: `${memoryMiB}MiB`, bestEffort: true } }),
     };
   });
 }

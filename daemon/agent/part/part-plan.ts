@@ -59,7 +59,7 @@ export function planPart(
   const node = attempt.parts[partIndex]?.node ?? "";
   const handle = { id: entryKey(entry), dir, token: `${attempt.launch.token}.${node}` };
   const user = userOfJob(spec, context.runAs);
-  const { memoryMiB, cpus, processes } = spec.limits ?? {};
+  const { memoryMiB, cpus, processes, bestEffort } = spec.limits ?? {};
   const found = user === undefined ? undefined : findUser(user);
   const owner = found === undefined || found.uid === process.getuid?.() ? null : found.uid;
   const meshHome =
@@ -98,7 +98,7 @@ export function planPart(
   const setup = {
     user,
     home: meshHome,
-    limits: { memoryMiB, cpus, pids: processes },
+    limits: { memoryMiB, cpus, pids: processes, bestEffort },
     readable,
     view,
     deniedDevices,

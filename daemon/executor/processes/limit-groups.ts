@@ -63,7 +63,7 @@ export class LimitGroups {
   set(partId: string, limits: PartLimits): void {
     const asked = { pids: limits.pids, memory: limits.memoryMiB, cpu: limits.cpus };
     const missing = CONTROLLERS.find((name) => asked[name] !== undefined && !this.#groups.has(name));
-    if (missing !== undefined) {
+    if (missing !== undefined && !limits.bestEffort) {
       const why = `this machine has no control group for ${missing}, or the daemon may not use it`;
       throw new ExecutorError("no-such-limit", `the limit cannot be kept: ${why}`);
     }

@@ -77,6 +77,12 @@ const resources = record({
     .describe("The CPU limit, such as 0.5 or 8. Processes that use more are throttled.")
     .optional(),
   processes: wholeNumber(1, PROCESSES_MAX).describe("Processes and threads at one time.").optional(),
+  bestEffort: z
+    .boolean("true or false")
+    .describe(
+      "A node that cannot enforce these limits runs the job without them. Default: false, it refuses the job.",
+    )
+    .optional(),
 });
 
 const labelWord = z.string(LABEL_ALLOWED).regex(LABEL_PATTERN, LABEL_ALLOWED);

@@ -105,6 +105,7 @@ const nodeLimits: z.ZodType<NodeLimits> = z.object({
   memoryMiB: z.int().min(1).exactOptional(),
   cpus: z.number().positive().exactOptional(),
   processes: z.int().min(1).exactOptional(),
+  bestEffort: z.literal(true).exactOptional(),
 });
 
 const namedValue: z.ZodType<NamedValue> = z.object({ name: text, value: text });

@@ -45,6 +45,8 @@ export interface NodeLimits {
   readonly cpus?: number;
   /** Processes and threads at the same time; if absent, each node sets a limit by its own size. */
   readonly processes?: number;
+  /** A node that cannot enforce a limit leaves it out. Format 3. */
+  readonly bestEffort?: true;
 }
 
 export interface NamedValue {

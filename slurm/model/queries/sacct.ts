@@ -68,7 +68,7 @@ const FIELDS: readonly Field[] = [
     10,
     ({ limitSeconds }) => (limitSeconds < Infinity ? Math.ceil(limitSeconds / 60) : "UNLIMITED"),
   ],
-  ["TotalCPU", 10, () => duration(0)],
+  ["TotalCPU", 10, () => ""],
   ["User", 9, ({ job }) => job.submittedBy],
   ["WorkDir", 20, (row) => row.directory],
   ...Object.entries(OF_STEPS).map(([name, width]): Field => [name, width, () => ""]),
