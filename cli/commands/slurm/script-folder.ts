@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { isWithin } from "../../../scheduler/launch/layout.ts";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
-import type { Cli } from "../../cli.ts";
+import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { isCatchAll } from "../submit/code/folder-need.ts";
 import { areSharing, findCandidates, type JobNodes } from "../submit/code/node-folders.ts";
@@ -51,4 +51,16 @@ export async function requestFolder(
 async function isSharedFolder(mesh: Mesh, nodes: JobNodes, folder: string): Promise<boolean> {
   const { names, unknown } = await findCandidates(mesh, nodes);
   return names.length >= (unknown === null ? 1 : 2) && areSharing(mesh, names, nodes.runAs, folder);
+}
+
+/** For a job on several nodes whose folder travels. */
+export async function warnOfOwnCopies(cli: Cli, mesh: Mesh, { pools }: JobNodes): Promise<void> {
+  for (const { name, pool, volumes } of await mesh.nodes()) {
+    const missing = volumes.find(({ kind }) => kind === "node")?.missing;
+    if (missing && pools.includes(pool))
+      return note(
+        cli,
+        `warning: tasks on nodes such as ${name} will not see the files that the script writes: ${missing}`,
+      );
+  }
 }

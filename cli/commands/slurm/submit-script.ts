@@ -4,6 +4,7 @@ import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { errorOfFaults, nativeJob, readDependencies, SINGLETON } from "../../../slurm/model/native-job.ts";
 import type { Options } from "../../../slurm/model/options.ts";
 import { defaultPartition } from "../../../slurm/model/partition.ts";
+import { nodeCounts, readResources } from "../../../slurm/model/resources.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
@@ -13,7 +14,7 @@ import type { SubmitFlags } from "../submit/job-file.ts";
 import { withOptions, withPlace } from "../submit/over-file.ts";
 import type { Submission } from "../submit/prepare-files.ts";
 import { prepare } from "../submit/run.ts";
-import { commandsOf, requestFolder } from "./script-folder.ts";
+import { commandsOf, requestFolder, warnOfOwnCopies } from "./script-folder.ts";
 
 export interface ScriptSubmission extends Submission {
   /** It runs in the submitter's own folder. */
@@ -70,6 +71,7 @@ export async function prepareScript(
   const request = await requestFolder(cli, mesh, script, withImage, nodes);
   const { place, attached } = await prepare(cli, mesh, withImage, request, commandsOf(script));
   const isInPlace = place.kind === "there";
+  if (!isInPlace && nodeCounts(readResources(options))[0] !== 1) await warnOfOwnCopies(cli, mesh, nodes);
   const secrets = {
     ...variables,
     ...Object.fromEntries(
@@ -118,7 +120,10 @@ function withUploadOptions({ options }: BatchScript, flags: SubmitFlags): Submit
 
 /** The dependencies for `singleton`: on the caller's jobs of that name that have not ended. */
 async function afterNamesakes(mesh: Mesh, name: string): Promise<readonly string[]> {
-  const { jobs } = await mesh.jobs({ states: ["queued", "starting", "running", "terminating"] });
+  const { jobs } = await mesh.jobs({
+    states: ["queued", "starting", "running", "terminating"],
+    filter: { names: [name] },
+  });
   return jobs
     .filter((job) => job.name === name && job.submittedBy === mesh.user)
     .map(({ id }) => `after:${id}`);
