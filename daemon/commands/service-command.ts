@@ -190,6 +190,8 @@ async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
   const cache = join(caller().home, ".cache/gpumesh");
   rmSync(cache, { recursive: true, force: true });
   removeIfEmpty(dirname(cache));
+  // The folder of the CLI agent (cli/agent/address.ts). One in XDG_RUNTIME_DIR goes with the login session.
+  rmSync(`/tmp/gpumesh-agent-${caller().uid}`, { recursive: true, force: true });
   // The folder may have credentials of another mesh.
   if (found.kind !== "found" || found.identity.meshId !== meshId) return;
   rmSync(contextDir, { recursive: true });
