@@ -1,9 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { Job } from "../../cli/client/client.ts";
+import { nextMessage, startTied, type TiedProcess } from "../bench/raft/tied-process.ts";
 import { untilOrThrow } from "../harness/test-daemon.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
+import { debianWith } from "../install/clean-debian.ts";
 import { CleanMachines, type CleanMachine } from "../install/clean-machines.ts";
 import { FRAMEWORKS_PREFIX } from "../machine.ts";
 
@@ -11,6 +14,16 @@ const VOTERS = ["host-1", "host-2", "host-3"] as const;
 const WORKERS = ["host-4", "host-5", "host-6"];
 const LAPTOP = "host-7";
 const ELECTION_MS_MAX = 120_000;
+const metadataProgram = fileURLToPath(import.meta.resolve("./metadata-server.ts"));
+
+interface LabOptions {
+  /** Only the laptop has the environment. */
+  readonly emptyNodes?: boolean;
+  /** The workers can mount each other's folders. */
+  readonly sshfs?: boolean;
+  /** The workers are spot VMs, each with a metadata server on its own loopback. */
+  readonly spot?: boolean;
+}
 
 /**
  * A mesh as a team has it, installed from the archive on clean machines with systemd. Three voters have a pool of their
@@ -19,17 +32,20 @@ const ELECTION_MS_MAX = 120_000;
  */
 export class Lab {
   readonly #all: CleanMachines;
+  readonly #metadataServers = new Map<string, TiedProcess>();
 
-  /** With `emptyNodes`, only the laptop has the environment. Leaves nothing behind if it rejects. */
-  static async start({ emptyNodes = false } = {}): Promise<Lab> {
+  /** Leaves nothing behind if it rejects. */
+  static async start({ emptyNodes = false, sshfs = false, spot = false }: LabOptions = {}): Promise<Lab> {
     const count = [...VOTERS, ...WORKERS, LAPTOP].length;
-    const lab = new Lab(await CleanMachines.boot(count, "systemd", [FRAMEWORKS_PREFIX]));
+    const disks = sshfs ? { layers: [await debianWith(["sshfs"])] } : {};
+    const lab = new Lab(await CleanMachines.boot(count, "systemd", [FRAMEWORKS_PREFIX], disks));
     try {
       if (emptyNodes)
         for (const name of [...VOTERS, ...WORKERS])
           await lab.machine(name).does(`sudo umount ${FRAMEWORKS_PREFIX} && sudo rmdir ${FRAMEWORKS_PREFIX}`);
+      if (sshfs) for (const worker of lab.workers) await worker.does("sudo mknod -m 666 /dev/fuse c 10 229");
       lab.#copyArchive();
-      await lab.#installMesh();
+      await lab.#installMesh(spot);
       await lab.#logIn();
       return lab;
     } catch (error) {
@@ -85,8 +101,16 @@ export class Lab {
     return outputs.map(({ output }) => output).join("\n");
   }
 
-  remove(): Promise<void> {
-    return this.#all.remove();
+  /** Gives a spot worker the notice that it will be taken away. */
+  announceEviction(name: string, endsAt: Date): void {
+    const server = this.#metadataServers.get(name);
+    if (server === undefined) throw new Error(`${name} is no spot VM`);
+    server.child.send(endsAt.getTime());
+  }
+
+  async remove(): Promise<void> {
+    for (const server of this.#metadataServers.values()) await server.stop();
+    await this.#all.remove();
   }
 
   #copyArchive(): void {
@@ -95,7 +119,7 @@ export class Lab {
     rmSync(archive, { recursive: true });
   }
 
-  async #installMesh(): Promise<void> {
+  async #installMesh(spot: boolean): Promise<void> {
     const line = joinLineIn(await this.owner.does("sudo sh /srv/gpumesh/install.sh init --pool voters"));
     await this.owner.does(`gpumesh mesh set --voters-max ${VOTERS.length}`);
     await Promise.all(VOTERS.slice(1).map((name) => this.machine(name).does(`${line} --pool voters`)));
@@ -104,7 +128,23 @@ export class Lab {
       ELECTION_MS_MAX,
       () => `${VOTERS.join(", ")} vote`,
     );
-    await Promise.all(WORKERS.map((name) => this.machine(name).does(line)));
+    await Promise.all(
+      WORKERS.map(async (name) => {
+        const cloud = spot ? ` --spot --cloud aws --metadata-url ${await this.#serveMetadata(name)}` : "";
+        await this.machine(name).does(line + cloud);
+      }),
+    );
+  }
+
+  /** Returns the URL of the machine's new metadata server. */
+  async #serveMetadata(name: string): Promise<string> {
+    const onHost = this.#all.hosts.inNetwork(this.#all.machines.indexOf(this.machine(name)) + 1);
+    const server = startTied([...onHost, process.execPath, metadataProgram], {
+      logFile: "/dev/null",
+      ipc: true,
+    });
+    this.#metadataServers.set(name, server);
+    return String(await nextMessage(server, `the metadata server of ${name}`));
   }
 
   async #hasAllVoters(): Promise<boolean> {
