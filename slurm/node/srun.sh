@@ -7,7 +7,8 @@ gm_srun() {
   gm_nodes=$*
   mkfifo "$gm_call.exits"
   exec 6<&0 7<>"$gm_call.exits" 8<"$gm_call.alive"
-  gm_outlive <&8 >/dev/null 2>&1 6<&- 9>&- &
+  # Children close the pipe `alive` with exec: for a redirection of a function, the shell would keep a copy of it.
+  (exec <&8 >/dev/null 2>&1 6<&- 9>&- && gm_outlive) &
   # shellcheck disable=SC2064 # The name is meant to be expanded now.
   for gm_name in USR1 USR2 ALRM; do trap "gm_tell gm_signal $gm_name" "$gm_name"; done
   trap 'gm_tell gm_end TERM' TERM HUP INT QUIT
@@ -15,11 +16,11 @@ gm_srun() {
 
   if gm_is_mpi; then
     gm_left=1
-    gm_report gm_mpirun <&6 9>&- &
+    (exec <&6 9>&- && gm_report gm_mpirun) &
   else
     gm_left=$#
     gm_spool_input
-    for gm_node; do gm_attend "$#" 6<&- 9>&- & done
+    for gm_node; do (exec 6<&- 9>&- && gm_attend "$#") & done
   fi
   exec 6<&-
 

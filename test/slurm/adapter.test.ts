@@ -95,6 +95,19 @@ done`,
   expect(errors).toContain("give srun --mpi=pmix");
 });
 
+it("ends the tasks of an srun that is killed, or whose reader has left", async () => {
+  const id = await submit(
+    "-e err",
+    `srun sh -c 'echo $$ >up$SLURM_PROCID; exec sleep 900' &
+until [ -s up0 ] && [ -s up1 ]; do sleep 0.1; done
+kill -s KILL $!
+srun sh -c 'while echo more; do sleep 0.1; done' | head -n1
+! kill -0 $(cat up0) && ! kill -0 $(cat up1)`,
+  );
+  await mesh.succeeded(id);
+  expect(lines()).toEqual(["more"]);
+});
+
 it("runs srun outside a job as a job of one step", async () => {
   const { code, stdout } = await gpumesh("slurm", "srun", "-n3", "sh", "-c", "echo $SLURM_NNODES; exit 4");
   expect({ code, stdout }).toEqual({ code: 4, stdout: "2\n2\n2\n" });

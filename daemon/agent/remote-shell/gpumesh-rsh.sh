@@ -49,7 +49,8 @@ follow() {
   exec 3>&-
   trap '' TERM HUP INT
   while read -r what code reason <&4; do
-    cat <&5
+    # After SIGPIPE nobody reads the output, which could fill the disk.
+    cat <&5 || [ "$?" != 141 ] || echo stop 1<>"$base.caller"
     cat <&6 >&2
     [ "$what" = exit ] || continue
     [ -z "$reason" ] || echo "gpumesh-rsh: $host: $reason" >&2
