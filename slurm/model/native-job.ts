@@ -34,6 +34,7 @@ export function nativeJob({ path, arguments: words, options, container }: Planne
     array: options.text("array"),
     onNodeLost: options.has("no-requeue") ? "fail" : undefined,
     stopGrace: signal && `${clamp(signal.seconds, GRACE_SECONDS_MIN, STOP_GRACE_SECONDS_MAX)}s`,
+    savesOnNotice: signal && true,
     onPreempt: signal && `exec "$GPUMESH_BIN/slurm/preempt" ${options.text("signal")}`,
     image: container?.image,
     entrypoint: container?.entrypoint || undefined,

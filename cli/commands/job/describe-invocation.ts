@@ -1,3 +1,4 @@
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Job } from "../../client/client.ts";
 import { shownPath } from "../submit/file-path.ts";
 
@@ -7,25 +8,29 @@ type Invocation = NonNullable<Job["invocation"]>;
 const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 
 /** The rows of `job show` on the job's command. An older daemon reports none. */
-export function invocationFacts({ invocation }: Job): Readonly<Record<string, string>> {
+export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<string, string>> {
   if (invocation === null) return {};
   const { command, resumeArgs, inputsFrom, git } = invocation;
   return {
     command: command.replace(OPTIONAL_DIRECTORY, ""),
     "resume args": resumeArgs,
-    directory: describeDirectory(invocation),
+    directory: describeDirectory(invocation, JSON.parse(specJson) as JobSpec),
     "inputs from": inputsFrom.join(", "),
     environment: describeEnvironment(invocation),
     "git commit": git === null ? "" : `${git.commit}${git.dirty ? ", with uncommitted changes" : ""}`,
   };
 }
 
-function describeDirectory({ command, workingDirectory, onCopy }: Invocation): string {
-  if (onCopy) return "a copy of the uploaded folder on each node";
+function describeDirectory(
+  { command, workingDirectory, onCopy }: Invocation,
+  { sharedWorkingDirectory }: JobSpec,
+): string {
+  const where = sharedWorkingDirectory ? "on its first node, for all nodes" : "on each node";
+  if (onCopy) return `a copy of the uploaded folder ${where}`;
   const [, quoted] = OPTIONAL_DIRECTORY.exec(command) ?? [];
   if (quoted !== undefined) return `${quoted}, in place on nodes that have it, else the job's own folder`;
   return workingDirectory === ""
-    ? "the job's own folder on each node"
+    ? `the job's own folder ${where}`
     : `${shownPath(workingDirectory)}, in place`;
 }
 
