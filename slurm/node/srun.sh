@@ -5,6 +5,7 @@
 # gm_srun NODE...
 gm_srun() {
   gm_nodes=$*
+  gm_tasks="$(gm_print_inheritance); $gm_tasks"
   mkfifo "$gm_call.exits"
   exec 6<&0 7<>"$gm_call.exits" 8<"$gm_call.alive"
   # Children close the pipe `alive` with exec: for a redirection of a function, the shell would keep a copy of it.
@@ -36,6 +37,14 @@ gm_srun() {
   echo >&9
   gm_release
   exit "$gm_highest"
+}
+
+# As on Slurm, tasks get the caller's umask and soft limits, where their node allows them.
+# shellcheck disable=SC3045 # dash, bash and BusyBox have these options.
+gm_print_inheritance() {
+  printf 'gm_inherit() { umask ' && umask
+  for gm_limit in c n s v; do printf 'ulimit -S -%s ' "$gm_limit" && ulimit -S "-$gm_limit"; done
+  echo '} 2>/dev/null'
 }
 
 gm_after_exit() {
@@ -121,7 +130,7 @@ gm_mpirun() {
   command -v mpirun >/dev/null || gm_fail "MPI steps start through mpirun, which is not on PATH; without MPI, give --mpi=none"
   # Debian installs both MPIs side by side.
   gm_links libmpich && gm_launcher=$(command -v mpirun.mpich) || gm_launcher=mpirun
-  gm_hosts=$TMPDIR/$gm_id
+  gm_hosts=$GPUMESH_JOB_TEMP/.hosts-$gm_id
   gm_write_hosts "$gm_hosts" "$gm_hosts.mpich" || exit
   export OMPI_MCA_orte_default_hostfile="$gm_hosts" PRTE_MCA_prte_default_hostfile="$gm_hosts"
   export HYDRA_HOST_FILE="$gm_hosts.mpich" I_MPI_HYDRA_HOST_FILE="$gm_hosts.mpich" SRUN_TASKS="$gm_tasks"

@@ -34,6 +34,28 @@ gm_in_lines() {
   } 4>&1 | gm_lines "$gm_label" "$gm_end_file"
 }
 
+# gm_in_pipes PATH COMMAND...: both streams of the command go through pipes, unchanged. Those of a remote command are files,
+# which `echo >/dev/stderr` would empty.
+gm_in_pipes() {
+  gm_pipe=$1
+  shift
+  mkfifo "$gm_pipe-out" "$gm_pipe-err" || exit
+  trap '' TERM
+  cat <"$gm_pipe-out" &
+  gm_copiers=$!
+  cat <"$gm_pipe-err" >&2 &
+  gm_copiers="$gm_copiers $!"
+  { trap : TERM && "$@"; } >"$gm_pipe-out" 2>"$gm_pipe-err"
+  for gm_copier in $gm_copiers; do gm_drain "$gm_copier"; done
+  rm -f "$gm_pipe-out" "$gm_pipe-err"
+}
+
+# gm_drain PID: waits for a cat. A process that a task has left may keep its pipe open, so it is ended once it is idle.
+gm_drain() {
+  while sleep 0.5 && read -r _ _ gm_state _ <"/proc/$1/stat"; do [ "$gm_state" != S ] || kill -s KILL "$1"; done &
+  until wait "$1" || ! kill -0 "$1"; do :; done
+} 2>/dev/null
+
 # gm_follow FILE [END_FILE]: prints a growing file, until FILE.eof or END_FILE exists or the file is removed.
 # shellcheck disable=SC2094 # The file is only read.
 gm_follow() {

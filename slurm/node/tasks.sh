@@ -4,6 +4,7 @@
 #   gm_node_tasks         RANK:GPUS for each task of this node; GPUS are positions in CUDA_VISIBLE_DEVICES
 #   gm_label_width, gm_buffered, gm_kill_on_bad_exit, gm_wait, gm_time_limit   empty without their options
 #   gm_enter, gm_redirect_task, gm_exec   functions that give a task its folder, files, and variables with its command
+# srun.sh adds gm_inherit.
 #
 # A job that is stopped gets TERM in all processes, and a subshell forgets traps. So each one sets its own, to outlast its task.
 
@@ -13,8 +14,7 @@ gm_run_node() {
   gm_input=
   [ -z "$1" ] || gm_fetch_input "$1"
   [ -z "$gm_time_limit" ] || { sleep "$gm_time_limit" && gm_end TERM "$gm_id"; } &
-  # shellcheck disable=SC2086
-  gm_run_each 0 $gm_node_tasks 5>&1
+  if [ -n "$gm_label_width$gm_buffered" ]; then gm_run_all; else gm_in_pipes "$gm_dir/$gm_id.pipe" gm_run_all; fi
   gm_highest=0
   for gm_task in $gm_node_tasks; do
     read -r gm_code 2>/dev/null <"$gm_dir/$gm_id.${gm_task%:*}.code" || gm_code=143
@@ -57,6 +57,11 @@ gm_fetch_input() {
   } &
 }
 
+gm_run_all() {
+  # shellcheck disable=SC2086
+  gm_run_each 0 $gm_node_tasks 5>&1
+}
+
 # gm_run_each LOCAL_ID TASK...: a pipeline runs them side by side. In the background they would ignore INT and QUIT.
 gm_run_each() {
   gm_local=$1 gm_task=$2
@@ -77,6 +82,7 @@ gm_run_task() {
   gm_base=$gm_dir/$gm_id.$gm_rank
   (
     trap : TERM
+    gm_inherit
     if ! gm_redirect_task; then
       echo "srun: error: task $gm_rank cannot open its files on $GPUMESH_NODE: change --output, --error or --input" >&2
       echo 1 >"$gm_base.code"

@@ -2,6 +2,7 @@
 #SBATCH -N2 --ntasks-per-node=2
 
 set -o pipefail
+export TMPDIR=$PWD/.missing
 export OMPI_MCA_pml=ob1 OMPI_MCA_btl=self,tcp OMPI_MCA_btl_tcp_if_include=lo OMPI_MCA_mpi_yield_when_idle=1
 srun --mpi=pmix /usr/bin/python3 -c '
 from os import environ
