@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { addAccount, findGroups } from "./accounts.ts";
 import { canMount, withFolders } from "./processes/own-mounts.ts";
-import { asUser } from "./run-as.ts";
+import { dropPrivileges } from "./run-as.ts";
 
 const user = { name: "gm-unknown", uid: 470_011, gid: 470_011, home: "/home/of" };
 let root: string;
@@ -40,7 +40,7 @@ it("follows no link, and opens no pipe", async () => {
 it.skipIf(!canMount())("names an unknown uid outside containers too (as root that can mount)", async () => {
   await addAccount(root, user, [...(await findGroups(user)), { name: "lab", gid: 50 }]);
   const mounts = ["/etc/passwd", "/etc/group"].map((target) => ({ source: join(root, target), target }));
-  const line = [...withFolders(mounts, "/", true), ...asUser(user, ["id"])].join(" ");
+  const line = [...withFolders(mounts, "/", true), ...dropPrivileges(user), "id"].join(" ");
   expect(execFileSync("sh", ["-c", line], { encoding: "utf8" })).toMatch(
     /^uid=470011\(gm-unknown\).*50\(lab\)/,
   );

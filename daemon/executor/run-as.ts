@@ -5,6 +5,7 @@ import {
   parseMeshAccount,
   type Account,
 } from "../../scheduler/model/users/account.ts";
+import { withoutInheritedFiles } from "./processes/inherited-files.ts";
 import { needProgram } from "./processes/system-programs.ts";
 
 /** The user that the commands of a part run as. */
@@ -62,17 +63,13 @@ export function hasDaemonRights(name: string | undefined): boolean {
 
 /** The command line that runs another one with the rights of this user. Only root may use it. */
 export function asUser(user: User, argv: readonly string[]): readonly string[] {
+  return withoutInheritedFiles([...dropPrivileges(user), ...argv]);
+}
+
+/** The words of `asUser` for a process that has none of the daemon's files open. */
+export function dropPrivileges(user: User): readonly string[] {
   const setpriv = needProgram("setpriv", "util-linux");
-  return [
-    setpriv,
-    "--reuid",
-    String(user.uid),
-    "--regid",
-    String(user.gid),
-    groupsOption(user),
-    "--",
-    ...argv,
-  ];
+  return [setpriv, "--reuid", String(user.uid), "--regid", String(user.gid), groupsOption(user), "--"];
 }
 
 /** The option of setpriv(1) for the user's supplementary groups; null is root. */

@@ -6,7 +6,7 @@ import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
 import { withFolders, withGrafts, withoutDevices, withView, type Grafts } from "../processes/own-mounts.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
-import { asUser, type User } from "../run-as.ts";
+import { dropPrivileges, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
 
 /** Programs that a shim needs, by absolute path. */
@@ -61,7 +61,7 @@ export function renderLaunch(
   tools: LaunchTools,
 ): Launch {
   const { user, limits, inside, readable = [], view, grafts } = places;
-  const asOwner = user === null ? [] : asUser(user, []).map(quote);
+  const asOwner = user === null ? [] : dropPrivileges(user).map(quote);
   const shell =
     inside !== null
       ? [...guarded(tools), ...entrance(inside, user)]

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { withoutInheritedFiles } from "../processes/inherited-files.ts";
 import { systemPath } from "../processes/system-programs.ts";
 
 /**
@@ -29,15 +30,6 @@ export interface SpawnedShim {
 }
 
 /**
- * LevelDB opens its files without O_CLOEXEC, so a job would inherit the raft log, open for writing. Only the child can close
- * them all, because other threads open new ones at any time. bash and BusyBox can name a file above 9, and dash cannot.
- */
-const WITHOUT_INHERITED_FILES = `if [ -n "$BASH_VERSION" ] || (exec 99>&-); then
-  for file in /proc/self/fd/*; do [ "\${file##*/}" -le 3 ] || eval "exec \${file##*/}>&-"; done
-fi
-exec /bin/sh "$@"`;
-
-/**
  * Runs the shim of a command in its own session. It shares nothing with the daemon: no open file, variable,
  * folder or group.
  *
@@ -45,8 +37,8 @@ exec /bin/sh "$@"`;
  */
 export function spawnShim(shimDir: string, commandFolder: string, scriptFile: number): SpawnedShim {
   const spawned: SpawnedShim = { ended: null };
-  const shell = existsSync("/bin/bash") ? "/bin/bash" : "/bin/sh";
-  const child = spawn(shell, ["-c", WITHOUT_INHERITED_FILES, "sh", join(shimDir, "shim.sh"), commandFolder], {
+  const [program, ...words] = withoutInheritedFiles(["/bin/sh", join(shimDir, "shim.sh"), commandFolder]);
+  const child = spawn(program, words, {
     detached: true,
     stdio: ["ignore", "ignore", "ignore", scriptFile],
     cwd: "/",
