@@ -76,10 +76,10 @@ const BATCH: Partial<JobSpec> = {
   name: "it_s_a_job",
   nodeCount: 2,
   maxRunSeconds: 5_400,
-  workingDirectory: "/work",
+  workingDirectory: "/data",
   toolkit: {
     kind: "customToolkit",
-    commandLine: String.raw`exec "$GPUMESH_BIN/slurm/batch" '--job-name=it'\''s a job' --output=%x-%3j.out -- /work/a.sh 1`,
+    commandLine: String.raw`exec "$GPUMESH_BIN/slurm/batch" '--job-name=it'\''s a job' --output=%x-%3j.out -- /data/a.sh 1`,
   },
 };
 
@@ -132,8 +132,8 @@ describe("with a running job 1, a held job 2, and alice's array 3 whose first ta
   });
 
   it.each([
-    ["job 1", "   StdOut=/work/it's a job-001.out"],
-    ["job=1", "   Command=/work/a.sh 1"],
+    ["job 1", "   StdOut=/data/it's a job-001.out"],
+    ["job=1", "   Command=/data/a.sh 1"],
     ["jobid -dd 3_2", "JobId=6 ArrayJobId=3 ArrayTaskId=2 JobName=train"],
     ["node n1", "   AllocTRES=cpu=2,gres/gpu=2"],
     ["part", "   Nodes=n[1-3]"],
