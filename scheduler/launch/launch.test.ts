@@ -57,6 +57,7 @@ describe("a custom toolkit", () => {
         "GPUMESH_ATTEMPT": "3",
         "GPUMESH_ATTEMPT_DIR": "/g/n1/7-3",
         "GPUMESH_ATTEMPT_TOKEN": "attempt-token",
+        "GPUMESH_BIN": "/opt/gpumesh",
         "GPUMESH_CHECKPOINT_MARK": "/g/n1/7-3/checkpointed",
         "GPUMESH_EXPERIMENT": "resnet",
         "GPUMESH_HOSTFILE": "/g/n1/7-3/hostfile",
