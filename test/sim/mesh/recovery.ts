@@ -35,6 +35,7 @@ export class Recovery {
     } else if (clock.now - this.#healedAt > LIVENESS_MS + this.#world.cloud.extraRecoveryMs) {
       verdict.fail("J13 a healthy mesh finishes its work", missing);
     } else {
+      this.#world.users.clearSuspects();
       clock.after(LOOK_EVERY_MS, () => this.#look());
     }
   }

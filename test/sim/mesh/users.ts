@@ -2,6 +2,7 @@ import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { indexSet } from "../../../scheduler/model/index-set.ts";
 import type { Dependency, JobSpec, NodeShape } from "../../../scheduler/model/job/job.ts";
+import { isSuspect } from "../../../scheduler/model/node/node.ts";
 import { endOf } from "../../../scheduler/state/dependencies.ts";
 import { testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type {
@@ -146,6 +147,23 @@ export class Users {
         );
       });
     });
+  }
+
+  /** Random failures may meet on one node, which then takes no jobs until an operator clears it. */
+  clearSuspects(): void {
+    const nodes = [...this.#world.consensus.view.nodes.values()].filter(isSuspect).map(({ id }) => id);
+    if (nodes.length === 0) return;
+    this.ask(
+      (at) => ({
+        kind: "clearNodes",
+        at,
+        requestId: `clear-${at}`,
+        nodes,
+        by: "operator",
+        reason: "checked",
+      }),
+      () => {},
+    );
   }
 
   #refused(requestId: string, result: ApplyResult): void {
