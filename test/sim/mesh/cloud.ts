@@ -5,6 +5,7 @@ import { hashSecret } from "../../../daemon/security/join-token.ts";
 import { JOIN_MS_MAX } from "../../../scheduler/model/pool/machine.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { NOTICE_FAULTS } from "../../../scheduler/model/node/notice.ts";
+import { formatOf } from "../../../scheduler/state/format.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
@@ -147,7 +148,10 @@ export class Cloud {
 
   /** The mesh refuses this until its nodes have registered. */
   #createPool(turn: number): void {
-    const { clock, scenario } = this.#mesh;
+    const { clock, scenario, consensus } = this.#mesh;
+    // Machines that are ordered before format 3 have no probation, so the bound does not hold for them.
+    if (this.#defect && formatOf(consensus.view) < 3)
+      return void clock.after(500, () => this.#createPool(turn));
     const plan = { ...cloudPlan, machine: { ...cloudPlan.machine, gpus: scenario.gpus } };
     this.#users.ask(
       (at) => ({ kind: "createPool", at, requestId: `pool-${turn}`, plan }),

@@ -14,7 +14,8 @@ const WELL_MS = 10_000;
  */
 export function checkLoss(world: World, name: string): void {
   const node = world.nodes.find((each) => each.name === name);
-  const leader = world.nodes[(world.consensus.leader ?? 1) - 1];
+  // There is none while an election commits the proposals of the last one.
+  const leader = world.nodes[(world.consensus.leader ?? 0) - 1];
   if (node === undefined || leader === undefined) return;
   const wellSince = Math.max(node.wellSince, clearSince(world, node, leader));
   const wellMs = world.clock.now - wellSince - leader.pausedMsSince(wellSince);
