@@ -71,7 +71,8 @@ export class CleanMachine {
 
   /** What is in the folders for temporary files, and the control groups of daemons. */
   async traces(): Promise<readonly string[]> {
-    const found = await this.does("find /run /dev/shm /tmp /var/tmp -mindepth 1 | sort");
+    // mount(8) makes /run/mount for itself.
+    const found = await this.does("find /run /dev/shm /tmp /var/tmp -mindepth 1 ! -path /run/mount | sort");
     return found.split("\n");
   }
 
