@@ -3,6 +3,7 @@ import { parseArray } from "../../scheduler/jobfile/array-syntax.ts";
 import { indexesOf } from "../../scheduler/model/index-set.ts";
 import type { Variables } from "./exports.ts";
 import type { Options } from "./options.ts";
+import { CLUSTER_NAME } from "./queries/cluster.ts";
 import { readResources, spreadTasks, taskCount } from "./resources.ts";
 
 /** A job's attempt in Slurm's terms. */
@@ -69,7 +70,7 @@ export function jobVariables(allocation: Allocation, options: Options): Variable
   return asText({
     ...optionVariables(options),
     ...arrayVariables(allocation, options),
-    SLURM_CLUSTER_NAME: "gpumesh",
+    SLURM_CLUSTER_NAME: CLUSTER_NAME,
     SLURM_JOB_ID: job,
     SLURM_JOBID: job,
     SLURM_JOB_PARTITION: partition,

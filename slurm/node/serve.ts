@@ -4,17 +4,12 @@ import type { Agent } from "../../daemon/agent/agent.ts";
 import { controlOwnJob } from "../../daemon/agent/own-job.ts";
 import type { PartRunner } from "../../daemon/agent/part/part-runner.ts";
 import { untilFolderShows } from "../../daemon/executor/folder-watch.ts";
+import { COMMAND_NAMES } from "../model/usage.ts";
 import type { PartCalls } from "./part-calls.ts";
 
 const CLIENT = new URL("./client.sh", import.meta.url);
 /** The names of client.sh. Only those in `bin` are on a job's PATH. */
-const NAMES = [
-  ...["sbatch", "srun", "squeue", "scancel", "sacct", "sinfo", "scontrol"].map((name) => `bin/${name}`),
-  "batch",
-  "rsh",
-  "time-limit",
-  "preempt",
-];
+const NAMES = [...COMMAND_NAMES.map((name) => `bin/${name}`), "batch", "rsh", "time-limit", "preempt"];
 /** For calls that the bell did not announce, and for steps whose srun was killed. */
 const LOOK_INTERVAL_MS = 1_000;
 
