@@ -172,7 +172,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ...options.http.handlers(),
     ...heldAuditCalls(options),
     ShareFolder: (call) => serveFolder(call, options.jobsDir, options.runAs),
-    ...contentPeerCalls(options.blobStore, options.steps, options.runAs),
+    ...contentPeerCalls(options, options.runAs),
     ...checkpointPeerCalls(options),
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
     ListHeldFiles: (call) => options.jobFiles.list(call),

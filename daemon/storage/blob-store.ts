@@ -12,6 +12,7 @@ import type { PutContentOutput } from "../../proto/gen/gpumesh/v1/PutContentOutp
 import { LeaderClient } from "../mesh/leader-client.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
+import { fetchFromAnyNode } from "./cached-copies.ts";
 import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
 import { KeptResults } from "./results/kept-results.ts";
 import { fetchContent, type ContentSources } from "./fetch-content.ts";
@@ -114,6 +115,10 @@ export class BlobStore {
       }
   }
 
+  async has(id: string): Promise<boolean> {
+    return (await this.#store.digests(id)) !== null;
+  }
+
   /** Removes a content here. */
   async drop(id: string): Promise<void> {
     await this.#store.remove([id]);
@@ -159,6 +164,18 @@ export class BlobStore {
       if (others === 0) this.#coming.delete(id);
       else this.#coming.set(id, others);
     }
+  }
+
+  /** The same for what a user has uploaded, which other nodes may have cached. */
+  bringUpload(
+    upload: Code,
+    gang: readonly string[],
+    signal: AbortSignal,
+    onBytes: (bytes: number) => void,
+  ): Promise<AsyncIterable<Buffer>> {
+    return fetchFromAnyNode(this.#options, upload, signal, (holders) =>
+      this.bring(upload.id, { holders, gang }, signal, onBytes),
+    );
   }
 
   /** What this node has fetched. A crash of the machine may have damaged a chunk since then, which is fetched again. */

@@ -12,7 +12,7 @@ export async function bringCode(
 ): Promise<Readiness> {
   let chunks: AsyncIterable<Buffer>;
   try {
-    chunks = await contents.bring(code.id, { holders: code.nodes, gang }, signal, onBytes);
+    chunks = await contents.bringUpload(code, gang, signal, onBytes);
   } catch (error) {
     return {
       kind: "refused",

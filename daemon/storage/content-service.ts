@@ -13,6 +13,7 @@ import { WrongContent, type BlobStore } from "./blob-store.ts";
 import { digestsIn } from "./content-store.ts";
 import { resultCalls, type ResultCall } from "./results/result-calls.ts";
 import { mayEnter } from "./may-enter.ts";
+import { unary } from "./peer-handlers.ts";
 import type { LegacyCheckpoints } from "./legacy-checkpoints/legacy-checkpoints.ts";
 import { isDiskFull, type Transfers } from "./transfer/transfers.ts";
 
@@ -76,10 +77,16 @@ export function contentCalls(
 
 /** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
 export function contentPeerCalls(
-  blobStore: BlobStore,
-  steps: LegacyCheckpoints,
+  {
+    blobStore,
+    transfers,
+    steps,
+  }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly steps: LegacyCheckpoints },
   runAs: string | undefined,
-): Pick<PeerHandlers, "ReadContent" | "KeepContent" | "ShareStep" | "LookForFolder" | ResultCall> {
+): Pick<
+  PeerHandlers,
+  "ReadContent" | "KeepContent" | "HasContent" | "ShareStep" | "LookForFolder" | ResultCall
+> {
   return {
     ...resultCalls(blobStore.results),
     ReadContent: (call) => {
@@ -101,6 +108,9 @@ export function contentPeerCalls(
         (error: unknown) => callback(faultOf(error)),
       );
     },
+    HasContent: unary(async ({ request: { id } }) => ({
+      found: (await blobStore.has(id)) || (await transfers.trees()).includes(id),
+    })),
     ShareStep: (call, callback) => callback(null, steps.answer(call.request)),
     LookForFolder: (call, callback) => {
       const { path, runAs: named, confined } = call.request;

@@ -9,6 +9,7 @@ import type { WantedData } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
 import { runAs } from "../executor/run-as.ts";
 import type { BlobStore } from "./blob-store.ts";
+import { fetchFromAnyNode, type OtherNodes } from "./cached-copies.ts";
 import { removeFolder } from "./remove-folder.ts";
 import { fetchAndUse, isDiskFull, type Transfers } from "./transfer/transfers.ts";
 import { untar } from "./untar.ts";
@@ -29,14 +30,16 @@ export class DataSets {
   readonly #folder: string;
   readonly #contents: BlobStore;
   readonly #transfers: Transfers;
+  readonly #others: OtherNodes;
   /** Of the private trees that were checked since the daemon started. */
   readonly #owners = new Map<string, string>();
   readonly #coming = new Map<string, Coming>();
 
-  constructor(folder: string, contents: BlobStore, transfers: Transfers) {
+  constructor(folder: string, contents: BlobStore, transfers: Transfers, others: OtherNodes) {
     this.#folder = folder;
     this.#contents = contents;
     this.#transfers = transfers;
+    this.#others = others;
   }
 
   has(id: string): boolean {
@@ -110,15 +113,19 @@ export class DataSets {
   }
 
   async #bringTree(
-    { name, content: { id, nodes: from }, owner, gang, onBytes }: WantedData,
+    { name, content, owner, gang, onBytes }: WantedData,
     folder: string,
     signal: AbortSignal,
   ): Promise<Readiness> {
+    const { id } = content;
     const subject = `the ${owner === undefined ? "data set" : "environment"} ${name}`;
     try {
       await this.#makeParents(folder);
       const fault = await fetchAndUse(
-        () => this.#transfers.fetch({ id, from, gang }, { signal, onBytes }),
+        () =>
+          fetchFromAnyNode(this.#others, content, signal, (from) =>
+            this.#transfers.fetch({ id, from, gang }, { signal, onBytes }),
+          ),
         () => this.#transfers.unpack({ id, owner, folder }, { signal }),
       );
       if (fault !== null) {
@@ -141,7 +148,7 @@ export class DataSets {
   ): Promise<Readiness> {
     let chunks: AsyncIterable<Buffer>;
     try {
-      chunks = await this.#contents.bring(content.id, { holders: content.nodes, gang }, signal, onBytes);
+      chunks = await this.#contents.bringUpload(content, gang, signal, onBytes);
     } catch (error) {
       const reason = `the data set ${name} cannot be had: ${errorMessage(error)}`;
       return { kind: "refused", reason, outage: "code" };

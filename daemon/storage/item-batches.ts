@@ -68,10 +68,9 @@ export class ItemBatches {
   }
 
   async #fetch({ items, onBytes }: WantedBatch, signal: AbortSignal): Promise<readonly Chunk[]> {
-    const { id, nodes: holders } = items.content;
     const chunks: Chunk[] = [];
     signal.throwIfAborted();
-    for await (const data of await this.#contents.bring(id, { holders, gang: [] }, signal, onBytes)) {
+    for await (const data of await this.#contents.bringUpload(items.content, [], signal, onBytes)) {
       signal.throwIfAborted();
       const start = chunks.at(-1)?.end ?? 0;
       chunks.push({ digest: hash("sha256", data, "buffer"), start, end: start + data.length });

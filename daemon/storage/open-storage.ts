@@ -41,7 +41,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const steps = new LegacyCheckpoints({ blobStore, ...options });
   const transfers = new Transfers({ ...options, store: join(folders.path, "block-store") });
   ending.addEventListener("abort", () => transfers.stop());
-  const dataSets = new DataSets(folders.dataSets, blobStore, transfers);
+  const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
   dataSets.cleanUntil(ending, options.log);
   const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree);

@@ -58,6 +58,8 @@ import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } f
 import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from './gpumesh/v1/GpuReading.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from './gpumesh/v1/GrantTransferRequest.ts';
+import type { HasContentReply as _gpumesh_v1_HasContentReply, HasContentReply__Output as _gpumesh_v1_HasContentReply__Output } from './gpumesh/v1/HasContentReply.ts';
+import type { HasContentRequest as _gpumesh_v1_HasContentRequest, HasContentRequest__Output as _gpumesh_v1_HasContentRequest__Output } from './gpumesh/v1/HasContentRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
@@ -295,6 +297,8 @@ export interface ProtoGrpcType {
       GpuReading: MessageTypeDefinition<_gpumesh_v1_GpuReading, _gpumesh_v1_GpuReading__Output>
       GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
       GrantTransferRequest: MessageTypeDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferRequest__Output>
+      HasContentReply: MessageTypeDefinition<_gpumesh_v1_HasContentReply, _gpumesh_v1_HasContentReply__Output>
+      HasContentRequest: MessageTypeDefinition<_gpumesh_v1_HasContentRequest, _gpumesh_v1_HasContentRequest__Output>
       HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>

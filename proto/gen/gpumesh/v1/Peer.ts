@@ -18,6 +18,8 @@ import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from '../../gpumesh/v1/FromLeader.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from '../../gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from '../../gpumesh/v1/GrantTransferRequest.ts';
+import type { HasContentReply as _gpumesh_v1_HasContentReply, HasContentReply__Output as _gpumesh_v1_HasContentReply__Output } from '../../gpumesh/v1/HasContentReply.ts';
+import type { HasContentRequest as _gpumesh_v1_HasContentRequest, HasContentRequest__Output as _gpumesh_v1_HasContentRequest__Output } from '../../gpumesh/v1/HasContentRequest.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from '../../gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from '../../gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from '../../gpumesh/v1/HeldJobsRequest.ts';
@@ -218,6 +220,15 @@ export interface PeerClient extends grpc.Client {
   grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
   grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
   grantTransfer(argument: _gpumesh_v1_GrantTransferRequest, callback: grpc.requestCallback<_gpumesh_v1_TransferGrant__Output>): grpc.ClientUnaryCall;
+  
+  HasContent(argument: _gpumesh_v1_HasContentRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  HasContent(argument: _gpumesh_v1_HasContentRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  HasContent(argument: _gpumesh_v1_HasContentRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  HasContent(argument: _gpumesh_v1_HasContentRequest, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  hasContent(argument: _gpumesh_v1_HasContentRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  hasContent(argument: _gpumesh_v1_HasContentRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  hasContent(argument: _gpumesh_v1_HasContentRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
+  hasContent(argument: _gpumesh_v1_HasContentRequest, callback: grpc.requestCallback<_gpumesh_v1_HasContentReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
@@ -592,6 +603,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   
   GrantTransfer: grpc.handleUnaryCall<_gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_TransferGrant>;
   
+  HasContent: grpc.handleUnaryCall<_gpumesh_v1_HasContentRequest__Output, _gpumesh_v1_HasContentReply>;
+  
   /**
    * A node pings a witness at most once a second. Each answer extends the lease of its ranks, counted from the ping.
    */
@@ -729,6 +742,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>
   GrantFiles: MethodDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantFilesRequest__Output, _gpumesh_v1_TransferGrant__Output>
   GrantTransfer: MethodDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_TransferGrant__Output>
+  HasContent: MethodDefinition<_gpumesh_v1_HasContentRequest, _gpumesh_v1_HasContentReply, _gpumesh_v1_HasContentRequest__Output, _gpumesh_v1_HasContentReply__Output>
   Hold: MethodDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer__Output>
   KeepContent: MethodDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply__Output>
   KeepResults: MethodDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply__Output>

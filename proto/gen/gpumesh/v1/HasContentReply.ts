@@ -1,0 +1,10 @@
+// Original file: proto/gpumesh/v1/content.proto
+
+
+export interface HasContentReply {
+  'found'?: (boolean);
+}
+
+export interface HasContentReply__Output {
+  'found': (boolean);
+}
