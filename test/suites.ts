@@ -29,7 +29,7 @@ const TRACE_FILES = "test/conformance/traces.test.ts";
 const MANY_JOB_FILES = "test/retention/**/*.long.test.ts";
 
 /** Further kinds of losses, networks, installations and calls. CI has one of each, and the simulators. */
-const VARIANT_FILES = "test/{cluster,faults,hosts,install,recipes}/**/*.long.test.ts";
+const VARIANT_FILES = "test/{cluster,faults,hosts,install,recipes,release}/**/*.long.test.ts";
 
 /** Debian's Slurm, whose recorded results the suite "slurm" expects of gpumesh. */
 const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
@@ -139,6 +139,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     beside: "hosts",
     stage: "ci",
     include: ["test/release/**/*.test.ts"],
+    exclude: [VARIANT_FILES],
     needs: ["release", "mpi"],
     workers: 1,
     testTimeoutMs: 300_000,
@@ -362,10 +363,11 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
       "debootstrap",
       "storage servers",
       "shared data",
+      "release",
     ],
     workers: 1,
     testTimeoutMs: 300_000,
-    limitMinutes: 40,
+    limitMinutes: 90,
   },
   {
     name: "recipes",

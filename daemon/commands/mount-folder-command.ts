@@ -1,14 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { Duplex } from "node:stream";
-import { status, type ServiceError } from "@grpc/grpc-js";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
-import { loadMesh } from "../../proto/load.ts";
-import { openChannel, unusedCredentials } from "../mesh/tls/channels.ts";
-import { joinStream } from "../mesh/relay.ts";
-import { DataFolder, SetupError } from "../setup/data-folder.ts";
-import { readOwnDaemon } from "../setup/own-daemon.ts";
+import { errorMessage } from "../../runtime/errors.ts";
+import { DataFolder } from "../setup/data-folder.ts";
+import { SftpSession } from "../storage/sftp/session.ts";
+import { connectSession } from "./connect-sftp-session.ts";
 
+/** How long the other node gets to hear that the session is over. */
+const END_MS_MAX = 500;
 /** The changes of other nodes are seen at once. */
 const OPTIONS = "passive,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
 const isRoot = process.getuid?.() === 0;
@@ -53,30 +53,24 @@ async function mountFolder({
   readOnly,
   pageCache,
 }: MountedFolder): Promise<number> {
-  const folder = new DataFolder(data);
-  const { credentials } = await readOwnDaemon(folder);
   const colon = source.indexOf(":");
   const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
-  const address = folder.readDirectory()?.byName(node)?.address ?? "";
-  if (address === "") throw new SetupError(`this mesh has no node ${node} with a known address`);
-  const channel = openChannel({ address, peerName: node, identity: credentials });
-  const call = new (loadMesh().Peer)(address, unusedCredentials, { channelOverride: channel }).shareFolder();
-  let cause = "";
-  call.on("error", ({ code, details }: ServiceError) => {
-    const isRefusal = code === status.FAILED_PRECONDITION || code === status.UNIMPLEMENTED;
-    cause = `${node}${isRefusal ? "" : " does not answer"}: ${details}\n`;
-  });
-  call.write({ open: { user, shared: path.startsWith("/") ? "" : path } });
   const more = [...(isRoot ? ["allow_other", "default_permissions"] : []), ...(readOnly ? ["ro"] : [])];
   if (!pageCache) more.push("direct_io");
   const words = ["-f", "-o", [OPTIONS, ...more].join(","), `mesh:${path}`, target];
   const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
-  joinStream(Duplex.from({ readable: sshfs.stdout, writable: sshfs.stdin }), call, (bytes) => ({
-    data: bytes,
-  }));
+  process.on("SIGTERM", () => sshfs.kill());
+  const session = new SftpSession(sshfs);
+  const wanted = { user, shared: path.startsWith("/") ? "" : path };
+  const over = connectSession(session, new DataFolder(data), node, wanted)
+    .catch(errorMessage)
+    .then((cause) => {
+      // The daemon takes the last line for the cause, so sshfs must not add "remote host has disconnected".
+      if (sshfs.exitCode === null) process.stderr.write(`${cause}\n`);
+      return sshfs.kill("SIGKILL");
+    });
   const [code] = (await once(sshfs, "exit")) as [number | null];
-  // The daemon takes the last line for the cause. That of sshfs says only "remote host has disconnected".
-  process.stderr.write(cause);
-  channel.close();
+  session.end();
+  await Promise.race([over, sleep(END_MS_MAX)]);
   return code ?? 1;
 }

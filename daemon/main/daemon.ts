@@ -40,6 +40,7 @@ import { SetupError } from "../setup/data-folder.ts";
 import { KeptDirectory } from "../setup/kept-directory.ts";
 import { lockDataFolder } from "../setup/lock.ts";
 import { followAddress } from "../setup/present-address.ts";
+import { FolderServer } from "../storage/sftp/folder-server.ts";
 import { openStorage } from "../storage/open-storage.ts";
 import { diskUsers, type DiskUser } from "../disk/disk-users.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
@@ -327,9 +328,13 @@ export class Daemon {
       commands: new ExecSessions(agent, nodeCommands),
       gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
+      folders: new FolderServer({
+        dataFolder: folder.path,
+        jobsDir: jobs.jobsDir,
+        runAs: this.#config.runAs,
+      }),
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
-      jobsDir: jobs.jobsDir,
       retention: openRetention(folder.path, this.#config, agent, mesh, this.#ending.signal),
       runAs: this.#config.runAs,
       replica: () => this.#raft.replica,

@@ -40,7 +40,7 @@ import { audited } from "../api/middleware/audited.ts";
 import { contentCalls, contentPeerCalls } from "../storage/content-service.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { unary } from "../storage/peer-handlers.ts";
-import { serveFolder } from "../storage/serve-folder.ts";
+import type { FolderServer } from "../storage/sftp/folder-server.ts";
 import type { HttpService } from "../http/http-service.ts";
 import type { LegacyCheckpoints } from "../storage/legacy-checkpoints/legacy-checkpoints.ts";
 import type { Replica } from "./replica.ts";
@@ -60,11 +60,10 @@ export interface ServersOptions {
   readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
+  readonly folders: FolderServer;
   readonly jobFiles: JobFilesService;
   readonly retention: Retention;
   readonly trail: AuditTrail;
-  /** The folder that has a folder for each attempt. */
-  readonly jobsDir: string;
   /** The user for jobs that name none; undefined for the daemon's own. */
   readonly runAs: string | undefined;
   readonly replica: () => Replica | null;
@@ -171,7 +170,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     Relay: (call) => serveRelay(context.directory, call),
     ...options.http.handlers(),
     ...heldAuditCalls(options),
-    ShareFolder: (call) => serveFolder(call, options.jobsDir, options.runAs),
+    ShareFolder: (call) => options.folders.serve(call),
     ...contentPeerCalls(options, options.runAs),
     ...checkpointPeerCalls(options),
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),

@@ -25,14 +25,22 @@ export type WorkerReply = { readonly id: number } & (
   { readonly bytes: number } | { readonly value: unknown } | { readonly error: Fault }
 );
 
-/** Serves the daemon that has started this process, and ends with it. */
-export function serveCalls(calls: WorkerCalls): void {
+/**
+ * Serves the daemon that has started this process, and ends with it.
+ *
+ * @param finishesCalls the process outlives the daemon until its calls have ended
+ */
+export function serveCalls(calls: WorkerCalls, finishesCalls: boolean): void {
   const running = new Map<number, AbortController>();
   const daemon = process.ppid;
+  const orphaned = (): void => {
+    if (!finishesCalls || running.size === 0) process.exit();
+  };
   const reply = (message: WorkerReply): void => {
     // A long synchronous call sees no event, and must not go on beside the next daemon's worker.
-    if (process.ppid !== daemon) process.exit();
-    process.send?.(message);
+    if (process.ppid !== daemon) orphaned();
+    // Without a callback, a daemon that has just ended would be an uncaught error.
+    else process.send?.(message, () => undefined);
   };
   const serve = async (request: WorkerRequest, socket: Socket | undefined): Promise<void> => {
     const { id } = request;
@@ -56,9 +64,10 @@ export function serveCalls(calls: WorkerCalls): void {
       reply({ id, error: toFault(error) });
     } finally {
       running.delete(id);
+      if (!process.connected) orphaned();
     }
   };
-  process.on("disconnect", () => process.exit());
+  process.on("disconnect", orphaned);
   process.on(
     "message",
     (request: WorkerRequest, socket) => void serve(request, socket as Socket | undefined),

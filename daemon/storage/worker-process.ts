@@ -14,8 +14,8 @@ const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
 const IDLE_MS_MAX = 30_000;
 const MISSED_HEARTBEATS_MAX = 12;
 
-/** All transfers of a node share one process. The others have one task each, and may block. */
-type Kind = "transfer" | "checkpoint" | "unpack";
+/** All transfers of a node share one process, and so do its SFTP sessions. The others have one task each, and may block. */
+type Kind = "transfer" | "sftp" | "checkpoint" | "unpack";
 
 interface Waiting extends PromiseWithResolvers<unknown> {
   readonly onBytes: CallContext["onBytes"] | undefined;
@@ -27,13 +27,16 @@ interface Waiting extends PromiseWithResolvers<unknown> {
  */
 export class WorkerProcess<Calls extends WorkerCalls> {
   readonly #kind: Kind;
+  readonly #words: readonly string[];
   readonly #waiting = new Map<number, Waiting>();
   #child: { readonly process: ChildProcess; readonly ready: Promise<void> } | null = null;
   #lastId = 0;
   #idle: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(kind: Kind) {
+  /** @param words show in the list of processes */
+  constructor(kind: Kind, ...words: readonly string[]) {
+    this.#words = words;
     this.#kind = kind;
   }
 
@@ -65,7 +68,7 @@ export class WorkerProcess<Calls extends WorkerCalls> {
       signal?.removeEventListener("abort", abort);
       this.#waiting.delete(id);
       // A checkpoint worker remembers its scans, and ends with its attempt.
-      if (this.#waiting.size === 0 && this.#kind === "transfer")
+      if (this.#waiting.size === 0 && (this.#kind === "transfer" || this.#kind === "sftp"))
         this.#idle = setTimeout(() => this.#end("was idle"), IDLE_MS_MAX).unref();
     }
   }
@@ -83,12 +86,14 @@ export class WorkerProcess<Calls extends WorkerCalls> {
   }
 
   #start(): { readonly process: ChildProcess; readonly ready: Promise<void> } {
-    const child = fork(PROGRAM, [this.#kind], {
+    const detached = this.#kind === "sftp";
+    const child = fork(PROGRAM, [this.#kind, ...this.#words], {
+      detached,
       cwd: "/",
       env: { ...process.env, NODE_COMPILE_CACHE: getCompileCacheDir() },
       execArgv: [],
       serialization: "advanced",
-      stdio: ["ignore", "ignore", "inherit", "ipc"],
+      stdio: ["ignore", "ignore", detached ? "ignore" : "inherit", "ipc"],
     });
     const ready = Promise.withResolvers<void>();
     let missed = 0;

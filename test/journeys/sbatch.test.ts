@@ -54,3 +54,15 @@ it("torchrun under srun meets by c10d without DNS, and the script reads the file
   const output = await shell('gpumesh job logs -f "$(gpumesh job submit torchrun.sbatch)"');
   expect(output).toContain("rank 0 counts 2\nrank 1 counts 2\n");
 });
+
+it("tasks keep the uploaded folder while each daemon of the job restarts", async () => {
+  const shell = await lab.checkOut("sbatch");
+  const id = (await shell("gpumesh job submit count.sbatch")).trim();
+  const log = () => shell(`gpumesh job logs ${id}`);
+  await expect.poll(log, { interval: 1_000, timeout: 120_000 }).toMatch(/(task . counts\n){2}/);
+  for (const { node } of (await lab.job("count")).attempts[0]?.parts ?? [])
+    await lab.machine(node).does("sudo systemctl restart gpumesh");
+  await shell(`gpumesh slurm scancel --batch --signal USR1 ${id}`);
+  expect(await shell(`gpumesh job logs -f ${id}`)).toMatch(/(task . has lost no line\n){2}/);
+  expect((await lab.job("count")).attempts).toMatchObject([{ outcome: "succeeded" }]);
+});

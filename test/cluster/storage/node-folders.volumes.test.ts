@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { RESUME_MS_MAX } from "../../../daemon/storage/sftp/session.ts";
 import { mountsBelow, unmount } from "../../../daemon/storage/volumes/mount-point.ts";
 import { cliProgram } from "../../programs.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
@@ -106,6 +107,36 @@ it("all nodes use the first one's working directory, which a checkpoint restores
   expect(readFileSync(join(first, "code/result"), "utf8")).toBe("1\n2\n2\n3\n4\n");
   const { stdout: listed } = await gpumesh("job", "files", String(id));
   expect(listed.match(/\bresult\b/g), listed).toHaveLength(1);
+});
+
+it("a program keeps its folder and its open files while the serving daemon restarts", async () => {
+  const team = join(mesh.dir, "restarted");
+  mkdirSync(team);
+  writeFileSync(join(team, "log"), "");
+  const commandLine = `set -e; cd "$GPUMESH_JOB_MOUNT_ROOT/team"; exec 3>>log
+    until [ -e stop ]; do n=$((n + 1)); mkdir lock; echo $n >&3; rmdir lock; done; echo $n`;
+  const lines = () => readFileSync(join(team, "log"), "utf8").split("\n").slice(0, -1).map(Number);
+  const untilItWrites = (before = lines().length) =>
+    mesh.until(() => lines().length > before + 20, "more lines");
+  const server = mesh.daemon("n2");
+  await mesh.client.drain([server.name]);
+  const id = await mesh.submit({
+    volumes: { team: `node://n2${team}` },
+    customToolkitSettings: { commandLine },
+  });
+  await untilItWrites();
+  for (const end of ["kill", "stop"] as const) {
+    await server[end]();
+    await server.start();
+    await untilItWrites();
+  }
+  writeFileSync(join(team, "stop"), "");
+  expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
+  expect(lines()).toEqual(Array.from({ length: Number(await mesh.log(id)) }, (_, nth) => nth + 1));
+  const hasEnded = () => server.processesWith(`sftp\0${server.folder}`).length === 0;
+  await mesh.until(hasEnded, "the end of the SFTP process", RESUME_MS_MAX);
+  expect(readdirSync(join(server.folder, "sftp"))).toEqual([]);
+  await mesh.client.resume([server.name]);
 });
 
 it("a node that does not exist is named when the job starts", async () => {

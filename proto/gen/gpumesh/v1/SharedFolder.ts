@@ -11,6 +11,14 @@ export interface SharedFolder {
    * until its part of the attempt has made it. Empty for any other folder.
    */
   'shared'?: (string);
+  /**
+   * A UUID that the caller has chosen.
+   */
+  'session'?: (string);
+  /**
+   * An earlier call has begun that session.
+   */
+  'resume'?: (boolean);
 }
 
 export interface SharedFolder__Output {
@@ -23,4 +31,12 @@ export interface SharedFolder__Output {
    * until its part of the attempt has made it. Empty for any other folder.
    */
   'shared': (string);
+  /**
+   * A UUID that the caller has chosen.
+   */
+  'session': (string);
+  /**
+   * An earlier call has begun that session.
+   */
+  'resume': (boolean);
 }

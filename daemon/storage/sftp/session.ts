@@ -1,0 +1,81 @@
+import type { Socket } from "node:net";
+import { Duplex, type Readable, type Writable } from "node:stream";
+import type { FolderBytes__Output } from "../../../proto/gen/gpumesh/v1/FolderBytes.ts";
+import { Frames, NO_DATA } from "../../../transfer/frames.ts";
+
+/** A mount tries this long to resume its session. Programs that use the folder wait meanwhile. */
+export const RESUME_MS_MAX = 15_000;
+
+type Message = Omit<FolderBytes__Output, "open">;
+type Connection = Readable & { write(message: Message): boolean; end(): unknown };
+
+/**
+ * One end of an SFTP session that outlasts its connections. Each message reaches the other program once and in order, so open
+ * files stay open and no write is repeated. SFTP answers every request, so acknowledgements need no messages of their own.
+ */
+export class SftpSession {
+  readonly #input: Writable;
+  readonly #output: Readable;
+  readonly #unacknowledged: Message[] = [];
+  #connection: Connection | null = null;
+  #sent = 0;
+  #received = 0;
+
+  constructor({ stdin, stdout }: { readonly stdin: Writable; readonly stdout: Readable }) {
+    this.#input = stdin.on("error", () => undefined).on("drain", () => this.#connection?.resume());
+    this.#output = stdout.pause().on("data", (data: Buffer) => this.#send(data));
+  }
+
+  /** False until the other end has sent something, and if it is older than format 3. */
+  get isResumable(): boolean {
+    return this.#received > 0;
+  }
+
+  /** Goes on over this stream of messages, in place of the one before. */
+  attach(connection: Connection): void {
+    this.#connection = connection;
+    connection.on("data", (message: Message) => this.#receive(message, connection));
+    connection.on("drain", () => this.#output.resume());
+    for (const message of this.#unacknowledged) connection.write(message);
+    this.#output.resume();
+  }
+
+  /** Tells the other end not to wait for another connection. */
+  end(): void {
+    this.#send(NO_DATA);
+    this.#connection?.end();
+  }
+
+  #send(data: Buffer): void {
+    const message = { sequence: ++this.#sent, acknowledged: this.#received, data };
+    this.#unacknowledged.push(message);
+    if (this.#connection?.write(message) !== true) this.#output.pause();
+  }
+
+  #receive({ sequence, acknowledged, data }: Message, connection: Connection): void {
+    if (sequence === 0) this.#unacknowledged.length = 0;
+    else if (sequence <= this.#received) return;
+    this.#received = sequence;
+    while ((this.#unacknowledged[0]?.sequence ?? Infinity) <= acknowledged) this.#unacknowledged.shift();
+    if (data.length === 0) this.#input.end();
+    else if (!this.#input.write(data)) connection.pause();
+  }
+}
+
+/** The messages of a session, on the socket between a daemon and the SFTP process. The two may differ in version. */
+export function messagesOn(socket: Socket): Duplex {
+  const frames = new Frames(socket, ({ head, data }) => {
+    const [sequence, acknowledged] = head as [number, number];
+    if (!messages.push({ sequence, acknowledged, data })) socket.pause();
+  });
+  const messages = new Duplex({
+    objectMode: true,
+    read: () => void socket.resume(),
+    write: ({ sequence, acknowledged, data }: Message, _, done) =>
+      void frames.send({ head: [sequence, acknowledged], data }).then(() => done()),
+    final: (done) => void socket.end(() => done()),
+  });
+  socket.on("data", (bytes: Buffer) => frames.receive(bytes));
+  socket.on("error", () => undefined).on("close", () => messages.push(null));
+  return messages;
+}

@@ -1,0 +1,47 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer, type Socket } from "node:net";
+import { messagesOn, RESUME_MS_MAX, SftpSession } from "./session.ts";
+
+/** The other node may notice a broken connection later than this one. */
+const DETACHED_MS_MAX = 2 * RESUME_MS_MAX;
+
+export interface SftpServer {
+  /** The folder and the name of the socket at which daemons attach connections. */
+  readonly sockets: string;
+  readonly session: string;
+  readonly argv: readonly string[];
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** The calls of the SFTP process. It outlives its daemon for as long as it has sessions. */
+export const calls = {
+  ping: () => undefined,
+
+  /** Listens before it first waits, and resolves when the session is over. */
+  serve: async ({ sockets, session: name, argv: [command = "", ...words], cwd, env }: SftpServer) => {
+    // A socket's path has at most 107 bytes (unix(7)).
+    process.chdir(sockets);
+    const server = spawn(command, words, { cwd, env, stdio: ["pipe", "pipe", "ignore"] });
+    const session = new SftpSession(server);
+    const expireIn = (ms: number): NodeJS.Timeout => setTimeout(() => server.kill(), ms);
+    let expiry = expireIn(DETACHED_MS_MAX);
+    let attached: Socket | undefined;
+    const listener = createServer((socket) => {
+      clearTimeout(expiry);
+      attached?.destroy();
+      attached = socket.on("close", () => {
+        if (attached === socket) expiry = expireIn(session.isResumable ? DETACHED_MS_MAX : 0);
+      });
+      session.attach(messagesOn(socket));
+    }).listen({ path: name });
+    try {
+      await Promise.race([once(server, "exit"), once(listener, "close")]);
+    } finally {
+      server.kill();
+      listener.close();
+      attached?.destroy();
+    }
+  },
+};
