@@ -109,7 +109,7 @@ export function contentPeerCalls(
       );
     },
     HasContent: unary(async ({ request: { id } }) => ({
-      found: (await blobStore.has(id)) || (await transfers.trees()).includes(id),
+      found: (await blobStore.has(id)) || (await transfers.hasRoot(id)),
     })),
     ShareStep: (call, callback) => callback(null, steps.answer(call.request)),
     LookForFolder: (call, callback) => {

@@ -1,4 +1,5 @@
 import { errorMessage } from "../../runtime/errors.ts";
+import { toFault } from "../../transfer/faults.ts";
 import { STALL_MS_MAX } from "../../transfer/stream.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { contentId, DIGEST_BYTES, digestsIn, nameOf, type ContentStore } from "./content-store.ts";
@@ -142,6 +143,7 @@ async function firstOf(
       return;
     } catch (error) {
       signal.throwIfAborted();
+      if (toFault(error).name === "DiskFull") throw error;
       faults.push(`${name}: ${errorMessage(error)}`);
     } finally {
       clearTimeout(stalled);

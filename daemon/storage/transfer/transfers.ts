@@ -167,6 +167,12 @@ export class Transfers {
     return readdir(join(this.store, "trees")).catch(() => []);
   }
 
+  /** A fetch that found no source leaves a tree without its root block. */
+  async hasRoot(id: string): Promise<boolean> {
+    const root = await stat(join(this.store, "trees", id, id)).catch(() => null);
+    return root !== null && root.size > 0;
+  }
+
   /** The trees that no transfer has used since this time (Unix ms). */
   async unusedSince(time: number): Promise<readonly string[]> {
     const names: string[] = [];
