@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { cgroupFolders, killCgroup, removeCgroup } from "../executor/processes/cgroup.ts";
+import { sendSignal } from "../executor/processes/processes.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { removeShortPaths } from "../executor/short-path.ts";
 import { SetupError, type DataFolder } from "../setup/data-folder.ts";
@@ -19,6 +20,8 @@ export async function endNode(folder: DataFolder): Promise<void> {
   const { cgroupBaseName } = processesOf(folder, config);
   const groups = cgroupFolders(cgroupBaseName);
   for (const group of groups) await killCgroup(group);
+  // It would wait for the next daemon. Its servers end with it.
+  for (const pid of processesWith(`worker-main.js\0sftp\0${folder.path}\0`)) sendSignal(pid, "SIGKILL");
   for (let waited = 0; processesIn(folder).length > 0; waited += LOOK_INTERVAL_MS) {
     if (waited >= END_MS_MAX)
       throw new SetupError(`processes of jobs do not end: ${processesIn(folder).join(", ")}`);
@@ -32,11 +35,15 @@ export async function endNode(folder: DataFolder): Promise<void> {
 
 /** The shims and the programs from this folder. */
 function processesIn({ path }: DataFolder): readonly number[] {
+  return processesWith(`${path}/`);
+}
+
+function processesWith(text: string): readonly number[] {
   return readdirSync("/proc")
     .map(Number)
     .filter((pid) => {
       try {
-        return pid > 0 && readFileSync(`/proc/${pid}/cmdline`, "latin1").includes(`${path}/`);
+        return pid > 0 && readFileSync(`/proc/${pid}/cmdline`, "latin1").includes(text);
       } catch {
         return false;
       }

@@ -66,7 +66,7 @@ async function mountFolder({
     .catch(errorMessage)
     .then((cause) => {
       // The daemon takes the last line for the cause, so sshfs must not add "remote host has disconnected".
-      if (sshfs.exitCode === null) process.stderr.write(`${cause}\n`);
+      if ((sshfs.exitCode ?? sshfs.signalCode) === null) process.stderr.write(`${cause}\n`);
       return sshfs.kill("SIGKILL");
     });
   const [code] = (await once(sshfs, "exit")) as [number | null];

@@ -57,7 +57,7 @@ it("torchrun under srun meets by c10d without DNS, and the script reads the file
 
 it("tasks keep the uploaded folder while each daemon of the job restarts", async () => {
   const shell = await lab.checkOut("sbatch");
-  const id = (await shell("gpumesh job submit count.sbatch")).trim();
+  const id = (await shell("gpumesh job submit count.sbatch 2>/dev/null")).trim();
   const log = () => shell(`gpumesh job logs ${id}`);
   await expect.poll(log, { interval: 1_000, timeout: 120_000 }).toMatch(/(task . counts\n){2}/);
   for (const { node } of (await lab.job("count")).attempts[0]?.parts ?? [])

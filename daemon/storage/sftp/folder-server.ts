@@ -1,16 +1,17 @@
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync } from "node:fs";
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
-import { tmpdir } from "node:os";
+import { tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ServerDuplexStream } from "@grpc/grpc-js";
 import type { FolderBytes, FolderBytes__Output } from "../../../proto/gen/gpumesh/v1/FolderBytes.ts";
 import type { SharedFolder__Output } from "../../../proto/gen/gpumesh/v1/SharedFolder.ts";
-import { errorMessage } from "../../../runtime/errors.ts";
+import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import { pump } from "../../../runtime/streams.ts";
+import { ifExists } from "../../../runtime/if-exists.ts";
 import { CallError } from "../../api/call-error.ts";
 import { accountMounts, copyUserDatabase } from "../../executor/mesh-account.ts";
 import { withFolders } from "../../executor/processes/own-mounts.ts";
@@ -45,6 +46,7 @@ export class FolderServer {
   readonly #options: FolderServerOptions;
   readonly #sockets: string;
   readonly #worker: WorkerProcess<typeof calls>;
+  #cleaned: Promise<void> | undefined;
 
   constructor(options: FolderServerOptions) {
     this.#options = options;
@@ -95,6 +97,7 @@ export class FolderServer {
     if (call.cancelled) return;
     const sockets = this.#sockets;
     await mkdir(sockets, { recursive: true, mode: 0o700 });
+    await (this.#cleaned ??= removeStaleSockets(sockets).catch(() => undefined));
     const server = { sockets, session, argv, cwd: this.#options.jobsDir, env: { PATH: systemPath } };
     await Promise.race([this.#worker.call("serve", server), this.#worker.call("ping", undefined)]);
     await this.#attach(call, session);
@@ -102,8 +105,9 @@ export class FolderServer {
 
   /** Resolves when the call or the session has ended. */
   async #attach(call: Call, session: string): Promise<void> {
-    const socket = await this.#connect(session).catch(() => {
-      throw refusal("the sftp-server of this mount has ended");
+    const socket = await this.#connect(session).catch((error: unknown) => {
+      const isOver = hasErrorCode(error, "ENOENT") || hasErrorCode(error, "ECONNREFUSED");
+      throw isOver ? refusal("the sftp-server of this mount has ended") : error;
     });
     if (call.cancelled) return void socket.destroy();
     call.on("cancelled", () => socket.destroy());
@@ -118,6 +122,15 @@ export class FolderServer {
     const socket = connect(`/proc/self/fd/${sockets}/${session}`);
     await once(socket, "connect").finally(() => closeSync(sockets));
     return socket;
+  }
+}
+
+/** Removes those from before the machine's boot. */
+async function removeStaleSockets(folder: string): Promise<void> {
+  const bootedAt = Date.now() - uptime() * 1_000;
+  for (const name of await readdir(folder)) {
+    const found = await ifExists(stat(join(folder, name)));
+    if (found !== null && found.mtimeMs < bootedAt) await rm(join(folder, name), { force: true });
   }
 }
 

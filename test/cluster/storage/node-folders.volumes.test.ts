@@ -3,9 +3,12 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { endNode } from "../../../daemon/commands/end-node.ts";
+import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import { RESUME_MS_MAX } from "../../../daemon/storage/sftp/session.ts";
 import { mountsBelow, unmount } from "../../../daemon/storage/volumes/mount-point.ts";
 import { cliProgram } from "../../programs.ts";
+import type { TestDaemon } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 let mesh: TestMesh;
@@ -17,6 +20,8 @@ afterAll(async () => {
   for (const target of mountsBelow(mesh.dir)) await unmount(target);
   await mesh?.stop();
 });
+
+const sftpProcessesOf = (daemon: TestDaemon) => daemon.processesWith(`sftp\0${daemon.folder}`);
 
 it("all nodes of a job write to the folder of one node, and lose no line", async () => {
   const team = join(mesh.dir, "team");
@@ -133,8 +138,7 @@ it("a program keeps its folder and its open files while the serving daemon resta
   writeFileSync(join(team, "stop"), "");
   expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
   expect(lines()).toEqual(Array.from({ length: Number(await mesh.log(id)) }, (_, nth) => nth + 1));
-  const hasEnded = () => server.processesWith(`sftp\0${server.folder}`).length === 0;
-  await mesh.until(hasEnded, "the end of the SFTP process", RESUME_MS_MAX);
+  await mesh.until(() => sftpProcessesOf(server).length === 0, "the end of the SFTP process");
   expect(readdirSync(join(server.folder, "sftp"))).toEqual([]);
   await mesh.client.resume([server.name]);
 });
@@ -157,4 +161,18 @@ it("a job waits for the node that serves its volume", async () => {
   expect(await firstReason()).toContain("n2 does not answer");
   await mesh.daemon("n2").start();
   await mesh.succeeded(id);
+});
+
+it("an uninstall ends the sessions that wait for the next daemon", async () => {
+  const server = mesh.daemon("n2");
+  const job = {
+    volumes: { team: `node://n2${mesh.dir}` },
+    customToolkitSettings: { commandLine: "sleep 600" },
+  };
+  await mesh.client.drain([server.name]);
+  await mesh.inState(await mesh.submit(job), "running");
+  await server.stop();
+  expect(sftpProcessesOf(server)).toHaveLength(1);
+  await endNode(new DataFolder(server.folder));
+  await mesh.until(() => sftpProcessesOf(server).length === 0, "the end of the SFTP process", RESUME_MS_MAX);
 });
