@@ -1,5 +1,6 @@
 import { quote } from "../../scheduler/model/text/shell-word.ts";
 import { jobTasks, jobVariables } from "../model/allocation.ts";
+import { defaultOutput } from "../model/file-pattern.ts";
 import { Options } from "../model/options.ts";
 import { unpackScript } from "../model/submitted.ts";
 import type { Call } from "./call.ts";
@@ -33,8 +34,8 @@ export function batchCode(call: Call): string {
   const [, interpreter = "/bin/sh", rest = ""] = /^#![ \t]*(\S+)(.*)/.exec(script.text) ?? [];
   const shell = [interpreter, rest.trim()].filter((word) => word !== "");
   const file = (pattern: string): string =>
-    fileWord(pattern, allocation, options.text("job-name") ?? "", "batch");
-  const output = options.text("output") ?? (allocation.array ? "slurm-%A_%a.out" : "slurm-%j.out");
+    fileWord(pattern, { ...allocation, name: options.text("job-name") ?? "", step: "batch" });
+  const output = options.text("output") ?? defaultOutput(allocation);
   const tasks = jobTasks(allocation, options);
   // submitit refuses to set the first two if they exist (helpers.py, TorchDistributedEnvironment.export). mpirun mixes
   // the pieces of unbuffered lines.

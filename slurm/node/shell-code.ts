@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { quote } from "../../scheduler/model/text/shell-word.ts";
-import type { Allocation, AllocatedNode } from "../model/allocation.ts";
+import type { AllocatedNode } from "../model/allocation.ts";
 import { OF_NODE, SHELL_NAME, type Variables } from "../model/exports.ts";
+import { fillPattern, type FileOwner } from "../model/file-pattern.ts";
 import type { Call } from "./call.ts";
 
 /** Answers carry their functions with them, so a job goes on while its nodes have different versions. */
@@ -68,45 +69,15 @@ export function hostFilesCode(
   return `${printCode(text(" slots="), openMpi)} && ${printCode(text(":"), hydra)}`;
 }
 
-/** Slurm's NO_VAL, which `%a` gives outside an array. */
-const NO_INDEX = 4_294_967_294;
-const PAD_WIDTH_MAX = 10;
+const NODE_NUMBERS: Variables = { t: '"$gm_rank"', n: '"$gm_node_id"' };
+const NODE_TEXTS: Variables = { u: '"$USER"', N: '"$gm_address"' };
 
-/**
- * A file name with the placeholders of sbatch(1), "filename pattern", as a shell word. The word takes `gm_rank`,
- * `gm_node_id` and `gm_address` from its shell.
- */
-export function fileWord(
-  pattern: string,
-  { job, array }: Allocation,
-  name: string,
-  step: number | "batch",
-): string {
-  if (pattern.includes("\\")) return quote(pattern.replaceAll("\\", ""));
-  const numbers: Variables = {
-    j: `${job}`,
-    J: `${job}`,
-    A: `${array?.array ?? job}`,
-    a: `${array?.index ?? NO_INDEX}`,
-    t: "$gm_rank",
-    n: "$gm_node_id",
-    ...(step !== "batch" && { s: `${step}` }),
-  };
-  const texts: Variables = {
-    "%": "%",
-    x: quote(name.slice(0, 255)),
-    u: '"$USER"',
-    N: '"$gm_address"',
-    s: "batch",
-  };
-  return pattern
-    .slice(0, 4_096)
-    .replaceAll(/%(\d*)(.)|[^%]+|%/gs, (whole, width: string = "", letter: string = "") => {
-      if (numbers[letter] === undefined) return texts[letter] ?? quote(whole);
-      const number =
-        width === ""
-          ? numbers[letter]
-          : `$(printf %0${Math.min(Number(width), PAD_WIDTH_MAX)}d "${numbers[letter]}")`;
-      return `"${number}"${letter === "J" && step !== "batch" ? `.${step}` : ""}`;
-    });
+/** A file pattern as a shell word, which takes `gm_rank`, `gm_node_id` and `gm_address` from its shell. */
+export function fileWord(pattern: string, owner: FileOwner): string {
+  const words = fillPattern(pattern, owner).map(({ text, letter = "", width }) => {
+    const number = NODE_NUMBERS[letter];
+    if (number === undefined) return NODE_TEXTS[letter] ?? quote(text);
+    return width ? `"$(printf %0${width}d ${number})"` : number;
+  });
+  return words.join("");
 }

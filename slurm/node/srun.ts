@@ -173,7 +173,7 @@ function inputCode(call: Call, step: PlacedStep): string {
 function stepFile({ allocation, environment }: Call, { id }: PlacedStep, pattern: string): string {
   return /^(?:none)?$/.test(pattern)
     ? "/dev/null"
-    : fileWord(pattern, allocation, environment["SLURM_JOB_NAME"] ?? "", id);
+    : fileWord(pattern, { ...allocation, name: environment["SLURM_JOB_NAME"] ?? "", step: id });
 }
 
 function namesTask(pattern: string): boolean {

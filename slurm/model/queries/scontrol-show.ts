@@ -1,4 +1,5 @@
 import { ARRAY_INDEX_MAX } from "../../../scheduler/model/job/job-array.ts";
+import { defaultOutput, fillPattern, type FileOwner } from "../file-pattern.ts";
 import { SlurmError } from "../getopt.ts";
 import { expandHostlist } from "../hostlist.ts";
 import { SLURM_VERSION } from "../usage.ts";
@@ -117,20 +118,14 @@ function streamLines({
   directory,
   option,
 }: JobRow): readonly string[] {
-  const values: Readonly<Record<string, string | number | undefined>> = {
-    "%": "%",
-    x: name.slice(0, 255),
-    A: member?.arrayId ?? number,
-    ...(indexes.length <= 1 && { j: number, J: number, a: indexes[0] }),
-  };
+  const [job, index] = indexes.length > 1 ? [] : [number, indexes[0]];
+  const array = member ? { array: member.arrayId, index } : undefined;
+  const owner: FileOwner = { job, array, name, step: "batch" };
   const path = (pattern: string): string => {
-    const file = pattern.replaceAll(/%(\d?)(.)/g, (whole, width: string, letter: string) => {
-      const value = values[letter] ?? whole;
-      return typeof value === "number" ? String(value).padStart(Number(width), "0") : value;
-    });
-    return within(directory, file);
+    const texts = fillPattern(pattern, owner).map(({ text }) => text);
+    return within(directory, texts.join(""));
   };
-  const output = option("output") ?? (member ? "slurm-%A_%a.out" : "slurm-%j.out");
+  const output = option("output") ?? defaultOutput(owner);
   return [
     `StdErr=${path(option("error") ?? output)}`,
     `StdIn=${path(option("input") ?? "/dev/null")}`,
