@@ -75,6 +75,8 @@ function tasksCode(call: Call, step: PlacedStep, containerCode: string): string 
     ...asText({ SLURM_LAUNCH_NODE_IPADDR: caller, SLURM_SRUN_COMM_HOST: caller }),
     ...stepVariables(step.id, nodes, options),
   });
+  // env would take such a program for one more variable. A shell between them would drop bash's functions.
+  const starter = prefix !== "" && program?.includes("=") ? `${prefix}"$(command -pv nice)" -n 0 ` : prefix;
   return [
     SIGNALS,
     STREAMS,
@@ -94,7 +96,7 @@ function tasksCode(call: Call, step: PlacedStep, containerCode: string): string 
     `case $GPUMESH_NODE in\n${nodes.map((node, nth) => nodeCase(step, node, nth)).join("")}esac`,
     `gm_enter() { ${enterCode(call)} && cd -- ${quote(options.text("chdir") ?? ".")}; }`,
     `gm_redirect_task() { ${redirectCode(call, step, "task")} && ${inputCode(call, step)}; }`,
-    `gm_exec() {\n${containerCode}\n${code}\ngm_export_node; gm_settle; exec ${prefix}"$gm_program" ${words.map(quote).join(" ")}\n}`,
+    `gm_exec() {\n${containerCode}\n${code}\ngm_export_node; gm_settle; exec ${starter}"$gm_program" ${words.map(quote).join(" ")}\n}`,
   ].join("\n");
 }
 

@@ -13,4 +13,5 @@ report() {
 }
 export -f report
 report
-ONCE=1 srun -o task-%t bash -c report
+ln -s /bin .lr=0.1
+ONCE=1 srun -o task-%t .lr=0.1/bash -c report
