@@ -1,4 +1,6 @@
+import { existsSync } from "node:fs";
 import { hostname } from "node:os";
+import { resolve } from "node:path";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { errorOfFaults, nativeJob, readDependencies, SINGLETON } from "../../../slurm/model/native-job.ts";
@@ -80,8 +82,11 @@ export async function prepareScript(
     SLURM_SUBMIT_HOST: hostname(),
     ...(isInPlace && { SLURM_SUBMIT_DIR: cli.cwd }),
   };
+  // Scripts find their own folder by the Command of `scontrol show job`, because $0 is a copy.
+  const file = resolve(cli.cwd, script.path);
+  const path = isInPlace && existsSync(file) ? file : script.path;
   const job = {
-    ...nativeJob(planned, Date.now()),
+    ...nativeJob({ ...planned, path }, Date.now()),
     // On Slurm the folder is the same for all nodes, and outlasts a requeue.
     ...(!isInPlace && {
       sharedWorkingDirectory: true,
