@@ -108,6 +108,12 @@ srun sh -c 'while echo more; do sleep 0.1; done' | head -n1
   expect(lines()).toEqual(["more"]);
 });
 
+it("gives Snakemake no account to guess", async () => {
+  const id = await submit("--account=lab", "true");
+  await mesh.succeeded(id);
+  expect((await gpumesh("slurm", "sacct", "-nPo", "JobID,Account", `-j${id}`)).stdout).toBe(`${id}|\n`);
+});
+
 it("runs srun outside a job as a job of one step", async () => {
   const { code, stdout } = await gpumesh("slurm", "srun", "-n3", "sh", "-c", "echo $SLURM_NNODES; exit 4");
   expect({ code, stdout }).toEqual({ code: 4, stdout: "2\n2\n2\n" });

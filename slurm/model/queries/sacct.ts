@@ -33,7 +33,8 @@ const OF_STEPS = {
 
 /** The widths are those of Slurm's src/sacct/sacct.c. An abbreviation means the first name that it fits. */
 const FIELDS: readonly Field[] = [
-  ["Account", 10, (row) => row.option("account") ?? ""],
+  // Snakemake takes the account of an earlier job, and stops unless sacctmgr confirms it (`get_account` in slurm_submit.py).
+  ["Account", 10, () => ""],
   ["AllocCPUS", 10, (row) => row.cpus],
   ["AllocNodes", 10, (row) => row.nodes.length],
   ["AllocTRES", 10, (row) => (row.nodes.length > 0 ? row.tres : "")],
