@@ -35,6 +35,7 @@ gm_become() {
   exec 2>&3 3>&- 5<&- 6<&-
   exec <"$gm_in" >>"$gm_out" 2>>"$gm_err"
   gm_enter_container
+  [ -x "$(command -v -- "$1")" ] || gm_fail "$1 is missing on $GPUMESH_NODE or in the job's image: change the script's #! line"
   read -r gm_pid _ </proc/self/stat
   echo "$gm_pid" >"$gm_dir/script"
   export SLURM_TASK_PID="$gm_pid"

@@ -114,6 +114,12 @@ it("gives Snakemake no account to guess", async () => {
   expect((await gpumesh("slurm", "sacct", "-nPo", "JobID,Account", `-j${id}`)).stdout).toBe(`${id}|\n`);
 });
 
+it("names an interpreter that the node lacks", async () => {
+  writeFileSync(join(folder, "a.sbatch"), "#!/site/bin/zsh\ntrue\n");
+  expect((await gpumesh("slurm", "sbatch", "--wait", "-o", "out", "a.sbatch")).code).toBe(1);
+  expect(lines().join()).toMatch(/\/site\/bin\/zsh is missing on n\d .* #! line$/);
+});
+
 it("runs srun outside a job as a job of one step", async () => {
   const { code, stdout } = await gpumesh("slurm", "srun", "-n3", "sh", "-c", "echo $SLURM_NNODES; exit 4");
   expect({ code, stdout }).toEqual({ code: 4, stdout: "2\n2\n2\n" });
