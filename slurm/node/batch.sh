@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Runs a batch script. The daemon's answer (batch.ts) sets gm_in, gm_out, gm_err, gm_mode and gm_time_signal, and
-# defines gm_enter_container.
+# defines gm_enter_container and gm_check_host_name.
 
 # gm_batch COMMAND...
 gm_batch() {
@@ -36,6 +36,7 @@ gm_become() {
   exec <"$gm_in" >>"$gm_out" 2>>"$gm_err"
   gm_enter_container
   [ -x "$(command -v -- "$1")" ] || gm_fail "$1 is missing on $GPUMESH_NODE or in the job's image: change the script's #! line"
+  gm_check_host_name
   read -r gm_pid _ </proc/self/stat
   echo "$gm_pid" >"$gm_dir/script"
   export SLURM_TASK_PID="$gm_pid"

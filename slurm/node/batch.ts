@@ -5,6 +5,7 @@ import { Options } from "../model/options.ts";
 import { unpackScript } from "../model/submitted.ts";
 import type { Call } from "./call.ts";
 import { scriptContainerCode } from "./container.ts";
+import { hostNameCode } from "./host-name.ts";
 import { assign, fileWord, hostFilesCode, printCode, readFunctions, SIGNALS, STREAMS } from "./shell-code.ts";
 
 const BATCH = readFunctions(new URL("./batch.sh", import.meta.url));
@@ -37,6 +38,7 @@ export function batchCode(call: Call): string {
     fileWord(pattern, { ...allocation, name: options.text("job-name") ?? "", step: "batch" });
   const output = options.text("output") ?? defaultOutput(allocation);
   const tasks = jobTasks(allocation, options);
+  const addresses = allocation.nodes.map(({ address }) => address);
   // submitit refuses to set the first two if they exist (helpers.py, TorchDistributedEnvironment.export). mpirun mixes
   // the pieces of unbuffered lines.
   const unwanted = [
@@ -60,12 +62,13 @@ export function batchCode(call: Call): string {
     assign({
       gm_rank: 0,
       gm_node_id: 0,
-      gm_address: allocation.nodes[0]?.address,
+      gm_address: addresses[0],
       gm_mode: options.text("open-mode"),
       gm_time_signal: options.text("signal"),
     }),
     `gm_in=${file(options.text("input") ?? "/dev/null")} gm_out=${file(output)} gm_err=${file(options.text("error") ?? output)}`,
     `gm_enter_container() {\n${scriptContainerCode(call)}\n}`,
+    `gm_check_host_name() {\n${hostNameCode(script.text, addresses)}\n}`,
     `gm_batch ${[...shell.map(quote), SCRIPT, ...scriptArguments.map(quote)].join(" ")}`,
   ].join("\n");
 }
