@@ -18,6 +18,7 @@ gm_srun() {
   if gm_is_mpi; then
     gm_left=1
     (exec <&6 9>&- && gm_report gm_mpirun) &
+    [ -z "$gm_time_limit" ] || gm_end_after "$gm_time_limit" TERM
   else
     gm_left=$#
     gm_spool_input
@@ -52,9 +53,14 @@ gm_after_exit() {
     gm_kill_on_bad_exit=
     gm_tell gm_end TERM
   elif [ -n "$gm_wait" ] && [ -z "$gm_timer" ]; then
-    (exec >/dev/null 2>&1 8<&- 9>&- && sleep "$gm_wait" && gm_tell gm_end KILL) &
-    gm_timer=$!
+    gm_end_after "$gm_wait" KILL
   fi
+}
+
+# gm_end_after SECONDS SIGNAL
+gm_end_after() {
+  (exec >/dev/null 2>&1 6<&- 8<&- 9>&- && sleep "$1" && gm_tell gm_end "$2") &
+  gm_timer=$!
 }
 
 # gm_tell FUNCTION SIGNAL: calls a function of signals.sh on the step's nodes.

@@ -95,6 +95,16 @@ done`,
   expect(errors).toContain("give srun --mpi=pmix");
 });
 
+it("ends an MPI step at its --time", async () => {
+  // The shortest limit is a minute. With this sleep, it is over as soon as both tasks run.
+  const sleep =
+    '[ "$1" = 60 ] || exec /bin/sleep "$1"; until [ -e up0 ] && [ -e up1 ]; do /bin/sleep 0.1; done';
+  writeFileSync(join(folder, "sleep"), `#!/bin/sh\n${sleep}\n`, { mode: 0o755 });
+  const step = "PATH=$PWD:$PATH srun --mpi=pmix -t1 sh -c 'touch up$SLURM_PROCID; exec sleep 900'";
+  await mesh.succeeded(await submit("", `${step} >/dev/null 2>&1; echo $?`));
+  expect(lines()).toEqual(["143"]);
+});
+
 it("ends the tasks of an srun that is killed, or whose reader has left", async () => {
   const id = await submit(
     "-e err",
@@ -123,6 +133,13 @@ it("names an interpreter that the node lacks", async () => {
 it("runs srun outside a job as a job of one step", async () => {
   const { code, stdout } = await gpumesh("slurm", "srun", "-n3", "sh", "-c", "echo $SLURM_NNODES; exit 4");
   expect({ code, stdout }).toEqual({ code: 4, stdout: "2\n2\n2\n" });
+});
+
+it("opens no shell outside the image that srun --pty names", async () => {
+  expect(await gpumesh("slurm", "srun", "--container-image=debian", "--pty", "bash")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("gpumesh shell --image"),
+  });
 });
 
 it("shows the native job of a script, and refuses with its line what the mesh lacks", async () => {

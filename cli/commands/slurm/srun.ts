@@ -26,6 +26,8 @@ export async function srun(cli: Cli, global: GlobalOptions, words: readonly stri
   if (options.has("pty")) {
     if (!/^\w*sh(?: -[il]+| --login)*$/.test([program, ...command.slice(1)].join(" ")))
       throw new SlurmError("--pty opens only a shell: give bash as the command, and start the program there");
+    if (options.text("container-image"))
+      throw options.error("container-image", "for a shell in a container: gpumesh shell --image IMAGE");
     const [pool = ""] = await withMesh(cli, global, (mesh) => choosePools(mesh, options));
     return openShell(cli, { ...global, pool }, queueProperties(options, Date.now()));
   }
