@@ -5,12 +5,13 @@ import type { Verdict } from "../verdict.ts";
 /** One direction of a connection. Like TCP it keeps the order, and holds data that cannot be sent now. */
 export class Way {
   busyUntil = 0;
-  sent = 0;
+  /** Each arrival delivers the oldest, so nothing overtakes data that has to be sent again. */
+  readonly undelivered: (() => void)[] = [];
   /** The sender has lost its power, and with it all data that it would have sent again. */
   isDead = false;
   /** The time since which data is held. */
   heldSince = 0;
-  held: { readonly order: number; readonly deliver: () => void }[] = [];
+  held = 0;
 }
 
 /** One direction between two machines, shared by all connections in that direction. */
@@ -83,7 +84,7 @@ export class Links {
     const lane = this.#lane(from, to);
     if (lane.blocks === 0 || --lane.blocks > 0) return;
     this.#settle(lane);
-    for (const way of lane.stuck) this.#release(way, from, to);
+    for (const way of lane.stuck) this.#release(way, lane);
     lane.stuck.clear();
   }
 
@@ -105,33 +106,33 @@ export class Links {
 
   /** Calls `deliver` when the data sent now has arrived. */
   carry(way: Way, from: string, to: string, deliver: () => void): void {
-    const lane = this.#lane(from, to);
-    const order = ++way.sent;
-    if (lane.blocks > 0) return this.#hold(lane, way, order, deliver);
+    way.undelivered.push(deliver);
+    this.#transmit(way, this.#lane(from, to));
+  }
+
+  #transmit(way: Way, lane: Lane): void {
+    if (lane.blocks > 0) return this.#hold(lane, way);
     const arrival = this.#clock.now + 0.05 + this.#random.around(this.#delayMs) + lane.lagMs;
     way.busyUntil = Math.max(arrival, way.busyUntil + 0.001);
     const { episode } = lane;
     this.#clock.after(way.busyUntil - this.#clock.now, () => {
       // Data in transit when the link broke must be sent again.
-      if (lane.blocks > 0 && lane.episode !== episode) this.#hold(lane, way, order, deliver);
-      else if (!way.isDead) deliver();
+      if (lane.blocks > 0 && lane.episode !== episode) this.#hold(lane, way);
+      else if (!way.isDead) way.undelivered.shift()?.();
     });
   }
 
-  #hold(lane: Lane, way: Way, order: number, deliver: () => void): void {
-    if (way.held.length === 0) way.heldSince = this.#clock.now;
-    way.held.push({ order, deliver });
+  #hold(lane: Lane, way: Way): void {
+    if (way.held++ === 0) way.heldSince = this.#clock.now;
     lane.stuck.add(way);
   }
 
-  #release(way: Way, from: string, to: string): void {
+  #release(way: Way, lane: Lane): void {
     const stuckMs = this.#clock.now - way.heldSince;
     const pauseMs = Math.min(RESEND_PAUSE_MS_MAX, stuckMs) * this.#random.next();
     way.busyUntil = Math.max(way.busyUntil, this.#clock.now + pauseMs);
     this.#verdict.mark("messages held up");
-    const held = way.held.toSorted((a, b) => a.order - b.order);
-    way.held = [];
-    for (const { deliver } of held) this.carry(way, from, to, deliver);
+    for (; way.held > 0; way.held--) this.#transmit(way, lane);
   }
 
   #settle(lane: Lane): void {
