@@ -257,3 +257,23 @@ it.each([
   const [name] = meshWithOrder(pool, format).state.cloud.machines.keys();
   expect(name).toMatch(expected);
 });
+
+it.each([
+  ["waits for the lists to settle", 0, []],
+  ["does not wait for a clock that was an hour ahead", 3_600_000, [{ command: { kind: "forgetMachine" } }]],
+])("before it forgets a machine, a new leader %s", (_, aheadMs, steps) => {
+  const cluster = meshWithOrder("gpus");
+  const { now } = cluster;
+  for (const machine of cluster.state.cloud.machines.keys())
+    cluster.must({ kind: "giveUpMachine", at: now + aheadMs, machine, reason: "idle", atOnce: true });
+  const look = {
+    view: cluster.state,
+    provider: "test",
+    listed: [],
+    listedAt: now,
+    settleMs: SETTLE_MS,
+    changing: new Set<string>(),
+    missed: new Map(),
+  };
+  expect([...machineSteps(look), ...machineSteps(look)]).toMatchObject(steps);
+});

@@ -96,7 +96,8 @@ function withoutMachine({ listedAt, settleMs, missed }: Look, machine: Machine):
   const before = missed.get(name);
   // One that a list had and that is given up has been deleted. Any other may be too new for the lists.
   const isDeleted = state.kind === "unwanted" && before !== undefined;
-  if (!isDeleted && listedAt - state.since < settleMs) return [];
+  // `since` may come from a clock that was far ahead. The machine would take up its place in the pool until then.
+  if (!isDeleted && Math.abs(listedAt - state.since) < settleMs) return [];
   const misses = (before ?? 0) + 1;
   missed.set(name, misses);
   if (misses < MISSES_MAX) return [];
