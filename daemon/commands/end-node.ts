@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { findProcesses } from "../../runtime/find-processes.ts";
 import { cgroupFolders, killCgroup, removeCgroup } from "../executor/processes/cgroup.ts";
 import { sendSignal } from "../executor/processes/processes.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
@@ -21,7 +22,7 @@ export async function endNode(folder: DataFolder): Promise<void> {
   const groups = cgroupFolders(cgroupBaseName);
   for (const group of groups) await killCgroup(group);
   // It would wait for the next daemon. Its servers end with it.
-  for (const pid of processesWith(`worker-main.js\0sftp\0${folder.path}\0`)) sendSignal(pid, "SIGKILL");
+  for (const pid of findProcesses(`worker-main.js\0sftp\0${folder.path}\0`)) sendSignal(pid, "SIGKILL");
   for (let waited = 0; processesIn(folder).length > 0; waited += LOOK_INTERVAL_MS) {
     if (waited >= END_MS_MAX)
       throw new SetupError(`processes of jobs do not end: ${processesIn(folder).join(", ")}`);
@@ -35,17 +36,5 @@ export async function endNode(folder: DataFolder): Promise<void> {
 
 /** The shims and the programs from this folder. */
 function processesIn({ path }: DataFolder): readonly number[] {
-  return processesWith(`${path}/`);
-}
-
-function processesWith(text: string): readonly number[] {
-  return readdirSync("/proc")
-    .map(Number)
-    .filter((pid) => {
-      try {
-        return pid > 0 && readFileSync(`/proc/${pid}/cmdline`, "latin1").includes(text);
-      } catch {
-        return false;
-      }
-    });
+  return findProcesses(`${path}/`);
 }

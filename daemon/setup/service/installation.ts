@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";
+import { findProcesses } from "../../../runtime/find-processes.ts";
 
 /** What `uninstall` and `upgrade` need to know of an installed node. */
 export interface InstalledNode {
@@ -117,13 +118,5 @@ function link(target: string, path: string): void {
 
 /** Whether a process runs a program or script from this folder. */
 function isInUse(folder: string): boolean {
-  return readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .some((pid) => {
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, "latin1").includes(`${folder}/`);
-      } catch {
-        return false;
-      }
-    });
+  return findProcesses(`${folder}/`).length > 0;
 }
