@@ -163,6 +163,23 @@ it("a job waits for the node that serves its volume", async () => {
   await mesh.succeeded(id);
 });
 
+it("a program gets an error when the serving node stays away", async () => {
+  const server = mesh.daemon("n2");
+  const commandLine =
+    'while ls "$GPUMESH_JOB_MOUNT_ROOT/team/context" >/dev/null; do sleep 0.1; done; echo lost';
+  await mesh.client.drain([server.name]);
+  const id = await mesh.submit({
+    volumes: { team: `node://n2${mesh.dir}` },
+    customToolkitSettings: { commandLine },
+  });
+  await mesh.inState(id, "running");
+  await server.killNode();
+  await mesh.client.wait(id);
+  expect(await mesh.log(id)).toBe("lost\n");
+  expect(await mesh.log(id, "stderr")).toContain("ls: ");
+  await server.start();
+});
+
 it("an uninstall ends the sessions that wait for the next daemon", async () => {
   const server = mesh.daemon("n2");
   const job = {
