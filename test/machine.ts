@@ -14,6 +14,9 @@ const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules"
 /** The conda environment that test/set-up.sh makes from test/journeys/environment.yml. */
 export const FRAMEWORKS_PREFIX = "/var/cache/gpumesh-tests/frameworks";
 
+/** The conda environment that test/set-up.sh makes from test/hosts/environment.yml. */
+export const OPEN_MPI_5_PREFIX = "/var/cache/gpumesh-tests/open-mpi-5";
+
 /** The conda environment that test/set-up.sh makes from test/tools/environment.yml. */
 export const TOOLS_PREFIX = "/var/cache/gpumesh-tests/tools";
 
@@ -49,6 +52,10 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : `${SYSTEM_PYTHON} lacks mpi4py or numpy (install python3-mpi4py python3-numpy)`;
   },
+  "open mpi 5": () =>
+    isInstalled("test/hosts", OPEN_MPI_5_PREFIX)
+      ? undefined
+      : "Open MPI 5 is missing or outdated (test/set-up.sh all installs it with micromamba)",
   torch: () =>
     works(SYSTEM_PYTHON, ["-c", "import torch"])
       ? undefined

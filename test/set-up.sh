@@ -1,7 +1,7 @@
 #!/bin/sh
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
-# Docker, tools for networks and processes, and with micromamba the linters and the frameworks of test/journeys.
+# Docker, tools for networks and processes, and with micromamba the linters, Open MPI 5 and the frameworks of test/journeys.
 # `long` adds qemu, Prometheus, Slurm and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
@@ -109,6 +109,7 @@ if wants_all && command -v micromamba >/dev/null; then
   if [ "$(id -u)" -eq 0 ]; then
     # Outside the checkout, so that all clones share these gigabytes.
     conda_environment test/journeys/environment.yml /var/cache/gpumesh-tests/frameworks
+    conda_environment test/hosts/environment.yml /var/cache/gpumesh-tests/open-mpi-5
     if [ "$level" = long ]; then
       conda_environment test/tools/environment.yml /var/cache/gpumesh-tests/tools
       conda_environment test/slurm/tools/environment.yml /var/cache/gpumesh-tests/slurm-tools

@@ -177,7 +177,7 @@ describe("an MPI job", () => {
         "/bin/sh",
         "-c",
         expect.stringContaining('exec mpirun "$@"') as string,
-        ..."mpirun -np 5 -bind-to none -map-by slot".split(" "),
+        ..."mpirun -np 5 --bind-to none --map-by slot".split(" "),
         "/bin/sh",
         "-c",
         expect.stringContaining('cd "$GPUMESH_WORKING_DIRECTORY"') as string,

@@ -227,7 +227,8 @@ exec "$@"`;
  * those of its own node, and then runs the user's line.
  */
 export function mpirunCommand(processCount: number, line: string): readonly string[] {
-  const options = ["-np", String(processCount), "-bind-to", "none", "-map-by", "slot"];
+  // With one dash, Open MPI 5.0.11 takes `none` for the program. Two were run with it, 4.1, MPICH 4.0 and Intel MPI 2021.17.
+  const options = ["-np", String(processCount), "--bind-to", "none", "--map-by", "slot"];
   const ranks = ["/bin/sh", "-c", RANK_SCRIPT, "rank", line];
   return ["/bin/sh", "-c", headScript(processCount), "mpirun", ...options, ...ranks];
 }

@@ -141,5 +141,5 @@ gm_mpirun() {
   export OMPI_MCA_orte_default_hostfile="$gm_hosts" PRTE_MCA_prte_default_hostfile="$gm_hosts"
   export HYDRA_HOST_FILE="$gm_hosts.mpich" I_MPI_HYDRA_HOST_FILE="$gm_hosts.mpich" SRUN_TASKS="$gm_tasks"
   # shellcheck disable=SC2016
-  exec "$gm_launcher" -np "$gm_task_count" -bind-to none -map-by slot /bin/sh -c 'eval "$SRUN_TASKS"; gm_run_rank' 6<&- 7<&- 8<&-
+  exec "$gm_launcher" -np "$gm_task_count" --bind-to none --map-by slot /bin/sh -c 'eval "$SRUN_TASKS"; gm_run_rank' 6<&- 7<&- 8<&-
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -12,7 +13,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandOf, type TestDaemon } from "../harness/test-daemon.ts";
 import type { TestMesh } from "../harness/test-mesh.ts";
-import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
+import { OPEN_MPI_5_PREFIX, repositoryRoot, SYSTEM_PYTHON, whyNot } from "../machine.ts";
 import { ancestorsOf, type Hosts } from "./hosts.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
@@ -97,6 +98,28 @@ describe("MPI over three hosts without ssh", () => {
     ]);
     for (const daemon of mesh.daemons) expect(ledgerOf(daemon, id)).toMatchObject({ kind: "stopped" });
     expect(existsSync(sprung)).toBe(false);
+  });
+
+  it.for([
+    ["Open MPI 4", "mpicc.openmpi", "$PATH"],
+    ["Open MPI 5", `${OPEN_MPI_5_PREFIX}/bin/mpicc`, `${OPEN_MPI_5_PREFIX}/bin:$PATH`],
+    ["MPICH", "mpicc.mpich", `${repositoryRoot}/test/harness/stand-ins/mpich:$PATH`],
+  ] as const)("%s adds up the ranks of all hosts", async ([make, compiler, path], context) => {
+    const lack = make === "Open MPI 5" ? whyNot("open mpi 5") : undefined;
+    if (lack !== undefined) context.skip(lack);
+    const program = join(mesh.dir, "mpi-job");
+    const env = { ...process.env, OMPI_CC: "gcc" };
+    execFileSync(compiler, ["-o", program, join(import.meta.dirname, "mpi-job.c")], { env });
+    const id = await mesh.submit({
+      nodeCount: 3,
+      slotsPerNode: 1,
+      environmentVariables: { PATH: path },
+      customMpiSettings: { commandLine: `exec ${program} sum` },
+    });
+    expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
+    expect((await mesh.log(id)).trimEnd().split("\n").toSorted()).toEqual(
+      nodes.map((node, rank) => `rank ${rank} of 3 on ${node} at host-${rank + 1} sum 6`),
+    );
   });
 
   it("a launch whose agent dies on a node before any rank has started is repeated without that node, and costs no retry", async () => {

@@ -3,6 +3,7 @@ export type Need =
   | "root"
   | "network namespaces"
   | "mpi"
+  | "open mpi 5"
   | "torch"
   | "frameworks"
   | "tools"
