@@ -102,6 +102,15 @@ async function run(options: { readonly data: string }): Promise<void> {
     process.exit(isRefusal(error) ? EXIT_REFUSED : EXIT_FATAL);
   };
   process.once("exit", () => setExitDeadline(EXIT_SECONDS_MAX));
+  // Node would exit with 0 here, which supervisors and operators take for an orderly stop.
+  process.once("beforeExit", () => {
+    if (process.exitCode === undefined)
+      onFatal(
+        new Error(
+          "the daemon has nothing left to wait for, though nobody told it to stop; please report this",
+        ),
+      );
+  });
   // The log may be on a full disk. Then lines are lost, but the daemon goes on.
   process.stdout.on("error", () => undefined);
   const folder = new DataFolder(options.data);

@@ -71,7 +71,8 @@ export class FileChild {
 
   #ask(request: Request): Promise<Answer> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#giveUp(), this.#answerMsMax).unref();
+      // The child is unreferenced, so only this timer keeps the process alive while it waits for the answer.
+      const timer = setTimeout(() => this.#giveUp(), this.#answerMsMax);
       this.#waiting.set(request.id, { resolve, reject, timer });
       this.#process ??= this.#start();
       // An error here means that the process has ended. Its `exit` event reports that.
