@@ -27,6 +27,8 @@ export const SLURM_TOOLS_PREFIX = "/var/cache/gpumesh-tests/slurm-tools";
 export const RELEASED_COMMITS = {
   "0.1.0": "bacafc76290bd7fbea2a7c8936ac3cd6edb4273e",
   "0.2.0": "3c444b59223a7cdb3ba0aba0ef6937d099d001a5",
+  // The release of format 3 calls itself 0.2.0 too.
+  "0.2.0-format-3": "1d44af630906ab52167dda02568d4f38e880f748",
 };
 
 /** The distribution's Python, which has its mpi4py and numpy; another python3 may stand before it on PATH. */
