@@ -94,7 +94,7 @@ export class JobPage {
           { tabIndex: -1 },
           h("span", { class: "quiet" }, jobNumber(job)),
           ` ${job.name} `,
-          stateMark(job),
+          stateMark({ state: job.pause ? "paused" : job.state }),
         ),
         h("div", { class: "job-tools" }, !hasEnded(job) && updateButton(job, this.#changed), buttons),
       ),
@@ -143,8 +143,8 @@ function shortReason({ reason, wait }: Job): string {
     : reason.replace(/(?<= fits? now)(?:[:;] [\w.-]+: [^;]*)+(?:; and \d+ more)?/, "");
 }
 
-function describeRun({ state, array, attempts, startedAtMs, endedAtMs }: Job): string {
-  if (array !== null || startedAtMs === 0) return "";
+function describeRun({ state, array, attempts, startedAtMs, endedAtMs, pause }: Job): string {
+  if (array !== null || startedAtMs === 0 || pause) return "";
   if (state === "succeeded") return `Ran for ${span(endedAtMs - startedAtMs)}`;
   if (state !== "running") return "";
   const parts = attempts.at(-1)?.parts ?? [];

@@ -199,12 +199,14 @@ export interface Mesh
    * @param settings.voterReplaceAfterMs how long a voter must be lost before another replaces it; 1 s to 30 days
    * @param settings.votersMax the largest number of voters; 3 or 5
    * @param settings.userIsolation whether users and workspaces are isolated from each other
+   * @param settings.nodeTimeoutMs how long jobs stay paused for a lost node at the most; up to 1 h, or -1 for the defaults
    */
   configure(
     settings: {
       readonly voterReplaceAfterMs?: number;
       readonly votersMax?: number;
       readonly userIsolation?: boolean;
+      readonly nodeTimeoutMs?: number;
     },
     options?: { readonly requestId?: string },
   ): Promise<void>;

@@ -31,7 +31,7 @@ function describe(meshId: string, tried: readonly TriedAddress[], forMs: number)
 }
 
 const CHECK_LEADER =
-  "More than half of the mesh's voters must run and reach each other: start the daemons that do not answer (gpumeshd run). Meanwhile, running jobs continue.";
+  "More than half of the mesh's voters must run and reach each other: start the daemons that do not answer (gpumeshd run). Meanwhile, a job pauses if its node does not reach more than half of the witnesses.";
 const CHECK_NETWORK =
   "Start a daemon that is down on its own machine: gpumeshd run --data FOLDER, or gpumesh up --dev for a development mesh. " +
   "If it runs, check that a firewall lets its port through, and that this is the mesh you mean (--context, GPUMESH_CONTEXT).";

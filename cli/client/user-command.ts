@@ -7,6 +7,7 @@ import type { TunnelOutput__Output as TunnelOutput } from "../../proto/gen/gpume
 import { BrokenCall } from "./broken-call.ts";
 import type { Connection } from "./connection.ts";
 import { Retrying } from "./retrying.ts";
+import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 
 export interface TerminalSize {
   readonly rows: number;
@@ -137,11 +138,24 @@ export class StreamedCommand implements UserCommand {
         throw new BrokenCall("UNAVAILABLE", "the daemon ended the stream");
       } catch (error) {
         if (!(error instanceof BrokenCall)) throw error;
-        await retrying.after(address, error);
+        await retrying.after(address, error).catch(async (unreachable: unknown) => {
+          if (!(await this.#isJobPaused())) throw unreachable;
+          retrying.succeeded();
+        });
       } finally {
         this.#call = null;
       }
     }
+  }
+
+  /** A command that has begun waits with its job for a lost node. */
+  async #isJobPaused(): Promise<boolean> {
+    if (this.#attempt === 0) return false;
+    const jobId = this.#place.jobId ?? 0;
+    const job = await this.#connection
+      .unary<Job__Output>((api, call, done) => api.getJob({ jobId }, call, done))
+      .catch(() => null);
+    return Boolean(job?.pause);
   }
 
   /** Opens one stream, which continues where the last one broke. Returns null if the stream ends before the command. */

@@ -10,6 +10,7 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant, span } from "../output/times.ts";
 import { spanOf } from "./time-flags.ts";
+import { durationSeconds } from "../../scheduler/model/text/duration.ts";
 
 /** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|rotate-ca|find|upgrade|backup|backup-schedule|restore|recover|record` */
 export function addMeshCommands(program: Command, bind: Bind): void {
@@ -129,30 +130,42 @@ function addSetCommand(group: Command, bind: Bind): void {
     .option(
       "--user-isolation <on|off>",
       "give each user an account on the nodes, and close workspaces to each other",
+    )
+    .option(
+      "--node-timeout <duration>",
+      "keep jobs paused for a lost node for at most this time; `default` is 5m, and 30s on spot nodes",
     );
-  bind<{ readonly voterReplaceAfter?: string; readonly votersMax?: string; readonly userIsolation?: string }>(
-    command,
-    async (cli, options) => {
-      const { voterReplaceAfter, votersMax, userIsolation } = options;
-      if (voterReplaceAfter === undefined && votersMax === undefined && userIsolation === undefined)
-        throw new CliError(
-          "name a setting: --voter-replace-after, --voters-max or --user-isolation",
-          EXIT.usage,
-        );
-      const settings = {
-        ...(voterReplaceAfter === undefined
-          ? {}
-          : { voterReplaceAfterMs: spanOf("--voter-replace-after", voterReplaceAfter) }),
-        ...(votersMax === undefined ? {} : { votersMax: numberOfVoters(votersMax) }),
-        ...(userIsolation === undefined ? {} : { userIsolation: parseIsolation(userIsolation) }),
-      };
-      return withMesh(cli, options, async (mesh) => {
-        await mesh.configure(settings);
-        await present(cli, options, settings, () => "");
-        return EXIT.ok;
-      });
-    },
-  );
+  bind<{
+    readonly voterReplaceAfter?: string;
+    readonly votersMax?: string;
+    readonly userIsolation?: string;
+    readonly nodeTimeout?: string;
+  }>(command, async (cli, options) => {
+    const { voterReplaceAfter, votersMax, userIsolation, nodeTimeout } = options;
+    if ((voterReplaceAfter ?? votersMax ?? userIsolation ?? nodeTimeout) === undefined)
+      throw new CliError(
+        "name a setting: --voter-replace-after, --voters-max, --user-isolation or --node-timeout",
+        EXIT.usage,
+      );
+    const settings = {
+      ...(voterReplaceAfter === undefined
+        ? {}
+        : { voterReplaceAfterMs: spanOf("--voter-replace-after", voterReplaceAfter) }),
+      ...(votersMax === undefined ? {} : { votersMax: numberOfVoters(votersMax) }),
+      ...(userIsolation === undefined ? {} : { userIsolation: parseIsolation(userIsolation) }),
+      ...(nodeTimeout === undefined ? {} : { nodeTimeoutMs: parseNodeTimeout(nodeTimeout) }),
+    };
+    return withMesh(cli, options, async (mesh) => {
+      await mesh.configure(settings);
+      await present(cli, options, settings, () => "");
+      return EXIT.ok;
+    });
+  });
+}
+
+function parseNodeTimeout(text: string): number {
+  if (text === "default") return -1;
+  return text === "0" || durationSeconds(text) === 0 ? 0 : spanOf("--node-timeout", text);
 }
 
 function parseIsolation(text: string): boolean {

@@ -4,6 +4,7 @@ const OPTIONS: ReadonlyMap<string, string> = new Map([
   ["valid_ms", "expires"],
   ["deadline_after_ms", "deadline"],
   ["voter_replace_after_ms", "voter-replace-after"],
+  ["node_timeout_ms", "node-timeout"],
   ["voters_max", "voters-max"],
   ["gpuName", "gpu-name"],
   ["memoryMib", "memory"],

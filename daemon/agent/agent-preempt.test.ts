@@ -65,11 +65,10 @@ it("a restarted daemon waits for the same command, and needs no new order", asyn
   expect(start).toHaveBeenCalledOnce();
 });
 
-it("the command and the ranks end with the lease", async () => {
+it("the command and the ranks pause with the lease", async () => {
   const { machine, leader } = await preempted();
   leader.acceptsRenewals = false;
-  const exits = ["task-0", ON_PREEMPT].map((name) => machine.executor.wait(handleIn(machine), name));
   await machine.clock.advance(LEASE_MS);
-  for (const { endedAtMs } of await Promise.all(exits))
-    expect(endedAtMs).toBeLessThanOrEqual(machine.lease.deadlineMs());
+  for (const name of ["task-0", ON_PREEMPT])
+    expect(machine.executor.isPaused(handleIn(machine), name)).toBe(true);
 });

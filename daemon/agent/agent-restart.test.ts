@@ -99,6 +99,7 @@ describe("a restarted daemon", () => {
     leader.acceptsRenewals = false;
     await daemonOn(machine, leader.member(1));
     const line = await leader.connection();
+    line.prepare(await attemptOf(), jobSpec(1));
     await until(() => machine.log.join().includes("no deadline ahead"));
     leader.acceptsRenewals = true;
     await commandStarts(machine, "7.1");

@@ -13,8 +13,8 @@ import {
   SUCCEEDS,
   TOKEN,
 } from "./testing/agent.fixture.ts";
-import { commandStarts, connected, daemonOn, machineWith } from "./testing/daemon.fixture.ts";
-import { FAILS, startingWith } from "./testing/part.fixture.ts";
+import { commandStarts, connected, daemonOn, handleIn, machineWith } from "./testing/daemon.fixture.ts";
+import { FAILS } from "./testing/part.fixture.ts";
 import { ScriptedLeader } from "./testing/scripted-leader.fixture.ts";
 
 afterEach(cleanUp);
@@ -209,17 +209,11 @@ describe("a daemon with a leader", () => {
     const machine = machineWith();
     const leader = await ScriptedLeader.start();
     leader.acceptsRenewals = false;
-    machine.through = startingWith(machine.executor, async () => {
-      if (leader.acceptsRenewals) return;
-      leader.acceptsRenewals = true;
-      line.send({ renewalAccepted: { sequence: 1 } });
-      // The daemon handles messages in order, so it has taken the acceptance when it answers this order.
-      line.prepare(await attemptOf({ number: 2 }), jobSpec(1));
-      await line.reported("prepared", 2);
-    });
     await daemonOn(machine, leader.member(1));
     const line = await leader.connection();
     line.prepare(await attemptOf(), { ...jobSpec(1), preparation: "make ready" });
+    await until(() => machine.log.join().includes("no deadline ahead"));
+    line.send({ renewalAccepted: { sequence: 1 } });
     await commandStarts(machine, "7.1");
     expect(line.kinds()).toEqual([]);
   });
@@ -254,10 +248,9 @@ describe("a daemon over some seconds", () => {
     line.prepare(await attemptOf({ number: 2 }), jobSpec(1));
     await line.reported("prepared", 2);
     await machine.clock.advance(4_900);
-    expect(line.kinds()).toEqual(["prepared"]);
-    await machine.clock.advance(3_100);
-    await line.reported("exited");
-    expect(line.reports.at(-1)?.reportJson).toContain("deadline");
+    expect(machine.executor.isPaused(handleIn(machine), "task-0")).toBe(false);
+    await machine.clock.advance(1_100);
+    expect(machine.executor.isPaused(handleIn(machine), "task-0")).toBe(true);
   });
 
   it("repeats an order that its ledger could not store", async () => {

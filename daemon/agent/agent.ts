@@ -17,7 +17,8 @@ import type { StopOrder__Output } from "../../proto/gen/gpumesh/v1/StopOrder.ts"
 import { Holds } from "../mesh/witness/holds.ts";
 import { attemptKey, entryKey, Ledger, type AssignedEntry, type LedgerEntry } from "./ledger.ts";
 import { GpuWatch, type GpuWatchOptions } from "./gpus/gpu-watch.ts";
-import type { Lease, LeaseMove } from "./link/lease.ts";
+import { NEVER_MS, type Lease } from "./link/lease.ts";
+import { PartDeadlines } from "./link/part-deadlines.ts";
 import { Link, type KnownLeader, type LinkOptions } from "./link/link.ts";
 import { LogLimit } from "./output/log-limit.ts";
 import { OutputTimes } from "./output/output-times.ts";
@@ -40,7 +41,7 @@ const PREPARE_TRIES_MAX = 3;
 
 export interface AgentOptions
   extends
-    Omit<LinkOptions, "facts" | "statuses" | "activities" | "onOrder" | "onLease">,
+    Omit<LinkOptions, "facts" | "statuses" | "activities" | "absentMs" | "onOrder" | "onLease">,
     Pick<PartContext, "executor" | "findNetwork" | "storage" | "paths"> {
   readonly dataDir: string;
   /** The machine as its daemon reads it. The agent adds which GPUs are withheld. */
@@ -67,8 +68,11 @@ export class Agent {
   readonly #logLimit: LogLimit;
   /** Attempts that are not stopped. */
   readonly #parts = new Map<string, PartRunner>();
-  /** Parts with an order to start, and the session in which that order came. */
-  readonly #waitingForLease = new Map<PartRunner, Session | null>();
+  readonly #deadlines: PartDeadlines;
+  /** Parts with an order to start. */
+  readonly #waitingForLease = new Set<PartRunner>();
+  /** Shims may lack a deadline only because this node was the only witness. */
+  #mayBeUnfenced = false;
   #orders: Promise<void> = Promise.resolve();
   #stopped = false;
 
@@ -76,6 +80,7 @@ export class Agent {
     this.#options = options;
     this.#ledger = ledger;
     this.#lease = options.lease;
+    this.#deadlines = new PartDeadlines(options.lease, options.bootClockMs);
     this.#gpus = new GpuWatch({
       facts: options.facts,
       ...options.gpus,
@@ -97,13 +102,16 @@ export class Agent {
       statuses: () => statusesOf(this.#ledger.entries(), (entry) => this.#status(entry)),
       activities: () => activitiesOf(this.parts()),
       onOrder: (message) => this.#enqueue(message),
-      onLease: (moved) => this.#leaseMoved(moved),
+      onLease: () => this.#leaseMoved(),
+      absentMs: () => this.#absentMs(),
+      // Once the leader knows that this node relies on other witnesses, they can declare it lost.
+      witnessGeneration: () =>
+        this.#mayBeUnfenced && !this.#isOnlyWitness ? 0 : options.witnessGeneration(),
     });
     const { self, peers, directory, bootClockMs } = options;
     const onHeld = (sinceMs: number): void => {
       const { leaseMs } = directory.witnesses();
-      const moved = this.#lease.hold(sinceMs, leaseMs, bootClockMs());
-      if (moved !== null) this.#leaseMoved(moved);
+      if (this.#lease.hold(sinceMs, leaseMs, bootClockMs()) !== null) this.#leaseMoved();
     };
     const deadlineMs = (): number => this.#lease.deadlineMs();
     this.#holds = new Holds({ self, peers, directory, bootClockMs, deadlineMs, onHeld });
@@ -189,13 +197,15 @@ export class Agent {
       const part = this.#add(entry);
       const there = found.get(entryKey(entry));
       found.delete(entryKey(entry));
-      if (!part.isNeverFenced) this.#lease.resume(there?.deadlineMs ?? 0);
+      const deadlineMs = part.isNeverFenced ? NEVER_MS : (there?.deadlineMs ?? 0);
+      this.#deadlines.adopt(part.name, deadlineMs);
+      this.#mayBeUnfenced ||= deadlineMs >= NEVER_MS && !part.isNeverFenced;
       const commands = there?.commands.filter((command) => command.state.kind !== "not-started") ?? [];
       part.adopt(commands.map(({ name }) => name));
       if (there?.ended === true) this.#endPart(part, stopGraceMs(entry.spec));
       else if (there === undefined && entry.kind === "started") this.#endPart(part, 0);
       else if (entry.killAt !== undefined) this.#background(this.#preempt(part, stopGraceMs(entry.spec)));
-      else if (entry.kind === "started") this.#waitingForLease.set(part, part.session ?? null);
+      else if (entry.kind === "started") this.#waitingForLease.add(part);
       else this.#background(part.prepare());
     }
     await Promise.all([...found.values()].map((left) => clearOrphan(left, this.#options)));
@@ -230,7 +240,9 @@ export class Agent {
       ledger: this.#ledger,
       jobsDir: join(this.#options.dataDir, "jobs"),
       runAs: this.#options.runAs,
-      deadlineMs: (session) => (this.#isOver(session) || !this.#hasLease ? 0 : this.#lease.deadlineMs()),
+      deadlineMs: () =>
+        this.#parts.get(key)?.isNeverFenced === true ? NEVER_MS : this.#deadlines.deadlineMs(key),
+      runningMs: () => this.#deadlines.runningMs(key),
       gpus: this.#gpus,
       poolHooks: this.#poolHooks,
       onReport: () => this.#report(key),
@@ -267,18 +279,18 @@ export class Agent {
         "warn",
       );
     } else if (message.prepare) {
-      await this.#assign(message.prepare);
+      await this.#assign(message.prepare, session);
     } else if (message.start) {
       const part = this.#parts.get(attemptKey(jobId(message.start.jobId), message.start.attempt));
       if (part !== undefined && sameFence(part.entry.attempt.fence, message.start.fence)) {
         const interfaces = parseInterfaces(message.start.interfacesJson);
         if (interfaces.kind === "value") void part.useInterfaces(interfaces.value);
         part.secrets.tell(message.start.secrets);
-        this.#waitingForLease.set(part, session);
-        this.#startWaiting();
+        this.#waitingForLease.add(part);
+        this.#ordered(part, session);
       }
     } else if (message.stop) {
-      await this.#stop(message.stop);
+      await this.#stop(message.stop, session);
     }
   }
 
@@ -290,7 +302,7 @@ export class Agent {
     if (kind === "refused") this.#endPart(part, 0);
   }
 
-  async #assign(order: PrepareOrder__Output): Promise<void> {
+  async #assign(order: PrepareOrder__Output, session: Session | null): Promise<void> {
     const parsed = parseAttempt(order.attemptJson);
     if (parsed.kind === "malformed") {
       this.#options.log(`job ${order.jobId}: its attempt does not parse: ${parsed.reason}`, "error");
@@ -303,8 +315,7 @@ export class Agent {
     if (known !== undefined) {
       this.#report(key);
       const part = this.#parts.get(key);
-      part?.secrets.tell(order.secrets);
-      if (part !== undefined) this.#background(part.prepare());
+      if (part !== undefined) this.#prepare(part, order, session);
       return;
     }
     if (this.#ledger.newestAttempt(job) > attempt.number) {
@@ -319,9 +330,19 @@ export class Agent {
     }
     const entry = { kind: "assigned", job, spec: spec.value, attempt, partIndex, exits: [] } as const;
     await this.#ledger.write(entry);
-    const part = this.#add(entry);
-    part.secrets.tell(order.secrets);
+    this.#prepare(this.#add(entry), order, session);
+  }
+
+  #prepare(part: PartRunner, { secrets }: PrepareOrder__Output, session: Session | null): void {
+    part.secrets.tell(secrets);
+    this.#ordered(part, session);
     this.#background(part.prepare());
+  }
+
+  /** The leader of this session says that the part goes on. */
+  #ordered(part: PartRunner, session: Session | null): void {
+    this.#deadlines.ordered(part.name, session);
+    this.#background(this.#renew(part));
   }
 
   #refuse({ jobId: job, attemptJson }: PrepareOrder__Output, reason: string): void {
@@ -331,37 +352,50 @@ export class Agent {
     this.#link.report({ kind: "refused", status: statusOf(jobId(job), attempt.value, report) });
   }
 
-  #startWaiting(): void {
-    if (!this.#hasLease) return;
-    for (const [part, session] of this.#waitingForLease) {
-      this.#waitingForLease.delete(part);
-      // The session is over, and so is the part: its leader says so, or has said so before.
-      if (this.#isOver(session) && !(part.isNeverFenced && part.entry.kind === "started")) continue;
-      part.start().catch((error: unknown) => {
-        const name = entryKey(part.entry);
-        this.#options.log(
-          `start of ${name}: ${String(error)}; it is tried again with the next renewal`,
-          "warn",
-        );
-        if (!part.isEnding) this.#waitingForLease.set(part, session);
-      });
-    }
+  /** Gives the part the present lease if it may have it, and goes on with what has waited for that. */
+  async #renew(part: PartRunner): Promise<void> {
+    const renewed = this.#deadlines.renew(part.name, part.isNeverFenced || this.#isOnlyWitness);
+    if (renewed === null) return;
+    this.#mayBeUnfenced ||= this.#isOnlyWitness;
+    const followed = part.followDeadline();
+    if (this.#waitingForLease.delete(part)) this.#start(part);
+    else if (renewed === "resumed" && part.entry.kind === "assigned") this.#background(part.prepare());
+    await followed;
   }
 
-  get #hasLease(): boolean {
-    return this.#lease.deadlineMs() > this.#options.bootClockMs();
+  #start(part: PartRunner): void {
+    part.start().catch((error: unknown) => {
+      this.#options.log(
+        `start of ${part.name}: ${String(error)}; it is tried again with the next renewal`,
+        "warn",
+      );
+      if (!part.isEnding) this.#waitingForLease.add(part);
+    });
   }
 
-  /** True for a session of this node that a newer one has replaced. */
-  #isOver(session: Session | null = this.#lease.session): boolean {
-    return this.#lease.session !== null && session !== this.#lease.session;
+  /** No other node can testify against this one, so it cannot be declared lost, and need not fence. */
+  get #isOnlyWitness(): boolean {
+    const { directory, self } = this.#options;
+    const { members } = directory.witnesses();
+    return members.length === 1 && members[0] === self;
   }
 
-  async #stop(order: StopOrder__Output): Promise<void> {
+  /** For how long this node has had parts, but no lease. */
+  #absentMs(): number {
+    const deadlineMs = this.#lease.deadlineMs();
+    if (deadlineMs === 0 || this.#parts.size === 0 || this.#isOnlyWitness) return 0;
+    return Math.max(0, this.#options.bootClockMs() - deadlineMs);
+  }
+
+  async #stop(order: StopOrder__Output, session: Session | null): Promise<void> {
     const job = jobId(order.jobId);
     const part = this.#parts.get(attemptKey(job, order.attempt));
     if (part !== undefined) {
       this.#waitingForLease.delete(part);
+      if (order.isCurrent) this.#ordered(part, session);
+      else this.#deadlines.revoke(part.name);
+      if (!order.isCurrent && this.#deadlines.deadlineMs(part.name) === 0 && !part.isNeverFenced)
+        return this.#discard(part);
       if (!part.secrets.areKnown) part.secrets.tell(order.secrets);
       if (part.isEnding) this.#background(part.stop(order.graceMs, order.ranksEnded));
       else if (order.runOnPreempt) this.#background(this.#preempt(part, order.graceMs));
@@ -369,6 +403,12 @@ export class Agent {
     } else if (order.fence !== null) {
       await this.#bury(job, order.attempt, order.fence);
     }
+  }
+
+  /** Ends a paused part that was given up: it gets no grace period, and its helpers write nothing more. */
+  #discard(part: PartRunner): void {
+    this.#background(part.kill());
+    if (!part.isEnding) this.#endPart(part, 0);
   }
 
   async #preempt(part: PartRunner, graceMs: number): Promise<void> {
@@ -379,7 +419,10 @@ export class Agent {
   /** Tries until the part is proven gone, and reports nothing before that. */
   #endPart(part: PartRunner, graceMs: number): void {
     part.stop(graceMs).then(
-      () => this.#parts.delete(entryKey(part.entry)),
+      () => {
+        this.#parts.delete(part.name);
+        this.#deadlines.forget(part.name);
+      },
       (error: unknown) => {
         this.#options.log(String(error), "error");
         this.#later(() => this.#endPart(part, 0));
@@ -394,19 +437,18 @@ export class Agent {
     this.#report(key);
   }
 
-  #leaseMoved(moved: LeaseMove): void {
-    const deadline = this.#lease.deadlineMs();
-    for (const part of this.#parts.values()) {
-      if (!part.isLeased) {
-        // The job's own preparation may have waited for the lease.
-        if (moved === "begun" && part.entry.kind === "assigned") this.#background(part.prepare());
-      } else if (moved === "prolonged") this.#background(part.extendDeadline(deadline));
-      // Its deadline has passed. A process that its shim has not killed yet must not get a new deadline.
-      else if (!part.isEnding) this.#endPart(part, 0);
-    }
-    // Waits for the orders that came before this renewal was accepted: the lease of a new session must not start a part
-    // that its leader has just ordered to stop.
-    if (this.#waitingForLease.size > 0) this.#orders = this.#orders.then(() => this.#startWaiting());
+  /**
+   * Parts that run get their deadline at once, because orders may wait for the disk. The others wait for the orders that
+   * came before the lease, which may be orders to stop.
+   */
+  #leaseMoved(): void {
+    const mayGoOn = (part: PartRunner): boolean => this.#deadlines.deadlineMs(part.name) > 0;
+    const [running, others] = [this.parts().filter(mayGoOn), this.parts().filter((part) => !mayGoOn(part))];
+    const isFenced = !this.#isOnlyWitness && this.#lease.deadlineMs() > this.#options.bootClockMs();
+    const renewed = Promise.all(running.map((part) => this.#renew(part)));
+    this.#background(renewed.then(() => void (this.#mayBeUnfenced &&= !isFenced || this.#isOnlyWitness)));
+    if (others.length > 0)
+      this.#orders = this.#orders.then(() => others.forEach((part) => this.#background(this.#renew(part))));
   }
 
   /** Sends nothing for a part that has no report yet. */

@@ -34,7 +34,7 @@ export interface Executor {
   /**
    * Starts a command and resolves once the start is on record. A program that cannot be executed counts as started and
    * exits with 126 or 127, as under a shell. A command that was already started under this name is adopted as it is,
-   * ended or not; it never runs twice.
+   * ended or not; it never runs twice. In a paused part, the command begins when the part resumes.
    * @throws ExecutorError `no-deadline-ahead`, `part-not-open`, `part-ended`, `bad-name`, `bad-command`, `shim-failed`,
    *   `no-container`.
    */
@@ -62,9 +62,9 @@ export interface Executor {
   endPart(part: PartHandle, graceMs: number): Promise<PartEnd>;
 
   /**
-   * Moves the instant at which every command of the part is killed. An earlier instant than the present one is ignored
-   * unless `allowEarlier`. Once commands have been sent TERM for a deadline, moving it no longer saves them. A command
-   * that was told to stop keeps its whole grace as long as the deadline moves on.
+   * Moves the instant from which the part is **paused**: none of its processes runs. A deadline ahead resumes it within a
+   * second, so the caller must know that the part may run again. An earlier instant than the present one is ignored
+   * unless `allowEarlier`. A paused command gets no TERM; a grace period that ends during a pause ends with KILL.
    * @throws ExecutorError `part-not-open`.
    */
   setDeadline(part: PartHandle, atMs: number, options?: { readonly allowEarlier?: boolean }): Promise<void>;
@@ -168,11 +168,9 @@ export interface CommandSpec {
   /** Output is appended. Both may name the same file. */
   readonly stdoutPath: string;
   readonly stderrPath: string;
-  /** How long before the deadline TERM is sent. */
-  readonly termGraceMs?: number;
+  /** How long after its deadline the part is killed. Default: `PAUSE_MS_MAX`. */
+  readonly pauseMsMax?: number;
 }
-
-export const TERM_GRACE_MS_DEFAULT = 1_000;
 
 export interface StartedCommand {
   readonly name: string;
@@ -181,6 +179,7 @@ export interface StartedCommand {
   readonly adopted: boolean;
 }
 
+/** `deadline`: the pause lasted too long, or the processes could not be frozen. */
 export type EndedBy = "itself" | "stopped" | "deadline" | "shim-lost";
 
 export interface CommandExit {
@@ -205,7 +204,7 @@ export interface LeftProcess {
 export interface FoundPart {
   readonly part: PartHandle;
   readonly ended: boolean;
-  /** The instant at which its commands are killed; null if none is set on this boot. */
+  /** The instant from which it is paused; null if none is set on this boot. */
   readonly deadlineMs: number | null;
   readonly commands: readonly FoundCommand[];
 }
@@ -244,6 +243,13 @@ export class ExecutorError extends Error {
     this.name = "ExecutorError";
     this.code = code;
   }
+}
+
+/** Sets the deadline, also to an earlier instant. A part that is not open runs nothing, and gets none. */
+export async function setDeadlineIfOpen(executor: Executor, part: PartHandle, atMs: number): Promise<void> {
+  await executor.setDeadline(part, atMs, { allowEarlier: true }).catch((error: unknown) => {
+    if (!(error instanceof ExecutorError && error.code === "part-not-open")) throw error;
+  });
 }
 
 export function partEnded({ id }: PartHandle): ExecutorError {

@@ -275,7 +275,7 @@ export class ProcessExecutor implements Executor {
       const inside = await this.#containers.enter(record);
       await this.#turns.next();
       if (this.#folder(part).ended) throw partEnded(part);
-      if ((readDeadline(record.deadlineFile) ?? 0) <= bootClockMs()) throw noDeadlineAhead(part);
+      if (readDeadline(record.deadlineFile) === undefined) throw noDeadlineAhead(part);
       const as = runAs(record.setup.user);
       if (as.kind === "refused") {
         const { startedAtMs } = await folder.recordRefusal(as.reason, bootClockMs());

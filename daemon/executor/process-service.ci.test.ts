@@ -67,10 +67,10 @@ describe("under a service manager", () => {
   });
 
   it("a deadline whose folder was removed is there again for the next daemon, and still ends the job", async () => {
-    await harness.startReady(
-      part,
-      harness.shellCommand("task-0", "echo ready; while :; do sleep 0.05; done"),
-    );
+    await harness.startReady(part, {
+      ...harness.shellCommand("task-0", "echo ready; while :; do sleep 0.05; done"),
+      pauseMsMax: 0,
+    });
     const deadlineMs = harness.bootClockMs() + 4_000;
     await harness.executor.setDeadline(part, deadlineMs, { allowEarlier: true });
     // The guard reads the deadline once a second.
@@ -93,10 +93,10 @@ describe("under a service manager", () => {
   });
 
   it.skipIf(!isRoot)("a deadline that another user has written keeps no job alive (as root)", async () => {
-    await harness.startReady(
-      part,
-      harness.shellCommand("task-0", "echo ready; while :; do sleep 0.05; done"),
-    );
+    await harness.startReady(part, {
+      ...harness.shellCommand("task-0", "echo ready; while :; do sleep 0.05; done"),
+      pauseMsMax: 0,
+    });
     const deadlineMs = harness.bootClockMs() + 3_000;
     await harness.executor.setDeadline(part, deadlineMs, { allowEarlier: true });
     await harness.pass(1_500);

@@ -24,6 +24,7 @@ import type { Peers } from "../mesh/peers.ts";
 import { startResultCopies } from "./result-copies.ts";
 import { startCheckpointRepair } from "./checkpoint-repair.ts";
 import { startHangs } from "./hangs.ts";
+import { startNodeTimeouts } from "./node-timeouts.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -110,7 +111,8 @@ export class Leader {
       () => leases.stop(),
       () => sessions.stop(),
       startMembership(store, directory),
-      startScheduling({ store, now, token, log }),
+      startScheduling({ store, now, token, log, isInDoubt: (node) => leases.isInDoubt(node) }),
+      startNodeTimeouts({ store, now, log }),
       startSweeping({ store, now, log }),
       startVoters({ store, now, log }),
       startRemovals({ store, now, log }),

@@ -7,7 +7,7 @@ import { StoreError } from "../store/store.ts";
 import type { Answers } from "./inquiry.ts";
 import { evaluateTestimony } from "./testimony.ts";
 import type { Verdict } from "./testimony.ts";
-import { byAnyClock, KILL_MS, SILENCE_MS } from "./timing.ts";
+import { byAnyClock, KILL_MS, LEASE_MS, SILENCE_MS } from "./timing.ts";
 
 const TICK_INTERVAL_MS = 250;
 /** How often the witnesses are asked again, until they agree or the leader hears the node. */
@@ -49,6 +49,8 @@ interface Silence {
 export class Leases {
   readonly #options: LeasesOptions;
   readonly #silences = new Map<NodeId, Silence>();
+  /** The time (`performance.now`) of each node's newest renewal. */
+  readonly #heardMs = new Map<NodeId, number>();
   /** The newest set of witnesses that each session has said it relies on. */
   readonly #relied = new Map<Session, number>();
   /** The time (`performance.now`) since which this leader knows that a witness is dead. */
@@ -88,6 +90,7 @@ export class Leases {
   renewed(node: NodeId, session: Session, witnessGeneration: number, acknowledge: () => void): void {
     if (this.#timer === null || this.#expiring.has(session)) return;
     if (this.#silences.get(node)?.session === session) this.#silences.delete(node);
+    this.#heardMs.set(node, performance.now());
     this.#relied.set(session, witnessGeneration);
     this.#unconfirmed.push(acknowledge);
     if (!this.#confirming) void this.#confirm();
@@ -101,6 +104,19 @@ export class Leases {
   /** How long the node has been silent, with an error of up to one tick. */
   silentMs(node: NodeId): number {
     return this.#silences.get(node)?.ms ?? 0;
+  }
+
+  /** When (`performance.now`) the node's newest renewal arrived; -Infinity if this leader has had none. */
+  heardAtMs(node: NodeId): number {
+    return this.#heardMs.get(node) ?? -Infinity;
+  }
+
+  /** The node's ranks may be paused, and the state does not say so yet. This lasts for seconds. */
+  isInDoubt(node: NodeId): boolean {
+    const state = this.#options.store.view().nodes.get(node)?.state;
+    return (
+      state?.kind === "ready" && state.silence === null && performance.now() - this.heardAtMs(node) > LEASE_MS
+    );
   }
 
   async #confirm(): Promise<void> {
@@ -131,6 +147,7 @@ export class Leases {
       this.#noteDeath(node, nowMs);
       if (node.state.kind !== "ready") {
         this.#relied.delete(node.session);
+        this.#heardMs.delete(node.id);
         continue;
       }
       if (this.#expiring.has(node.session)) continue;
@@ -205,7 +222,7 @@ export class Leases {
       // During the round another leader may have led and acknowledged renewals.
       if (this.#timer === null) return;
       const seconds = ((SILENCE_MS + KILL_MS) / 1_000).toFixed(1);
-      const reason = `neither the leader nor half of the witnesses have heard it for ${seconds} s`;
+      const reason = `no heartbeat for ${seconds} s`;
       log(`node ${node} is lost: ${reason}`, "warn");
       await store.propose({ kind: "expireNode", at: this.#options.now(), node, session, reason });
     } catch (error) {

@@ -207,7 +207,7 @@ describe("orders", () => {
       now: cluster.now,
     });
     expect(stop?.message()).toEqual({
-      stop: { term: TERM, jobId: 1, attempt: 1, fence, graceMs: NOTICE_MS },
+      stop: { term: TERM, jobId: 1, attempt: 1, fence, isCurrent: true, graceMs: NOTICE_MS },
     });
   });
 });

@@ -92,7 +92,8 @@ function orderFor(
         }),
       };
     case "running":
-      return progress.kind === "started"
+      // A part whose tasks have exited may still have servers, which resume only by an order.
+      return progress.kind === "started" || progress.kind === "exited"
         ? {
             key: `start ${name}`,
             message: () => ({
@@ -106,25 +107,26 @@ function orderFor(
         : null;
     case "terminating": {
       const { state } = job;
+      const stop = { ...address, isCurrent: true };
       const graceMs = graceMsOf(view, job, state, now);
       const left = attempt.parts.filter((other) => !isGone(other));
       if (graceMs > 0 && left.every(({ node }) => haveRanksEnded(node, job.id, attempt.number)))
         return {
           key: `end ${name}`,
           message: () => ({
-            stop: { ...address, graceMs: Math.min(graceMs, STOP_GRACE_MS), ranksEnded: true },
+            stop: { ...stop, graceMs: Math.min(graceMs, STOP_GRACE_MS), ranksEnded: true },
           }),
         };
       if (graceMs > 0 && job.spec.onPreempt !== undefined && isEvicted(state))
         return {
           key: `preempt ${name}`,
           message: () => ({
-            stop: { ...address, graceMs, runOnPreempt: true, secrets: secretsOfJob(view, ofNodes) },
+            stop: { ...stop, graceMs, runOnPreempt: true, secrets: secretsOfJob(view, ofNodes) },
           }),
         };
       return {
         key: `${graceMs === 0 ? "kill" : "stop"} ${name}`,
-        message: () => ({ stop: { ...address, graceMs } }),
+        message: () => ({ stop: { ...stop, graceMs } }),
       };
     }
     case "queued":

@@ -25,10 +25,11 @@ export class Registrations {
    * They need no entry in the log.
    *
    * @param member the number in the node's certificate
+   * @param absentMs as in the hello
    */
-  async open(name: string, factsJson: string, member?: number): Promise<Session> {
+  async open(name: string, factsJson: string, member?: number, absentMs = 0): Promise<Session> {
     const facts = factsOf(name, factsJson);
-    if (this.#unchangedSession(facts) === null) return this.#commit(facts, member);
+    if (absentMs > 0 || this.#unchangedSession(facts) === null) return this.#commit(facts, member, absentMs);
     await this.#store.readBarrier();
     const session = this.#unchangedSession(facts);
     if (session === null) throw new Error("its record has just changed; it will call again");
@@ -51,7 +52,7 @@ export class Registrations {
     return JSON.stringify(node.facts) === JSON.stringify(facts) ? node.session : null;
   }
 
-  async #commit(facts: NodeFacts, member?: number): Promise<Session> {
+  async #commit(facts: NodeFacts, member?: number, absentMs = 0): Promise<Session> {
     const { mesh, nodes } = this.#store.view();
     const isForgotten = member !== undefined && mesh?.restoreEpoch !== undefined && !nodes.has(facts.id);
     const command = {
@@ -59,6 +60,7 @@ export class Registrations {
       at: this.#now(),
       facts,
       ...(isForgotten && { readmitAs: member }),
+      ...(absentMs > 0 && formatOf({ mesh }) >= 4 && { absentMs }),
     } as const;
     this.#proposed.set(facts.id, command);
     const result = await this.#store.propose(command);

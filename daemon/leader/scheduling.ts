@@ -4,6 +4,8 @@ import type { Command } from "../../scheduler/model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { Store } from "../store/store.ts";
+import type { NodeId } from "../../scheduler/model/ids.ts";
+import { activeAttempt } from "../../scheduler/model/job/job.ts";
 
 /** What the scheduler would do now, for callers that only want to know. */
 export const decide: Decide = (view, now) => cycle(view, now, { token: () => "" });
@@ -17,6 +19,8 @@ export interface SchedulingOptions {
   /** Returns a new secret for an attempt. */
   readonly token: () => string;
   readonly log: Logger;
+  /** As `Leases.isInDoubt`; absent if no node ever is. */
+  readonly isInDoubt?: (node: NodeId) => boolean;
 }
 
 /** After this many plans in a row without any effect, the next one waits, so that the loop neither spins nor stops. */
@@ -38,7 +42,15 @@ export function startScheduling(options: SchedulingOptions): () => void {
   let plannedAt = 0;
   let timer: NodeJS.Timeout | undefined;
 
+  /** A pause does not count against a time limit, and the leader learns of it only from the node, or by its expiry. */
+  const mayBePaused = (command: Command): boolean => {
+    const job = command.kind === "endOverdue" ? store.view().jobs.get(command.job) : undefined;
+    const parts = job === undefined ? [] : (activeAttempt(job)?.parts ?? []);
+    return parts.some(({ node }) => options.isInDoubt?.(node) === true);
+  };
+
   const propose = async (command: Command): Promise<boolean> => {
+    if (mayBePaused(command)) return false;
     const result = await store.propose(command);
     if (result.kind !== "refused") return true;
     if (result.code !== "stale") log(`scheduling: ${command.kind} was refused: ${result.reason}`, "warn");

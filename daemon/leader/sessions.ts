@@ -179,7 +179,7 @@ export class Sessions {
     member?: number,
   ): Promise<NodeConnection> {
     const { store, term } = this.#options;
-    const session = await this.#registrations.open(name, hello.factsJson, member);
+    const session = await this.#registrations.open(name, hello.factsJson, member, hello.absentMs);
     if (this.#stopped) throw new Error("the leadership ended");
     if (!this.#streams.has(stream)) throw new Error("it closed the connection");
     const quiet = {

@@ -12,7 +12,7 @@ const SLACK_MS = 500;
  */
 export const SILENCE_MS = LEASE_MS * (1 + 2 * CLOCK_RATE_ERROR) + SLACK_MS;
 
-/** K: the shim's poll interval and the time for SIGKILL. After this time a rank whose lease ran out is dead. */
+/** K: the shim's poll interval and the time to freeze. After this time a rank whose lease ran out does not run. */
 export const KILL_MS = 2_000;
 
 /**

@@ -9,9 +9,9 @@ import type { DataFolder } from "../setup/data-folder.ts";
 import { processesOf } from "./processes-of.ts";
 
 /**
- * Keeps the jobs alive that an earlier daemon of this node left running. Their lease has only a few seconds left, and
+ * Keeps the jobs running that an earlier daemon of this node has left. Their lease has only a few seconds left, and
  * on a busy machine the rest of the daemon takes longer to load. So this function runs first and loads little. It
- * revives no job whose deadline has passed.
+ * resumes no job whose deadline has passed.
  *
  * Resolves when the witnesses have extended the lease, or cannot. It must wait for that, because the process reads no
  * answers while modules load. Returns a function that ends the holding, for when the agent takes over.

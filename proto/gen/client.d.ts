@@ -443,6 +443,20 @@ interface CheckpointStatus__Output {
    */
   'resumesJobId': (number);
 }
+/**
+ * The ranks on a lost node are frozen, and the mesh waits for that node.
+ */
+interface JobPause__Output {
+  'sinceMs': (number);
+  /**
+   * When the mesh stops waiting. Time without a quorum postpones it.
+   */
+  'untilMs': (number);
+  /**
+   * At most 20.
+   */
+  'nodes': (string)[];
+}
 interface Job__Output {
   'id': (number);
   'name': (string);
@@ -554,9 +568,14 @@ interface Job__Output {
    * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
    */
   'isolated'?: (boolean);
+  /**
+   * Absent unless the job is paused. Its state stays `running`, or `terminating` while it copies its outputs.
+   */
+  'pause'?: (JobPause__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
+  '_pause'?: "pause";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -2706,11 +2725,13 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
    * @param settings.voterReplaceAfterMs how long a voter must be lost before another replaces it; 1 s to 30 days
    * @param settings.votersMax the largest number of voters; 3 or 5
    * @param settings.userIsolation whether users and workspaces are isolated from each other
+   * @param settings.nodeTimeoutMs how long jobs stay paused for a lost node at the most; up to 1 h, or -1 for the defaults
    */
   configure(settings: {
     readonly voterReplaceAfterMs?: number;
     readonly votersMax?: number;
     readonly userIsolation?: boolean;
+    readonly nodeTimeoutMs?: number;
   }, options?: {
     readonly requestId?: string;
   }): Promise<void>;

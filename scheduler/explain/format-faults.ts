@@ -3,10 +3,9 @@ import type { JobSpec } from "../model/job/job.ts";
 import { formatOf } from "../state/format.ts";
 import type { StateView } from "../state/state-view.ts";
 
-/** A fault for each field of the job that daemons from before format 3 would ignore, while the mesh has such daemons. */
+/** A fault for each field of the job that older daemons would ignore, while the mesh has such daemons. */
 export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): readonly Fault[] {
-  if (formatOf(view) >= 3) return [];
-  const fields = [
+  const ofFormat3 = [
     ["checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
     ["containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
     ["resumeArgs", spec.resumeArgs, "arguments for resuming"],
@@ -19,7 +18,8 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["onPreempt", spec.onPreempt, "a command for preemption"],
     ["sharedWorkingDirectory", spec.sharedWorkingDirectory, "a shared working directory"],
   ] as const;
-  return fields
+  const ofFormat4 = [["nodeTimeout", spec.nodeTimeout, "a node timeout"]] as const;
+  return [...(formatOf(view) < 3 ? ofFormat3 : []), ...(formatOf(view) < 4 ? ofFormat4 : [])]
     .filter(([, value]) => value !== undefined)
     .map(([path, , feature]) => ({
       path,

@@ -30,6 +30,8 @@ export type WaitReason =
   | { readonly kind: "room"; readonly summary: string; readonly nodes: readonly NodeId[] }
   /** Starting. These nodes have not yet reported that their part is prepared. */
   | { readonly kind: "preparing"; readonly summary: string; readonly nodes: readonly NodeId[] }
+  /** Running or terminating. These of its nodes are lost, and the leader waits for them. */
+  | { readonly kind: "paused"; readonly summary: string; readonly nodes: readonly NodeId[] }
   /** Running. These of its nodes are lost, but not fenced. */
   | { readonly kind: "outOfTouch"; readonly summary: string; readonly nodes: readonly NodeId[] }
   /** Terminating. It is not yet proven that nothing of the job runs on these nodes. */

@@ -40,6 +40,7 @@ import { Visibility } from "../state/visibility.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeSupply } from "./supply.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
+import { pauseStatus } from "../state/pause-status.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;
@@ -55,6 +56,9 @@ const NODES_SUMMED_UP_MAX = 3;
  */
 export function explainWait(view: StateView, id: JobId, now: number): WaitReason | null {
   const job = view.job(id);
+  const pause = job === undefined ? null : pauseStatus(view, job);
+  if (pause !== null)
+    return { kind: "paused", summary: pause.summary, nodes: pause.nodes.slice(0, NODES_LISTED_MAX) };
   switch (job?.state.kind) {
     case "queued":
       return explainQueued(view, job, job.state, now);

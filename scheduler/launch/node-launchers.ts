@@ -6,6 +6,7 @@ import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
 import { rayResources } from "./ray.ts";
 import { quoteWord, withArguments } from "./shell.ts";
 import { threadSettings } from "./threads.ts";
+import { PAUSE_MS_MAX } from "../model/job/pause.ts";
 
 /** What the launchers of all frameworks need to know about one node. */
 interface LauncherNode {
@@ -41,6 +42,7 @@ export function launcherTask(
     environment: {
       // torchrun and Accelerate limit the threads themselves.
       ...(Object.keys(deepspeed).length > 0 && threadSettings(input, place.processes)),
+      ...(place.nodes > 1 && (launcher.kind === "ray" ? RAY_TIMEOUTS : TORCHRUN_TIMEOUTS)),
       ...environment,
       ...placeEnvironment(place),
       ...deepspeed,
@@ -71,6 +73,16 @@ function processesOn({ attempt }: LaunchInput, { processesPerNode }: NodeLaunche
  * own text for this default. It reads these texts, with up to nine processes on a node.
  */
 const TORCHRUN_DEFAULTS = { PET_REDIRECTS: "9:0", PET_TEE: "9:0" };
+
+/** Launchers must not give up on a paused node before the leader does. The job's own variables replace these. */
+const PAUSE_SECONDS_MAX = PAUSE_MS_MAX / 1_000;
+/** Without it, the c10d rendezvous ends a training after 60 s without an answer (c10d_rendezvous_backend.py). */
+export const TORCHRUN_TIMEOUTS = { PET_RDZV_CONF: `read_timeout=${PAUSE_SECONDS_MAX}` };
+/** Ray checks each node every 3 s, and by default gives up after five checks or 60 s (src/ray/common/ray_config_def.h). */
+const RAY_TIMEOUTS = {
+  RAY_health_check_failure_threshold: String(PAUSE_SECONDS_MAX / 3),
+  RAY_gcs_rpc_server_reconnect_timeout_s: String(PAUSE_SECONDS_MAX),
+};
 
 /** torchrun reads its settings from `PET_*`, and jax.distributed the coordinator's address from `JAX_*`. */
 function placeEnvironment(place: LauncherNode): Readonly<Record<string, string>> {

@@ -54,6 +54,7 @@ export type Command =
   | RegisterNode
   | NoteSilence
   | ExpireNode
+  | NoteWait
   | RemoveNode
   | ForgetNode
   | UserAccessCommand
@@ -141,6 +142,8 @@ export interface ConfigureMesh {
   readonly votersMax: VotersMax | null;
   /** Absent to leave it as it is. Only from format 3 on. */
   readonly userIsolation?: boolean;
+  /** Absent to leave it as it is; null for the defaults. Only from format 4 on. */
+  readonly nodeTimeoutMs?: number | null;
 }
 
 export type VotersMax = 3 | 5;
@@ -178,6 +181,8 @@ export interface RegisterNode {
   readonly facts: NodeFacts;
   /** The number in the certificate of a node that a restored mesh does not know. Only from format 3 on. */
   readonly readmitAs?: number;
+  /** For how long the node has had parts but no lease; absent for 0. It counts from format 4 on. */
+  readonly absentMs?: number;
 }
 
 /** The leader no longer hears the session and cannot prove its ranks dead, or it hears the session again. */
@@ -190,13 +195,25 @@ export interface NoteSilence {
   readonly reason: string | null;
 }
 
-/** The leader has proven that all ranks under the session's lease are dead. */
+/** The leader has proven that no rank under the session's lease runs. */
 export interface ExpireNode {
   readonly kind: "expireNode";
   readonly at: number;
   readonly node: NodeId;
   readonly session: Session;
   readonly reason: string;
+}
+
+/**
+ * Leaders have waited this long for a lost node. Paused parts whose wait is over are given up. Only from format 4 on.
+ */
+export interface NoteWait {
+  readonly kind: "noteWait";
+  readonly at: number;
+  readonly node: NodeId;
+  /** The session whose expiry proves that these parts do not run. */
+  readonly session: Session;
+  readonly waitedMs: number;
 }
 
 /** An operator has made sure that a silent machine is off, or that it runs nothing of the mesh. Its ranks count as dead. */

@@ -3,7 +3,7 @@
  * has a change that older daemons would miss or apply differently. Until `formatOf` returns that number, everything
  * works as before the change.
  */
-export const FORMAT = 3;
+export const FORMAT = 4;
 
 /** Tells an operator that the daemon is older than the format of its mesh. */
 export const WHY_OUTDATED =

@@ -10,7 +10,7 @@ import { changeJob } from "./apply/job-changes.ts";
 import { beginDue } from "./begin-times.ts";
 import { removeJobs } from "./apply/job-removal.ts";
 import { addJoinToken, admitNode, initialiseMesh, revokeJoinToken } from "./apply/mesh.ts";
-import { confirmDead, expireNode, noteSilence, registerNode } from "./apply/nodes.ts";
+import { confirmDead, expireNode, noteSilence, noteWait, registerNode } from "./apply/nodes.ts";
 import { forgetNode, removeNode } from "./apply/node-removal.ts";
 import { configureMesh, recoverMesh, setVote } from "./apply/voting.ts";
 import { placeGang, startGang } from "./apply/placement.ts";
@@ -83,6 +83,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return retireWitnesses(state, command);
     case "expireNode":
       return expireNode(state, command);
+    case "noteWait":
+      return noteWait(state, command);
     case "removeNode":
       return removeNode(state, command);
     case "forgetNode":

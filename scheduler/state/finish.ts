@@ -21,6 +21,7 @@ import { moveJob } from "./transition.ts";
 import { passProbation } from "./cloud/probation.ts";
 import { noteResultsAtRisk } from "./files/results.ts";
 import { tallyItems } from "./item-tally.ts";
+import { reviewAbsences } from "./pause.ts";
 
 /** A job keeps at most this many past attempts; the oldest is dropped. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -35,7 +36,8 @@ export function withPart(attempt: Attempt, part: Part): Attempt {
 
 /** The attempt with the progress of one part replaced. */
 export function withProgress(attempt: Attempt, part: Part, progress: PartProgress): Attempt {
-  return withPart(attempt, { ...part, progress });
+  const { waitMs: _, ...unpaused } = { ...part, progress };
+  return withPart(attempt, isGone(unpaused) ? unpaused : { ...part, progress });
 }
 
 /** The same state with a newer version of its attempt. */
@@ -52,7 +54,8 @@ export function terminating(state: ActiveState, attempt: Attempt, outcome: Outco
  * Writes the job's new state. If every part of a terminating attempt has stopped or is lost, the attempt ends here.
  * Only then are its resources free, because until then each of its nodes may still run one of its processes.
  */
-export function settle(state: State, job: JobRecord, next: ActiveState, at: number): void {
+export function settle(state: State, job: JobRecord, changed: ActiveState, at: number): void {
+  const next = reviewAbsences(state, job, changed, at);
   moveJob(state, { ...job, state: next });
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 

@@ -1,7 +1,7 @@
 import { backoffMs, type Backoff } from "../../runtime/backoff.ts";
 import type { NodeId } from "../model/ids.ts";
 import { hasAdvanced } from "./checkpoints.ts";
-import type { JobRecord, Outage, Outcome, PastAttempt, RetryCause } from "../model/job/job.ts";
+import type { Attempt, JobRecord, Outage, Outcome, PastAttempt, RetryCause } from "../model/job/job.ts";
 
 /** The exit code of a job that failed although none of its commands did. `docker run` uses the same code for this. */
 export const INFRASTRUCTURE_EXIT_CODE = 125;
@@ -31,6 +31,20 @@ export function interrupted(job: JobRecord, at: number, reason: string): Outcome
     exitCode: INFRASTRUCTURE_EXIT_CODE,
     reason: `${inARow} attempts in a row were interrupted, the last one because ${reason}`,
   };
+}
+
+/** What follows an attempt that has lost a node. A gang that had not started has done no work, and is always tried again. */
+export function afterNodeLoss(
+  job: JobRecord,
+  { attempt, startedAt = null }: { readonly attempt: Attempt; readonly startedAt?: number | null },
+  at: number,
+  node: NodeId,
+  why: string,
+): Outcome {
+  const reason = `node ${node} was lost: ${why}`;
+  return attempt.onNodeLost === "fail" && startedAt !== null
+    ? { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason }
+    : interrupted(job, at, reason);
 }
 
 /**

@@ -49,6 +49,8 @@ export interface Mesh extends MeshKeys {
   /** A voter that has been lost for this long is replaced. */
   readonly voterReplaceAfterMs: number;
   readonly votersMax: VotersMax;
+  /** See `nodeTimeoutMs`; absent for the defaults. From format 4 on. */
+  readonly nodeTimeoutMs?: number;
   readonly witnesses: WitnessSets;
   /** See `formatOf`; absent for 0. */
   readonly format?: number;

@@ -18,6 +18,7 @@ import {
   SIGNALS,
   STREAMS,
 } from "./shell-code.ts";
+import { TORCHRUN_TIMEOUTS } from "../../scheduler/launch/node-launchers.ts";
 
 const SRUN = readFunctions(new URL("./srun.sh", import.meta.url));
 const TASKS = readFunctions(new URL("./tasks.sh", import.meta.url));
@@ -125,7 +126,8 @@ function nodeCase(step: PlacedStep, { node, tasks }: StepNode, nth: number): str
  */
 function torchrunDefaults({ nodes, environment }: PlacedStep, address: string, isFirst: boolean): Variables {
   if (nodes.length === 1 || isLoopback(address)) return {};
-  const defaults = { PET_LOCAL_ADDR: address, ...(isFirst && { PET_RDZV_CONF: "is_host=1" }) };
+  const options = `${TORCHRUN_TIMEOUTS.PET_RDZV_CONF}${isFirst ? ",is_host=1" : ""}`;
+  const defaults = { PET_LOCAL_ADDR: address, PET_RDZV_CONF: options };
   return pick(defaults, (name) => environment[name] === undefined);
 }
 

@@ -9,7 +9,7 @@ export interface PlantedBug extends Mutant {
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "late-shim",
-    what: "a shim kills its rank ten minutes after the deadline",
+    what: "a shim freezes its rank ten minutes after the deadline",
     rule: "attempts",
     edits: [
       {
@@ -25,9 +25,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: "outcomes",
     edits: [
       {
-        file: "scheduler/state/nodes/node-loss.ts",
-        find: 'current.attempt.onNodeLost === "fail"',
-        put: 'current.attempt.onNodeLost !== "wait"',
+        file: "scheduler/state/interruption.ts",
+        find: 'attempt.onNodeLost === "fail"',
+        put: 'attempt.onNodeLost !== "wait"',
       },
     ],
   },

@@ -86,6 +86,7 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
       storage: fullStorage,
       gpus,
       deadlineMs: () => clock.bootClockMs() + 6_000,
+      runningMs: () => Infinity,
       onReport: () => undefined,
       log: () => undefined,
     };

@@ -109,7 +109,8 @@ export function describeEnd(job: Job): string {
   };
   const state = Object.hasOwn(verb, job.state) ? verb[job.state as keyof typeof verb] : `is ${job.state}`;
   const why = job.reason === "" ? "" : `: ${job.reason}`;
-  return visible(`${job.array === null ? "job" : "array"} ${jobName(job)} (${job.name}) ${state}${why}`);
+  const what = job.pause ? `is ${job.reason}` : `${state}${why}`;
+  return visible(`${job.array === null ? "job" : "array"} ${jobName(job)} (${job.name}) ${what}`);
 }
 
 /** Its number, or `12_7` for task 7 of array 12. */

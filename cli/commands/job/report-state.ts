@@ -6,7 +6,7 @@ import { describeRestart } from "./describe-checkpoint.ts";
 const WAIT_TOLD_AFTER_MS = 500;
 
 /**
- * Reports why the job waits, each time the reason changes, and once each restart and each problem with its checkpoints.
+ * Reports why the job waits, each time the reason changes, and once each pause, each restart and each problem with its checkpoints.
  * Returns the job when `isEnough` accepts it, or when it has ended.
  */
 export async function reportStateChanges(
@@ -22,6 +22,14 @@ export async function reportStateChanges(
   try {
     let newest: Job | undefined;
     for await (const job of mesh.watch(jobId, { signal })) {
+      if (job.pause && !newest?.pause) note(cli, `job ${jobId} is ${job.reason}`);
+      else if (
+        newest?.pause &&
+        !job.pause &&
+        job.state === "running" &&
+        job.attempts.at(-1)?.number === newest.attempts.at(-1)?.number
+      )
+        note(cli, `job ${jobId} resumes`);
       newest = job;
       clearTimeout(timer);
       if (isEnough(job)) break;

@@ -57,6 +57,7 @@ export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
   readonly processes?: string;
   readonly everyNode?: true;
   readonly retries?: string;
+  readonly nodeTimeout?: string;
   readonly array?: string;
   readonly uploadEnv?: true;
   readonly detach?: true;
@@ -76,6 +77,10 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .option("--mpi", "start the command as the ranks of an MPI job: python3 -m mpi4py train.py")
     .option("--processes <number>", "with --mpi: total number of ranks (default: one on each node)")
     .option("--every-node", "run the command on each node, not only on the first")
+    .option(
+      "--node-timeout <duration>",
+      "stay paused for a lost node for at most this time (default: 5m; 30s on spot nodes)",
+    )
     .option(
       "--retries <number>",
       "how often to try again after a failure; a lost node does not count (default: 0)",
@@ -181,7 +186,11 @@ export function jobDocument(flags: RunFlags, words: readonly string[]): Readonly
     name: nameOf(words[0] ?? ""),
     ...nodeCounts(flags.nodes ?? nodes?.count),
     ...jobProperties(flags),
-    ...defined({ maxRetries: wholeNumber("--retries", flags.retries), array: flags.array }),
+    ...defined({
+      maxRetries: wholeNumber("--retries", flags.retries),
+      array: flags.array,
+      nodeTimeout: flags.nodeTimeout,
+    }),
     ...block,
   };
 }

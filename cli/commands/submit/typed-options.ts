@@ -35,6 +35,7 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["hangAfter", "--hang-after"],
   ["inputsFrom", "--inputs-from"],
   ["maxRetries", "--retries"],
+  ["nodeTimeout", "--node-timeout"],
   ["memory", "--memory"],
   ["array", "--array"],
   ["data", "--data"],

@@ -6,14 +6,14 @@ export const NEVER_MS = 100 * 365 * 24 * 3_600_000;
 
 /**
  * `prolonged`: the deadline had not passed, and is later now. `begun`: there was none or it had passed, and all that
- * ran under it is over.
+ * ran under it is paused.
  */
-export type LeaseMove = "prolonged" | "begun";
+type LeaseMove = "prolonged" | "begun";
 
 /**
  * The node's right to run ranks. It lasts until `leaseMs` after the node sent the newest renewal that a leader
  * accepted, and longer while the witnesses hold the node. Only a leader begins a lease: when one has run out, the node
- * may have been declared lost, and then nothing here may start. All times are in ms of the boot clock, so that a
+ * may have been declared lost, and then nothing here may start or resume. All times are in ms of the boot clock, so that a
  * suspended machine gains no time.
  */
 export class Lease {
@@ -22,6 +22,12 @@ export class Lease {
   #leaseMs = 0;
   #sequence = 0;
   #session: Session | null = null;
+  #number = 0;
+
+  /** Rises each time that a lease begins. So it stays the same exactly as long as the deadline never passes. */
+  get number(): number {
+    return this.#number;
+  }
 
   /** The session for which renewals are sent; null until a leader has accepted this daemon. */
   get session(): Session | null {
@@ -53,6 +59,7 @@ export class Lease {
     const deadlineMs = sentAt + this.#leaseMs;
     if (deadlineMs <= this.#deadlineMs) return null;
     const move = this.#deadlineMs > nowMs ? "prolonged" : "begun";
+    if (move === "begun") this.#number += 1;
     this.#deadlineMs = deadlineMs;
     return move;
   }

@@ -11,7 +11,7 @@ import type { PeerConnection, Peers } from "../../mesh/peers.ts";
 import { membersOf, usersOf, removedOf, witnessesOf } from "../../mesh/members/directory-wire.ts";
 import { Callees } from "./callees.ts";
 import type { Callee } from "./callees.ts";
-import type { Lease, LeaseMove } from "./lease.ts";
+import type { Lease } from "./lease.ts";
 import type { Report } from "./reports.ts";
 import { Reports } from "./reports.ts";
 import type { GpuReading } from "../../../proto/gen/gpumesh/v1/GpuReading.ts";
@@ -44,6 +44,8 @@ export interface LinkOptions {
   readonly statuses: () => readonly PartStatus[];
   /** What the parts do, as a renewal reports it. */
   readonly activities: () => Record<string, PartActivity>;
+  /** As in the hello. */
+  readonly absentMs: () => number;
   /** By uuid. */
   readonly gpuReadings?: () => Record<string, GpuReading>;
   readonly bootClockMs: () => number;
@@ -53,7 +55,8 @@ export interface LinkOptions {
   readonly onLeftBehind: (reason: string) => void;
   /** Called when a leader has accepted this daemon. */
   readonly onWelcome: () => void;
-  readonly onLease: (moved: LeaseMove) => void;
+  /** Called when the lease's deadline has moved. */
+  readonly onLease: () => void;
   /** What the leader's wall clock showed a moment ago, Unix ms. */
   readonly onLeaderClock?: ((nowMs: number) => void) | undefined;
   /** Called with the settings of the node's pool as JSON: its set-up task and health checks. Each session repeats them. */
@@ -166,7 +169,8 @@ export class Link {
     stream.on("end", () => this.#lost(stream));
     this.#toldFacts = JSON.stringify(this.#options.facts());
     const members = { digest: this.#members.digest };
-    stream.write({ hello: { factsJson: this.#toldFacts, parts: [...this.#options.statuses()], members } });
+    const [parts, absentMs] = [[...this.#options.statuses()], this.#options.absentMs()];
+    stream.write({ hello: { factsJson: this.#toldFacts, parts, members, absentMs } });
     this.#reports.carried(this.#lastAcceptedMs);
     // setImmediate: messages that arrived while this process was held up are read before the silence is measured.
     this.#renewals = setInterval(() => setImmediate(() => this.#renew(stream)), RENEWAL_INTERVAL_MS);
@@ -202,8 +206,7 @@ export class Link {
       const { sequence, nowMs } = message.renewalAccepted;
       // Leaders of older versions do not send it.
       if (nowMs > 0) this.#options.onLeaderClock?.(nowMs);
-      const moved = this.#options.lease.accept(sequence, this.#lastAcceptedMs);
-      if (moved !== null) this.#options.onLease(moved);
+      if (this.#options.lease.accept(sequence, this.#lastAcceptedMs) !== null) this.#options.onLease();
     } else if (message.directory) {
       const { directory } = message;
       this.#members = { digest: directory.digest, all: membersOf(directory, this.#members.all) };

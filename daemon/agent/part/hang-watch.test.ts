@@ -6,7 +6,11 @@ import { HangWatch } from "./hang-watch.ts";
 
 afterEach(cleanUp);
 
-const withoutGpus = { gpus: () => ({ idleMs: Infinity, isBusy: false }), dump: async () => undefined };
+const withoutGpus = {
+  runningMs: () => Infinity,
+  gpus: () => ({ idleMs: Infinity, isBusy: false }),
+  dump: async () => undefined,
+};
 
 it("reports a hang that ends the job only after one dump, whose own work is no progress", async () => {
   const dir = temporaryFolder();
@@ -25,6 +29,27 @@ it("reports a hang that ends the job only after one dump, whose own work is no p
   watch.begin(end.signal, new Set(["task-0"]), () => log);
   await expect.poll(() => watch.activity?.stillSinceMs, { timeout: 20_000 }).toBeGreaterThan(0);
   expect(reportedAtDumps).toEqual([0]);
+  end.abort();
+});
+
+it("takes no pause for a hang", async () => {
+  const dir = temporaryFolder();
+  const log = { name: "", owner: null, ended: false, stdoutPath: `${dir}/out`, stderrPath: `${dir}/err` };
+  const entry = await assignedEntry({ spec: { ...jobSpec(1, 1), hangAfterSeconds: 0.2 } });
+  let [looks, resumedAtMs] = [0, Infinity];
+  const cpuMs = async (): Promise<number> => (looks++, 0);
+  const runningMs = (): number => Math.max(0, performance.now() - resumedAtMs);
+  const watch = new HangWatch({ cpuMs }, { id: "12.1", dir, token: "" }, entry, {
+    ...withoutGpus,
+    runningMs,
+  });
+  const end = new AbortController();
+  watch.begin(end.signal, new Set(["task-0"]), () => log);
+  await expect.poll(() => looks, { timeout: 20_000 }).toBeGreaterThan(10);
+  resumedAtMs = performance.now();
+  const resumedAt = Date.now();
+  expect(watch.activity).toBeNull();
+  await expect.poll(() => watch.activity?.stillSinceMs, { timeout: 20_000 }).toBeGreaterThan(resumedAt - 50);
   end.abort();
 });
 

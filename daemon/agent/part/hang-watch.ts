@@ -10,6 +10,8 @@ import { IdleDetector, type GpuActivity, type PartIdleness, type Work } from "./
 import { hangAfterMs } from "../../../scheduler/model/job/hang.ts";
 
 const RANKS_LOOK_MS = 500;
+/** The resolution of the boot clock. */
+const CLOCK_STEP_MS = 10;
 /** The watch checks four times in the time after which a part counts as hanging, and at least this often. */
 const LOOK_EVERY_MS_MAX = 30_000;
 
@@ -17,11 +19,13 @@ interface WatchedPart {
   readonly gpus: () => GpuActivity;
   /** Saves the stacks of its processes. Never rejects. */
   readonly dump: () => Promise<void>;
+  /** For how long it has not been paused; 0 while it is. */
+  readonly runningMs: () => number;
 }
 
 /**
  * Checks from time to time whether a part still does something: it prints output, or uses a CPU or a GPU. A restarted
- * daemon begins anew, because it does not know what happened before.
+ * daemon begins anew, because it does not know what happened before. So does the watch after a pause.
  *
  * If a hang ends the job, the part is dumped before it is reported as still. The leader waits for the reports of all
  * nodes, so no rank is ended, and takes its peers with it, before all stacks are saved.
@@ -35,6 +39,7 @@ export class HangWatch {
   /** Null while the watch does not run. */
   #detector: IdleDetector | null = null;
   #failedRank: FailedRank | null = null;
+  #resetAtMs = 0;
   #isLooking = false;
   #phase: "moving" | "dumped" | "still" = "moving";
   #areRanksTold = false;
@@ -56,6 +61,7 @@ export class HangWatch {
   /** As `IdleDetector.activity`. */
   get activity(): PartIdleness | null {
     if (this.#haveRanksEnded) return { text: "", stillSinceMs: 0, ranksEnded: true };
+    if (this.#wasPaused) return null;
     const clockStart = Date.now() - performance.now();
     const seen = this.#detector?.activity(clockStart) ?? null;
     const still = seen === null || this.#phase === "still" ? seen : { ...seen, stillSinceMs: 0 };
@@ -76,11 +82,9 @@ export class HangWatch {
     logOf: (command: string) => CommandLog | null,
   ): void {
     if (this.#detector !== null || signal.aborted || this.#hangAfterMs === Infinity) return;
-    const detector = new IdleDetector(this.#entry, this.#hangAfterMs, performance.now());
-    this.#detector = detector;
-    if (isUnderMpirun(this.#entry.spec)) this.#failedRank = new FailedRank(this.#hangAfterMs);
+    this.#reset();
     const everyMs = Math.min(this.#hangAfterMs / 4, LOOK_EVERY_MS_MAX);
-    const timer = setInterval(() => void this.#look(detector, commands, logOf), everyMs).unref();
+    const timer = setInterval(() => void this.#look(commands, logOf), everyMs).unref();
     signal.addEventListener("abort", () => {
       clearInterval(timer);
       this.#detector = null;
@@ -111,12 +115,21 @@ export class HangWatch {
     }
   }
 
-  async #look(
-    detector: IdleDetector,
-    commands: ReadonlySet<string>,
-    logOf: (command: string) => CommandLog | null,
-  ): Promise<void> {
-    if (this.#isLooking) return;
+  #reset(): void {
+    this.#resetAtMs = performance.now();
+    this.#detector = new IdleDetector(this.#entry, this.#hangAfterMs, this.#resetAtMs);
+    if (isUnderMpirun(this.#entry.spec)) this.#failedRank = new FailedRank(this.#hangAfterMs);
+  }
+
+  /** Whether a pause lies in the time that the detector has seen. */
+  get #wasPaused(): boolean {
+    return this.#watched.runningMs() + CLOCK_STEP_MS < performance.now() - this.#resetAtMs;
+  }
+
+  async #look(commands: ReadonlySet<string>, logOf: (command: string) => CommandLog | null): Promise<void> {
+    if (this.#wasPaused) this.#reset();
+    const detector = this.#detector;
+    if (this.#isLooking || detector === null) return;
     this.#isLooking = true;
     const found = await this.#measure(commands, logOf);
     const [mpirun, work] = [logOf("task-0"), found.get("task-0") ?? null];

@@ -102,6 +102,8 @@ export interface CheckpointLocation extends LegacyCheckpointFolder {
    * marks and the end of its ranks, for which snapshots wait.
    */
   readonly isStandIn?: true;
+  /** For how long the ranks have not been paused; 0 while they are. */
+  readonly runningMs: () => number;
 }
 
 export interface RestoreProgress {

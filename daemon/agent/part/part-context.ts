@@ -1,6 +1,5 @@
 import type { Logger } from "../../../runtime/logger.ts";
 import type { NodePaths } from "../../../scheduler/launch/launch.ts";
-import type { Session } from "../../../scheduler/model/ids.ts";
 import type { Executor } from "../../executor/executor.ts";
 import type { GpuWatch } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry, Ledger } from "../ledger.ts";
@@ -29,8 +28,10 @@ export interface PartContext {
   };
   /** The user for jobs that name none; undefined for the daemon's own. */
   readonly runAs: string | undefined;
-  /** Boot clock instant until which commands may run now, in ms; 0 without a lease, or for a session that is over. */
-  readonly deadlineMs: (session?: Session) => number;
+  /** Boot clock instant until which the part may run now, in ms; 0 while it is paused, or has yet to get a lease. */
+  readonly deadlineMs: () => number;
+  /** For how long the part has not been paused; 0 while it is. */
+  readonly runningMs: () => number;
   readonly gpus: GpuWatch;
   readonly poolHooks: PoolHooks;
   /** Finds the network over which a gang talks, if this node has that task. */

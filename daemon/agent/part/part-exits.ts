@@ -23,6 +23,7 @@ export class PartExits {
   readonly #hasPeers: boolean;
   readonly #doubts = new Set<symbol>();
   #isCutOff = false;
+  #isKilledInPause = false;
 
   constructor({ exits, spec, attempt }: AssignedEntry, tasks: readonly TaskLaunch[]) {
     this.#exits = new Map(exits.map((exit) => [exit.command, exit]));
@@ -34,7 +35,14 @@ export class PartExits {
 
   add(exit: ReportedExit): void {
     const isOurDoing = this.#isCutOff && exit.code !== 0 && this.#isTask(exit);
-    this.#exits.set(exit.command, isOurDoing ? { ...exit, endedBy: "stopped" } : exit);
+    const endedBy = isOurDoing ? "stopped" : exit.endedBy;
+    const isFenced = this.#isKilledInPause && endedBy === "stopped";
+    this.#exits.set(exit.command, { ...exit, endedBy: isFenced ? "deadline" : endedBy });
+  }
+
+  /** The part is killed without running again, so its commands have ended by their deadline. */
+  killedInPause(): void {
+    this.#isKilledInPause = true;
   }
 
   get(command: string): ReportedExit | undefined {

@@ -16,16 +16,9 @@ import {
   SUCCEEDS,
 } from "../testing/agent.fixture.ts";
 import { RUNS } from "../testing/agent.fixture.ts";
-import {
-  exitsOf,
-  FAILS,
-  handleOf,
-  nodeWith,
-  pass,
-  runningOf,
-  startingWith,
-} from "../testing/part.fixture.ts";
+import { exitsOf, FAILS, nodeWith, pass, runningOf, startingWith } from "../testing/part.fixture.ts";
 import { PartRunner } from "./part-runner.ts";
+import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
 
 const STUCK: FakeProgram = { runsForMs: null, code: 0, onTerm: "ignore", isStuck: true };
 
@@ -66,12 +59,12 @@ describe("a part", () => {
     await vi.waitFor(async () => expect(await runningOf(next.executor)).toEqual(["task-0"]));
   });
 
-  it("is refused because of the lease, not of the job, when its preparation outlasts that", async () => {
+  it("is refused because of the lease, not of the job, when its preparation is paused for too long", async () => {
     const entry = { spec: { ...jobSpec(1), preparation: "make ready" } };
     const node = await nodeWith({ entry, program: () => RUNS });
     const prepared = node.part.prepare();
     await vi.waitFor(async () => expect(await runningOf(node.executor)).toEqual(["preparation"]));
-    await node.clock.advance(9_000);
+    await node.clock.advance(6_000 + PAUSE_MS_MAX);
     await prepared;
     expect(node.part.report()).toMatchObject({
       kind: "refused",
@@ -203,20 +196,18 @@ describe("a part", () => {
     expect(node.part.report()).toMatchObject({ exits: [{ endedBy: "shim-lost", reason: error.message }] });
   });
 
-  it("reports that the lease ended a task that was too late to start", async () => {
+  it("starts no task while it is paused, and reports nothing", async () => {
     const node = await nodeWith();
     await node.part.prepare();
-    await node.executor.setDeadline(handleOf(node), 60_000);
-    await node.clock.advance(60_000);
-    const late = new PartRunner({ ...node.context, deadlineMs: () => 6_000 }, node.part.entry);
-    await late.start();
-    expect(late.report()).toMatchObject({ kind: "exited", exits: [{ code: 125, endedBy: "deadline" }] });
+    const paused = new PartRunner({ ...node.context, deadlineMs: () => 0 }, node.part.entry);
+    await expect(paused.start()).rejects.toMatchObject({ code: "no-deadline-ahead" });
+    expect(await runningOf(node.executor)).toEqual([]);
   });
 
-  it("is killed at the deadline when nobody extends it, and reports that", async () => {
+  it("is killed when nobody resumes it, and reports that", async () => {
     const node = await nodeWith();
     await node.part.start();
-    await node.clock.advance(6_000);
+    await node.clock.advance(6_000 + PAUSE_MS_MAX);
     await node.clock.advance(0);
     expect(node.part.report()).toMatchObject({ kind: "exited", exits: [{ endedBy: "deadline" }] });
   });

@@ -3,7 +3,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
-import type { Session } from "../../../scheduler/model/ids.ts";
 import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
 import type { ReportedExit, Part } from "../../../scheduler/model/job/job.ts";
 import type { PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
@@ -11,7 +10,7 @@ import { REMOTE_FOLDER_NAME, STOP_FILE_NAME } from "../../../scheduler/launch/la
 import { onItsNetwork } from "../../../scheduler/launch/gang.ts";
 import { partOfHost } from "../../../scheduler/launch/mpi.ts";
 import { partOfSetup } from "../../../scheduler/model/job/setup-command.ts";
-import type { PartHandle } from "../../executor/executor.ts";
+import { noDeadlineAhead, setDeadlineIfOpen, type PartHandle } from "../../executor/executor.ts";
 import { CheckpointWatch } from "./checkpoint-watch.ts";
 import { notSaved, notStarted } from "./command-exit.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
@@ -19,7 +18,6 @@ import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../output/output-file.ts";
-import { NEVER_MS } from "../link/lease.ts";
 import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
@@ -92,6 +90,7 @@ export class PartRunner implements GpuHolder {
           this.gpuPart === null && context.gpus.useBy(this).some(({ gpuPercent }) => (gpuPercent ?? 0) > 0),
       }),
       dump: () => dumpPart(this, context.log),
+      runningMs: context.runningMs,
     });
     this.#metric = watchTrial(context, entry, plan);
     this.#usage = new UsageLog(plan.handle.dir, plan.owner, () => context.gpus.useBy(this));
@@ -115,19 +114,9 @@ export class PartRunner implements GpuHolder {
     return launch.kind === "refused" ? {} : launch.environment;
   }
 
-  /** The session of this node for which the part was placed. */
-  get session(): Session | undefined {
-    return this.#entry.attempt.parts[this.#entry.partIndex]?.session;
-  }
-
-  /** Its ranks go on when the node's lease ends: the job's owner would rather wait than lose them. */
+  /** Its ranks go on when the node's lease ends, and the job waits until the node is back or proven dead. */
   get isNeverFenced(): boolean {
-    return this.#entry.attempt.onNodeLost === "wait";
-  }
-
-  /** Its running commands end with the node's lease. */
-  get isLeased(): boolean {
-    return this.#preparation.isLeased || (this.#entry.kind === "started" && !this.isNeverFenced);
+    return this.#entry.attempt.onNodeLost === "wait" && this.#entry.kind !== "assigned";
   }
 
   /** An order to stop has come: from now on the part starts nothing, and reports only its end. */
@@ -158,6 +147,11 @@ export class PartRunner implements GpuHolder {
   /** Where remote commands have their files. */
   get remoteFolder(): string {
     return join(this.#handle.dir, REMOTE_FOLDER_NAME);
+  }
+
+  /** For how long it has not been paused; 0 while it is. */
+  runningMs(): number {
+    return this.#context.runningMs();
   }
 
   /** What the leader should know now; null while there is nothing to report. */
@@ -201,7 +195,8 @@ export class PartRunner implements GpuHolder {
       this.#metric?.begin(watching);
       if (this.#entry.attempt.parts.length > 1) this.#tcp.begin(watching);
       this.#watchDirectory();
-      const deadlineMs = this.isNeverFenced ? NEVER_MS : this.#context.deadlineMs();
+      const deadlineMs = this.#context.deadlineMs();
+      if (deadlineMs === 0) throw noDeadlineAhead(this.#handle);
       await this.#context.executor.setDeadline(this.#handle, deadlineMs);
       if (!this.secrets.areKnown) return;
       await this.#preparation.resume(this.#entry, this.#ending.signal);
@@ -329,11 +324,21 @@ export class PartRunner implements GpuHolder {
     });
   }
 
-  /** Gives the running commands the lease's newest deadline. */
-  async extendDeadline(deadlineMs: number): Promise<void> {
-    await this.#preparation.extendDeadline(deadlineMs);
-    if (this.#entry.kind === "started" || this.#preparation.isRunning)
-      await this.#context.executor.setDeadline(this.#handle, deadlineMs);
+  /** Passes the part's present deadline on to its commands and helpers. If they were paused, they resume. */
+  async followDeadline(): Promise<void> {
+    const { executor, deadlineMs } = this.#context;
+    const atMs = deadlineMs();
+    if (atMs === 0) return;
+    await Promise.all([this.#preparation.setDeadline(atMs), setDeadlineIfOpen(executor, this.#handle, atMs)]);
+  }
+
+  /**
+   * Kills a paused part and its helpers at once, so that nothing of it runs again. It does not wait for other operations,
+   * which may wait for a frozen helper. `stop` must follow.
+   */
+  async kill(): Promise<void> {
+    this.exits.killedInPause();
+    await Promise.all([this.#context.executor.endPart(this.#handle, 0), this.#preparation.kill()]);
   }
 
   /** The part whose node has this name in the hostfile. */
@@ -369,8 +374,7 @@ export class PartRunner implements GpuHolder {
   }
 
   /**
-   * False if the task cannot be started: then the gang is lost, and the other tasks need not begin. A start that was too late
-   * for the lease is not repeated either, because the tasks that had started before are dead by then.
+   * False if the task cannot be started: then the gang is lost, and the other tasks need not begin.
    */
   async #startTask({ name, argv, environment }: TaskLaunch, launch: PartLaunch): Promise<boolean> {
     if (this.#commands.started.has(name)) return true;
@@ -394,7 +398,7 @@ export class PartRunner implements GpuHolder {
 
   /** Safe to repeat. */
   #watchDirectory(): void {
-    const place = checkpointLocation(this.#entry, this.#plan);
+    const place = checkpointLocation(this.#entry, this.#plan, this.#context);
     if (place !== null) this.#context.storage.checkpoints.watch(place);
   }
 

@@ -67,16 +67,6 @@ export class Preparation {
     ];
   }
 
-  /** A command of the job may be running, under the lease that the node had when the command began. */
-  get isRunning(): boolean {
-    return this.#commands?.isRunning === true;
-  }
-
-  /** What it has begun ends with the lease of the node. */
-  get isLeased(): boolean {
-    return this.isRunning || this.#volumes.isMounted;
-  }
-
   /** What takes long now, such as `pulls IMAGE`; null if nothing does. */
   get activity(): string | null {
     for (const step of this.#groups.flat()) {
@@ -110,9 +100,14 @@ export class Preparation {
     await this.#volumes.begin(entry, signal);
   }
 
-  /** Gives what it has begun outside the job's own commands the lease's newest deadline. */
-  async extendDeadline(deadlineMs: number): Promise<void> {
-    await this.#volumes.extend(deadlineMs);
+  /** Sets the deadline of the helpers that it has started outside the job's own commands. */
+  async setDeadline(deadlineMs: number): Promise<void> {
+    await this.#volumes.setDeadline(deadlineMs);
+  }
+
+  /** Kills those helpers. */
+  async kill(): Promise<void> {
+    await this.#volumes.kill();
   }
 
   /** Frees processes of the job that do not end because they wait for a volume. */

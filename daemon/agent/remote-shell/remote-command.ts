@@ -75,7 +75,7 @@ export class RemoteCommand {
 
   /**
    * Resolves with the command's exit, or a refusal. Rejects when `gone` aborts. It has no time limit of its own: while
-   * the node cannot be reached, the attempt's lease decides how long the command runs.
+   * the node cannot be reached, the leader decides how long the attempt waits for it.
    */
   async run(): Promise<ShellExit> {
     for (;;) {

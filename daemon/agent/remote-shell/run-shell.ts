@@ -31,6 +31,8 @@ export type CommandSite = Pick<
 > & {
   /** Only for a place that is made for a single command: ends the command, and removes all that it has left. */
   readonly remove?: () => Promise<void>;
+  /** Only for a part: for how long it has not been paused. */
+  readonly runningMs?: () => number;
 };
 
 /** A caller's id as the name of a command. */

@@ -10,13 +10,14 @@ import { RemoteCommand, type RemoteCommandOptions } from "./remote-command.ts";
 import { EXIT_NOT_PERMITTED, runShell, shellCommandName, stopShell } from "./run-shell.ts";
 import type { ShellExit } from "./run-shell.ts";
 import { ShellCaller } from "./shell-caller.ts";
+import { every } from "../../../runtime/periodic.ts";
 
 const PROGRAM = fileURLToPath(new URL("./gpumesh-rsh.sh", import.meta.url));
 /** More callers than this wait for others to end. */
 const CALLERS_MAX = 4_096;
 /** Poll interval for requests that the bell did not announce. */
 const LOOK_INTERVAL_MS = 1_000;
-/** A node that has not answered for this long has ended the command itself, because its lease is over. */
+/** After the attempt's end, a node that has not answered for this long gets its order to stop from the leader. */
 const STOP_WITHIN_MS = 60_000;
 
 /**
@@ -148,12 +149,8 @@ export class ShellRequests {
     };
   }
 
-  #commandThere(
-    { entry: { job, attempt } }: PartRunner,
-    node: string,
-    target: Target,
-    caller: ShellCaller,
-  ): AttachedCommand {
+  #commandThere(part: PartRunner, node: string, target: Target, caller: ShellCaller): AttachedCommand {
+    const { job, attempt } = part.entry;
     const givenUp = new AbortController();
     const { peers, self } = this.#options;
     const command = new RemoteCommand(
@@ -164,10 +161,13 @@ export class ShellRequests {
       AbortSignal.any([this.#stopped.signal, givenUp.signal]),
     );
     return {
-      run: () => command.run(),
+      run: () => command.run().finally(() => givenUp.abort()),
       stop: () => {
         command.stop();
-        setTimeout(() => givenUp.abort(new Error(`${node} does not answer`)), STOP_WITHIN_MS).unref();
+        // While the attempt goes on, the command may be paused there, and would resume.
+        const giveUp = (): void =>
+          void (part.isEnding && givenUp.abort(new Error(`${node} does not answer`)));
+        every(STOP_WITHIN_MS, giveUp, { signal: givenUp.signal, onError: () => undefined });
       },
     };
   }

@@ -48,6 +48,7 @@ export function machineWith(...program: Parameters<typeof fakeMachine>): Machine
 /** Starts the daemon of node n1 on that machine. It calls the members in turn. */
 export async function daemonOn(machine: Machine, ...members: readonly Member[]): Promise<Agent> {
   machine.lease = new Lease();
+  const lines = linesTo(...members);
   const agent = await Agent.open({
     findNetwork: async () => ({ kind: "prepared" }),
     storage: fullStorage,
@@ -55,8 +56,8 @@ export async function daemonOn(machine: Machine, ...members: readonly Member[]):
     lease: machine.lease,
     dataDir: machine.dataDir,
     executor: machine.through ?? machine.executor,
-    ...linesTo(...members),
-    witnessGeneration: () => 0,
+    ...lines,
+    witnessGeneration: () => lines.directory.witnesses().generation,
     facts: () => nodeFacts("n1", machine.gpus),
     gpus: {
       users: async () => machine.gpuUsers,

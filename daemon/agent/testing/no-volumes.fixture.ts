@@ -4,7 +4,8 @@ import type { VolumeMounts } from "../part/hooks/volumes.ts";
 /** For nodes whose jobs have no volumes. */
 export const noVolumes: VolumeMounts = {
   mount: async () => READY,
-  extend: async () => undefined,
+  setDeadline: async () => undefined,
+  kill: async () => undefined,
   activity: () => null,
   whyNotShared: () => null,
   save: async () => null,

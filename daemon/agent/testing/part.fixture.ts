@@ -74,6 +74,7 @@ async function open(machine: {
       onChange: () => undefined,
     }),
     deadlineMs: () => clock.bootClockMs() + 6_000,
+    runningMs: () => Infinity,
     onReport: () => {
       const report = part.report();
       if (report !== null) said.push(report.kind);
@@ -96,7 +97,7 @@ async function open(machine: {
 /** Advances the clock in steps, and extends the deadline as the lease does. */
 export async function pass({ part, clock }: PartNode, ms: number): Promise<void> {
   for (let left = ms; left > 0; left -= 1_000) {
-    await part.extendDeadline(clock.bootClockMs() + 6_000);
+    await part.followDeadline();
     await clock.advance(Math.min(left, 1_000));
   }
   await clock.advance(0);

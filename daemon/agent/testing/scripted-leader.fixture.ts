@@ -85,6 +85,8 @@ export class AgentConnection {
   /** The kinds of all messages but renewals, in their order. */
   readonly heard: string[] = [];
   renewals = 0;
+  /** Of each renewal. */
+  readonly witnessGenerations: number[] = [];
   readonly reports: PartStatus__Output[] = [];
   readonly #call: grpc.ServerDuplexStream<FromAgent__Output, FromLeader>;
 
@@ -102,7 +104,8 @@ export class AgentConnection {
         this.reports.push(message.report);
       } else if (message.renewal) {
         this.renewals += 1;
-        const { sequence } = message.renewal;
+        const { sequence, witnessGeneration } = message.renewal;
+        this.witnessGenerations.push(witnessGeneration);
         if (leader.acceptsRenewals) this.send({ renewalAccepted: { sequence } });
       }
     });
@@ -112,8 +115,8 @@ export class AgentConnection {
     this.#call.write(message);
   }
 
-  welcome(term: number): void {
-    this.send({ welcome: { session: 1, term, leaseMs: LEASE_MS } });
+  welcome(term: number, session = 1): void {
+    this.send({ welcome: { session, term, leaseMs: LEASE_MS } });
   }
 
   end(): void {

@@ -154,6 +154,7 @@ export class ExecSession {
   /** Ends the command and removes its files, unless the caller comes back for output that got lost on the way. */
   #clearLater(): void {
     this.#clearing = setTimeout(() => {
+      if (wasPaused(this.#place, this.#callerAwayMsMax)) return this.#clearLater();
       this.#clear().catch(() => undefined);
       this.#ended.abort();
     }, this.#callerAwayMsMax).unref();
@@ -164,4 +165,9 @@ export class ExecSession {
     await stopShell(this.#place, this.#name);
     await Promise.all(FILES.map((ending) => rm(`${this.#base}.${ending}`, { force: true })));
   }
+}
+
+/** Whether the place's part was paused in this last time. Callers could not reach its node then. */
+export function wasPaused(place: CommandSite, withinMs: number): boolean {
+  return !place.isEnding && (place.runningMs?.() ?? Infinity) < withinMs;
 }

@@ -1,9 +1,10 @@
 import { userCommandName } from "../part/part-plan.ts";
 import type { Agent } from "../agent.ts";
 import { stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
-import { ExecSession } from "./exec-session.ts";
+import { ExecSession, wasPaused } from "./exec-session.ts";
 import type { NodeCommands } from "./node-commands.ts";
 import type { UserCommand } from "./user-command.ts";
+import type { PartRunner } from "../part/part-runner.ts";
 
 const CALLER_AWAY_MS_MAX = 60_000;
 
@@ -38,10 +39,13 @@ export class ExecSessions {
   #stopForgotten(): void {
     const isAttached = (place: string, name: string): boolean => this.#known.has(`${place}/${name}`);
     this.node.removeForgotten((id) => isAttached(id, userCommandName(id))).catch(() => undefined);
-    for (const part of this.#agent.parts()) {
+    const stopIn = (part: PartRunner): void => {
       const forgotten = part.userCommands().filter((name) => !isAttached(part.name, name));
+      if (forgotten.length > 0 && wasPaused(part, this.#callerAwayMsMax))
+        return void setTimeout(() => stopIn(part), this.#callerAwayMsMax).unref();
       // A command may have ended by itself.
       for (const name of forgotten) stopShell(part, name).catch(() => undefined);
-    }
+    };
+    for (const part of this.#agent.parts()) stopIn(part);
   }
 }

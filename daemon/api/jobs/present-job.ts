@@ -9,7 +9,8 @@ import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
-import { explainWait } from "../../../scheduler/explain/wait.ts";
+import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
+import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
@@ -58,6 +59,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     secrets: namesOfSecrets(spec),
     ...presentRemoval(record),
     ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
+    ...presentPause(view, record),
     ...presentLosses(view, record),
     ...pastOf(record, now),
     lostMs: record.lostRunMs ?? 0,
@@ -72,6 +74,14 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
 export function presentMember({ spec: { member }, failedItems }: JobRecord): ArrayMember | null {
   if (member === undefined) return null;
   return { arrayId: member.array, index: member.index, ...(failedItems !== undefined && { failedItems }) };
+}
+
+function presentPause(view: StateView, record: JobRecord): Pick<Job, "pause"> {
+  const pause = pauseStatus(view, record);
+  if (pause === null) return {};
+  return {
+    pause: { sinceMs: pause.since, untilMs: pause.until, nodes: pause.nodes.slice(0, NODES_LISTED_MAX) },
+  };
 }
 
 const LOSSES_SHOWN_MAX = 10;

@@ -19,6 +19,7 @@ import { whyNotWished } from "../../voters/wish.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
+import { NODE_TIMEOUT_SECONDS_MAX } from "../../../scheduler/model/job/pause.ts";
 
 const REPLACE_AFTER_MIN_MS = 1_000;
 const REPLACE_AFTER_MAX_MS = 30 * 24 * 3_600_000;
@@ -132,6 +133,7 @@ export async function configureMesh(
   const settings = settingsOf(request);
   const store = await freshStore(context);
   if (settings.userIsolation !== undefined) needFormat(context, "isolate users", 3);
+  if (settings.nodeTimeoutMs !== undefined) needFormat(context, "pause jobs", 4);
   const { requestId } = request;
   await resultOf(store.propose({ kind: "configureMesh", at: context.now(), requestId, ...settings }));
   return {};
@@ -140,13 +142,17 @@ export async function configureMesh(
 /** The new settings; null for those that stay. Throws a CallError if a value is not allowed or none is given. */
 function settingsOf(
   request: ConfigureMeshRequest__Output,
-): Pick<ConfigureMesh, "voterReplaceAfterMs" | "votersMax" | "userIsolation"> {
+): Pick<ConfigureMesh, "voterReplaceAfterMs" | "votersMax" | "userIsolation" | "nodeTimeoutMs"> {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
   const voterReplaceAfterMs = request.voterReplaceAfterMs === 0 ? null : request.voterReplaceAfterMs;
   const votersMax = request.votersMax === 0 ? null : request.votersMax;
-  const { userIsolation } = request;
-  if (voterReplaceAfterMs === null && votersMax === null && userIsolation === undefined)
-    throw refused("the call names no setting; give voter_replace_after_ms, voters_max or user_isolation");
+  const { userIsolation, nodeTimeoutMs } = request;
+  if ((voterReplaceAfterMs ?? votersMax ?? userIsolation ?? nodeTimeoutMs) === undefined)
+    throw refused(
+      "the call names no setting; give voter_replace_after_ms, voters_max, user_isolation or node_timeout_ms",
+    );
+  if (nodeTimeoutMs !== undefined && (nodeTimeoutMs < -1 || nodeTimeoutMs > NODE_TIMEOUT_SECONDS_MAX * 1_000))
+    throw refused(`node_timeout_ms is ${nodeTimeoutMs} ms; it must be 0 to 1 h`);
   if (
     voterReplaceAfterMs !== null &&
     (voterReplaceAfterMs < REPLACE_AFTER_MIN_MS || voterReplaceAfterMs > REPLACE_AFTER_MAX_MS)
@@ -155,7 +161,12 @@ function settingsOf(
   }
   if (votersMax !== null && votersMax !== 3 && votersMax !== 5)
     throw refused(`voters_max is ${votersMax}; it must be 3 or 5`);
-  return { voterReplaceAfterMs, votersMax, ...(userIsolation !== undefined && { userIsolation }) };
+  return {
+    voterReplaceAfterMs,
+    votersMax,
+    ...(userIsolation !== undefined && { userIsolation }),
+    ...(nodeTimeoutMs !== undefined && { nodeTimeoutMs: nodeTimeoutMs < 0 ? null : nodeTimeoutMs }),
+  };
 }
 
 /** The leader's view of the voters, all taken after one confirmed raft round. */

@@ -26,7 +26,11 @@ async function openCommand() {
     await until(() => existsSync(join(path, record)));
     rmSync(filler);
   };
-  const start = () => harness.startReady(part, harness.command("task-0", { kind: "runs", onTerm: "end" }));
+  const start = () =>
+    harness.startReady(part, {
+      ...harness.command("task-0", { kind: "runs", onTerm: "end" }),
+      pauseMsMax: 0,
+    });
   return { harness, part, start, fill, freeAfter };
 }
 

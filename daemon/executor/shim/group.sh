@@ -226,7 +226,8 @@ has_tagged_processes() {
 
 # Prints a file of each process with a mark from the token file: the whole entry in its environment, or the limit.
 tagged_processes() {
-  grep -lszxFf "$token_file" /proc/[0-9]*/environ
+  # Reading an environment waits for the memory lock of its process, which may wait for a volume whose helper is frozen.
+  timeout -s KILL 10 grep -lszxFf "$token_file" /proc/[0-9]*/environ
   grep -lswFf "$token_file" /proc/[0-9]*/limits
 }
 

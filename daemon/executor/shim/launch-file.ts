@@ -1,13 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { entrance, environmentInside, type Inside } from "../containers/containers.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
-import { TERM_GRACE_MS_DEFAULT, type CommandSpec, type PartHandle } from "../executor.ts";
+import type { CommandSpec, PartHandle } from "../executor.ts";
 import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
 import { withFolders, withGrafts, withoutDevices, withView, type Grafts } from "../processes/own-mounts.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { dropPrivileges, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
+import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
 
 /** Programs that a shim needs, by absolute path. */
 export interface LaunchTools {
@@ -75,14 +76,13 @@ export function renderLaunch(
   const read = shell.length === 0 ? ". /proc/self/fd/3" : `exec ${shell.join(" ")} /bin/sh <&3 3<&-`;
   const become =
     inside === null ? becomeHere(part, command, tools, user) : becomeInside(part, command, inside);
-  const graceMs = command.termGraceMs ?? TERM_GRACE_MS_DEFAULT;
   const settings = [
     `deadline_file=${quote(places.deadlineFile)}`,
     `token_file=${quote(places.tokenFile)}`,
     `cgroup=${quote(places.cgroup ?? "")}`,
     `shims_cgroup=${quote(places.shimsCgroup ?? "")}`,
     `outside_service=${quote(places.outsideService ?? "")}`,
-    `term_grace=${Math.ceil(graceMs / 10)}`,
+    `pause_max=${Math.ceil((command.pauseMsMax ?? PAUSE_MS_MAX) / 10)}`,
     `work_dir=${quote(inside === null ? pathOnNode(command.cwd, view) : part.dir)}`,
     `out_file=${quote(command.stdoutPath)}`,
     `err_file=${quote(command.stderrPath)}`,

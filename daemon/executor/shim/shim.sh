@@ -2,14 +2,15 @@
 # shim.sh COMMAND_FOLDER: runs one command and outlives the daemon that asked for it.
 #
 # There are two processes. The shim has the command as its child, and records how it ended. The guard, a fork of the
-# shim, ends the group at the deadline or on request, and at once when the shim is gone. A watcher for the whole node
-# ends the group when the guard is gone. The shim makes sure that the watcher runs before it starts the command, and the
-# guard does so once a second. The command folder holds
+# shim, freezes the group while the deadline has passed (freezer.sh). It ends the group on request or after too long a
+# pause, and at once when the shim is gone. A watcher for the whole node ends the group when the guard is gone. The shim
+# makes sure that the watcher runs before it starts the command, and the guard does so once a second.
+# The command folder holds
 #   launch   where and how to run it, written before the shim starts; sourced
 #   shim     boot id, pid and start time of the shim: made once, so a command never starts twice
 #   started  boot id, guard's pid and start time, command's pid and start time, instant: written just before exec
 #   stop     the instant by which the command must be killed on request; may be replaced by an earlier one
-#   ending   why the guard ends the group: stopped or deadline
+#   ending   why the guard ends the group: stopped, or deadline after too long a pause
 #   killed   the grace period is over, and the guard has killed the group
 #   returned the command has ended, and so has all that had a grace period; the guard is no longer needed
 #   lost     the shim has been given up: nothing may start any more
@@ -40,11 +41,12 @@ main() {
   write_record shim "$boot_id $$ $shim_start"
 
   deadline=
+  frozen=
   read_deadline
   read_clock
   started=$now
-  if [ -z "$deadline" ] || [ "$deadline" -le "$now" ]; then
-    report 126 deadline "$now" "$now" "no deadline lies ahead"
+  if [ -z "$deadline" ]; then
+    report 126 deadline "$now" "$now" "it has no deadline"
     return
   fi
   for file in "$out_file" "$err_file"; do
@@ -77,7 +79,8 @@ main() {
   # its end.
   until ! [ -s "$dir/ending" ] || [ -e "$dir/killed" ] || group_is_empty; do sleep 0.1; done
   until true >"$dir/returned" || ! [ -d "$dir" ]; do sleep 0.5; done
-  kill -s KILL "$guard"
+  # Not KILL: the guard may have stopped processes of other commands, which it must continue.
+  kill -s USR1 "$guard"
   ended_by=
   [ -e "$dir/ending" ] && read -r ended_by <"$dir/ending"
   # The file is empty if the disk was full or the guard was killed while it wrote, or missing if the daemon's own KILL was
@@ -92,8 +95,6 @@ main() {
   clear_group || reason="processes of the command are left that cannot be killed"
   [ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
   read_clock
-  read_deadline
-  [ "$deadline" -gt "$now" ] || kill_tagged_processes
   report "$code" "$ended_by" "$started" "$now" "$reason"
   [ -n "$cgroup" ] || outstay
 }
@@ -122,13 +123,14 @@ can_enter() {
 # daemon has seen that the part is gone.
 outstay() {
   has_tagged_processes || return 0
-  until [ "$deadline" -le "$now" ]; do
-    if [ -e "$part/gone" ] || ! [ -e "$part" ]; then return 0; fi
+  while [ -e "$part" ] && ! [ -e "$part/gone" ]; do
+    keep_deadline
+    if is_pause_too_long; then
+      kill_tagged_processes
+      return
+    fi
     sleep 0.2
-    read_deadline
-    read_clock
   done
-  kill_tagged_processes
 }
 
 # Turns into the command. A process that gives the command up writes a mark and then kills the group. This side joins
@@ -147,6 +149,8 @@ command_child() {
   echo "$oom_score" >/proc/self/oom_score_adj
   read_clock
   write_record started "$boot_id $guard $guard_start $stat_pid $stat_start $now"
+  # A command that starts during a pause begins when the pause is over.
+  until read_deadline && read_clock && [ "$deadline" -gt "$now" ] || [ -e "$part/ended" ]; do sleep 0.2; done
   if [ -e "$dir/lost" ] || [ -e "$part/ended" ]; then exit 126; fi
   cd -- "$work_dir" || exit 126
   exec </dev/null >>"$out_file" 2>>"$err_file"
@@ -169,36 +173,27 @@ guard() {
   asked=
   savers=
   spared=
-  while is_alive "$$" "$shim_start"; do
+  while is_alive "$$" "$shim_start" && ! [ -e "$dir/returned" ]; do
     woken=
-    read_deadline
+    keep_deadline
     [ -e "$deadline_file" ] || restore_deadline
-    read_clock
-    stop_at=
-    [ -e "$dir/stop" ] && read -r stop_at <"$dir/stop"
-    if [ -z "$ending" ]; then
-      if [ -n "$stop_at" ]; then
-        begin_ending stopped "$stop_at"
-      elif [ "$((deadline - term_grace))" -le "$now" ]; then
-        begin_ending deadline "$deadline"
-      fi
+    if is_pause_too_long; then
+      end_by deadline "$now"
+      kill_tagged_processes
+    elif [ -e "$dir/stop" ] && read -r stop_at <"$dir/stop"; then
+      end_by stopped "$stop_at"
     fi
-    if [ -n "$ending" ]; then
-      [ -n "$stop_at" ] && [ "$stop_at" -lt "$kill_at" ] && kill_at=$stop_at
-      # A deadline that moves after TERM was sent for it saves nothing. A command that was told to stop keeps its time.
-      [ "$ending" = deadline ] && [ "$deadline" -lt "$kill_at" ] && kill_at=$deadline
-      if [ "$kill_at" -le "$now" ] || [ "$deadline" -le "$now" ]; then
-        kill_group
-        [ "$deadline" -gt "$now" ] || kill_tagged_processes
-        true >"$dir/killed"
-      else
-        ask_group
-      fi
+    if [ -n "$ending" ] && [ "$kill_at" -le "$now" ]; then
+      kill_group
+      true >"$dir/killed"
+    elif [ -n "$ending" ] && [ "$deadline" -gt "$now" ]; then
+      ask_group
     fi
-    pause
+    rest
     ensure_watcher
   done
-  kill_group
+  [ -e "$dir/returned" ] || kill_group
+  [ -z "$frozen" ] || keep_deadline
 }
 
 # Starts the watcher of this node unless it runs. It is put on record here. Otherwise all shims that start at the same
@@ -215,23 +210,20 @@ ensure_watcher() {
   set +C
 }
 
-# begin_ending WHY KILL_AT
-begin_ending() {
+# end_by WHY KILL_AT: the first reason counts, and the earliest instant.
+end_by() {
+  [ -n "$kill_at" ] && [ "$kill_at" -le "$2" ] || kill_at=$2
+  [ -z "$ending" ] || return 0
   ending=$1
-  kill_at=$2
   echo "$ending" >"$dir/ending"
 }
 
-# Sleeps 1 s, or less if the next thing to do comes earlier. Each pause costs a process, and there may be a hundred
-# guards. The trap on USR1 ends the pause at once, also if the signal came since the last look.
-pause() {
-  if [ -z "$ending" ]; then
-    next=$((deadline - term_grace))
-  elif [ "$deadline" -lt "$kill_at" ]; then
-    next=$deadline
-  else
-    next=$kill_at
-  fi
+# Sleeps 1 s, or less if the next thing to do comes earlier. Each sleep costs a process, and there may be a hundred
+# guards. The trap on USR1 ends the sleep at once, also if the signal came since the last look.
+rest() {
+  next=$deadline
+  [ -z "$frozen" ] || next=$((now + 100))
+  [ -z "$ending" ] || [ "$next" -lt "$kill_at" ] || next=$kill_at
   left=$((next - now))
   if [ "$left" -ge 50 ] && [ -n "$ending" ]; then
     left=0.5
@@ -271,4 +263,5 @@ restore_deadline() {
 }
 
 . "${0%/*}/group.sh"
+. "${0%/*}/freezer.sh"
 main "$1"; exit

@@ -51,6 +51,22 @@ export function testExecutorContract(name: string, open: () => Promise<ExecutorH
 
     const runs = (onTerm: "end" | "ignore"): ContractProgram => ({ kind: "runs", onTerm });
 
+    const stateOf = async ({ id }: PartHandle, name: string): Promise<string | undefined> => {
+      const found = (await executor.list()).find((each) => each.part.id === id);
+      return found?.commands.find((command) => command.name === name)?.state.kind;
+    };
+
+    /** Ends the deadline, and resolves when the command that computes uses no more CPU time. */
+    const pause = async (name: string): Promise<number> => {
+      await executor.setDeadline(part, harness.bootClockMs(), { allowEarlier: true });
+      await harness.pass(1_000);
+      for (let before = -1; ; await harness.pass(500)) {
+        const cpuMs = await executor.cpuMs(part, name);
+        if (cpuMs === before) return cpuMs;
+        before = cpuMs;
+      }
+    };
+
     it.each([
       [{ kind: "exits", code: 0 }, 0, null],
       [{ kind: "exits", code: 3 }, 3, null],
@@ -177,7 +193,7 @@ export function testExecutorContract(name: string, open: () => Promise<ExecutorH
       await executor.forgetPart(other);
     });
 
-    it("starts nothing without a deadline ahead", async () => {
+    it("starts nothing without a deadline, and a command of a paused part begins when the part resumes", async () => {
       const other = { ...harness.newPart(), id: "99.9" };
       const command = harness.command("task-0", { kind: "exits", code: 0, stdout: "ran\n" });
       await expectCode("part-not-open", executor.start(other, command));
@@ -185,71 +201,60 @@ export function testExecutorContract(name: string, open: () => Promise<ExecutorH
       await executor.openPart(other);
       await expectCode("no-deadline-ahead", executor.start(other, command));
       await executor.setDeadline(other, harness.bootClockMs());
-      await expectCode("no-deadline-ahead", executor.start(other, command));
-      expect(harness.output(command)).toBe("");
-      await executor.setDeadline(other, harness.bootClockMs() + 60_000);
       expect(await executor.start(other, command)).toMatchObject({ adopted: false });
+      await harness.pass(500);
+      expect(await stateOf(other, "task-0")).toBe("running");
+      await executor.setDeadline(other, harness.bootClockMs() + 60_000);
+      await harness.pass(1);
+      expect(await executor.wait(other, "task-0")).toMatchObject({ code: 0, endedBy: "itself" });
+      expect(harness.output(command)).toBe("ran\n");
       await executor.endPart(other, 0);
     });
 
-    it("kills at the deadline, after TERM, and a later deadline saves nothing", async () => {
-      const deadlineMs = harness.bootClockMs() + 4_000;
-      await executor.setDeadline(part, deadlineMs, { allowEarlier: true });
-      const obedient = { ...harness.command("task-0", runs("end")), termGraceMs: 700 };
-      const stubborn = { ...harness.command("task-1", runs("ignore")), termGraceMs: 700 };
-      await harness.startReady(part, obedient);
-      await harness.startReady(part, stubborn);
-      await harness.pass(deadlineMs - 350 - harness.bootClockMs());
-      expect(await executor.wait(part, "task-0")).toMatchObject({ code: 143, endedBy: "deadline" });
-      await executor.setDeadline(part, deadlineMs + 60_000);
-      await harness.pass(deadlineMs - harness.bootClockMs());
-      const exit = await executor.wait(part, "task-1");
-      expect(exit).toMatchObject({ code: 137, endedBy: "deadline" });
-      expect(exit.endedAtMs).toBeGreaterThanOrEqual(deadlineMs);
-      expect(exit.endedAtMs - deadlineMs).toBeLessThan(5_000);
-      expect(await executor.start(part, obedient)).toMatchObject({ adopted: true });
-      expect(await executor.wait(part, "task-0")).toMatchObject({ code: 143 });
-    });
-
-    it("gives a part that must end its whole grace as long as its deadline moves on, and no longer", async () => {
-      const forgotten = { ...harness.newPart(), id: "99.9" };
-      await executor.openPart(forgotten);
-      const parts = [
-        [part, "task-0"],
-        [forgotten, "task-1"],
-      ] as const;
-      const askedAtMs = harness.bootClockMs();
-      for (const [each, name] of parts) {
-        await executor.setDeadline(each, askedAtMs + 2_500, { allowEarlier: true });
-        await harness.startReady(each, { ...harness.command(name, runs("ignore")), termGraceMs: 100 });
-      }
-      const ends = parts.map(([each]) => executor.endPart(each, 4_000));
-      await harness.pass(1_000);
+    it("pauses a command at the deadline, and resumes it with the next one", async () => {
+      await harness.startReady(part, harness.command("task-0", { kind: "computes" }));
+      const cpuMs = await pause("task-0");
+      await harness.pass(1_200);
+      expect(await executor.cpuMs(part, "task-0")).toBe(cpuMs);
       await executor.setDeadline(part, harness.bootClockMs() + 60_000);
-      await harness.pass(4_000);
-      expect(await Promise.all(ends)).toEqual([{ kind: "gone" }, { kind: "gone" }]);
-      const [patientMs = 0, forgottenMs = 0] = await Promise.all(
-        parts.map(async ([each, name]) => (await executor.wait(each, name)).endedAtMs - askedAtMs),
-      );
-      expect(patientMs).toBeGreaterThanOrEqual(3_990);
-      expect(forgottenMs).toBeGreaterThanOrEqual(2_490);
-      expect(forgottenMs).toBeLessThan(patientMs);
-      await executor.forgetPart(forgotten);
+      while ((await executor.cpuMs(part, "task-0")) < cpuMs + 100) await harness.pass(50);
+      expect(await executor.stop(part, "task-0", 10_000)).toMatchObject({ code: 143, endedBy: "stopped" });
     });
 
-    it("keeps a command alive as long as its deadline moves on, and no deadline moves back by itself", async () => {
-      const command = { ...harness.command("task-0", runs("end")), termGraceMs: 1_500 };
-      await harness.startReady(part, command);
-      const firstMs = harness.bootClockMs() + 4_000;
-      await executor.setDeadline(part, firstMs, { allowEarlier: true });
-      while (harness.bootClockMs() <= firstMs) {
-        await executor.setDeadline(part, harness.bootClockMs() + 4_000);
-        await executor.setDeadline(part, harness.bootClockMs() + 1);
-        await harness.pass(400);
-      }
-      expect((await executor.list())[0]?.commands[0]?.state.kind).toBe("running");
-      await harness.pass(4_000);
-      expect(await executor.wait(part, "task-0")).toMatchObject({ code: 143, endedBy: "deadline" });
+    it("sends TERM to a paused command only when it resumes, and kills it if the grace period ends first", async () => {
+      await harness.startReady(part, harness.command("task-0", { kind: "computes" }));
+      for (const name of ["task-1", "task-2"])
+        await harness.startReady(part, harness.command(name, { kind: "saves", forMs: 10 }));
+      await pause("task-0");
+      const [killed, saved] = [executor.stop(part, "task-1", 1_200), executor.stop(part, "task-2", 60_000)];
+      await harness.pass(1_200);
+      expect(await killed).toMatchObject({ code: 137, endedBy: "stopped" });
+      expect([await stateOf(part, "task-0"), await stateOf(part, "task-2")]).toEqual(["running", "running"]);
+      await executor.setDeadline(part, harness.bootClockMs() + 60_000);
+      await harness.pass(100);
+      expect(await saved).toMatchObject({ code: 0, endedBy: "stopped" });
+    });
+
+    it("ends a paused part without letting it run again", async () => {
+      await harness.startReady(part, harness.command("task-0", { kind: "computes" }));
+      await harness.startReady(part, harness.command("task-1", { kind: "saves", forMs: 10 }));
+      await pause("task-0");
+      const ending = executor.endPart(part, 0);
+      await harness.pass(1);
+      expect(await ending).toEqual({ kind: "gone" });
+      expect(await executor.wait(part, "task-1")).toMatchObject({ code: 137, endedBy: "stopped" });
+    });
+
+    it("lets no deadline move back by itself, and kills a command that is paused for too long", async () => {
+      await harness.startReady(part, { ...harness.command("task-0", runs("end")), pauseMsMax: 1_000 });
+      const deadlineMs = harness.bootClockMs() + 1_500;
+      await executor.setDeadline(part, deadlineMs, { allowEarlier: true });
+      await executor.setDeadline(part, harness.bootClockMs() + 1);
+      await harness.pass(2_500);
+      const exit = await executor.wait(part, "task-0");
+      expect(exit).toMatchObject({ code: 137, endedBy: "deadline" });
+      // The clock has steps of 10 ms.
+      expect(exit.endedAtMs - deadlineMs).toBeGreaterThanOrEqual(990);
     });
 
     it("ends a call to wait when its signal aborts, and leaves the command alone", async () => {

@@ -4,7 +4,6 @@ import {
   ExecutorError,
   noDeadlineAhead,
   partEnded,
-  TERM_GRACE_MS_DEFAULT,
   type CommandExit,
   type CommandSpec,
   type CommandState,
@@ -17,6 +16,7 @@ import {
   type StartedCommand,
 } from "../executor.ts";
 import { signalOf } from "../part-folder.ts";
+import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
 
 /** The clock of a simulated machine. */
 export interface FakeClock {
@@ -46,6 +46,8 @@ export interface FakeExecutorOptions {
   readonly program: (command: CommandSpec) => FakeProgram;
   /** Names of the users that commands can run as. */
   readonly users?: readonly string[];
+  /** Called when a command is frozen or thawed. */
+  readonly onPause?: (part: PartHandle, command: string, isPaused: boolean) => void;
 }
 
 interface FakePart {
@@ -63,7 +65,12 @@ interface FakeCommand {
   /** Why it could not do its work. */
   readonly refusal: string | null;
   readonly ended: PromiseWithResolvers<CommandExit>;
-  ending: { readonly by: EndedBy; readonly killAtMs: number; readonly endsAtMs: number } | null;
+  /** How long it has run up to `runsSinceMs`, which is null while it is frozen. */
+  ranMs: number;
+  runsSinceMs: number | null;
+  /** When it ends by itself, in ms of its own run. */
+  endsAfterMs: number;
+  ending: { readonly by: EndedBy; readonly killAtMs: number; readonly hasTerm: boolean } | null;
   exit: CommandExit | null;
   cancel: () => void;
 }
@@ -79,6 +86,7 @@ export class FakeExecutor implements Executor {
   readonly #clock: FakeClock;
   readonly #program: (command: CommandSpec) => FakeProgram;
   readonly #users: readonly string[];
+  readonly #onPause: FakeExecutorOptions["onPause"];
   readonly #parts = new Map<string, FakePart>();
   readonly #output = new Map<string, string>();
 
@@ -86,6 +94,7 @@ export class FakeExecutor implements Executor {
     this.#clock = options.clock;
     this.#program = options.program;
     this.#users = options.users ?? [];
+    this.#onPause = options.onPause;
   }
 
   async openPart(part: PartHandle, setup: PartSetup = {}): Promise<void> {
@@ -114,7 +123,7 @@ export class FakeExecutor implements Executor {
     if (known !== undefined) return { name: spec.name, startedAtMs: known.startedAtMs, adopted: true };
     if (open.state !== "open") throw partEnded(part);
     const nowMs = this.#clock.bootClockMs();
-    if (open.deadlineMs === null || open.deadlineMs <= nowMs) throw noDeadlineAhead(part);
+    if (open.deadlineMs === null) throw noDeadlineAhead(part);
     const refusal = this.#refusal(open.setup, this.#program(spec));
     const program = refusal === null ? this.#program(spec) : { ...FAILS_AT_ONCE, code: refusal.code };
     const command: FakeCommand = {
@@ -123,6 +132,9 @@ export class FakeExecutor implements Executor {
       startedAtMs: nowMs,
       refusal: refusal?.reason ?? null,
       ended: Promise.withResolvers(),
+      ranMs: 0,
+      runsSinceMs: open.deadlineMs > nowMs ? nowMs : null,
+      endsAfterMs: program.runsForMs ?? Infinity,
       ending: null,
       exit: null,
       cancel: () => {},
@@ -146,8 +158,8 @@ export class FakeExecutor implements Executor {
   }
 
   async cpuMs(part: PartHandle, name: string): Promise<number> {
-    const { program, startedAtMs, exit } = this.#command(part, name);
-    return program.computes === true ? (exit?.endedAtMs ?? this.#clock.bootClockMs()) - startedAtMs : 0;
+    const command = this.#command(part, name);
+    return command.program.computes === true ? this.#ranMs(command) : 0;
   }
 
   async stop(part: PartHandle, name: string, graceMs: number): Promise<CommandExit> {
@@ -218,6 +230,11 @@ export class FakeExecutor implements Executor {
     return this.#output.get(path) ?? "";
   }
 
+  isPaused(part: PartHandle, name: string): boolean {
+    const { exit, runsSinceMs } = this.#command(part, name);
+    return exit === null && runsSinceMs === null;
+  }
+
   /** Kills the shim of a command, and with it the command. */
   loseShim(part: PartHandle, name: string): void {
     this.#finish(this.#command(part, name), 137, "shim-lost");
@@ -235,48 +252,50 @@ export class FakeExecutor implements Executor {
 
   #requestStop(part: FakePart, command: FakeCommand, graceMs: number): void {
     if (command.exit !== null) return;
-    const killAtMs = this.#clock.bootClockMs() + graceMs;
-    if (command.ending === null) {
-      this.#beginEnding(command, "stopped", killAtMs);
-    } else if (killAtMs < command.ending.killAtMs) {
-      command.ending = { ...command.ending, killAtMs };
-    }
+    const killAtMs = Math.min(this.#clock.bootClockMs() + graceMs, command.ending?.killAtMs ?? Infinity);
+    command.ending = { by: "stopped", hasTerm: false, ...command.ending, killAtMs };
     this.#review(part, command);
-  }
-
-  #beginEnding(command: FakeCommand, by: EndedBy, killAtMs: number): void {
-    const { onTerm, isStuck } = command.program;
-    const endsAtMs = typeof onTerm === "string" ? Infinity : this.#clock.bootClockMs() + onTerm.savesForMs;
-    command.ending = { by, killAtMs, endsAtMs };
-    if (onTerm === "end" && isStuck !== true) this.#finish(command, 143, by);
   }
 
   /** Does what is due for a command now, and plans a call for the next step. */
   #review(part: FakePart, command: FakeCommand): void {
     command.cancel();
+    if (command.exit !== null) return;
     const { program, spec } = command;
     const nowMs = this.#clock.bootClockMs();
     const deadlineMs = part.deadlineMs ?? 0;
-    const runsUntilMs = program.runsForMs === null ? Infinity : command.startedAtMs + program.runsForMs;
-    const endsAtMs = Math.min(runsUntilMs, command.ending?.endsAtMs ?? Infinity);
-    if (command.exit === null && endsAtMs <= nowMs) {
-      this.#finish(command, program.code, command.ending?.by ?? "itself");
+    const isPaused = deadlineMs <= nowMs;
+    if (this.#ranMs(command) >= command.endsAfterMs && command.runsSinceMs !== null)
+      return this.#finish(command, program.code, command.ending?.by ?? "itself");
+    if (isPaused !== (command.runsSinceMs === null)) {
+      command.ranMs = this.#ranMs(command);
+      command.runsSinceMs = isPaused ? null : nowMs;
+      this.#onPause?.(part.handle, spec.name, isPaused);
     }
-    const termAtMs = deadlineMs - (spec.termGraceMs ?? TERM_GRACE_MS_DEFAULT);
-    if (command.exit === null && command.ending === null && termAtMs <= nowMs) {
-      this.#beginEnding(command, "deadline", deadlineMs);
+    if (command.ending?.hasTerm === false && !isPaused) {
+      command.ending = { ...command.ending, hasTerm: true };
+      const { onTerm, isStuck } = program;
+      if (onTerm === "end" && isStuck !== true) return this.#finish(command, 143, command.ending.by);
+      if (typeof onTerm !== "string")
+        command.endsAfterMs = Math.min(command.endsAfterMs, this.#ranMs(command) + onTerm.savesForMs);
     }
-    if (command.ending?.by === "deadline" && deadlineMs < command.ending.killAtMs) {
-      command.ending = { ...command.ending, killAtMs: deadlineMs };
-    }
-    if (command.exit !== null) return;
-    const killAtMs = Math.min(command.ending?.killAtMs ?? Infinity, deadlineMs);
-    if (command.ending !== null && killAtMs <= nowMs) {
-      if (program.isStuck !== true) this.#finish(command, 137, command.ending.by);
+    const killAtMs = Math.min(
+      command.ending?.killAtMs ?? Infinity,
+      deadlineMs + (spec.pauseMsMax ?? PAUSE_MS_MAX),
+    );
+    if (killAtMs <= nowMs) {
+      if (program.isStuck !== true) this.#finish(command, 137, command.ending?.by ?? "deadline");
       return;
     }
-    const nextMs = Math.min(endsAtMs, command.ending === null ? termAtMs : killAtMs);
+    const endsAtMs = nowMs + command.endsAfterMs - this.#ranMs(command);
+    const nextMs = isPaused ? killAtMs : Math.min(killAtMs, deadlineMs, endsAtMs);
     command.cancel = this.#clock.at(nextMs, () => this.#review(part, command));
+  }
+
+  #ranMs({ ranMs, runsSinceMs, exit }: FakeCommand): number {
+    return runsSinceMs === null
+      ? ranMs
+      : ranMs + (exit?.endedAtMs ?? this.#clock.bootClockMs()) - runsSinceMs;
   }
 
   #finish(command: FakeCommand, code: number, endedBy: EndedBy): void {

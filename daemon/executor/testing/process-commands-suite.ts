@@ -136,7 +136,10 @@ export function testCommandsOfNode(open: () => ProcessHarness): void {
       const other = { ...harness.newPart(), id: "13.1" };
       await harness.executor.openPart(other);
       await harness.executor.setDeadline(other, harness.bootClockMs() + 60_000);
-      const others = harness.shellCommand("task-1", `(setsid ${program} loser &); sleep 1000`);
+      const others = {
+        ...harness.shellCommand("task-1", `(setsid ${program} loser &); sleep 1000`),
+        pauseMsMax: 0,
+      };
       await harness.startReady(part, command);
       await harness.startReady(other, others);
       const escaped = harness.printed(command, "escaped");

@@ -1,4 +1,12 @@
-import { existsSync, readFileSync, readlinkSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  readFileSync,
+  readlinkSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -11,6 +19,8 @@ import { until, type ProcessHarness } from "./process-executor-harness.ts";
 import { sleeperWith } from "./sleeper.ts";
 import { ProcessExecutor } from "../process-executor.ts";
 import { liveProcess, sendSignal } from "../processes/processes.ts";
+import { shimsCgroup } from "../processes/cgroup.ts";
+import { KILL_MS_MAX } from "../processes/part-ending.ts";
 
 /** Registers the tests that only real processes can pass: which processes outlive others, and what reaches a command. */
 export function testProcessExecutor(open: () => ProcessHarness): void {
@@ -201,21 +211,30 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
       await until(() => stray.signalCode === "SIGKILL");
     });
 
-    it("kills at the deadline without the daemon, escaped processes too", async () => {
+    it("pauses at the deadline without the daemon, escaped processes too, and kills them after too long", async () => {
       const other = { ...harness.newPart(), id: "13.1" };
-      const inner = "trap '' TERM; echo escaped=$$; while :; do sleep 0.1; done";
-      const script = `setsid sh -c "${inner.replaceAll("$", "\\$")}" & trap '' TERM; sleep 0.2; echo ready; while :; do sleep 0.1; done`;
-      const command = { ...harness.shellCommand("task-0", script), termGraceMs: 300 };
+      const count = (name: string): string => `while :; do echo >>${name}; sleep 0.02; done`;
+      const { cgroup } = harness.executor.capabilities;
+      const leave = cgroup.kind === "none" ? "" : `echo 0 >${shimsCgroup(cgroup.base)}/cgroup.procs`;
+      writeFileSync(join(harness.root, "escape"), `${leave}\necho escaped=$$; ${count("escaped")}`);
+      const script = `(setsid sh escape &); sleep 0.2; echo ready; ${count("own")}`;
+      const command = { ...harness.shellCommand("task-0", script), pauseMsMax: 5_000 };
       const daemon = await harness.otherDaemon(other, command, harness.bootClockMs() + 60_000);
-      const deadlineMs = harness.bootClockMs() + 2_000;
-      await harness.executor.setDeadline(other, deadlineMs, { allowEarlier: true });
       daemon.kill("SIGKILL");
       const escaped = harness.printed(command, "escaped");
-      expect(liveProcess(escaped)).toBeDefined();
-      await harness.pass(deadlineMs - 100 - harness.bootClockMs());
-      expect(liveProcess(escaped)).toBeDefined();
-      await until(() => liveProcess(escaped) === undefined, 2_000);
+      const counts = (): readonly number[] =>
+        ["own", "escaped"].map((name) => statSync(join(harness.root, name)).size);
+
+      await harness.executor.setDeadline(other, harness.bootClockMs() + 1_000, { allowEarlier: true });
+      await harness.pass(1_000 + KILL_MS_MAX);
+      const paused = counts();
+      await harness.pass(500);
+      expect(counts()).toEqual(paused);
+      await harness.executor.setDeadline(other, harness.bootClockMs() + 2_500);
+      await until(() => counts().every((lines, nth) => lines > (paused[nth] ?? 0)));
+
       expect(await harness.executor.wait(other, "task-0")).toMatchObject({ code: 137, endedBy: "deadline" });
+      await until(() => liveProcess(escaped) === undefined);
     });
 
     it("lets a fresh executor adopt its commands after the daemon was killed", async () => {

@@ -141,7 +141,9 @@ export class Checkpoints implements JobCheckpoints {
       if (place.isShared) return await this.#shared.finish(place);
       const hasSucceeded = entry.exits.every(({ code, endedBy }) => code === 0 && endedBy === "itself");
       if (!hasSnapshots(entry)) return await steps.finish(entry, hasSucceeded);
-      if (entry.kind === "started") await this.#awaitLastSnapshot(place);
+      // Ranks that were killed during a pause may have a successor, which has chosen its checkpoint.
+      const isGivenUp = entry.exits.some(({ endedBy }) => endedBy === "deadline");
+      if (entry.kind === "started" && !isGivenUp) await this.#awaitLastSnapshot(place);
       this.#close(attempt);
       const trees = await transfers.trees();
       await transfers.remove(trees.filter((name) => name.startsWith(`${attempt}.`)));

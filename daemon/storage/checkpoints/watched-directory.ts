@@ -6,7 +6,7 @@ import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { CallContext } from "../worker-calls.ts";
 import { WorkerProcess } from "../worker-process.ts";
-import type { Capture, CaptureRequest } from "./checkpoint-directory.ts";
+import type { Capture, CaptureRequest, Observation } from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import { haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
 
@@ -17,16 +17,18 @@ const STOP_SPREAD_MS = 5_000;
 export class WatchedDirectory {
   readonly entry: AssignedEntry;
   readonly #directory: WorkerDirectory;
+  readonly #runningMs: () => number;
   readonly #worker = new WorkerProcess<typeof calls>("checkpoint");
   #stop: Promise<{ readonly at: number; readonly wasQuiet: boolean }> | null = null;
   #ranks: NodeObservation["ranks"] = "running";
   #cutOffAt: number | null = null;
   #endsAt: number | null = null;
 
-  constructor({ entry, folder, mark, attemptDir, user }: CheckpointLocation, store: string) {
+  constructor({ entry, folder, mark, attemptDir, user, runningMs }: CheckpointLocation, store: string) {
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;
+    this.#runningMs = runningMs;
     const own = {
       attempt: entryKey(entry),
       node: entry.partIndex,
@@ -46,7 +48,7 @@ export class WatchedDirectory {
 
   async observe(): Promise<NodeObservation> {
     const ranks = this.#ranks;
-    const seen = await this.#worker.call("observe", { ...this.#directory, isFresh: ranks !== "running" });
+    const seen = await this.#look(ranks !== "running");
     return { ...seen, ranks, cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt };
   }
 
@@ -60,16 +62,14 @@ export class WatchedDirectory {
 
   /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
   async settle(): Promise<void> {
-    const { quietMs } = await this.#worker.call("observe", { ...this.#directory, isFresh: true });
+    const { quietMs } = await this.#look(true);
     await sleep(Math.max(0, SHORT_QUIET_MS - quietMs));
   }
 
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off. */
   async stopping(): Promise<void> {
     const look = async (at: number): Promise<{ readonly at: number; readonly wasQuiet: boolean }> => {
-      const seen = await this.#worker
-        .call("observe", { ...this.#directory, isFresh: true })
-        .catch(() => null);
+      const seen = await this.#look(true).catch(() => null);
       const wasQuiet = (seen?.quietMs ?? 0) - (performance.now() - at) >= SHORT_QUIET_MS / 2;
       if (!wasQuiet) this.#cutOffAt = at;
       return { at, wasQuiet };
@@ -86,11 +86,17 @@ export class WatchedDirectory {
     this.#ranks = haveExited ? "exited" : "killed";
     this.#cutOffAt = haveExited ? null : (this.#cutOffAt ?? now);
     // Without an order of the leader, the other nodes go on until this one has reported.
-    const isAlone = exits.some(({ endedBy }) => endedBy === "deadline" || endedBy === "shim-lost");
+    const isAlone = exits.some(({ endedBy }) => endedBy === "shim-lost");
     this.#endsAt = isAlone ? now : (stop?.at ?? now) + stopGraceMs(spec) + STOP_SPREAD_MS;
   }
 
   close(): void {
     this.#worker.stop();
+  }
+
+  /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */
+  async #look(isFresh: boolean): Promise<Observation> {
+    const seen = await this.#worker.call("observe", { ...this.#directory, isFresh });
+    return { ...seen, quietMs: Math.min(seen.quietMs, this.#runningMs()) };
   }
 }

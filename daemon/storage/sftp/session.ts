@@ -2,9 +2,10 @@ import type { Socket } from "node:net";
 import { Duplex, type Readable, type Writable } from "node:stream";
 import type { FolderBytes__Output } from "../../../proto/gen/gpumesh/v1/FolderBytes.ts";
 import { Frames, NO_DATA } from "../../../transfer/frames.ts";
+import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
 
-/** A mount tries this long to resume its session. Programs that use the folder wait meanwhile. */
-export const RESUME_MS_MAX = 15_000;
+/** A session waits this long for its next connection, as a paused job does for its node. Programs that use the folder wait too. */
+export const RESUME_MS_MAX = PAUSE_MS_MAX;
 
 type Message = Omit<FolderBytes__Output, "open">;
 type Connection = Readable & { write(message: Message): boolean; end(): unknown };

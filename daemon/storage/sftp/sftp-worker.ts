@@ -3,8 +3,7 @@ import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { messagesOn, RESUME_MS_MAX, SftpSession } from "./session.ts";
 
-/** The other node may notice a broken connection later than this one. */
-const DETACHED_MS_MAX = 2 * RESUME_MS_MAX;
+const FIRST_CONNECTION_MS_MAX = 30_000;
 
 export interface SftpServer {
   /** The folder and the name of the socket at which daemons attach connections. */
@@ -26,13 +25,13 @@ export const calls = {
     const server = spawn(command, words, { cwd, env, stdio: ["pipe", "pipe", "ignore"] });
     const session = new SftpSession(server);
     const expireIn = (ms: number): NodeJS.Timeout => setTimeout(() => server.kill(), ms);
-    let expiry = expireIn(DETACHED_MS_MAX);
+    let expiry = expireIn(FIRST_CONNECTION_MS_MAX);
     let attached: Socket | undefined;
     const listener = createServer((socket) => {
       clearTimeout(expiry);
       attached?.destroy();
       attached = socket.on("close", () => {
-        if (attached === socket) expiry = expireIn(session.isResumable ? DETACHED_MS_MAX : 0);
+        if (attached === socket) expiry = expireIn(session.isResumable ? RESUME_MS_MAX : 0);
       });
       session.attach(messagesOn(socket));
     }).listen({ path: name });

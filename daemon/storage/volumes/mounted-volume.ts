@@ -195,8 +195,6 @@ export class MountedVolume {
       env: { PATH: adminPath, HOME: place.cache, ...proxies() },
       secrets: { ...secrets, GPUMESH_VOLUME_FILE: file },
       cwd: "/",
-      // It serves the ranks to their last moment.
-      termGraceMs: 0,
       stdoutPath: log,
       stderrPath: log,
     });
@@ -226,7 +224,7 @@ export class MountedVolume {
     const { signal } = this.#watching;
     this.#isWatched = true;
     const exit = await executor.wait(part, name, signal).catch(() => null);
-    // Its lease is over, so the job is too.
+    // The attempt is over.
     if (exit === null || signal.aborted || exit.endedBy === "deadline" || exit.endedBy === "stopped") {
       this.#isWatched = false;
       return;

@@ -5,7 +5,7 @@ import type { Logger } from "../../../runtime/logger.ts";
 import type { PartVolumes, VolumeMounts } from "../../agent/part/hooks/volumes.ts";
 import { readyUnless, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { isOfPool } from "../../../scheduler/model/job/volume.ts";
-import { ExecutorError, type Executor, type PartHandle } from "../../executor/executor.ts";
+import { setDeadlineIfOpen, type Executor, type PartHandle } from "../../executor/executor.ts";
 import { runAs } from "../../executor/run-as.ts";
 import { mayEnter } from "../may-enter.ts";
 import { keepOutputs, makeTarget } from "./keep-outputs.ts";
@@ -70,11 +70,12 @@ export class Volumes implements VolumeMounts {
     return { kind: "refused", reason: outage, outage: "storage" };
   }
 
-  async extend({ part }: PartVolumes, deadlineMs: number): Promise<void> {
-    await this.#options.executor.setDeadline(this.#handleOf(part), deadlineMs).catch((error: unknown) => {
-      // Its volumes are not mounted yet.
-      if (!(error instanceof ExecutorError && error.code === "part-not-open")) throw error;
-    });
+  async setDeadline({ part }: PartVolumes, deadlineMs: number): Promise<void> {
+    await setDeadlineIfOpen(this.#options.executor, this.#handleOf(part), deadlineMs);
+  }
+
+  async kill({ part }: PartVolumes): Promise<void> {
+    await this.#options.executor.endPart(this.#handleOf(part), 0);
   }
 
   activity({ part }: PartVolumes): string | null {

@@ -49,6 +49,7 @@ import {
 import { resumeShape } from "./resume-schema.ts";
 import { volumes } from "../volumes/volume-schema.ts";
 import { launch, TOOLKIT_NAMES, toolkitShape } from "./toolkit-schema.ts";
+import { NODE_TIMEOUT_SECONDS_MAX } from "../../model/job/pause.ts";
 
 /**
  * The single definition of what a job file may contain: checks, types, faults and the JSON Schema for editors come
@@ -355,6 +356,18 @@ const nativeOnlyShape = {
     .enum(NODE_LOSS_RULES, NODE_LOSS_RULES.join(", "))
     .describe(
       "The rule for a running job that loses a node. Default: restart; wait in a mesh of two nodes. See docs/jobs/retries.md.",
+    )
+    .optional(),
+  nodeTimeout: z
+    .preprocess(
+      (value) => (value === 0 || value === "0" ? "0s" : value),
+      readable(
+        (text) => (Number(durationSeconds(text)) <= NODE_TIMEOUT_SECONDS_MAX ? durationSeconds(text) : null),
+        (text) => (durationSeconds(text) === null ? durationAllowed(text) : "at most 1h"),
+      ),
+    )
+    .describe(
+      "How long the job stays paused for a lost node at the most, up to 1h. Default: the mesh's setting, or 5m, and 30s on spot nodes. See docs/jobs/retries.md.",
     )
     .optional(),
 };

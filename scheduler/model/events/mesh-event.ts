@@ -35,6 +35,8 @@ export const EVENT_KINDS = [
   "job.submitted",
   "job.starting",
   "job.running",
+  "job.paused",
+  "job.resumed",
   "job.hung",
   "job.requeued",
   "job.succeeded",

@@ -282,6 +282,8 @@ export const jobSpec = z.object({
   moveUpAfterSeconds: count.exactOptional(),
   /** The grace period, as the text of a duration; absent for 30 s. */
   stopGrace: name.exactOptional(),
+  /** As written; see `nodeTimeoutMs`. Only from format 4 on. */
+  nodeTimeout: name.exactOptional(),
   /** A command line that each node runs before SIGTERM, when a running attempt must leave its nodes. Format 3. */
   onPreempt: text.exactOptional(),
   /** The job saves its work in time after SIGTERM, so preempting it loses little. */

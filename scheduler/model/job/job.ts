@@ -76,9 +76,9 @@ export type ExitCodeRule =
   | { readonly kind: "except"; readonly codes: readonly number[] };
 
 /**
- * What happens to a running attempt that loses a node. `restart`: it ends, and another attempt starts elsewhere.
- * `fail`: it ends, and the job has failed. `wait`: it goes on until the node is proven dead, so its ranks are never
- * fenced.
+ * What happens to a running attempt that loses a node. `restart`: it pauses, and if the node stays away, another attempt
+ * starts elsewhere. `fail`: the same, but then the job has failed. `wait`: it goes on until the node is proven dead, so its
+ * ranks are never fenced.
  */
 export const NODE_LOSS_RULES = ["restart", "wait", "fail"] as const;
 export type NodeLossRule = (typeof NODE_LOSS_RULES)[number];
@@ -127,7 +127,7 @@ export interface ReportedExit {
   readonly command: string;
   /** As a shell gives it: 128 + signal, 127 not found, 126 not executable. */
   readonly code: number;
-  /** What ended it: itself, an order to stop, the lease's deadline, or the loss of its shim. */
+  /** What ended it: itself, an order to stop, a pause from which it never resumed, or the loss of its shim. */
   readonly endedBy: "itself" | "stopped" | "deadline" | "shim-lost";
   readonly reason: string | null;
   /** Only for the task of a map. */
@@ -164,6 +164,8 @@ export interface Part {
   readonly gpuIndexes?: readonly number[];
   readonly slots: number;
   readonly progress: PartProgress;
+  /** Set while the part is paused on a lost node: how long the leader waits for that node. From format 4 on. */
+  readonly waitMs?: number;
 }
 
 /** Values for the launch that the leader chooses, because nothing else determines them. */
@@ -200,6 +202,20 @@ export interface Attempt {
   readonly survey?: NetworkSurvey;
   /** The interfaces that its ranks use, one for each part; absent if they are the parts' own `network`. */
   readonly interfaces?: readonly GangInterface[];
+  /** Absent while none of its nodes has been away, and before format 4. */
+  readonly absences?: Absences;
+}
+
+/** What the absences of its nodes mean for an attempt. Instants are Unix ms. */
+export interface Absences {
+  /** When the present pause began; absent if no part is paused. */
+  readonly pausedAt?: number;
+  /** The sum of the pauses that are over, which does not count against the time limit. */
+  readonly pausedMs: number;
+  /** When the newest of those pauses ended; absent for none. */
+  readonly resumedAt?: number;
+  /** Until then a rank may fail because a node was away, so a failure uses no retry. */
+  readonly excusedUntil: number;
 }
 
 /** What happens to the job once every part of the attempt is proven gone. */

@@ -1,13 +1,18 @@
 import { durationSeconds } from "../text/duration.ts";
 import { NOTICE_MS, type JobRecord, type JobSpec } from "./job.ts";
 
-/** Until when the job's attempt may run (Unix ms); null without a limit, or without an attempt that could reach it. */
+/**
+ * Until when the job's attempt may run (Unix ms); null without a limit, or without an attempt that could reach it. A pause
+ * does not count against the time limit.
+ */
 export function runsUntil({
   state,
   spec: { maxRunSeconds = Infinity, deadline = Infinity },
 }: JobRecord): number | null {
   if (state.kind !== "starting" && state.kind !== "running") return null;
-  const limit = state.kind === "running" ? state.startedAt + maxRunSeconds * 1_000 : Infinity;
+  const { pausedAt, pausedMs = 0 } = state.attempt.absences ?? {};
+  const isCounting = state.kind === "running" && pausedAt === undefined;
+  const limit = isCounting ? state.startedAt + pausedMs + maxRunSeconds * 1_000 : Infinity;
   const until = Math.min(limit, deadline);
   return until === Infinity ? null : until;
 }
@@ -48,7 +53,9 @@ export function stopsAt(job: JobRecord): number | null {
 export function movesUpFrom({ state, spec }: JobRecord): number | null {
   const { alternative, deadline, moveUpAfterSeconds } = spec;
   const stays = alternative === undefined || moveUpAfterSeconds === undefined || deadline !== undefined;
-  return stays || state.kind !== "running" ? null : state.startedAt + moveUpAfterSeconds * 1_000;
+  if (stays || state.kind !== "running") return null;
+  // Paused ranks could not save their work.
+  return state.attempt.absences?.pausedAt === undefined ? state.startedAt + moveUpAfterSeconds * 1_000 : null;
 }
 
 /**

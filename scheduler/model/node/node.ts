@@ -131,6 +131,8 @@ export type NodeState =
       readonly reason: string;
       /** An operator has confirmed that the machine is off; else it may still run and only be out of reach. */
       readonly dead: boolean;
+      /** How long leaders had waited for the node at `at` (Unix ms). Absent for 0 at `since`. From format 4 on. */
+      readonly waited?: { readonly ms: number; readonly at: number };
     };
 
 /** Why a node takes no new work, although its ranks may still run. */

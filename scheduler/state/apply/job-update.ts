@@ -74,9 +74,12 @@ function whyFixed(
 /** Why the updated job or array would be ended for lack of time; null if it would not. */
 function whyOutOfTime(one: JobRecord | JobArray, at: number): string | null {
   const { id, spec } = one;
-  const startedAt = "state" in one && one.state.kind === "running" ? one.state.startedAt : null;
-  if (startedAt !== null && startedAt + (spec.maxRunSeconds ?? Infinity) * 1_000 <= at)
-    return `job ${id} has already run for ${Math.floor((at - startedAt) / 1_000)} s; give a longer time limit, or end it: gpumesh job cancel ${id}`;
+  const running = "state" in one && one.state.kind === "running" ? one.state : null;
+  const startedAt = running?.startedAt ?? null;
+  const { pausedAt = at, pausedMs = 0 } = running?.attempt.absences ?? {};
+  const ranMs = pausedAt - (startedAt ?? at) - pausedMs;
+  if (startedAt !== null && (spec.maxRunSeconds ?? Infinity) * 1_000 <= ranMs)
+    return `job ${id} has already run for ${Math.floor(ranMs / 1_000)} s; give a longer time limit, or end it: gpumesh job cancel ${id}`;
   return (startsBefore(one) ?? Infinity) <= (startedAt ?? Math.max(at, spec.begin ?? 0))
     ? `job ${id} could not end by its deadline, ${formatInstant(spec.deadline ?? 0)}; give a shorter time limit or an earlier begin time`
     : null;

@@ -1,4 +1,11 @@
-import type { ApplyResult, ConfirmDead, ExpireNode, NoteSilence, RegisterNode } from "../../model/command.ts";
+import type {
+  ApplyResult,
+  ConfirmDead,
+  ExpireNode,
+  NoteSilence,
+  NoteWait,
+  RegisterNode,
+} from "../../model/command.ts";
 import { WHY_OUTDATED } from "../../model/format.ts";
 import { session, type NodeId, type Session } from "../../model/ids.ts";
 import { whyLeftBehind } from "../../model/node/left-behind.ts";
@@ -7,7 +14,7 @@ import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../.
 import { withPoolReadiness } from "./pool.ts";
 import { formatOf, raiseFormat } from "../format.ts";
 import { withGpuHistory } from "../nodes/gpu-history.ts";
-import { keepParts, loseGpus, loseParts, type LossProof } from "../nodes/node-loss.ts";
+import { endWaits, loseGpus, loseParts, resumeParts, type LossProof } from "../nodes/node-loss.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -19,7 +26,7 @@ import { readmitNode } from "./mesh.ts";
  * that everything of the old session is dead. Its parts are then lost at once, without waiting for the lease.
  */
 export function registerNode(state: State, command: RegisterNode, index: number): ApplyResult {
-  const { facts, at, readmitAs } = command;
+  const { facts, at, readmitAs, absentMs = 0 } = command;
   const isOutdated = (facts.format ?? 0) < formatOf(state);
   if (readmitAs !== undefined && !isOutdated) readmitNode(state, facts.id, readmitAs, at);
   const node = state.nodes.get(facts.id);
@@ -49,22 +56,24 @@ export function registerNode(state: State, command: RegisterNode, index: number)
     });
     state.putNode(told);
     raiseFormat(state, at);
+    if (absentMs > 0) resumeParts(state, told, at, absentMs);
     loseGpus(state, told, at);
     return { kind: "node", number: node.number, session: node.session };
   }
 
   const opened = session(index);
-  if (isSameBoot) keepParts(state, node, opened, at);
+  const returned = withPoolReadiness(state.mesh?.pools, {
+    ...known,
+    facts,
+    session: opened,
+    placeable: node.placeable + 1,
+    state: { kind: "ready", since: at, silence: null },
+  });
+  if (isSameBoot) resumeParts(state, returned, at, Math.max(absentMs, at - node.state.since));
   else loseParts(state, node, at, "the machine was rebooted", "dead");
-  state.putNode(
-    withPoolReadiness(state.mesh?.pools, {
-      ...known,
-      facts,
-      session: opened,
-      placeable: node.placeable + 1,
-      state: { kind: "ready", since: at, silence: null },
-    }),
-  );
+  state.putNode(returned);
+  // A GPU may have failed while its parts were paused.
+  if (formatOf(state) >= 4) loseGpus(state, returned, at);
   raiseFormat(state, at);
   return { kind: "node", number: node.number, session: opened };
 }
@@ -79,11 +88,21 @@ export function noteSilence(state: State, command: NoteSilence): ApplyResult {
   return APPLIED;
 }
 
-/** Ends the named session. Everything that ran under its lease is proven dead. */
+/** Ends the named session. Nothing that ran under its lease runs now. */
 export function expireNode(state: State, command: ExpireNode): ApplyResult {
   const node = readyNode(state, command);
   if (typeof node === "string") return stale(node);
   lose(state, node, command, "fenced");
+  return APPLIED;
+}
+
+/** Stale once the node is back: its parts have resumed, and only a new expiry proves again that they do not run. */
+export function noteWait(state: State, { node: id, session: expired, waitedMs, at }: NoteWait): ApplyResult {
+  const node = state.nodes.get(id);
+  if (node?.state.kind !== "lost" || node.session !== expired)
+    return stale(`node ${id} is not lost in session ${expired}`);
+  state.putNode({ ...node, state: { ...node.state, waited: { ms: waitedMs, at } } });
+  endWaits(state, node, at, node.state.reason, waitedMs);
   return APPLIED;
 }
 

@@ -129,14 +129,15 @@ export function startGang(state: State, command: StartGang): ApplyResult {
 }
 
 /**
- * If two nodes lose touch with each other, neither can tell which one is cut off. So in a mesh of two, neither ends
- * the other's work.
+ * If two nodes lose touch with each other, neither can tell which one is cut off. So in a mesh of two, neither stops the
+ * other's work. But beside a dedicated node, it is the spot node that goes away.
  */
 function lossRuleOfMesh(state: State): NodeLossRule {
   const members = [...state.nodes.values()].filter(
     ({ facts, leftBehindAt, leaving }) => facts !== null && leftBehindAt === null && leaving === undefined,
   );
-  return members.length === 2 ? "wait" : "restart";
+  const areAlike = formatOf(state) < 4 || members[0]?.facts?.spot === members[1]?.facts?.spot;
+  return members.length === 2 && areAlike ? "wait" : "restart";
 }
 
 /** The part to commit, or the first fact of the plan that is not true. */

@@ -12,10 +12,12 @@ export const VOTER_REPLACE_AFTER_MS_DEFAULT = 5 * 60_000;
 export function configureMesh(state: State, command: ConfigureMesh): ApplyResult {
   return once(state, command.requestId, () => {
     if (state.mesh === null) return refused("not-found", "this mesh is not initialised yet");
-    const { voterReplaceAfterMs, votersMax } = state.mesh;
-    const { userIsolation, at } = command;
+    const { nodeTimeoutMs: present = null, ...others } = state.mesh;
+    const { voterReplaceAfterMs, votersMax } = others;
+    const { userIsolation, at, nodeTimeoutMs = present } = command;
     const mesh = {
-      ...state.mesh,
+      ...others,
+      ...(nodeTimeoutMs !== null && { nodeTimeoutMs }),
       voterReplaceAfterMs: command.voterReplaceAfterMs ?? voterReplaceAfterMs,
       votersMax: command.votersMax ?? votersMax,
       ...(userIsolation !== undefined && { userIsolation }),

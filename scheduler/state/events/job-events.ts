@@ -5,6 +5,7 @@ import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
+import { pauseStatus } from "../pause-status.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;
@@ -17,7 +18,7 @@ export function eventOfJob(
   before: JobRecord | undefined,
   job: JobRecord,
 ): Happening | null {
-  const [kind, what] = describeChange(before, job);
+  const [kind, what] = describePause(view, before, job) ?? describeChange(before, job);
   if (kind === null) return null;
   const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
   const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
@@ -59,6 +60,23 @@ export function eventOfArray(before: JobArray | undefined, array: JobArray): Hap
     user: submittedBy,
     text,
   };
+}
+
+/** Null unless the job was paused or has resumed. A leader learns of a pause without a quorum only when that is over. */
+function describePause(
+  view: Pick<StateView, "nodes">,
+  before: JobRecord | undefined,
+  job: JobRecord,
+): readonly [EventKind, string] | null {
+  const [old, now] = [before && activeAttempt(before)?.absences, activeAttempt(job)?.absences];
+  if (now === undefined) return null;
+  const pause = old?.pausedAt === undefined ? pauseStatus(view, job) : null;
+  if (pause !== null) return ["job.paused", `is ${pause.summary}`];
+  const seconds = Math.round((now.pausedMs - (old?.pausedMs ?? 0)) / 1_000);
+  const hasResumed = now.pausedAt === undefined && (seconds > 0 || old?.pausedAt !== undefined);
+  return hasResumed && job.state.kind === "running"
+    ? ["job.resumed", `resumes after a pause of ${seconds} s`]
+    : null;
 }
 
 function describeChange(before: JobRecord | undefined, job: JobRecord): readonly [EventKind | null, string] {

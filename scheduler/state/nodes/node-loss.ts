@@ -1,6 +1,5 @@
-import type { Session } from "../../model/ids.ts";
 import type { Gpu } from "../../model/node/inventory.ts";
-import type { JobRecord, Outcome, Part } from "../../model/job/job.ts";
+import type { JobRecord, Part } from "../../model/job/job.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import {
   hasStarted,
@@ -15,18 +14,19 @@ import {
 import { formatOf } from "../format.ts";
 import { partToBlame } from "../outcome.ts";
 import { gpuFailure } from "./gpu-failure.ts";
-import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "../interruption.ts";
+import { afterNodeLoss, interrupted } from "../interruption.ts";
+import { afterReturn, replicatesOutputs, waitMsFor, withPausedPart } from "../pause.ts";
 import type { State } from "../state.ts";
 
 /**
- * What is proven about the processes on a lost node. `fenced`: its lease ran out, which ended everything that ran
+ * What is proven about the processes on a lost node. `fenced`: its lease ran out, so nothing runs that ran
  * under a lease. `dead`: the machine is gone or was rebooted, so nothing from before runs there.
  */
 export type LossProof = "fenced" | "dead";
 
 /**
- * Marks all parts on the node as lost that are proven to run no more, and ends their gangs by the rule of the
- * attempt. A part that is never fenced stays as it is until the node returns or is proven dead.
+ * Decides about all parts on a node that is lost. A part that is fenced is paused if the leader waits for it, and else lost.
+ * A part that is never fenced stays as it is until the node returns or is proven dead.
  */
 export function loseParts(
   state: State,
@@ -35,21 +35,40 @@ export function loseParts(
   reason: string,
   proof: LossProof,
 ): void {
-  for (const { job, current, part } of partsOn(state, node)) {
+  for (const placed of partsOn(state, node)) {
+    const { job, current, part } = placed;
     if (proof === "fenced" && isNeverFenced(current)) continue;
-    const attempt = withProgress(current.attempt, part, { kind: "lost", reason });
-    const next =
-      current.kind === "terminating" &&
-      !mayHaveCausedFailure(state, job, current, part) &&
-      !losesOutputs(state, job, current.outcome)
-        ? withAttempt(current, attempt)
-        : terminating(
-            current,
-            attempt,
-            outcomeOfLoss(job, current, at, `node ${node.id} was lost: ${reason}`),
-          );
-    settle(state, job, next, at);
+    const waitMs = proof === "fenced" ? waitMsFor(state, job, current, node, at) : 0;
+    if (waitMs === 0) losePart(state, placed, at, reason);
+    else settle(state, job, withAttempt(current, withPausedPart(current.attempt, part, waitMs, at)), at);
   }
+}
+
+/** Gives up the paused parts on a lost node for which the leader has waited long enough. */
+export function endWaits(state: State, node: NodeRecord, at: number, reason: string, waitedMs: number): void {
+  for (const placed of partsOn(state, node)) {
+    const { waitMs = Infinity } = placed.part;
+    if (waitMs <= waitedMs)
+      losePart(
+        state,
+        placed,
+        at,
+        `${reason}, and it did not return within ${Math.ceil(waitMs / 1_000)} s more`,
+      );
+  }
+}
+
+/** Marks a part as lost that is proven to run no more, and ends its gang by the rule of the attempt. */
+function losePart(state: State, { job, current, part }: PlacedPart, at: number, reason: string): void {
+  const attempt = withProgress(current.attempt, part, { kind: "lost", reason });
+  const keepsOutcome =
+    current.kind === "terminating" &&
+    !mayHaveCausedFailure(state, job, current, part) &&
+    !(formatOf(state) >= 3 && current.outcome.kind === "succeed" && replicatesOutputs(job.spec));
+  const next = keepsOutcome
+    ? withAttempt(current, attempt)
+    : terminating(current, attempt, afterNodeLoss(job, current, at, part.node, reason));
+  settle(state, job, next, at);
 }
 
 /** Ends the gangs that have lost a GPU. Otherwise their other nodes would wait for it. */
@@ -63,23 +82,18 @@ export function loseGpus(state: State, node: NodeRecord, at: number): void {
   }
 }
 
-/** The node came back on the same boot. Parts that are never fenced continue there, in the new session. */
-export function keepParts(state: State, node: NodeRecord, opened: Session, at: number): void {
+/** The node is back on the same boot after `absentMs`. Its parts that are not lost continue, in its present session. */
+export function resumeParts(state: State, node: NodeRecord, at: number, absentMs: number): void {
   for (const { job, current, part } of partsOn(state, node)) {
-    const attempt = withPart(current.attempt, { ...part, session: opened });
-    settle(state, job, withAttempt(current, attempt), at);
+    const { waitMs: _, ...resumed } = { ...part, session: node.session };
+    const next = withAttempt(current, withPart(current.attempt, resumed));
+    settle(state, job, afterReturn(next, at, absentMs), at);
   }
 }
 
 /** True if ranks of the attempt may still run on a node that is lost. */
 export function isNeverFenced(current: ActiveState): boolean {
   return current.attempt.onNodeLost === "wait" && hasStarted(current);
-}
-
-/** A task of a map, or a job with `outputs.keep`, has succeeded only when its nodes have replicated its outputs. */
-function losesOutputs(state: State, { spec }: JobRecord, outcome: Outcome): boolean {
-  const replicates = spec.items !== undefined || (spec.outputs?.keep ?? 1) > 1;
-  return formatOf(state) >= 3 && replicates && outcome.kind === "succeed";
 }
 
 /** Ranks crash on the broken connection to a dead node seconds before that node is declared lost. */
@@ -96,18 +110,14 @@ function mayHaveCausedFailure(
   );
 }
 
-/** A gang that had not started has done no work yet, so it can always be tried again. */
-function outcomeOfLoss(job: JobRecord, current: ActiveState, at: number, reason: string): Outcome {
-  return current.attempt.onNodeLost === "fail" && hasStarted(current)
-    ? { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason }
-    : interrupted(job, at, reason);
+interface PlacedPart {
+  readonly job: JobRecord;
+  readonly current: ActiveState;
+  readonly part: Part;
 }
 
 /** The parts on this node that are not proven gone. */
-function partsOn(
-  state: State,
-  node: NodeRecord,
-): readonly { readonly job: JobRecord; readonly current: ActiveState; readonly part: Part }[] {
+function partsOn(state: State, node: NodeRecord): readonly PlacedPart[] {
   return state.allocationsOf(node.id).flatMap((allocation) => {
     const job = state.jobs.get(allocation.job);
     if (job === undefined || !("attempt" in job.state)) {

@@ -14,6 +14,7 @@ import {
   type Attempt,
   type JobRecord,
   type JobState,
+  type Part,
 } from "../../model/job/job.ts";
 import { rankCount } from "../../model/job/ranks.ts";
 import { runsUntil } from "../../model/job/time-limits.ts";
@@ -30,6 +31,7 @@ import { REFUSALS_MAX } from "../outcome.ts";
 import { preemptionCostOf } from "../planning/preemption-cost.ts";
 import type { StateView } from "../state-view.ts";
 import { freeCapacityOf } from "../planning/free-capacity.ts";
+import { isWorthWaiting } from "../pause.ts";
 
 /**
  * Throws with the name of the broken invariant unless all invariants of the state hold. The simulation uses the names
@@ -139,7 +141,8 @@ function checkAttempts(view: StateView, job: JobRecord): void {
 }
 
 /** The progress of the parts fits the state of the job. */
-function checkParts(view: StateView, job: JobRecord, { parts }: Attempt): void {
+function checkParts(view: StateView, job: JobRecord, { parts, absences }: Attempt): void {
+  const isPaused = ({ waitMs }: Part): boolean => waitMs !== undefined;
   const neverFenced = "attempt" in job.state && isNeverFenced(job.state);
   const where = `job ${job.id}`;
   const kinds = new Set(parts.map((part) => part.progress.kind));
@@ -162,9 +165,24 @@ function checkParts(view: StateView, job: JobRecord, { parts }: Attempt): void {
   }
   for (const part of parts.filter((candidate) => !isGone(candidate))) {
     const node = view.nodes.get(part.node);
-    const there = node?.session === part.session && (node.state.kind === "ready" || neverFenced);
+    const there =
+      node?.session === part.session && (node.state.kind === "ready" || neverFenced || isPaused(part));
     ensure(there, "J4 a part that may run is on its node's current session", `${where} on ${part.node}`);
   }
+  for (const { node } of parts.filter(isPaused)) {
+    const isAwaited = "attempt" in job.state && isWorthWaiting(job, job.state) && !neverFenced;
+    ensure(isAwaited, "only a healthy, fenced attempt is paused", where);
+    ensure(
+      view.nodes.get(node)?.state.kind === "lost",
+      "a paused part is on a lost node",
+      `${where} on ${node}`,
+    );
+  }
+  ensure(
+    parts.some(isPaused) === (absences?.pausedAt !== undefined),
+    "a pause lasts as long as a part is paused",
+    where,
+  );
 }
 
 function checkGang(view: StateView, job: JobRecord): void {

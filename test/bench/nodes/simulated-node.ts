@@ -32,12 +32,13 @@ export class SimulatedNode {
       facts: () => facts,
       statuses: () => [],
       activities: () => ({}),
+      absentMs: () => 0,
       onOrder: () => undefined,
       onLeftBehind: (reason) => first.reject(new Error(`${self} is refused: ${reason}`)),
       onWelcome: () => undefined,
       onLeaderClock: () => (this.term = this.#link.leader()?.term ?? 0),
-      onLease: (moved) => {
-        if (moved === "begun") this.#leasesBegun += 1;
+      onLease: () => {
+        this.#leasesBegun = this.#lease.number;
         first.resolve();
       },
       log: () => undefined,

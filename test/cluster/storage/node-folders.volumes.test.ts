@@ -163,20 +163,25 @@ it("a job waits for the node that serves its volume", async () => {
   await mesh.succeeded(id);
 });
 
-it("a program gets an error when the serving node stays away", async () => {
+it("a job that waits for a serving node that is gone can be cancelled", async () => {
   const server = mesh.daemon("n2");
   const commandLine =
-    'while ls "$GPUMESH_JOB_MOUNT_ROOT/team/context" >/dev/null; do sleep 0.1; done; echo lost';
+    'while ls "$GPUMESH_JOB_MOUNT_ROOT/team/context" >/dev/null; do echo found; sleep 0.1; done; echo lost';
   await mesh.client.drain([server.name]);
   const id = await mesh.submit({
     volumes: { team: `node://n2${mesh.dir}` },
     customToolkitSettings: { commandLine },
   });
   await mesh.inState(id, "running");
+  await mesh.until(async () => (await mesh.log(id)).includes("found"), "the folder");
   await server.killNode();
-  await mesh.client.wait(id);
-  expect(await mesh.log(id)).toBe("lost\n");
-  expect(await mesh.log(id, "stderr")).toContain("ls: ");
+  await mesh.until(
+    async () => (await mesh.client.nodes()).some(({ name, state }) => name === "n2" && state === "lost"),
+    "n2 to be lost",
+  );
+  expect(await mesh.client.job(id)).toMatchObject({ state: "running" });
+  await mesh.client.cancel(id);
+  await mesh.inState(id, "cancelled");
   await server.start();
 });
 

@@ -8,10 +8,10 @@ export const FAULT_MS_MAX = 20_000;
 /** The moments at which faults may strike. */
 export type Moment =
   /**
-   * A leader asks about a node that it does not hear, or is about to declare it lost; or the node got something to
-   * run.
+   * A leader asks about a node that it does not hear, or is about to declare it lost or to give up its parts; or
+   * the node got something to run.
    */
-  | { readonly kind: "question" | "expiry" | "placed"; readonly node: number }
+  | { readonly kind: "question" | "expiry" | "give-up" | "placed"; readonly node: number }
   /** The next witnesses have replaced the present ones. */
   | { readonly kind: "retired"; readonly node: null };
 

@@ -4,14 +4,14 @@ import { hashText } from "../random.ts";
 import { FAULT_MS_MAX } from "./faults.ts";
 import { FAULTS_END_MS, scenarioOf } from "./scenario.ts";
 import type { Scenario } from "./scenario.ts";
-import { DRIFT, KILL_MS, LEASE_MS, SLACK_MS } from "./times.ts";
+import { DRIFT, KILL_MS, LEASE_MS, NODE_TIMEOUT_MS_MAX, SLACK_MS } from "./times.ts";
 import { World } from "./world.ts";
 
 /**
  * The time from a loss until everything that fits runs, apart from the times in the rule: elections, a few questions,
  * and a gang's back-off.
  */
-const RECOVERY_MS = DRIFT * (LEASE_MS + KILL_MS) + SLACK_MS + 8_000;
+const RECOVERY_MS = DRIFT * (LEASE_MS + KILL_MS) + SLACK_MS + NODE_TIMEOUT_MS_MAX + 8_000;
 const LOOK_MS = 2_500;
 
 /** The rule of docs/internals/fencing.md by itself: a mesh with many faults, and then the loss of some machines for good. */
@@ -19,7 +19,7 @@ export const simulator = simulatorOf({
   script: "sim:fencing",
   scenarioOf,
   simulate: (scenario, print) => Promise.resolve(simulate(scenario, print)),
-  marks: ["dead", "expire", "leave", "retire"],
+  marks: ["dead", "expire", "give up", "leave", "retire", "thaw"],
 });
 
 function simulate(scenario: Scenario, print: (line: string) => void = () => {}): Outcome {

@@ -19,6 +19,8 @@ export class Leader {
   #waiting: { readonly round: number; readonly action: () => void }[] = [];
   /** Whether its last proposal is not committed yet. */
   #isWorking = false;
+  /** For each expired session with a paused part: since when this leader waits for its node. */
+  readonly #waitsSinceMs = new Map<number, number>();
   /** For each session, the number of the set of witnesses on which it relies. */
   readonly #relied = new Map<number, number>();
 
@@ -72,7 +74,7 @@ export class Leader {
       const present = this.#state ?? state;
       if (!isOpen(present, node, session) || this.#expiry.isExpiring(session)) return;
       reply({ kind: "acknowledged", session, set: this.#newestSet });
-      reply({ kind: "orders", session, orders: ordersFor(present, node) });
+      reply({ kind: "orders", session, index: present.index, orders: ordersFor(present, node) });
     });
   }
 
@@ -98,10 +100,24 @@ export class Leader {
     }
     if (this.#state === null) return;
     this.#expiry.look(this.#state);
+    this.#endWaits(this.#state);
     const step = this.#isWorking ? null : this.#nextStep(this.#state, id);
     if (step === null) return;
     this.#isWorking = true;
     this.propose(step, () => (this.#isWorking = false));
+  }
+
+  #endWaits({ jobs }: State): void {
+    const { machine, world } = this.#daemon;
+    for (const { node, session, isPaused, isOver } of jobs.flatMap(({ parts }) => parts)) {
+      if (isPaused !== true || isOver) continue;
+      const sinceMs = this.#waitsSinceMs.get(session) ?? machine.monotonicMs;
+      const isDue = machine.monotonicMs - sinceMs >= world.nodeTimeoutMs;
+      this.#waitsSinceMs.set(session, isDue ? Infinity : sinceMs);
+      if (!isDue) continue;
+      world.meet({ kind: "give-up", node });
+      this.propose({ kind: "give up", node, session });
+    }
   }
 
   /** A change of witnesses ends when no node relies on the present ones. Jobs begin when enough nodes are free. */

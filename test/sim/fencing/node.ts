@@ -29,7 +29,12 @@ export type Answer =
   | { readonly kind: "welcome" | "acknowledged"; readonly session: number; readonly set: WitnessSet }
   | { readonly kind: "session is over" }
   /** Everything that the leader wants this node to do. */
-  | { readonly kind: "orders"; readonly session: number; readonly orders: readonly Order[] };
+  | {
+      readonly kind: "orders";
+      readonly session: number;
+      readonly index: number;
+      readonly orders: readonly Order[];
+    };
 
 /** The newest attempt of a job on this node; on disk. */
 interface LocalPart {
@@ -91,7 +96,7 @@ export class Node {
       boot: machine.boot,
       session: this.#session,
       sentMs: this.#nowMs,
-      set: this.lease.relied.number,
+      set: this.#mayBeUnfenced && !this.#isOnlyWitness ? 0 : this.lease.relied.number,
       over: over.map(([job, { attempt }]) => ({ job, attempt })),
     };
     for (const voter of world.voters)
@@ -118,28 +123,50 @@ export class Node {
         this.lease.hearOf(answer.set, false);
         return this.#obey();
       case "orders":
-        this.#orders = answer;
+        // A stream keeps its messages in order.
+        if (answer.index >= (this.#orders?.index ?? 0)) this.#orders = answer;
         return this.#obey();
     }
   }
 
-  /** Ranks that have outlived their deadline get no new one. */
+  /** A rank that has outlived its deadline is paused, and gets no new one from a lease alone. */
   #moveDeadline(move: () => void): void {
-    if (this.lease.deadlineMs <= this.#nowMs) for (const part of this.#parts.values()) this.#end(part);
+    const ranks = [...this.#parts.values()].flatMap(({ rank, isEnding }) =>
+      rank === null || isEnding ? [] : rank,
+    );
+    const running = ranks.filter(({ deadlineMs }) => deadlineMs > this.#nowMs);
     move();
-    for (const { rank, isEnding } of this.#parts.values())
-      if (rank !== null && !isEnding) {
-        rank.deadlineMs = this.lease.deadlineMs;
-        rank.witnesses = this.lease.relied.members;
-      }
+    for (const rank of running) this.#giveLease(rank);
+  }
+
+  #giveLease(rank: Rank): void {
+    if (this.lease.deadlineMs <= this.#nowMs) return;
+    rank.deadlineMs = this.#isOnlyWitness ? Infinity : this.lease.deadlineMs;
+    rank.witnesses = this.lease.relied.members;
+  }
+
+  get #isOnlyWitness(): boolean {
+    const { members } = this.lease.relied;
+    return members.length === 1 && members[0] === this.#daemon.id;
+  }
+
+  get #mayBeUnfenced(): boolean {
+    return [...this.#parts.values()].some(
+      ({ rank }) => rank?.isAlive === true && rank.deadlineMs === Infinity,
+    );
   }
 
   #obey(): void {
     if (this.#orders === null || this.#orders.session !== this.#session) return;
-    for (const { job, attempt, kind } of this.#orders.orders) {
+    const { orders } = this.#orders;
+    // An attempt that the leader does not name was given up.
+    for (const [job, part] of this.#parts)
+      if (!orders.some((order) => order.job === job && order.attempt === part.attempt)) this.#end(part);
+    for (const { job, attempt, kind } of orders) {
       const known = this.#parts.get(job);
       if (known?.attempt === attempt) {
         if (kind === "end") this.#end(known);
+        else if (known.rank !== null && !known.isEnding) this.#giveLease(known.rank);
       } else if ((known?.attempt ?? 0) < attempt && [...this.#parts.values()].every(isOver)) {
         // An attempt that should already end never begins.
         if (kind === "end") this.#parts.set(job, { attempt, rank: null, isEnding: true });

@@ -100,6 +100,30 @@ export function plotOf(random: Random, size: number, startsAtMs: number): readon
     ],
     /** The leader can call the victim, but the victim cannot call the leader. */
     unheardCalls: () => [at(1, { ...unled, ways: "calls" })],
+    /** The lead moves while the victim is declared lost, and the victim returns to the next leader. */
+    inheritedExpiry: () => [
+      at(1, isolated),
+      on("expiry", { kind: "slow disks", ms: ms(2_000, 6_000) }, { kind: "shift" }, { kind: "mend" }),
+    ],
+    /** The victim returns while the end of its wait is being committed. */
+    lateGiveUp: () => [
+      at(1, isolated),
+      on("give-up", { kind: "slow disks", ms: ms(3_000, 8_000) }, { kind: "mend" }),
+    ],
+    /** The victim returns and resumes. Then another machine reboots, which may break its gang. */
+    resumes: () => [
+      at(1, { ...isolated, ms: ms(10_000, 12_000) }),
+      at(15_000, { kind: "power", whom: random.pick(ids), ms: 1, toldAfterMs: null }),
+    ],
+    /** A machine is the only witness for a while. It is cut off once others are witnesses again. */
+    onlyWitness: () => {
+      const only = random.pick(ids);
+      return [
+        at(1, { kind: "witnesses", members: [only] }),
+        at(5_000, { kind: "witnesses", members: ids }),
+        at(ms(5_000, 9_000), { ...isolated, whom: only, ms: 12_000 }),
+      ];
+    },
     /** One of the other machines stops being a witness, then leaves the mesh. */
     leaves: () => [
       at(1, { kind: "witnesses", members: ids.slice(0, -1) }),

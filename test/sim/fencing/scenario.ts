@@ -2,7 +2,7 @@ import { Random } from "../random.ts";
 import type { Fault } from "./faults.ts";
 import { FAULT_MS_MAX } from "./faults.ts";
 import { plotOf } from "./plots.ts";
-import { DRIFT } from "./times.ts";
+import { DRIFT, NODE_TIMEOUT_MS_MAX } from "./times.ts";
 
 const PLOTS = 3;
 const PLOT_INTERVAL_MS = FAULT_MS_MAX + 6_000;
@@ -21,6 +21,8 @@ export interface Scenario {
   /** The number of nodes of each job. */
   readonly jobs: readonly number[];
   readonly delayMs: number;
+  /** How long a leader waits for a lost node. */
+  readonly nodeTimeoutMs: number;
   readonly faults: readonly Fault[];
 }
 
@@ -38,6 +40,7 @@ export function scenarioOf(seed: number): Scenario {
     faults: Array.from({ length: PLOTS }, (_, nth) =>
       plotOf(random, size, FIRST_PLOT_MS + nth * PLOT_INTERVAL_MS),
     ).flat(),
+    nodeTimeoutMs: random.pick([0, 0, 2_000, NODE_TIMEOUT_MS_MAX]),
   };
 }
 

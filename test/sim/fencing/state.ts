@@ -32,11 +32,13 @@ export interface PlacedPart {
   readonly node: number;
   readonly session: number;
   readonly isOver: boolean;
+  /** Its session has expired, and the leader waits for its node. */
+  readonly isPaused?: boolean;
 }
 
 export type Command =
   | { readonly kind: "register" | "dead"; readonly node: number; readonly boot: number }
-  | { readonly kind: "expire"; readonly node: number; readonly session: number }
+  | { readonly kind: "expire" | "give up"; readonly node: number; readonly session: number }
   | {
       readonly kind: "place";
       readonly job: number;
@@ -60,17 +62,28 @@ function change(state: State, command: Command): State {
       // A message from an earlier boot may arrive late.
       if (known !== undefined && boot < known.boot) return state;
       if (known?.kind === "ready" && known.boot === boot) return state;
-      return endParts(state, node, { kind: "ready", session: state.index + 1, boot });
+      const session = state.index + 1;
+      const resume = (part: PlacedPart): PlacedPart => ({ ...part, session, isPaused: false });
+      const isSameBoot = known?.kind === "lost" && known.boot === boot;
+      return changeParts(state, node, { kind: "ready", session, boot }, isSameBoot ? resume : end);
     }
     case "expire": {
       const known = state.nodes.get(command.node);
       if (known?.kind !== "ready" || known.session !== command.session) return state;
-      return endParts(state, command.node, { ...known, kind: "lost" });
+      return changeParts(state, command.node, { ...known, kind: "lost" }, (part) => ({
+        ...part,
+        isPaused: true,
+      }));
+    }
+    case "give up": {
+      const lost = state.nodes.get(command.node);
+      if (lost?.kind !== "lost" || lost.session !== command.session) return state;
+      return changeParts(state, command.node, lost, end);
     }
     case "dead": {
       const known = state.nodes.get(command.node);
       if (known?.boot !== command.boot) return state;
-      return endParts(state, command.node, { ...known, kind: "dead" });
+      return changeParts(state, command.node, { ...known, kind: "dead" }, end);
     }
     case "place": {
       const { job: id, attempt, parts } = command;
@@ -83,7 +96,7 @@ function change(state: State, command: Command): State {
     }
     case "over":
       return mapJobs(state, (job) =>
-        job.id === command.job && job.attempt === command.attempt ? endPart(job, command.node) : job,
+        job.id === command.job && job.attempt === command.attempt ? changePart(job, command.node, end) : job,
       );
     case "witnesses": {
       const [present, next] = state.sets;
@@ -102,13 +115,20 @@ export function isFree(state: State, node: number, session: number): boolean {
   return !state.jobs.some(({ parts }) => parts.some((part) => part.node === node && !part.isOver));
 }
 
-function endParts(state: State, node: number, record: NodeRecord): State {
+type PartChange = (part: PlacedPart) => PlacedPart;
+
+const end: PartChange = (part) => ({ ...part, isOver: true });
+
+function changeParts(state: State, node: number, record: NodeRecord, to: PartChange): State {
   const nodes = new Map(state.nodes).set(node, record);
-  return mapJobs({ ...state, nodes }, (job) => endPart(job, node));
+  return mapJobs({ ...state, nodes }, (job) => changePart(job, node, to));
 }
 
-function endPart(job: Job, node: number): Job {
-  const parts = job.parts.map((part) => (part.node === node ? { ...part, isOver: true } : part));
+/** An attempt that has broken waits for no paused part. */
+function changePart(job: Job, node: number, to: PartChange): Job {
+  const changed = job.parts.map((part) => (part.node === node ? to(part) : part));
+  const isBroken = changed.some(({ isOver }) => isOver);
+  const parts = changed.map((part) => (isBroken && part.isPaused === true ? end(part) : part));
   return { ...job, parts: parts.every(({ isOver }) => isOver) ? [] : parts };
 }
 

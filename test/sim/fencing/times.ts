@@ -11,3 +11,6 @@ export const DRIFT = 1.25;
 export const KILL_MS = 2_000;
 
 export const SLACK_MS = 500;
+
+/** Longer than some faults, and shorter than others. */
+export const NODE_TIMEOUT_MS_MAX = 8_000;

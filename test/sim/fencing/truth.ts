@@ -4,7 +4,7 @@ import { isFree } from "./state.ts";
 import { DRIFT, LEASE_MS } from "./times.ts";
 import type { World } from "./world.ts";
 
-/** How long a node and its witnesses must have been able to talk before the end of a rank counts as a violation. */
+/** How long a node and its witnesses must have been able to talk before the pause of a rank counts as a violation. */
 const IN_TOUCH_MS = 2 * LEASE_MS;
 
 /** What really runs, which no daemon can know, and the checks that depend on it. */
@@ -30,13 +30,23 @@ export class Truth {
   ended(rank: Rank, why: string): void {
     this.#world.print(`ends by ${why}: ${nameOf(rank)}`);
     this.#ranks.delete(rank);
-    if (why === "deadline" && this.#wasInTouch(rank))
-      this.#fail("a node in touch with more than half of the witnesses loses no rank", nameOf(rank));
   }
 
-  /** Call this when there is something new to compare: a rank starts, a machine wakes up, or a session is given up. */
+  frozen(rank: Rank, witnesses: readonly number[]): void {
+    this.#world.print(`frozen: ${nameOf(rank)}`);
+    if (this.#wasInTouch(rank, witnesses))
+      this.#fail("a node in touch with more than half of the witnesses pauses no rank", nameOf(rank));
+  }
+
+  thawed(rank: Rank): void {
+    this.#world.print(`thawed: ${nameOf(rank)}`);
+    this.#world.marks.add("thaw");
+    this.compare();
+  }
+
+  /** Call this when there is something new to compare: a rank starts or is thawed, a machine wakes up, or a session is given up. */
   compare(): void {
-    const ranks = [...this.#ranks].filter(({ isExcused }) => !isExcused);
+    const ranks = [...this.#ranks].filter(({ isExcused, isFrozen }) => !isExcused && !isFrozen);
     const { jobs } = this.#world.raft.newest;
     for (const [at, one] of ranks.entries()) {
       const job = jobs.find(({ id }) => id === one.job);
@@ -56,7 +66,9 @@ export class Truth {
     const state = this.#world.raft.newest;
     const free = [...state.nodes].filter(([node, { session }]) => isFree(state, node, session)).length;
     for (const { id, size, attempt, parts } of state.jobs) {
-      const runs = [...this.#ranks].filter(({ job, node }) => job === id && !gone.has(node)).length;
+      const runs = [...this.#ranks].filter(
+        ({ job, node, isFrozen }) => job === id && !isFrozen && !gone.has(node),
+      ).length;
       if (runs < size && (parts.length > 0 || size <= free))
         this.#fail("a lost gang runs again soon", `job ${id} attempt ${attempt}`);
     }
@@ -67,7 +79,7 @@ export class Truth {
   }
 
   /** Whether the node and more than half of its witnesses could talk all the time. */
-  #wasInTouch({ node, startedAtMs, witnesses }: Rank): boolean {
+  #wasInTouch({ node, startedAtMs }: Rank, witnesses: readonly number[]): boolean {
     const { daemons, network, timeline } = this.#world;
     const sinceMs = timeline.nowMs - IN_TOUCH_MS;
     const wasWell = (id: number): boolean => (daemons[id]?.machine.wellSinceMs ?? Infinity) < sinceMs;

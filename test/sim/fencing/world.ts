@@ -22,6 +22,7 @@ export class World {
   readonly voters: readonly Daemon[];
   /** The majority of the voters. */
   readonly majority: number;
+  readonly nodeTimeoutMs: number;
   /** How late a command may reach a log. */
   diskMs = 0;
   /** The rare situations that have occurred. */
@@ -32,6 +33,7 @@ export class World {
   constructor(scenario: Scenario, print: (line: string) => void) {
     const { seed, rates, voters, initialNodes, jobs, delayMs, faults } = scenario;
     this.#print = print;
+    this.nodeTimeoutMs = scenario.nodeTimeoutMs;
     this.random = new Random(`world ${seed}`);
     const { timeline, random } = this;
     const machines = rates.map((rate, id) => new Machine(id, rate, timeline, random.fork(`machine ${id}`)));

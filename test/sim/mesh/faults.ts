@@ -86,6 +86,12 @@ export class Faults {
       case "kill":
         verdict.mark("daemon killed");
         return node.kill(fault.ms);
+      case "upgrade":
+        // Real voters have registered before they vote, so the mesh knows their format.
+        if (!nodes.every(({ name }) => this.#leader()?.store?.view().nodes.get(name)?.facts))
+          return void clock.after(1_000, () => this.#strikeAt(node, fault));
+        verdict.mark("daemon upgraded");
+        return node.upgrade(fault.ms);
       case "power":
         verdict.mark("machine rebooted");
         node.loseSupply(fault.ms);

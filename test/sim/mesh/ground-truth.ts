@@ -22,6 +22,12 @@ export type EndedBy = CommandExit["endedBy"] | "power";
 /** `code` is null if the rank had no time to exit. */
 type OnEnded = (rank: Rank, by: EndedBy, code: number | null) => void;
 
+interface Observers {
+  readonly onEnded: OnEnded;
+  readonly onFrozen: (rank: Rank) => void;
+  readonly onThawed: (rank: Rank) => void;
+}
+
 /** Knows which ranks really run, and on which GPUs. */
 export class GroundTruth {
   readonly #verdict: Verdict;
@@ -29,28 +35,24 @@ export class GroundTruth {
   /** The ranks whose GPUs are in use: those that run, and ended ones whose GPUs the driver has not released yet. */
   readonly #users = new Set<Rank>();
   readonly #log: (line: string) => void;
-  readonly #onEnded: OnEnded;
+  readonly #frozen = new Set<Rank>();
+  readonly #observers: Observers;
 
-  constructor(verdict: Verdict, log: (line: string) => void, onEnded: OnEnded) {
+  constructor(verdict: Verdict, log: (line: string) => void, observers: Observers) {
     this.#verdict = verdict;
     this.#log = log;
-    this.#onEnded = onEnded;
+    this.#observers = observers;
   }
 
+  /** Those that are frozen too. */
   get ranks(): ReadonlySet<Rank> {
     return this.#ranks;
   }
 
-  started(rank: Rank): void {
+  started(rank: Rank, isFrozen: boolean): void {
     this.#log(`+  ${nameOf(rank)}`);
-    for (const other of this.#ranks) {
-      if (other.job === rank.job && other.attempt !== rank.attempt) {
-        this.#verdict.fail(
-          "J4 attempts of one job never run at the same time",
-          `${nameOf(rank)} started while ${nameOf(other)} ran`,
-        );
-      }
-    }
+    if (isFrozen) this.#frozen.add(rank);
+    else this.#checkAlone(rank, "started");
     const missed = [...this.#ranks].find(
       (other) =>
         isSameAttempt(other, rank) && other.meetsAt !== rank.meetsAt && isTask(other) && isTask(rank),
@@ -84,7 +86,22 @@ export class GroundTruth {
   ended(rank: Rank, by: EndedBy, code: number | null = null): void {
     this.#log(`-  ${nameOf(rank)}, by ${by}`);
     this.#ranks.delete(rank);
-    this.#onEnded(rank, by, code);
+    this.#frozen.delete(rank);
+    this.#observers.onEnded(rank, by, code);
+  }
+
+  frozen(rank: Rank): void {
+    this.#log(`|| ${nameOf(rank)}`);
+    this.#frozen.add(rank);
+    this.#observers.onFrozen(rank);
+  }
+
+  thawed(rank: Rank): void {
+    this.#log(`>  ${nameOf(rank)}`);
+    this.#verdict.mark("rank thawed");
+    this.#frozen.delete(rank);
+    this.#checkAlone(rank, "was thawed");
+    this.#observers.onThawed(rank);
   }
 
   /** The GPUs of the rank are free now. */
@@ -95,8 +112,19 @@ export class GroundTruth {
   /** A rank of the attempt that runs on the node; undefined if there is none. */
   rankOf(node: string, job: number, attempt: number): Rank | undefined {
     return [...this.#ranks].find(
-      (rank) => rank.node === node && rank.job === job && rank.attempt === attempt,
+      (rank) => rank.node === node && rank.job === job && rank.attempt === attempt && !this.#frozen.has(rank),
     );
+  }
+
+  #checkAlone(rank: Rank, verb: string): void {
+    for (const other of this.#ranks.difference(this.#frozen)) {
+      if (other.job === rank.job && other.attempt !== rank.attempt) {
+        this.#verdict.fail(
+          "J4 attempts of one job never run at the same time",
+          `${nameOf(rank)} ${verb} while ${nameOf(other)} ran`,
+        );
+      }
+    }
   }
 }
 

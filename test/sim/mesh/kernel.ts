@@ -50,6 +50,8 @@ export class Kernel {
   readonly #startedAtMs: number;
   readonly #executor: FakeExecutor;
   readonly #ranks = new Set<Rank>();
+  /** The same by part and command. */
+  readonly #byName = new Map<string, Rank>();
   /** Ended ranks whose GPUs the driver still holds. */
   readonly #dead = new Set<Rank>();
   #isUp = true;
@@ -61,7 +63,11 @@ export class Kernel {
       bootClockMs: () => this.bootClockMs(),
       at: (atMs, call) => this.#at(atMs, call),
     };
-    this.#executor = new FakeExecutor({ clock, program: (spec) => this.#programOf(spec) });
+    const onPause = ({ id }: PartHandle, command: string, isPaused: boolean): void => {
+      const rank = this.#byName.get(`${id} ${command}`);
+      if (rank !== undefined) options.truth[isPaused ? "frozen" : "thawed"](rank);
+    };
+    this.#executor = new FakeExecutor({ clock, program: (spec) => this.#programOf(spec), onPause });
   }
 
   bootClockMs(): number {
@@ -76,15 +82,19 @@ export class Kernel {
     for (const rank of [...this.#ranks, ...this.#dead]) this.#options.truth.released(rank);
   }
 
-  /** The executor as a daemon's process uses it. Orders are carried out even if the process ends meanwhile. */
-  executorFor(process: Process): Executor {
+  /**
+   * The executor as a daemon's process uses it. Orders are carried out even if the process ends meanwhile. The shims
+   * of a daemon from before format 4 kill at the deadline.
+   */
+  executorFor(process: Process, canPause: boolean): Executor {
     const executor = this.#executor;
     const order = <T>(work: () => Promise<T>): Promise<T> => this.#order(process, work);
     return {
       openPart: (part) => order(() => executor.openPart(part)),
       openContainer: (part) => order(() => executor.openContainer(part)),
       pullOf: () => null,
-      start: (part, command) => order(() => this.#start(part, command)),
+      start: (part, command) =>
+        order(() => this.#start(part, canPause ? command : { ...command, pauseMsMax: 0 })),
       wait: (part, name, signal) => order(() => executor.wait(part, name, signal)),
       cpuMs: (part, name) => order(() => executor.cpuMs(part, name)),
       stop: (part, name, graceMs) => order(() => executor.stop(part, name, graceMs)),
@@ -129,7 +139,8 @@ export class Kernel {
     if (started.adopted) return started;
     const rank = this.#rankOf(spec);
     this.#ranks.add(rank);
-    truth.started(rank);
+    this.#byName.set(`${part.id} ${spec.name}`, rank);
+    truth.started(rank, this.#executor.isPaused(part, spec.name));
     void this.#executor.wait(part, spec.name).then(({ endedBy, code }) => {
       this.#ranks.delete(rank);
       this.#dead.add(rank);

@@ -29,6 +29,7 @@ import type { KernelOptions } from "./kernel.ts";
 import type { ModelStore } from "./model-store.ts";
 import type { MeshNetwork } from "./network.ts";
 import { fullStorage } from "../../../daemon/agent/testing/job-storage.fixture.ts";
+import { FORMAT } from "../../../scheduler/model/format.ts";
 
 export interface MeshNodeOptions extends Pick<
   KernelOptions,
@@ -75,6 +76,7 @@ export class MeshNode {
   #kernel: Kernel | null = null;
   #boots = 0;
   #notice: NodeFault | null = null;
+  #hardware: TestMachine;
   #wellSince = 0;
   /** When its daemon was stopped, in virtual ms. */
   readonly #pauses: { readonly from: number; to: number }[] = [];
@@ -86,6 +88,7 @@ export class MeshNode {
     this.name = name;
     this.machine = options.machine;
     this.#options = options;
+    this.#hardware = options.hardware;
     this.#clock = options.clock;
     this.disk = new FileDisk(options.random.fork("disk"), options.disk, () => this.process);
     this.#folder = new DataFolder(mount(name, this.disk));
@@ -174,6 +177,12 @@ export class MeshNode {
     this.process.resume();
   }
 
+  /** Restarts the daemon with this version. */
+  upgrade(downMs: number): void {
+    this.#hardware = { ...this.#hardware, format: FORMAT };
+    this.kill(downMs);
+  }
+
   /** Kills the daemon. The processes that it started continue. */
   kill(downMs: number): void {
     if (this.#process === null) return;
@@ -220,12 +229,12 @@ export class MeshNode {
       witnessesKept = directory.witnesses().generation;
       this.#followRole(daemon);
     });
-    const facts = testFacts(this.name, { ...this.#options.hardware, bootId: this.#bootId });
+    const facts = testFacts(this.name, { ...this.#hardware, bootId: this.#bootId });
     const agent = await Agent.open({
       self: this.name,
       lease: new Lease(),
       dataDir: folder.path,
-      executor: kernel.executorFor(process),
+      executor: kernel.executorFor(process, (facts.format ?? 0) >= 4),
       peers,
       directory,
       witnessGeneration: () => witnessesKept,

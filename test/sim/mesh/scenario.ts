@@ -58,6 +58,8 @@ export type Fault = { readonly atMs: number } & (
       readonly deadlineMs: number | null;
       readonly ms: number;
     }
+  /** A node that has such a fault begins with a daemon of format 3. */
+  | { readonly kind: "upgrade"; readonly target: Target; readonly ms: number }
   | { readonly kind: "reset"; readonly target: Target }
   | { readonly kind: "wall jump"; readonly target: Target; readonly byMs: number }
   | { readonly kind: "hand over" }
@@ -93,6 +95,8 @@ export interface PlannedJob {
   readonly killAfterMs: number | null;
   readonly maxRetries: number;
   readonly onNodeLost: NodeLossRule | null;
+  /** Absent for the default. */
+  readonly nodeTimeout?: string;
   readonly cancelAfterMs: number | null;
   /** Null for a single job. */
   readonly array: { readonly members: number; readonly atOnce: number | null } | null;
@@ -189,7 +193,10 @@ export function scenarioOf(seed: number): Scenario {
     // The jobs of an array run one after another if only one fits.
     const runsMs = job.runsMs / (relations.array?.members ?? 1);
     const alone = relations.gpuThousandths === null ? {} : { nodes: 1, ranks: null };
-    return { ...job, ...relations, ...stopping, ...alone, runsMs };
+    const timeout = random
+      .fork(`timeout ${nth}`)
+      .pick([{}, {}, { nodeTimeout: "0s" }, { nodeTimeout: "3s" }]);
+    return { ...job, ...relations, ...stopping, ...alone, ...timeout, runsMs };
   });
   return {
     seed,
@@ -207,9 +214,17 @@ export function scenarioOf(seed: number): Scenario {
     relays: random.chance(isPlot ? 0.3 : 0.8),
     answerLoss: random.pick([0, 0.2]),
     chaosMs,
-    faults,
+    faults: [...faults, ...upgradesOf(random.fork("upgrades"), nodes, chaosMs)],
     jobs: jobs.toSorted((a, b) => a.atMs - b.atMs),
   };
+}
+
+/** One mesh in four is upgraded during the run. */
+function upgradesOf(random: Random, nodes: number, chaosMs: number): readonly Fault[] {
+  return Array.from({ length: random.chance(0.25) ? nodes : 0 }, (_, at) => {
+    const atMs = Math.round(random.between(QUIET_MS, chaosMs / 2));
+    return { atMs, kind: "upgrade", target: at + 1, ms: random.pick([500, 3_000, 10_000]) };
+  });
 }
 
 function relationsOf(random: Random): Pick<PlannedJob, "array" | "isFollower" | "gpuThousandths"> {
@@ -294,6 +309,7 @@ function faultOf(random: Random, kind: FaultKind, atMs: number, ms: number, node
     case "power":
       return { atMs, kind, target, isConfirmed: random.chance(0.5), ms: Math.max(REBOOT_MS_MIN, ms) };
     case "kill":
+    case "upgrade":
     case "pause":
       return { atMs, kind, target, ms };
     case "isolate":

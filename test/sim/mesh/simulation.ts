@@ -11,7 +11,7 @@ import { Random } from "../random.ts";
 import type { Outcome } from "../simulator.ts";
 import { Verdict } from "../verdict.ts";
 import { Committed } from "./checks/committed.ts";
-import { checkKill, checkLoss } from "./checks/needless-loss.ts";
+import { checkLoss, checkPause } from "./checks/needless-loss.ts";
 import { Priorities } from "./checks/priorities.ts";
 import { Cloud, cloudPlan } from "./cloud.ts";
 import { Consensus } from "./consensus.ts";
@@ -57,16 +57,17 @@ export async function simulate(
   const clock = new Clock(random.fork("clock"));
   const verdict = new Verdict(clock);
   const log = (line: string): void => print(`${clock.now.toFixed(0).padStart(7)} ${line}`);
-  const truth = new GroundTruth(verdict, log, (rank, by, code) => {
-    if (by === "deadline") checkKill(world, rank);
-    cloud.ended(rank, by, code);
+  const truth = new GroundTruth(verdict, log, {
+    onEnded: (rank, by, code) => cloud.ended(rank, by, code),
+    onFrozen: (rank) => checkPause(world, rank),
+    onThawed: (rank) => committed.checkThaw(consensus.view, rank),
   });
   const network = new MeshNetwork(clock, random.fork("network"), verdict, scenario);
   const members = Array.from({ length: scenario.nodes }, (_, at): Member => {
     const raftRole = at < scenario.voters ? "voter" : "client";
     return { name: `n${at + 1}`, number: at + 1, address: `n${at + 1}:7400`, raftRole };
   });
-  const committed = new Committed(verdict, truth);
+  const committed: Committed = new Committed(verdict, truth, clock);
   const priorities = new Priorities(verdict);
   const consensus: Consensus = new Consensus({
     clock,
@@ -105,7 +106,7 @@ export async function simulate(
       programOf: programs(scenario.seed, scenario.jobs),
       rates: scenario.kernel,
       disk: scenario.disk,
-      hardware: { gpus: scenario.gpus, slots: 16, ...(scenario.cloud && { format: FORMAT }), ...more },
+      hardware: { gpus: scenario.gpus, slots: 16, format: FORMAT, ...more },
       makerFor: (process) => cloud.makerFor(process),
       copiesResults: scenario.cloud !== undefined,
       onLeftBehind: (reason) => {
@@ -115,7 +116,10 @@ export async function simulate(
       log,
     });
   };
-  const nodes = members.map(({ name }) => boot(name, members, {}));
+  const nodes = members.map(({ name, number }) => {
+    const isOld = scenario.faults.some((fault) => fault.kind === "upgrade" && fault.target === number);
+    return boot(name, members, isOld ? { format: 3 } : {});
+  });
   const parts = { scenario, clock, random, verdict, truth, network, consensus, nodes, log };
   const users: Users = new Users(parts);
   const followers: Followers = new Followers(parts);

@@ -204,7 +204,7 @@ export class Users {
 }
 
 function specOf(name: string, planned: PlannedJob, after: readonly Dependency[]): JobSpec {
-  const { nodes, ranks, priority, maxRetries, onNodeLost } = planned;
+  const { nodes, ranks, priority, maxRetries, onNodeLost, nodeTimeout } = planned;
   const script = { interpreter: "python3", path: "train.py", arguments: "" };
   return testSpec({
     name,
@@ -217,6 +217,7 @@ function specOf(name: string, planned: PlannedJob, after: readonly Dependency[])
         : { kind: "pyTorch", script, processCount: ranks, backend: "nccl" },
     maxRetries,
     onNodeLost,
+    ...(nodeTimeout !== undefined && { nodeTimeout }),
     ...(after.length === 0 ? {} : { after }),
   });
 }

@@ -45,7 +45,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     "if (this.#welcomedIn !== this.#machine.boot) return false;",
     "",
   ]),
-  rule("8a", "noOrders", "a leader acknowledges before it knows all that is committed", "leader.ts", [
+  rule("8a", "inheritedExpiry", "a leader acknowledges before it knows all that is committed", "leader.ts", [
     "    raft.elect(term);",
     "    this.#state = raft.newest; raft.elect(term);",
   ]),
@@ -105,7 +105,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     ".length >= members.length",
     ".length >= members.length - 1",
   ]),
-  rule("12a", "fades", "the shims get no time to kill", "expiry-detector.ts", [">= KILL_MS", ">= 0"]),
+  rule("12a", "fades", "the shims get no time to freeze", "expiry-detector.ts", [">= KILL_MS", ">= 0"]),
   rule("12b", "noOrders", "the expiry of a deposed leader is handed to the next one", "raft.ts", [
     "if (term === this.#term)",
     'if (term === this.#term || command.kind === "expire")',
@@ -138,6 +138,30 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     "sinceMs >= DRIFT * LEASE_MS);",
     "sinceMs >= 0);",
   ]),
+  rule("17", "fades", "a new lease thaws a rank without an order", "node.ts", [
+    "ranks.filter(({ deadlineMs }) => deadlineMs > this.#nowMs)",
+    "ranks",
+  ]),
+  rule("18", "lateGiveUp", "a part is given up although its node is back", "state.ts", [
+    'lost?.kind !== "lost" || lost.session !== command.session',
+    "lost === undefined",
+  ]),
+  rule("19", "resumes", "the old expiry still counts as proof after a resume", "state.ts", [
+    "({ ...part, session, isPaused: false })",
+    "({ ...part, session })",
+  ]),
+  rule("20", "fades", "a rank that was given up is thawed before it is killed", "node.ts", [
+    "    part.rank?.kill();",
+    "    if (part.rank !== null) this.#giveLease(part.rank);\n    part.rank?.kill();",
+  ]),
+  rule(
+    "21",
+    "onlyWitness",
+    "a node that was the only witness does not fence again",
+    "node.ts",
+    ["Infinity : this.lease.deadlineMs;", "Infinity : Math.max(rank.deadlineMs, this.lease.deadlineMs);"],
+    ["this.#mayBeUnfenced && !this.#isOnlyWitness ? 0 : ", ""],
+  ),
 ];
 
 /** The seeds keep to the plot that leads to the counterexample. */

@@ -1,6 +1,8 @@
 import type { Mutant } from "./mutant.ts";
 
 const LEASES = "daemon/leader/leases.ts";
+const AGENT = "daemon/agent/agent.ts";
+const DEADLINES = "daemon/agent/link/part-deadlines.ts";
 
 /** Bugs of scheduling, leases and agents, which whole daemons are needed for. */
 export const MESH_MUTANTS: readonly Mutant[] = [
@@ -156,6 +158,74 @@ export const MESH_MUTANTS: readonly Mutant[] = [
         put: '  return current.attempt.onNodeLost === "wait" && current.attempt.parts.length > 99;',
       },
     ],
+  },
+  {
+    bug: "thaw-by-lease",
+    what: "a new lease resumes a paused part without an order",
+    edits: [
+      {
+        file: DEADLINES,
+        find: " || (running === undefined && !isOrdered)) return null;",
+        put: ") return null;",
+      },
+      { file: AGENT, find: "return this.#discard(part);", put: "return this.#endPart(part, order.graceMs);" },
+    ],
+  },
+  {
+    bug: "thaw-by-old-order",
+    what: "an order of an earlier session resumes a paused part",
+    // The order to stop comes before the new lease, and takes the old order back.
+    unitTests: "daemon/agent/agent-pause.test.ts",
+    edits: [
+      { file: DEADLINES, find: "this.#orderedIn.get(part) === session", put: "this.#orderedIn.has(part)" },
+    ],
+  },
+  {
+    bug: "grace-after-give-up",
+    what: "an attempt that was given up resumes for a grace period",
+    edits: [
+      {
+        file: "daemon/leader/sessions.ts",
+        find: "fence, graceMs: STOP_GRACE_MS }",
+        put: "fence, graceMs: STOP_GRACE_MS, isCurrent: true }",
+      },
+    ],
+  },
+  {
+    bug: "no-order-to-resume",
+    what: "a part that resumes stays in its old session, and so gets no order",
+    edits: [
+      { file: "scheduler/state/nodes/node-loss.ts", find: "{ ...part, session: node.session }", put: "part" },
+    ],
+  },
+  {
+    bug: "wait-by-wall-clock",
+    what: "the wait for a lost node is measured by the wall clock",
+    unitTests: "daemon/leader/node-timeouts.test.ts",
+    edits: [
+      {
+        file: "daemon/leader/node-timeouts.ts",
+        find: "Math.round((before.get(session) ?? committed.ms) + passedMs)",
+        put: "now() - state.since",
+      },
+    ],
+  },
+  {
+    bug: "short-wait",
+    what: "the end of one job's wait gives up all parts on the node",
+    edits: [
+      {
+        file: "scheduler/state/nodes/node-loss.ts",
+        find: "if (waitMs <= waitedMs)",
+        put: "if (waitMs < Infinity)",
+      },
+    ],
+  },
+  {
+    bug: "unfenced-for-good",
+    what: "a node that was the only witness keeps its ranks without a deadline",
+    unitTests: "daemon/agent/agent-pause.test.ts",
+    edits: [{ file: "daemon/executor/executor.ts", find: "{ allowEarlier: true }", put: "{}" }],
   },
   {
     bug: "lower-term",

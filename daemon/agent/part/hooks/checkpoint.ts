@@ -14,7 +14,11 @@ import { READY, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 /** The attempt's checkpoint directory on this node; null for a job without one. */
-export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): CheckpointLocation | null {
+export function checkpointLocation(
+  entry: AssignedEntry,
+  plan: PartPlan,
+  { runningMs }: Pick<PartContext, "runningMs">,
+): CheckpointLocation | null {
   const { handle, setup, launch, checkpointDir } = plan;
   if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
   const code = join(handle.dir, CODE_FOLDER_NAME);
@@ -29,18 +33,20 @@ export function checkpointLocation(entry: AssignedEntry, plan: PartPlan): Checkp
     held: join(handle.dir, TMP_FOLDER_NAME, ".steps"),
     mark: join(handle.dir, CHECKPOINT_MARK_NAME),
     user: setup.user,
+    runningMs,
   };
 }
 
 /** Restores the checkpoint with which the attempt begins, and replicates the last one when it ends. */
 export function checkpointOf(
-  { storage: { checkpoints } }: Pick<PartContext, "storage">,
+  context: Pick<PartContext, "storage" | "runningMs">,
   plan: PartPlan,
 ): PreparationHook {
+  const { checkpoints } = context.storage;
   let activity: string | null = null;
   return {
     begin: async (entry, signal) => {
-      const place = checkpointLocation(entry, plan);
+      const place = checkpointLocation(entry, plan, context);
       if (place === null) return READY;
       const all = entry.attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
       const counter = (verb: string): ((more: number) => void) => {
@@ -55,7 +61,7 @@ export function checkpointOf(
     },
     activity: () => activity,
     save: async (entry) => {
-      const place = checkpointLocation(entry, plan);
+      const place = checkpointLocation(entry, plan, context);
       if (place === null) return null;
       if (!place.isShared) activity = "replicates the last checkpoint";
       await checkpoints.finish(place).finally(() => (activity = null));

@@ -1,9 +1,8 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
-import type { Session } from "../../../../scheduler/model/ids.ts";
 import type { ReportedExit } from "../../../../scheduler/model/job/job.ts";
 import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
 import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
-import { ExecutorError } from "../../../executor/executor.ts";
+import { ExecutorError, noDeadlineAhead } from "../../../executor/executor.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { reportedExit } from "../command-exit.ts";
 import type { PartContext } from "../part-context.ts";
@@ -51,11 +50,6 @@ export class JobCommands implements PreparationHook {
     this.#secrets = secrets;
   }
 
-  /** One of them may be running, under the lease that the node had when it began. */
-  get isRunning(): boolean {
-    return this.#isRunning;
-  }
-
   /** An earlier daemon has begun them. */
   get wereBegun(): boolean {
     return this.#wereBegun;
@@ -71,14 +65,13 @@ export class JobCommands implements PreparationHook {
 
   readonly activity = (): string | null => (this.#isRunning ? this.#activity : null);
 
-  /** @throws ExecutorError `no-deadline-ahead` while the node has no lease for the session of the part: call again */
+  /** @throws ExecutorError `no-deadline-ahead` while the part has no lease: call again */
   readonly begin = async (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
-    const session = entry.attempt.parts[entry.partIndex]?.session;
     try {
       return readyUnless(
-        (await this.#startupFailure(entry, session, signal)) ??
-          (await this.#setupFailure(entry, session, signal)) ??
-          (await this.#failure(session, signal)),
+        (await this.#startupFailure(entry, signal)) ??
+          (await this.#setupFailure(entry, signal)) ??
+          (await this.#failure(signal)),
       );
     } catch (error) {
       if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
@@ -88,11 +81,7 @@ export class JobCommands implements PreparationHook {
     }
   };
 
-  async #startupFailure(
-    { spec }: AssignedEntry,
-    session: Session | undefined,
-    signal: AbortSignal,
-  ): Promise<string | null> {
+  async #startupFailure({ spec }: AssignedEntry, signal: AbortSignal): Promise<string | null> {
     const { executor } = this.#context;
     const { handle, owner } = this.#plan;
     const image = spec.container && (await executor.openContainer(handle, signal));
@@ -101,7 +90,7 @@ export class JobCommands implements PreparationHook {
     this.#activity = "runs the startup scripts of the job's image";
     const stop = (): void => void executor.stop(handle, IMAGE_STARTUP, 0).catch(() => undefined);
     const limit = setTimeout(stop, STARTUP_SECONDS_MAX * 1_000).unref();
-    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, session, signal);
+    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, signal);
     const { code, endedBy, reason } = await ended.finally(() => clearTimeout(limit));
     // A job that has not asked for the entry point may need nothing of BASH_ENV.
     if (spec.container?.entrypoint !== true) return null;
@@ -112,46 +101,42 @@ export class JobCommands implements PreparationHook {
     return `the image's entry point ${end}${reason === null ? "" : `: ${reason}`}; ${cure}`;
   }
 
-  async #setupFailure(
-    entry: AssignedEntry,
-    session: Session | undefined,
-    signal: AbortSignal,
-  ): Promise<string | null> {
+  async #setupFailure(entry: AssignedEntry, signal: AbortSignal): Promise<string | null> {
     const { setup } = this.#launch;
     if (setup === null) return null;
     this.#activity = `sets up what the job's code needs; see gpumesh job logs ${entry.job} --command ${setup.name}`;
     const argv = setupWords(entry.spec, this.#plan.setups, setup.argv);
-    const exit = await this.#endOf({ ...setup, argv }, session, signal);
+    const exit = await this.#endOf({ ...setup, argv }, signal);
     return exit.code === 0 ? null : setupFailure(entry.job, exit);
   }
 
   /** Runs the others one after the other. Returns why one failed, or null. */
-  async #failure(session: Session | undefined, signal: AbortSignal): Promise<string | null> {
+  async #failure(signal: AbortSignal): Promise<string | null> {
     const { preparation, programs, check: question, environment } = this.#launch;
     this.#activity = null;
     if (preparation !== null) {
       this.#activity = "runs the job's preparation";
-      const { code, reason } = await this.#endOf(preparation, session, signal);
+      const { code, reason } = await this.#endOf(preparation, signal);
       const failure = `the job's preparation ended with exit code ${code}`;
       if (code !== 0) return reason === null ? failure : `${failure}: ${reason}`;
     }
     if (programs.length === 0 && question === null) return null;
     const argv = ["/bin/sh", "-c", `${question ?? ""}\n${CHECK_SCRIPT}`, "sh", ...programs];
-    const { code, reason } = await this.#endOf({ name: PROGRAM_CHECK, argv, environment }, session, signal);
+    const { code, reason } = await this.#endOf({ name: PROGRAM_CHECK, argv, environment }, signal);
     if (code === 0) return null;
     return (
       reason ?? `the check for ${programs.join(", ") || "the job's environment"} ended with exit code ${code}`
     );
   }
 
-  async #endOf(command: Command, session: Session | undefined, signal: AbortSignal): Promise<ReportedExit> {
+  async #endOf(command: Command, signal: AbortSignal): Promise<ReportedExit> {
     const { handle, owner } = this.#plan;
     const { executor, deadlineMs } = this.#context;
     const { name } = command;
     const output = outputFilesOf(this.#plan.launch, handle.dir, name);
-    const untilMs = deadlineMs(session);
-    // Without a lease the command does not start, so the next lease finds nothing here that it would have to end.
-    this.#isRunning = untilMs > 0 || this.#wereBegun;
+    const untilMs = deadlineMs();
+    if (untilMs === 0 && !this.#wereBegun) throw noDeadlineAhead(handle);
+    this.#isRunning = true;
     await executor.setDeadline(handle, untilMs);
     await executor.start(handle, await toCommandSpec(command, this.#launch, this.#plan, this.#secrets));
     const exit = await executor.wait(handle, name, signal);

@@ -2,7 +2,6 @@ import { join } from "node:path";
 import type { Volume } from "../../../../scheduler/model/job/volume.ts";
 import { noDeadlineAhead } from "../../../executor/executor.ts";
 import type { AssignedEntry } from "../../ledger.ts";
-import { NEVER_MS } from "../../link/lease.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
@@ -34,7 +33,7 @@ export interface VolumeMounts {
    * Safe to repeat, also by the next daemon.
    *
    * @param passwords by the folders on which the volumes are mounted
-   * @param deadlineMs on the boot clock: what serves the volumes is killed then
+   * @param deadlineMs on the boot clock: what serves the volumes is paused then
    */
   mount(
     wanted: PartVolumes,
@@ -42,7 +41,9 @@ export interface VolumeMounts {
     deadlineMs: number,
     signal: AbortSignal,
   ): Promise<Readiness>;
-  extend(wanted: PartVolumes, deadlineMs: number): Promise<void>;
+  setDeadline(wanted: PartVolumes, deadlineMs: number): Promise<void>;
+  /** Kills what serves the volumes, so that it writes nothing more. Files that are not saved stay on this node. */
+  kill(wanted: PartVolumes): Promise<void>;
   activity(wanted: PartVolumes): string | null;
   /** After `mount`: why this node does without the folders of the first node; null if it has them, or needs none. */
   whyNotShared(wanted: PartVolumes): string | null;
@@ -64,7 +65,6 @@ export class VolumesHook implements PreparationHook {
   readonly #plan: PartPlan;
   readonly #wanted: PartVolumes;
   readonly #secrets: PartSecrets;
-  #isMounted = false;
 
   constructor(context: Pick<PartContext, "storage" | "deadlineMs">, plan: PartPlan, secrets: PartSecrets) {
     this.#context = context;
@@ -75,21 +75,15 @@ export class VolumesHook implements PreparationHook {
     this.#secrets = secrets;
   }
 
-  /** They are mounted under the lease that the node had then. */
-  get isMounted(): boolean {
-    return this.#isMounted;
-  }
-
   get whyNotShared(): string | null {
     return this.#isNone ? null : this.#context.storage.volumes.whyNotShared(this.#wanted);
   }
 
-  readonly begin = async ({ attempt, partIndex }: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
+  readonly begin = async (_: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
     if (this.#isNone) return READY;
     const { storage, deadlineMs } = this.#context;
-    const untilMs = attempt.onNodeLost === "wait" ? NEVER_MS : deadlineMs(attempt.parts[partIndex]?.session);
+    const untilMs = deadlineMs();
     if (untilMs === 0) throw noDeadlineAhead(this.#plan.handle);
-    this.#isMounted = true;
     return storage.volumes.mount(this.#wanted, this.#secrets.ofVolumes, untilMs, signal);
   };
 
@@ -100,12 +94,15 @@ export class VolumesHook implements PreparationHook {
     this.#isNone ? null : this.#context.storage.volumes.save(this.#wanted);
 
   readonly end = async (): Promise<void> => {
-    this.#isMounted = false;
     if (!this.#isNone) await this.#context.storage.volumes.unmount(this.#wanted);
   };
 
-  async extend(deadlineMs: number): Promise<void> {
-    if (!this.#isNone) await this.#context.storage.volumes.extend(this.#wanted, deadlineMs);
+  async setDeadline(deadlineMs: number): Promise<void> {
+    if (!this.#isNone) await this.#context.storage.volumes.setDeadline(this.#wanted, deadlineMs);
+  }
+
+  async kill(): Promise<void> {
+    if (!this.#isNone) await this.#context.storage.volumes.kill(this.#wanted);
   }
 
   async free(): Promise<void> {

@@ -19,7 +19,12 @@ export interface ConfigureMeshRequest {
    * Whether users and workspaces are isolated from each other; absent for no change.
    */
   'userIsolation'?: (boolean);
+  /**
+   * How long jobs stay paused for a lost node at the most: 0 to 3600000 (one hour); -1 for the defaults; absent for no change.
+   */
+  'nodeTimeoutMs'?: (number | string | Long);
   '_userIsolation'?: "userIsolation";
+  '_nodeTimeoutMs'?: "nodeTimeoutMs";
 }
 
 export interface ConfigureMeshRequest__Output {
@@ -39,5 +44,10 @@ export interface ConfigureMeshRequest__Output {
    * Whether users and workspaces are isolated from each other; absent for no change.
    */
   'userIsolation'?: (boolean);
+  /**
+   * How long jobs stay paused for a lost node at the most: 0 to 3600000 (one hour); -1 for the defaults; absent for no change.
+   */
+  'nodeTimeoutMs'?: (number);
   '_userIsolation'?: "userIsolation";
+  '_nodeTimeoutMs'?: "nodeTimeoutMs";
 }

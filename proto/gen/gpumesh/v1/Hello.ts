@@ -2,6 +2,7 @@
 
 import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpumesh_v1_PartStatus__Output } from '../../gpumesh/v1/PartStatus.ts';
 import type { KnownMembers as _gpumesh_v1_KnownMembers, KnownMembers__Output as _gpumesh_v1_KnownMembers__Output } from '../../gpumesh/v1/KnownMembers.ts';
+import type { Long } from '@grpc/proto-loader';
 
 /**
  * The first message of a session. It is sent again when the node's facts change. Later reports refer to the newest facts.
@@ -19,6 +20,10 @@ export interface Hello {
    * Only in the first hello. A daemon of an older version leaves it out, and always gets the whole directory.
    */
   'members'?: (_gpumesh_v1_KnownMembers | null);
+  /**
+   * Only in the first hello: for how long the node has had parts but no lease. They are paused, unless they are never fenced.
+   */
+  'absentMs'?: (number | string | Long);
 }
 
 /**
@@ -37,4 +42,8 @@ export interface Hello__Output {
    * Only in the first hello. A daemon of an older version leaves it out, and always gets the whole directory.
    */
   'members': (_gpumesh_v1_KnownMembers__Output | null);
+  /**
+   * Only in the first hello: for how long the node has had parts but no lease. They are paused, unless they are never fenced.
+   */
+  'absentMs': (number);
 }

@@ -7,6 +7,7 @@ import type { ArrayMember as _gpumesh_v1_ArrayMember, ArrayMember__Output as _gp
 import type { Trial as _gpumesh_v1_Trial, Trial__Output as _gpumesh_v1_Trial__Output } from '../../gpumesh/v1/Trial.ts';
 import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpumesh_v1_Invocation__Output } from '../../gpumesh/v1/Invocation.ts';
 import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from '../../gpumesh/v1/CheckpointStatus.ts';
+import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from '../../gpumesh/v1/JobPause.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -120,9 +121,14 @@ export interface Job {
    * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
    */
   'isolated'?: (boolean);
+  /**
+   * Absent unless the job is paused. Its state stays `running`, or `terminating` while it copies its outputs.
+   */
+  'pause'?: (_gpumesh_v1_JobPause | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
+  '_pause'?: "pause";
 }
 
 export interface Job__Output {
@@ -236,7 +242,12 @@ export interface Job__Output {
    * Tunnels into the job follow the rules of user isolation. Only GetJob sets it, for a running job.
    */
   'isolated'?: (boolean);
+  /**
+   * Absent unless the job is paused. Its state stays `running`, or `terminating` while it copies its outputs.
+   */
+  'pause'?: (_gpumesh_v1_JobPause__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
+  '_pause'?: "pause";
 }

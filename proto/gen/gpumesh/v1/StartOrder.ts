@@ -4,6 +4,9 @@ import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Ou
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from '../../gpumesh/v1/Secrets.ts';
 import type { Long } from '@grpc/proto-loader';
 
+/**
+ * Starts the ranks, or resumes them if they are paused.
+ */
 export interface StartOrder {
   'term'?: (number | string | Long);
   'jobId'?: (number | string | Long);
@@ -16,6 +19,9 @@ export interface StartOrder {
   'secrets'?: (_gpumesh_v1_Secrets | null);
 }
 
+/**
+ * Starts the ranks, or resumes them if they are paused.
+ */
 export interface StartOrder__Output {
   'term': (number);
   'jobId': (number);

@@ -26,6 +26,10 @@ export interface StopOrder {
    * For that command, in case the daemon has restarted.
    */
   'secrets'?: (_gpumesh_v1_Secrets | null);
+  /**
+   * The mesh still waits for this part, so a paused one resumes for its grace period. Otherwise it never runs again.
+   */
+  'isCurrent'?: (boolean);
 }
 
 /**
@@ -50,4 +54,8 @@ export interface StopOrder__Output {
    * For that command, in case the daemon has restarted.
    */
   'secrets': (_gpumesh_v1_Secrets__Output | null);
+  /**
+   * The mesh still waits for this part, so a paused one resumes for its grace period. Otherwise it never runs again.
+   */
+  'isCurrent': (boolean);
 }

@@ -24,8 +24,8 @@ export function checkLoss(world: World, name: string): void {
   world.verdict.fail("a healthy node is not lost", `${name} expires after ${seconds} healthy seconds`);
 }
 
-/** Checks that no rank is killed while its node reaches more than half of the witnesses, whichever daemon leads. */
-export function checkKill(world: World, rank: Rank): void {
+/** Checks that no rank is paused while its node reaches more than half of the witnesses, whichever daemon leads. */
+export function checkPause(world: World, rank: Rank): void {
   const { clock, consensus, nodes, verdict } = world;
   const node = nodes.find(({ name }) => name === rank.node);
   const witnesses = consensus.view.mesh?.witnesses;
@@ -38,7 +38,7 @@ export function checkKill(world: World, rank: Rank): void {
     });
     return 2 * inTouch.length > members.length;
   });
-  if (isHeld) verdict.fail("a held job is not killed", `${nameOf(rank)} ran into its deadline`);
+  if (isHeld) verdict.fail("a held job is not paused", `${nameOf(rank)} ran into its deadline`);
 }
 
 /** The virtual time in ms since which messages between the two arrive without additional delay, in both directions. */

@@ -1,0 +1,66 @@
+# shellcheck shell=sh disable=SC2154 # The variables are those of shim.sh and of the command's launch file.
+# How a shim pauses its command. The group is frozen while the deadline has passed, and runs while it is ahead. So the
+# daemon resumes a command by moving its deadline, and a daemon that stalls cannot thaw anything too late.
+#
+# Programs do not notice the freezer of cgroup v2 (Linux 5.2), and none of them returns to user code after the write to
+# cgroup.freeze (the kernel's cgroup-v2.rst; kernel/cgroup/freezer.c). All other processes of the part get SIGSTOP, which
+# has the same effect once it is pending. Unlike the freezer of cgroup v1, neither of the two holds up SIGKILL.
+
+# Reads the deadline and the clock, and freezes or thaws if that is due.
+keep_deadline() {
+  read_deadline
+  read_clock
+  if [ "$deadline" -gt "$now" ]; then
+    [ -z "$frozen" ] || thaw
+  elif [ -z "$frozen" ] && [ -s "$dir/started" ]; then
+    # Until that record is written, the command waits for a deadline by itself.
+    freeze
+  fi
+}
+
+is_pause_too_long() {
+  [ "$((deadline + pause_max))" -le "$now" ]
+}
+
+# A process may fork before its signal arrives, so this goes on until a scan finds nothing new. A job that forks faster
+# than that is killed.
+freeze() {
+  frozen=signals
+  [ -n "$cgroup" ] && [ -e "$cgroup/cgroup.freeze" ] && echo 1 >"$cgroup/cgroup.freeze" && frozen=cgroup
+  stopped=
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    found=$(pids_to_stop | sort -un)
+    # shellcheck disable=SC2086 # One word a process.
+    [ -z "$found" ] || kill -s STOP $found
+    [ "$found" != "$stopped" ] || return 0
+    stopped=$found
+  done
+  [ -e "$dir/returned" ] || end_by deadline "$now"
+  kill_tagged_processes
+}
+
+# Children continue before their parents, and were stopped after them. So a shell does not see that its job has stopped.
+thaw() {
+  [ "$frozen" != cgroup ] || echo 0 >"$cgroup/cgroup.freeze"
+  # shellcheck disable=SC2046,SC2086 # One word a process.
+  [ -z "$stopped" ] || kill -s CONT $(printf '%s\n' $stopped | sort -rn)
+  frozen=
+}
+
+# Prints the processes of the command and of its part that no freezer holds.
+pids_to_stop() {
+  # After the command's end, its session's number may belong to another one.
+  [ "$frozen" = cgroup ] || [ -e "$dir/returned" ] || group_pids
+  for tagged in $(tagged_processes); do
+    tagged=${tagged%/*}
+    [ "$frozen" = cgroup ] && is_in_cgroup_of_part "$tagged" || echo "${tagged#/proc/}"
+  done
+}
+
+# is_in_cgroup_of_part /proc/PID
+is_in_cgroup_of_part() {
+  while read -r line; do
+    case $line in 0::*"/part-${part##*/}/"*) return 0 ;; esac
+  done <"$1/cgroup"
+  return 1
+}

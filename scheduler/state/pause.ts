@@ -1,0 +1,120 @@
+/** The rules for attempts whose nodes are away: see docs/internals/fencing.md. They hold for attempts of format 4 or later. */
+import type { Absences, Attempt, JobRecord, JobSpec, JobState, Part } from "../model/job/job.ts";
+import { nodeTimeoutMs, pausedParts } from "../model/job/pause.ts";
+import type { NodeRecord } from "../model/node/node.ts";
+import { NOTICE_FAULTS } from "../model/node/notice.ts";
+import { afterNodeLoss, interrupted } from "./interruption.ts";
+import { partToBlame } from "./outcome.ts";
+import type { StateView } from "./state-view.ts";
+
+type Active = Extract<JobState, { readonly attempt: Attempt }>;
+type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
+
+/** After a node's return, a failure is excused for this long, and for as long as TCP may still back off. */
+const EXCUSED_MS_MIN = 30_000;
+/** TCP_RTO_MAX of Linux. */
+const TCP_BACKOFF_MS_MAX = 120_000;
+
+const NO_ABSENCES: Absences = { pausedMs: 0, excusedUntil: 0 };
+
+/**
+ * How long the leader waits for a node whose lease has run out; 0 for not at all. A young attempt has little to lose, so
+ * the wait is no longer than it has run.
+ */
+export function waitMsFor(
+  view: Pick<StateView, "mesh">,
+  job: JobRecord,
+  current: Active,
+  node: NodeRecord,
+  at: number,
+): number {
+  const isTakenAway = node.facts?.faults?.some(({ kind }) => kind === NOTICE_FAULTS.evict) === true;
+  if (current.kind === "starting" || isTakenAway || !isWorthWaiting(job, current)) return 0;
+  const { pausedAt = at, pausedMs } = current.attempt.absences ?? NO_ABSENCES;
+  const ranMs = pausedAt - (current.startedAt ?? pausedAt) - pausedMs;
+  return Math.max(0, Math.min(ranMs, nodeTimeoutMs(job.spec, view.mesh?.nodeTimeoutMs, node)));
+}
+
+export function withPausedPart(attempt: Attempt, { node }: Part, waitMs: number, at: number): Attempt {
+  return {
+    ...attempt,
+    parts: attempt.parts.map((part) => (part.node === node ? { ...part, waitMs } : part)),
+    absences: { pausedAt: at, ...(attempt.absences ?? NO_ABSENCES) },
+  };
+}
+
+/** Notes that a node of the attempt is back. Its ranks were paused meanwhile, also if no leader knew of that. */
+export function afterReturn(current: Active, at: number, absentMs: number): Active {
+  const { attempt } = current;
+  if (current.kind === "starting" || current.startedAt === null || !canPause(attempt)) return current;
+  const before = attempt.absences ?? NO_ABSENCES;
+  const excusedUntil = at + EXCUSED_MS_MIN + Math.min(Math.max(0, absentMs), TCP_BACKOFF_MS_MAX);
+  const leftAt = Math.max(at - absentMs, before.resumedAt ?? current.startedAt);
+  const pause = attempt.onNodeLost === "wait" ? {} : { pausedAt: Math.min(leftAt, before.pausedAt ?? at) };
+  const absences = { ...before, ...pause, excusedUntil: Math.max(excusedUntil, before.excusedUntil) };
+  return { ...current, attempt: { ...attempt, absences } };
+}
+
+/**
+ * Completes each change of an attempt. A broken attempt waits for no node, a pause ends with the last paused part, and a
+ * failure that follows an absence is not the job's own.
+ */
+export function reviewAbsences(view: StateView, job: JobRecord, next: Active, at: number): Active {
+  if (next.attempt.absences === undefined) return next;
+  const isBroken = next.kind === "terminating" && !isWorthWaiting(job, next);
+  const reviewed = isBroken ? excused(job, withoutWaits(view, job, next, at), at) : next;
+  return { ...reviewed, attempt: withPauseEnded(reviewed.attempt, at) };
+}
+
+/** A task of a map, or a job with `outputs.keep`, has succeeded only when its nodes have replicated its outputs. */
+export function replicatesOutputs({ items, outputs }: JobSpec): boolean {
+  return items !== undefined || (outputs?.keep ?? 1) > 1;
+}
+
+/** The attempt runs, or its ranks have succeeded and its nodes still copy their outputs. */
+export function isWorthWaiting({ spec }: JobRecord, current: Active): boolean {
+  if (!canPause(current.attempt)) return false;
+  if (current.kind !== "terminating") return current.kind === "running";
+  const hasVolumes = (spec.volumes ?? current.attempt.volumes) !== undefined;
+  return current.outcome.kind === "succeed" && (hasVolumes || replicatesOutputs(spec));
+}
+
+/** The shims of older attempts kill their ranks at the deadline. */
+function canPause({ format = 0 }: Attempt): boolean {
+  return format >= 4;
+}
+
+/** The expiry that paused a part still proves that it does not run, because its node has not returned. */
+function withoutWaits(view: StateView, job: JobRecord, current: Terminating, at: number): Terminating {
+  const { attempt, outcome } = current;
+  const reasonOf = ({ node }: Part): string => {
+    const state = view.nodes.get(node)?.state;
+    return state?.kind === "lost" ? state.reason : "";
+  };
+  const [first] = pausedParts(attempt);
+  if (first === undefined) return current;
+  const parts = attempt.parts.map(({ waitMs, ...part }): Part => {
+    return waitMs === undefined ? part : { ...part, progress: { kind: "lost", reason: reasonOf(part) } };
+  });
+  const hasFailed = partToBlame(job, attempt, outcome) !== undefined;
+  return {
+    ...current,
+    attempt: { ...attempt, parts },
+    outcome: hasFailed ? afterNodeLoss(job, current, at, first.node, reasonOf(first)) : outcome,
+  };
+}
+
+/** A job with `onNodeLost: fail` must not run twice, so it keeps its own exit code. */
+function excused(job: JobRecord, current: Terminating, at: number): Terminating {
+  const { attempt, outcome } = current;
+  const isRecent = at <= (attempt.absences?.excusedUntil ?? 0) && attempt.onNodeLost !== "fail";
+  if (!isRecent || !("reason" in outcome) || partToBlame(job, attempt, outcome) === undefined) return current;
+  return { ...current, outcome: interrupted(job, at, `a node had been out of touch when ${outcome.reason}`) };
+}
+
+function withPauseEnded(attempt: Attempt, at: number): Attempt {
+  const { pausedAt, ...absences } = attempt.absences ?? NO_ABSENCES;
+  if (pausedAt === undefined || pausedParts(attempt).length > 0) return attempt;
+  const pausedMs = absences.pausedMs + Math.max(0, at - pausedAt);
+  return { ...attempt, absences: { ...absences, pausedMs, resumedAt: at } };
+}
