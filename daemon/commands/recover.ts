@@ -4,7 +4,7 @@ import { nodeId } from "../../scheduler/model/ids.ts";
 import { LevelLog } from "../raft/log/level-log.ts";
 import { PROPOSAL_ID_BYTES } from "../raft/proposals.ts";
 import type { RaftLog } from "../raft/log/raft-log.ts";
-import { otherMembers, recoveryBatch } from "../raft/log/recovery-batch.ts";
+import { otherVoters, recoveryBatch } from "../raft/log/recovery-batch.ts";
 import { Directory } from "../mesh/members/directory.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
@@ -30,7 +30,7 @@ export interface Holding {
   readonly voters: readonly string[];
   /** The number of jobs, including those in log entries that are not applied yet. */
   readonly jobs: number;
-  /** The members that are excluded if this one continues alone. */
+  /** The voters that are excluded if this one continues alone. */
   readonly others: readonly string[];
 }
 
@@ -46,7 +46,7 @@ export function readHolding(folder: DataFolder): Promise<Holding> {
 export function recoverMember(folder: DataFolder, now: () => number): Promise<Holding> {
   return withLog(folder, async (log, holding) => {
     const { meshId, name, number } = holding;
-    const leftBehind = otherMembers(log.recovered, number);
+    const leftBehind = otherVoters(log.recovered, number);
     const command: RecoverMesh = { kind: "recoverMesh", at: now(), survivor: nodeId(name), leftBehind };
     // The new epoch comes first. After a crash between the two steps, this member then no longer talks to the excluded
     // ones.
@@ -72,7 +72,7 @@ export async function withLog<T>(
   if (config === null) throw new SetupError(`${folder.path} is not the data folder of a daemon`);
   if (!existsSync(folder.raft))
     throw new SetupError(
-      `${folder.path} holds no replicated state, because ${config.name} was not a voter. Recover on a node that was one`,
+      `${folder.path} holds no replicated state, because ${config.name} was neither a voter nor a learner. Recover on a node that was one`,
     );
   const unlock = await lockDataFolder(folder);
   try {
@@ -121,6 +121,6 @@ function holdingOf(
     recoveryEpoch: view.mesh?.recoveryEpoch ?? 0,
     voters: applied.confState.voters.map(nameOf),
     jobs: view.jobs.size,
-    others: otherMembers(recovered, number).map(nameOf),
+    others: otherVoters(recovered, number).map(nameOf),
   };
 }

@@ -2,6 +2,7 @@ import type { StateView } from "../../scheduler/state/state-view.ts";
 import { answers, hasCaughtUp } from "./members.ts";
 import type { MemberChange, MemberProgress, Members } from "./members.ts";
 import { describeQuorumFault, faultOfChange } from "./quorum.ts";
+import { wantedStandby } from "./standby.ts";
 
 /** What a leader knows about the members. */
 export interface VotersAtHand {
@@ -23,7 +24,7 @@ export type VoterStep =
 
 /**
  * The next step from the present members to the wanted voters. New voters are learners first. When all of them have the
- * log, one change adds them and removes the voters that they replace.
+ * log, one change adds them and removes the voters that they replace. A single voter's standby stays a learner.
  *
  * No step begins while another change is under way, or unless the members that answer now are a majority both before
  * and after it. A leader never removes itself: it may end before the others know of the change. If an even number of
@@ -37,9 +38,11 @@ export function nextStep(at: VotersAtHand, wanted: readonly number[]): VoterStep
   const incoming = wanted.filter((number) => !voters.includes(number));
   const outgoing = voters.filter((number) => !wanted.includes(number));
 
+  const standby = wantedStandby(at.view, wanted, learners);
+  const copies = [...incoming, ...(standby === null || voters.includes(standby) ? [] : [standby])];
   const learning: readonly MemberChange[] = [
-    ...incoming.filter((number) => !learners.includes(number)).map(change("addLearner")),
-    ...learners.filter((number) => !wanted.includes(number)).map(change("remove")),
+    ...copies.filter((number) => !learners.includes(number)).map(change("addLearner")),
+    ...learners.filter((number) => !copies.includes(number)).map(change("remove")),
   ];
   if (learning.length > 0) return checked(at, learning, voters, isHere);
   if (incoming.length === 0 && outgoing.length === 0) return { kind: "done" };

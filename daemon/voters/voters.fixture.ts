@@ -6,6 +6,7 @@ import type { MemberChange, Members, MemberProgress } from "./members.ts";
 import { nextStep } from "./next-step.ts";
 import type { VotersAtHand, VoterStep } from "./next-step.ts";
 import { wantedVoters } from "./wanted-voters.ts";
+import { FORMAT } from "../../scheduler/model/format.ts";
 
 const REPLACE_AFTER_MS = 60_000;
 
@@ -32,7 +33,11 @@ export class TestMembers {
 
   constructor(
     nodes: readonly TestNode[],
-    members: Partial<Members> & { readonly leader?: number; readonly votersMax?: VotersMax },
+    members: Partial<Members> & {
+      readonly leader?: number;
+      readonly votersMax?: VotersMax;
+      readonly format?: number;
+    },
   ) {
     this.#nodes = nodes;
     this.members = { voters: members.voters ?? [1], learners: members.learners ?? [], joint: false };
@@ -40,7 +45,11 @@ export class TestMembers {
     nodes.forEach((node, index) => {
       const name = `n${index + 1}`;
       const { spot = false, domain, vote, state = "ready" } = node;
-      this.#cluster.register(name, { spot, ...(domain === undefined ? {} : { failureDomain: domain }) });
+      this.#cluster.register(name, {
+        spot,
+        format: members.format ?? FORMAT,
+        ...(domain === undefined ? {} : { failureDomain: domain }),
+      });
       if (state !== "ready") this.#cluster.expire(name);
       if (node.drained === true) this.#cluster.drain([name]);
       if (vote !== undefined) {

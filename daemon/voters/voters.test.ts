@@ -20,7 +20,38 @@ describe("the voters of a mesh", () => {
     readonly steps: readonly string[];
   }[] = [
     { of: "one node", nodes: [ready], steps: ["done"] },
-    { of: "two nodes", nodes: [ready, ready], steps: ["done"] },
+    { of: "two nodes", nodes: [ready, ready], steps: ["learn2", "done"] },
+    { of: "two nodes, of which one is demoted", nodes: [ready, { vote: "barred" }], steps: ["done"] },
+    { of: "a dedicated node among spot nodes", nodes: [ready, spot, spot, spot], steps: ["learn2", "done"] },
+    {
+      of: "spot voters from an earlier version",
+      nodes: [ready, spot, spot, spot],
+      members: { ...three, leader: 2 },
+      steps: ["lead>1", "-2 -3", "learn2", "done"],
+    },
+    {
+      of: "spot voters in a mesh that is being upgraded",
+      nodes: [ready, spot, spot, spot],
+      members: { ...three, format: 3 },
+      steps: ["done"],
+    },
+    {
+      of: "two spot voters and a second dedicated node",
+      nodes: [ready, spot, spot, { isNew: true }],
+      members: three,
+      steps: ["learn4", "+4 -3", "done"],
+    },
+    {
+      of: "a promoted spot node",
+      nodes: [ready, spot, { spot: true, vote: "preferred" }],
+      steps: ["learn2 learn3", "+2 +3", "done"],
+    },
+    {
+      of: "a standby that is lost",
+      nodes: [ready, { spot: true, state: "lost lately" }, spot],
+      members: { learners: [2] },
+      steps: ["learn3 -2", "done"],
+    },
     { of: "three nodes", nodes: [ready, ready, ready], steps: ["learn2 learn3", "+2 +3", "done"] },
     { of: "four nodes", nodes: readyNodes(4), steps: ["learn2 learn3", "+2 +3", "done"] },
     {
@@ -126,7 +157,7 @@ describe("the voters of a mesh", () => {
       of: "a leader that leaves a mesh of three",
       nodes: [{ leaving: true }, ready, ready],
       members: three,
-      steps: ["lead>2", "-1 -3", "done"],
+      steps: ["lead>2", "-1 -3", "learn3", "done"],
     },
     {
       of: "the only voter, which leaves a mesh of two",
@@ -148,7 +179,7 @@ describe("the voters of a mesh", () => {
     {
       of: "a preferred node in a mesh of two",
       nodes: [ready, { vote: "preferred" }],
-      steps: ["learn2", "+2", "lead>2", "-1", "done"],
+      steps: ["learn2", "+2", "lead>2", "-1", "learn1", "done"],
     },
     {
       of: "a spot voter while a better node has settled",
@@ -263,9 +294,27 @@ describe("from any state, the voters", () => {
         expect(steps.length).toBeLessThan(12);
         if (steps.at(-1) !== "done") return;
         const { voters, learners } = mesh.members;
-        expect(learners).toEqual([]);
+        expect(learners.length).toBeLessThanOrEqual(voters.length === 1 ? 1 : 0);
         expect([1, 3, 5]).toContain(voters.length);
         expect(mesh.wanted()).toEqual(voters);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it("keep their quorum when all spot nodes vanish, if a dedicated node is there and none was promoted", () => {
+    const usual = node.map((one): TestNode => ({
+      ...one,
+      state: "ready",
+      leaving: false,
+      vote: "automatic",
+    }));
+    fc.assert(
+      fc.property(fc.array(usual, { maxLength: 8 }), fc.constantFrom(1, 3, 5), (others, size) => {
+        const nodes = [...others, ready];
+        const mesh = new TestMembers(nodes, { voters: nodes.slice(0, size).map((_, nth) => nth + 1) });
+        expect(mesh.settle().at(-1)).toBe("done");
+        expect(quorumFault(mesh.members.voters, (member) => nodes[member - 1]?.spot !== true)).toBeNull();
       }),
       { numRuns: 500 },
     );

@@ -1,6 +1,7 @@
 import type { NodeRecord, VoteWish } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Members } from "./members.ts";
+import { formatOf } from "../../scheduler/state/format.ts";
 
 export interface WantedVotersOptions {
   readonly view: StateView;
@@ -39,6 +40,8 @@ interface Candidate {
  * - A mesh that has three voters never returns to one by itself. Otherwise the loss of two voters could leave a single
  *   one.
  * - Operators may set a lower limit.
+ * - While a dedicated node can vote, spot nodes that nobody has promoted are a minority, because they may all vanish at
+ *   once. So one dedicated node among spot nodes votes alone.
  *
  * Which ones, by these criteria in order: preferred by operators, not drained, already a voter, not spot, in another
  * failure domain than those already chosen, lower number.
@@ -53,15 +56,17 @@ interface Candidate {
  */
 export function wantedVoters(asked: WantedVotersOptions): readonly number[] {
   const options = withoutLeaving(asked);
-  const { members, leader } = options;
+  const { view, members, leader } = options;
   const candidates = candidatesOf(options);
-  const size = Math.min(
-    seatsFor(candidates, members.voters.length),
-    options.view.mesh?.votersMax ?? Infinity,
-  );
+  const limitsSpot = formatOf(view) >= 4 && candidates.some(({ spot }) => !spot);
+  const mayVanish = ({ spot, preferred }: Candidate): boolean => limitsSpot && spot && !preferred;
+  const isAlone = candidates.some(mayVanish) && candidates.filter((one) => !mayVanish(one)).length === 1;
+  const seats = isAlone ? 1 : seatsFor(candidates, members.voters.length);
+  const size = Math.min(seats, view.mesh?.votersMax ?? Infinity);
   const chosen: Candidate[] = [];
   while (chosen.length < size) {
-    const left = candidates.filter((candidate) => !chosen.includes(candidate));
+    const hasSpotSeat = chosen.filter(mayVanish).length < Math.floor((size - 1) / 2);
+    const left = candidates.filter((one) => !chosen.includes(one) && (hasSpotSeat || !mayVanish(one)));
     const best = first(left, (one) => seatRank(one, chosen, leader));
     if (best === undefined) break;
     chosen.push(best);

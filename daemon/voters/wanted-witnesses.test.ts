@@ -30,6 +30,12 @@ describe("the witnesses that a mesh should have", () => {
     expect(wanted(mesh(spot, dedicated, spot, dedicated))).toBe("bd");
   });
 
+  it("are a single dedicated machine alone, once all nodes can pause, and with the voters that were promoted", () => {
+    const cluster = mesh(...[dedicated, spot, spot, spot].map((machine) => ({ ...machine, format: 4 })));
+    expect(wanted(cluster)).toBe("a");
+    expect(wanted(cluster, [1, 2, 4])).toBe("abd");
+  });
+
   it("are at most 15: first the voters, then nodes from as many failure domains as possible", () => {
     const racks = Array.from({ length: 20 }, (_, nth) => ({ failureDomain: nth < 17 ? "x" : `rack-${nth}` }));
     expect(wanted(mesh(...racks), [2, 17])).toBe("abcdefghijkqrst");

@@ -2,13 +2,15 @@ import type { NodeId } from "../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
+import { formatOf } from "../../scheduler/state/format.ts";
 
 /**
  * The names of the nodes that should be witnesses: they testify whether a node is heard. Pure: the same nodes and
  * voters give the same witnesses on every leader.
  *
- * These are all nodes that are not spot, or all nodes if fewer than two are not spot. A provider may take spot machines
- * away at any time, and half of the witnesses must answer before a node is declared lost.
+ * These are the dedicated nodes, or all nodes if there is none. A provider may take all spot machines away at once, and
+ * half of the witnesses must answer before a node is declared lost. A single dedicated node is joined by the voters,
+ * which are spot only if operators have promoted some.
  *
  * If there are too many, these criteria decide, in order: voters, present witnesses, nodes that share their failure
  * domain with the fewest chosen ones. A lost witness stays for as long as a lost voter does.
@@ -22,7 +24,9 @@ export function wantedWitnesses(view: StateView, voters: readonly number[], now:
     return state.kind === "ready" || waitedFor;
   });
   const dedicated = here.filter(({ facts }) => facts?.spot === false);
-  const left = new Set(dedicated.length >= 2 ? dedicated : here);
+  const withVoters = here.filter((node) => dedicated.includes(node) || voters.includes(node.number));
+  const few = dedicated.length === 1 && formatOf(view) >= 4 ? withVoters : here;
+  const left = new Set(dedicated.length >= 2 ? dedicated : few);
   const chosen: NodeRecord[] = [];
   while (chosen.length < WITNESSES_MAX && left.size > 0) {
     const rank = (node: NodeRecord): readonly number[] => [

@@ -90,12 +90,13 @@ function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Find
       },
     ];
   if (voters.length > 2) return [];
+  const standby = members.find(({ role }) => role === "learner")?.name;
   return [
     {
       grade: "note",
       what: `the mesh has ${voters.length === 1 ? "one voter" : "two voters"}`,
-      why: "it stops when one is lost",
-      cure: "gpumesh join-token, and let a third machine join",
+      why: `it stops when one is lost${standby === undefined ? "" : `; gpumesh mesh recover then works on ${standby}`}`,
+      cure: "gpumesh join-token, and let machines join until there are three, two of them not spot",
     },
   ];
 }

@@ -185,8 +185,8 @@ export class TestMesh {
   /** Waits until all daemons are idle and the voters and witnesses are chosen. */
   async untilWhole({ spot }: Pick<TestMeshOptions, "spot"> = {}): Promise<void> {
     const steady = this.daemons.filter((_, index) => spot?.(index + 1) !== true).length;
-    const voters = steady >= 5 ? 5 : this.daemons.length >= 3 ? 3 : 1;
-    const witnesses = steady >= 2 ? steady : this.daemons.length;
+    const voters = steady >= 5 ? 5 : this.daemons.length >= 3 && steady !== 1 ? 3 : 1;
+    const witnesses = steady >= 1 ? steady : this.daemons.length;
     await this.until(async () => {
       const [nodes, status] = await Promise.all([this.client.nodes(), this.client.status()]);
       const idle = nodes.filter((node) => node.state === "idle").length;

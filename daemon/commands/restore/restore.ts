@@ -58,9 +58,9 @@ export function chooseNode({ view, members }: Backup, wanted: string, isGiven: b
   );
 }
 
-/** The voters and learners that a restore as `self` leaves behind. */
+/** The voters that a restore as `self` leaves behind. */
 export function excludedNodes({ view, members }: Backup, self: NodeRecord): readonly NodeRecord[] {
-  const numbers = [...members.voters, ...members.learners, ...(members.outgoing ?? [])];
+  const numbers = [...members.voters, ...(members.outgoing ?? [])];
   return [...view.nodes.values()].filter((node) => node !== self && numbers.includes(node.number));
 }
 
@@ -98,7 +98,7 @@ export async function restoreMesh({ backup, self, folder, settings, now }: Resto
   // This node keeps its old address here. If it has a new one, its daemon therefore announces that to the workers.
   const remaining = members
     .filter(({ number }) => !leftBehind.includes(number))
-    .map((member) => (member.number === self.number ? ({ ...member, raftRole: "voter" } as const) : member));
+    .map((member) => ({ ...member, raftRole: member.number === self.number ? "voter" : "client" }) as const);
   await folder.create();
   const unlock = await lockDataFolder(folder);
   try {

@@ -10,16 +10,27 @@ import type { LogBatch, RecoveredLog } from "./raft-log.ts";
 export const TERMS_LEFT_OUT = 1_000_000;
 
 /** All other members that this log names: in the stored membership, and in every later change of it. */
-export function otherMembers({ applied, entries }: RecoveredLog, survivor: number): readonly number[] {
-  const { voters, votersOutgoing, learners, learnersNext } = applied.confState;
-  const named = new Set([...voters, ...votersOutgoing, ...learners, ...learnersNext]);
-  for (const entry of entries) {
-    if (entry.index <= applied.index) continue;
-    const change = decodeConfChange(entry);
-    for (const { nodeId } of change === null ? [] : asV2(change).changes) named.add(nodeId);
-  }
+export function otherMembers(log: RecoveredLog, survivor: number): readonly number[] {
+  const { voters, votersOutgoing, learners, learnersNext } = log.applied.confState;
+  const changed = laterChanges(log).map(({ nodeId }) => nodeId);
+  const named = new Set([...voters, ...votersOutgoing, ...learners, ...learnersNext, ...changed]);
   named.delete(survivor);
   return [...named].toSorted((a, b) => a - b);
+}
+
+/** Those of the other members that have voted, as far as this log knows. */
+export function otherVoters(log: RecoveredLog, survivor: number): readonly number[] {
+  const { voters, votersOutgoing } = log.applied.confState;
+  const added = laterChanges(log).flatMap(({ type, nodeId }) => (type === "ConfChangeAddNode" ? nodeId : []));
+  const voting = [...voters, ...votersOutgoing, ...added];
+  return otherMembers(log, survivor).filter((member) => voting.includes(member));
+}
+
+function laterChanges({ applied, entries }: RecoveredLog): ConfChangeV2["changes"] {
+  return entries.flatMap((entry) => {
+    const change = entry.index > applied.index ? decodeConfChange(entry) : null;
+    return change === null ? [] : asV2(change).changes;
+  });
 }
 
 /**
