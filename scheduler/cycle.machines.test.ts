@@ -321,6 +321,19 @@ describe("a pool whose machines fail", () => {
     return cloud.state.mesh?.newestMachine;
   }
 
+  it("gives a machine time for its GPUs, whose services may start after the daemon", () => {
+    const cloud = new Cloud({}, 3);
+    const job = cloud.gang(1);
+    cloud.settle();
+    cloud.provide(0);
+    cloud.skip(120_000);
+    cloud.settle();
+    expect(cloud.machines.map(({ probation }) => probation?.failure)).toEqual([undefined]);
+    cloud.register(cloud.machines[0]?.name as NodeId, hardware);
+    cloud.settle();
+    expect(cloud.job(job).state.kind).toBe("starting");
+  });
+
   it.each(Object.entries(boots))("stops after three rounds, says '%s', and can be resumed", (cause, boot) => {
     const cloud = new Cloud({}, 3);
     const job = cloud.gang(2);
@@ -351,6 +364,8 @@ describe("a pool whose machines fail", () => {
     const job = cloud.gang(1);
     cloud.settle();
     cloud.provide(0);
+    cloud.skip(180_000);
+    cloud.settle();
     expect(cloud.machines).toHaveLength(1);
     cloud.skip((nextDue(cloud.state, cloud.now) ?? 0) - cloud.now);
     cloud.settle();

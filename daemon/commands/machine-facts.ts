@@ -8,7 +8,7 @@ import { runCommand } from "../../runtime/run-command.ts";
 import type { MachineFacts } from "../setup/service/machine-check.ts";
 
 const DRIVER_MS_MAX = 30_000;
-const CLOCK_MS_MAX = 5_000;
+const SETTING_MS_MAX = 5_000;
 const DOCKER_SOCKET = "/var/run/docker.sock";
 
 /** Reads the facts that `problemsOf` checks. */
@@ -29,6 +29,7 @@ export async function readMachineFacts(dataDir: string): Promise<MachineFacts> {
     hasNvidiaGpu: hasGpu,
     driverProblems: hasGpu ? await driverProblems() : [],
     hasContainerEngine: process.env["DOCKER_HOST"] !== undefined || existsSync(DOCKER_SOCKET),
+    hasUnattendedUpgrades: await hasUnattendedUpgrades(),
   };
 }
 
@@ -41,8 +42,16 @@ async function driverProblems(): Promise<readonly string[]> {
 /** Null without systemd, where nobody knows. */
 async function isClockKept(): Promise<boolean | null> {
   const words = ["show", "-p", "NTP", "-p", "NTPSynchronized"];
-  const end = await runCommand("timedatectl", words, { timeoutMs: CLOCK_MS_MAX });
+  const end = await runCommand("timedatectl", words, { timeoutMs: SETTING_MS_MAX });
   return end.kind === "exited" && end.exitCode === 0 ? /=yes$/m.test(end.stdout) : null;
+}
+
+/** As /usr/lib/apt/apt.systemd.daily decides it (apt 2.6). */
+async function hasUnattendedUpgrades(): Promise<boolean> {
+  if (!existsSync("/usr/bin/unattended-upgrade")) return false;
+  const words = ["shell", "ON", "APT::Periodic::Enable", "DAYS", "APT::Periodic::Unattended-Upgrade"];
+  const end = await runCommand("apt-config", words, { timeoutMs: SETTING_MS_MAX });
+  return end.kind === "exited" && /^DAYS=/m.test(end.stdout) && !end.stdout.includes("='0'");
 }
 
 /** The folder itself, or the nearest one above it that exists. */

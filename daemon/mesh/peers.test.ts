@@ -1,11 +1,14 @@
+import { once } from "node:events";
+import { createServer, type AddressInfo, type Socket } from "node:net";
 import { connectivityState } from "@grpc/grpc-js";
 import type { Channel } from "@grpc/grpc-js";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { openChannel } from "./tls/channels.ts";
 import { Directory } from "./members/directory.ts";
 import type { Member } from "./members/directory.ts";
 import { makeMesh } from "./tls/listener.fixture.ts";
 import { Peers } from "./peers.ts";
+import { reachedForMs } from "./tls/channels-watch.ts";
 
 const mesh = makeMesh("mesh");
 let directory: Directory;
@@ -56,6 +59,29 @@ describe("peers", () => {
     directory.replace([]);
     expect(peers.connection("two")).toBeNull();
     expect(isOpen(1)).toBe(false);
+  });
+
+  it("back off from a machine that accepts connections and never answers, but not from one that is away", async () => {
+    const sockets: Socket[] = [];
+    const overloaded = createServer((socket) => sockets.push(socket)).listen(0, "127.0.0.1");
+    await once(overloaded, "listening");
+    directory.replace([member("two", `127.0.0.1:${(overloaded.address() as AddressInfo).port}`)]);
+    vi.useFakeTimers({ toFake: ["performance"] });
+    const keptSeconds = [];
+    for (let nth = 0; nth < 5; nth += 1) {
+      const line = peers.connection("two");
+      peers.drop("two");
+      expect(peers.connection("two")).not.toBe(line);
+      const channel = opened.at(-1)?.channel as Channel;
+      channel.getConnectivityState(true);
+      await vi.waitUntil(() => reachedForMs(channel) !== null);
+      for (; isOpen(opened.length - 1); peers.drop("two")) vi.advanceTimersByTime(100);
+      keptSeconds.push(Math.floor((reachedForMs(channel) ?? 0) / 1_000));
+    }
+    vi.useRealTimers();
+    for (const socket of sockets) socket.destroy();
+    overloaded.close();
+    expect(keptSeconds).toEqual([2, 4, 8, 16, 16]);
   });
 
   it("close all connections when they stop", () => {

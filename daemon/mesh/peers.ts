@@ -6,12 +6,15 @@ import type { CertificatesClient } from "../../proto/gen/gpumesh/v1/Certificates
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { UserCertificatesClient } from "../../proto/gen/gpumesh/v1/UserCertificates.ts";
 import { unusedCredentials } from "./tls/channels.ts";
-import { watchConnecting } from "./tls/channels-watch.ts";
+import { reachedForMs, watchConnecting } from "./tls/channels-watch.ts";
 import type { Directory } from "./members/directory.ts";
 import { openRelay } from "./relay.ts";
+import { backoffMs } from "../../runtime/backoff.ts";
 
 /** A connection attempt that takes longer is replaced by a new one. */
 const CONNECT_TIMEOUT_MS = 2_000;
+/** How long a connection to a machine that accepts it is kept at least, by the number of those dropped before it. */
+const PATIENCE = { firstMs: CONNECT_TIMEOUT_MS, maxMs: 16_000 };
 
 /** Opens a mutual TLS channel to the daemon with this name at this address. */
 export type OpenPeerChannel = (peer: { readonly name: string; readonly address: string }) => grpc.Channel;
@@ -45,6 +48,8 @@ export class Peers {
   readonly #directory: Directory;
   readonly #openChannel: OpenPeerChannel;
   readonly #connections = new Map<string, OpenConnection>();
+  /** How many young connections to each member were dropped in a row. */
+  readonly #drops = new Map<string, number>();
   readonly #mesh = loadMesh();
   readonly #api = loadApi();
 
@@ -91,8 +96,20 @@ export class Peers {
     return { ...this.#clients(relay.address, channel), close };
   }
 
-  /** Closes the connection to a silent member; the next call connects again. Calls in progress on it fail. */
+  /**
+   * Closes the connection to a silent member; the next call connects again. Calls in progress on it fail.
+   *
+   * A machine that accepts connections and does not answer is overloaded, and each new handshake adds to its load. So
+   * this backs off. It does not for a machine that cannot be reached, which must be found soon after its return.
+   */
   drop(name: string): void {
+    const channel = this.#connections.get(name)?.channel;
+    const ageMs = channel === undefined ? null : reachedForMs(channel);
+    if (ageMs !== null) {
+      const drops = ageMs > 2 * PATIENCE.maxMs ? 1 : (this.#drops.get(name) ?? 0) + 1;
+      if (ageMs < backoffMs(PATIENCE, drops)) return;
+      this.#drops.set(name, drops);
+    }
     this.#connections.get(name)?.close();
     this.#connections.delete(name);
   }
@@ -116,10 +133,7 @@ export class Peers {
       watch.stop();
       channel.close();
     };
-    const watch = watchConnecting(channel, CONNECT_TIMEOUT_MS, () => {
-      close();
-      if (this.#connections.get(name)?.close === close) this.#connections.delete(name);
-    });
+    const watch = watchConnecting(channel, CONNECT_TIMEOUT_MS, () => this.drop(name));
     return { address, channel, isSpent: false, close, ...this.#clients(address, channel) };
   }
 

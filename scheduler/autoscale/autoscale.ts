@@ -7,6 +7,7 @@ import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
 import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
 import { isReady } from "../model/node/node.ts";
+import { GPU_START_MS } from "../state/cloud/probation.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 
@@ -65,7 +66,7 @@ export function* autoscaleDue({ cloud }: Pick<PlanView, "cloud">): Generator<num
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
     if (state.kind !== "joined") yield state.since + JOIN_MS_MAX;
-    else if (probation !== undefined) yield state.since + PROBATION_MS;
+    else if (probation !== undefined) yield* [state.since + GPU_START_MS, state.since + PROBATION_MS];
     if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
   }
 }
@@ -148,7 +149,7 @@ function idleExpiry(
   now: number,
 ): Pick<GiveUpMachine, "reason" | "failed"> | null {
   if (machine.idleSince === null || now - machine.idleSince < idleSeconds * 1_000) return null;
-  const defect = findDefect(view, machine);
+  const defect = findDefect(view, machine, now);
   if (defect !== null) return { reason: defect };
   const node = view.nodes.get(machine.name);
   if (!isSpare && node?.state.kind !== "lost") return null;

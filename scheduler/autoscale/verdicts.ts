@@ -2,7 +2,7 @@ import type { NoteMachine } from "../model/pool/cloud-command.ts";
 import { PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import type { JobId } from "../model/ids.ts";
 import { isReady } from "../model/node/node.ts";
-import { expectedGpus } from "../state/cloud/probation.ts";
+import { expectedGpus, GPU_START_MS, workingGpus } from "../state/cloud/probation.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { isDeferred } from "../model/job/job-change.ts";
 
@@ -13,7 +13,7 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
     if (probation === undefined || state.kind === "unwanted") continue;
     if (view.cloud.plans.get(machine.pool)?.paused === true) continue;
     const note = { kind: "noteMachine", at: now, machine: name } as const;
-    const [node, cause] = [view.nodes.get(name), findDefect(view, machine)];
+    const [node, cause] = [view.nodes.get(name), findDefect(view, machine, now)];
     if (cause !== null) {
       if (probation.failure === undefined) yield { ...note, is: "failed", cause };
     } else if (state.kind === "joined" && now - state.since >= PROBATION_MS) {
@@ -24,16 +24,17 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
 }
 
 /** Why the node of a machine on probation is of no use now; null if nothing speaks against it. */
-export function findDefect({ nodes, cloud }: PlanView, machine: Machine): string | null {
+export function findDefect({ nodes, cloud }: PlanView, machine: Machine, now: number): string | null {
   const [node, plan] = [nodes.get(machine.name), cloud.plans.get(machine.pool)];
   if (machine.probation === undefined || plan === undefined || !node?.facts) return null;
   if (node.state.kind === "lost" && !machine.spot) return `its node was lost: ${node.state.reason}`;
-  const { faults = [], inventory } = node.facts;
+  const { faults = [] } = node.facts;
   const fault = faults.find(({ stopsJobs, notice }) => stopsJobs && notice === undefined);
   if (fault !== undefined) return fault.reason;
   // The set-up task may install the driver, or the programs that mount volumes.
   if (node.awaitsSetup === true) return null;
-  const gpus = inventory.gpus.filter(({ healthy }) => healthy).length;
+  const gpus = workingGpus(node.facts);
+  if (gpus < expectedGpus(plan) && now - machine.state.since < GPU_START_MS) return null;
   return gpus < expectedGpus(plan)
     ? `it has ${gpus} of ${expectedGpus(plan)} working GPUs; check the image's NVIDIA driver and the pool's --gpus`
     : (node.lacksVolumes ?? null);

@@ -51,7 +51,7 @@ const single: JobAccount = {
   submission: 2,
   attempts: [{ ...success, number: 1, nodes: ["a"] }],
 };
-const death: Disturbance = { kind: "machine death", nodes: ["b"], from: 101, to: 125, effect: "loss" };
+const death: Disturbance = { kind: "machine death", nodes: ["b"], from: 101, to: 125, effect: "death" };
 const sound: History = {
   minutes: 20,
   witnesses: ["a", "b", "c", "d", "e"],
@@ -75,6 +75,7 @@ it.each<[string, Partial<History>]>([
   ["a rank that runs for a moment after a standstill", { ...zombie, ...fault({ effect: "standstill" }) }],
   ["two halves of a GPU", { journal: doubleUse.journal.map((entry) => ({ ...entry, gpuFraction: 0.5 })) }],
   ["an interruption without a majority of witnesses", fault({ nodes: ["c", "d", "e"] })],
+  ["a restart after a fault that outlasts the wait", fault({ effect: "loss" })],
   ["a log that is said to be lost after a fault", followed("2\n", null)],
 ])("the checker accepts %s", (_, change) => {
   expect(check({ ...sound, ...change })).toEqual([]);
@@ -99,6 +100,7 @@ it.each<[string, Rule, Partial<History>]>([
   ["an interruption by the loss of other nodes", "survival", fault({ nodes: ["d", "e"] })],
   ["an interruption long after a fault", "survival", fault({ from: 50, to: 60 })],
   ["an interruption before a fault", "survival", fault({ from: 115 })],
+  ["a restart although the node came back in time", "waits", fault({ effect: "loss", from: 101, to: 106 })],
   ["a wait without a reason", "explanations", { explanations: [{ subject: "job 2 waited", reason: "" }] }],
   [
     "a correct program that fails",

@@ -1,5 +1,6 @@
 import { KILL_MS, LEASE_MS } from "../../daemon/leader/timing.ts";
 import type { Disturbance, Entry, History, MemorySample } from "./history.ts";
+import { SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../scheduler/model/job/pause.ts";
 
 export type Rule = keyof typeof RULES;
 
@@ -14,6 +15,8 @@ interface Interruption {
   readonly reason: string;
   /** The disturbances that allow it. */
   readonly causes: readonly Disturbance[];
+  /** When the last of its ranks started; Infinity if one never did. */
+  readonly startedAt: number;
 }
 
 /** docs/internals/chaos.md states each rule, and the limits that it allows for. */
@@ -23,6 +26,7 @@ const RULES = {
   attempts,
   gpus,
   survival,
+  waits,
   explanations,
   outcomes,
   checkpoints,
@@ -36,6 +40,8 @@ const RULES = {
 
 const LEASE_SECONDS = LEASE_MS / 1_000;
 const KILL_SECONDS = KILL_MS / 1_000;
+/** A node is back in the mesh this long after its fault, at the latest. */
+const RETURN_SECONDS = 5;
 /** A shorter life of a daemon is mostly warm-up. */
 const MEMORY_LIFE_SECONDS_MIN = 600;
 const MEMORY_RUN_MINUTES_MIN = 20;
@@ -70,8 +76,25 @@ export function* findInterruptions({
     );
     const silent = witnesses.filter((witness) => near.some(({ nodes }) => nodes.includes(witness)));
     const hasNoMajority = 2 * silent.length >= witnesses.length;
-    yield { name, reason: account.reason, causes: direct.length === 0 && hasNoMajority ? near : direct };
+    const starts = entries.filter(({ event }) => event === "start").map(({ at }) => at);
+    const causes = direct.length === 0 && hasNoMajority ? near : direct;
+    yield {
+      name,
+      reason: account.reason,
+      causes,
+      startedAt: starts.length < size ? Infinity : Math.max(...starts),
+    };
   }
+}
+
+/** The interrupted attempts whose nodes all came back while the leader should still have waited. */
+export function findNeedlessRestarts(history: History): readonly Interruption[] {
+  return [...findInterruptions(history)].filter(({ causes, startedAt }) => {
+    if (causes.length === 0 || causes.some(({ effect }) => effect === "death")) return false;
+    const lostAt = Math.min(...causes.map(({ from }) => from)) + LEASE_SECONDS;
+    const backAt = Math.max(...causes.map(({ to }) => to)) + RETURN_SECONDS;
+    return backAt < lostAt + Math.min(lostAt - startedAt, SPOT_NODE_TIMEOUT_MS_DEFAULT / 1_000);
+  });
 }
 
 export function medianMebibytes(samples: readonly MemorySample[]): number {
@@ -134,6 +157,12 @@ function* gpus({ journal }: History): Iterable<string> {
 function* survival(history: History): Iterable<string> {
   for (const { name, reason, causes } of findInterruptions(history))
     if (causes.length === 0) yield `${name} was interrupted on healthy nodes: ${reason}`;
+}
+
+function waits(history: History): Iterable<string> {
+  return findNeedlessRestarts(history).map(
+    ({ name, reason }) => `${name} restarted, although its nodes came back in time: ${reason}`,
+  );
 }
 
 function* explanations(history: History): Iterable<string> {

@@ -62,7 +62,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       host.setFrozen(false);
     },
   },
-  "machine death": { effect: "loss", fits: isMortal, strike: powerCut },
+  "machine death": { effect: "death", fits: isMortal, strike: powerCut },
   partition: {
     effect: "loss",
     count: 2,
@@ -102,7 +102,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     },
   },
   "spot notice": {
-    effect: "loss",
+    effect: "death",
     fits: (host, { site }) => isMortal(host) && site.metadata.has(host),
     async strike(host, scene) {
       const [service, seconds] = [scene.site.metadata.get(host), scene.random.between(7, 12)];
@@ -182,7 +182,7 @@ function linger({ random, signal }: Scene, secondsMin: number, secondsMax: numbe
   return sleep(random.between(secondsMin, secondsMax), signal);
 }
 
-/** Lasts until the host's jobs have had time to start elsewhere. */
+/** Lasts until the host is lost and a little longer, so that young attempts restart and older ones continue. */
 async function untilLost(host: Host, scene: Scene): Promise<void> {
   await eventually(() => scene.signal.aborted || findNode(host, scene)?.state === "lost", LOSS_SECONDS_MAX);
   await linger(scene, 4, 8);

@@ -71,9 +71,10 @@ export interface Disturbance {
   readonly to: number;
   /**
    * The worst that it may do to the jobs on its nodes. `silence`: nothing, but the nodes may fail as witnesses. `loss`:
-   * they may be requeued. `standstill`: besides, their ranks may run until the shims have looked.
+   * they pause, and are requeued if it outlasts their wait. `standstill`: besides, their ranks may run until the shims
+   * have looked. `death`: they end.
    */
-  readonly effect: "none" | "silence" | "loss" | "standstill";
+  readonly effect: "none" | "silence" | "loss" | "standstill" | "death";
 }
 
 /** All that a follower got of a job's stdout. */

@@ -61,10 +61,6 @@ export function writeLayer(work: string, bug: Mutant | undefined): string {
     mkdirSync(dirname(join(layer, path)), { recursive: true });
     writeFileSync(join(layer, path), text);
   }
-  // The hosts share their CPUs, so a daemon's background task would yield to the work of all of them.
-  mkdirSync(join(layer, "usr/local/bin"), { recursive: true });
-  const nice = '#!/bin/sh\n[ "$1" != -n ] || shift 2\nexec "$@"\n';
-  writeFileSync(join(layer, "usr/local/bin/nice"), nice, { mode: 0o755 });
   for (const unit of UNUSED_UNITS) symlinkSync("/dev/null", join(layer, "etc/systemd/system", unit));
 
   const [srv, archive, next] = [join(layer, "srv"), join(layer, "srv/gpumesh"), join(layer, "srv/next")];

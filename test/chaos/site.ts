@@ -23,8 +23,6 @@ const VOTERS = 3;
 const GPUS_PER_HOST = 2;
 /** The test's own place in the hosts' network. */
 const OWN_NUMBER = 254;
-/** A leader works for all nodes. With an equal share of busy CPUs, it falls behind their reconnections. */
-const RAISE_PRIORITY = "echo Nice=-5 | sudo tee -a /etc/systemd/system/gpumesh.service.d/chaos.conf";
 const MAKE_IMAGE = `cd "$(mktemp -d)" && chmod 755 . && mkdir -p bin usr && ln -s /bin usr/bin && cp /bin/busybox bin &&
   sudo chroot . /bin/busybox --install -s /bin && echo small >image && tar -c . | sudo docker import - small`;
 
@@ -145,7 +143,6 @@ export class Site {
     const hasDocker = DOCKER_HOSTS.includes(host.name);
     const metadata = this.metadata.get(host);
     const cloud = metadata === undefined ? "" : `--cloud aws --metadata-url ${metadata.url}`;
-    if (host.number <= VOTERS) await host.machine.does(RAISE_PRIORITY);
     if (hasDocker) await host.machine.does(MAKE_IMAGE);
     return host.machine.does(`${line} --slots 8 --label docker=${hasDocker} ${cloud}`);
   }

@@ -1,4 +1,4 @@
-import { findInterruptions, medianMebibytes } from "./checker.ts";
+import { findInterruptions, findNeedlessRestarts, medianMebibytes } from "./checker.ts";
 import { FAULTS } from "./faults.ts";
 import type { History } from "./history.ts";
 import { MAINTENANCE } from "./maintenance.ts";
@@ -30,6 +30,7 @@ export function summarize(history: History): string {
     "interrupted by": tally(
       Array.from(findInterruptions(history), ({ causes }) => causes[0]?.kind ?? "nothing"),
     ),
+    "needless restarts": findNeedlessRestarts(history).length,
     "not exercised": [...missing].join(", ") || "-",
   };
   const [from, to] = [memory[0]?.at ?? 0, (memory.at(-1)?.at ?? 0) + 1];

@@ -8,7 +8,7 @@ read_clock() {
   read -r uptime _ </proc/uptime && now=${uptime%.*}${uptime#*.}
 }
 
-# Reads process $1 (a pid or "self") into stat_pid, stat_parent, stat_session and stat_start. Fails with 1 for a zombie, and
+# Reads process $1 (a pid or "self") into stat_pid, stat_parent, stat_session, stat_nice and stat_start. Fails with 1 for a zombie, and
 # with 2 when nothing can be read.
 # The name in the second field may hold spaces, parentheses and newlines, so all up to the last parenthesis is cut off.
 read_stat() {
@@ -24,6 +24,7 @@ read_stat() {
   case $1 in Z | X) return 1 ;; esac
   stat_parent=$2
   stat_session=$4
+  stat_nice=${17}
   stat_start=${20}
 }
 

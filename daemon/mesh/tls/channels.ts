@@ -12,6 +12,7 @@ import { identityOf, spkiDigestOf, type Identity } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { ANY_DAEMON_SERVER_NAME, daemonServerName } from "../../security/identity.ts";
 import { ChannelError, channelErrorOf } from "./channels-faults.ts";
+import { noteReach } from "./channels-watch.ts";
 
 export { ChannelError, channelErrorOf } from "./channels-faults.ts";
 export { watchConnecting } from "./channels-watch.ts";
@@ -103,10 +104,10 @@ export function openChannel(target: ChannelTarget): grpc.Channel {
     minVersion: "TLSv1.3",
   });
   const serverName = target.peerName === null ? ANY_DAEMON_SERVER_NAME : daemonServerName(target.peerName);
-  return new grpc.Channel(
-    grpcTarget(target.address),
+  const options = { ...CHANNEL_OPTIONS, "grpc.ssl_target_name_override": serverName };
+  return noteReach(
     grpc.ChannelCredentials.createFromSecureContext(context),
-    { ...CHANNEL_OPTIONS, "grpc.ssl_target_name_override": serverName },
+    (credentials) => new grpc.Channel(grpcTarget(target.address), credentials, options),
   );
 }
 

@@ -69,7 +69,7 @@ async function untilServing({ service, folder }: BringUpOptions): Promise<void> 
   for (let waited = 0; waited < SERVE_MS_MAX; waited += LOOK_INTERVAL_MS) {
     if (daemonOf(folder) !== null && existsSync(folder.readyFile)) return;
     const state = await service.state();
-    // The first failure counts, because jobs wait only 6 s for a daemon.
+    // The first failure counts, because jobs pause after 6 s without a daemon.
     if (state.kind !== "running" || state.restarts > 0)
       throw new SetupError(`the daemon does not start. The end of its log:\n${await service.endOfLog()}`);
     await sleep(LOOK_INTERVAL_MS);

@@ -11,6 +11,7 @@ const good: MachineFacts = {
   hasNvidiaGpu: true,
   driverProblems: [],
   hasContainerEngine: true,
+  hasUnattendedUpgrades: false,
 };
 
 it("finds nothing on a good machine, nor a missing driver on one without GPUs", () => {
@@ -26,6 +27,7 @@ it.each<[string, Partial<MachineFacts>, Finding["grade"], RegExp]>([
   ["a clock that nobody keeps", { isClockKept: false }, "warning", /clock.*set-ntp/],
   ["an old kernel", { kernel: "4.9.0-8" }, "warning", /4\.9\.0-8 is older than 4\.18.*upgrade/],
   ["GPUs without a driver", { driverProblems: ["no driver; get it"] }, "warning", /no driver, so.*: get it/],
+  ["unattended upgrades", { hasUnattendedUpgrades: true }, "warning", /driver.*dpkg-reconfigure/],
   ["no control groups", { controlGroups: "none" }, "warning", /mount -t cgroup2/],
   ["no container engine", { hasContainerEngine: false }, "note", /docker\.io/],
 ])("tells in one line what to do about %s", (_, facts, grade, text) => {

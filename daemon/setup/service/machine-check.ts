@@ -14,6 +14,8 @@ export interface MachineFacts {
   /** What nvidia-smi says is wrong, each with the next step after a semicolon. */
   readonly driverProblems: readonly string[];
   readonly hasContainerEngine: boolean;
+  /** Whether apt installs updates by itself. */
+  readonly hasUnattendedUpgrades: boolean;
 }
 
 const DATA_MIB_MIN = 1_024;
@@ -64,6 +66,13 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
         cure: next.join("; ") || "gpumesh node probe says more",
       });
     }
+  if (hasNvidiaGpu && facts.hasUnattendedUpgrades)
+    findings.push({
+      grade: "warning",
+      what: "unattended upgrades are on",
+      why: "an update of NVIDIA's driver or a restart of its services breaks running jobs",
+      cure: "dpkg-reconfigure unattended-upgrades, and update the machine while it is drained",
+    });
   if (facts.controlGroups === "none")
     findings.push({
       grade: "warning",

@@ -19,7 +19,7 @@ export type ServiceState =
 
 /**
  * Keeps one daemon running on this machine, also after the daemon has failed. Jobs outlive `stop`, and the next daemon
- * adopts them if it starts within 6 s.
+ * adopts them.
  */
 export interface Service {
   readonly kind: "systemd" | "supervisor";

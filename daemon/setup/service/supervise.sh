@@ -22,6 +22,8 @@ trap 'told=restart; [ -z "$daemon" ] || end_daemon' USR1
 trap '' HUP
 # Jobs inherit the limit, and InfiniBand needs locked memory.
 ulimit -l unlimited 2>/dev/null
+# As in the unit for systemd, where only root may do this.
+{ renice -5 -p $$ && echo -900 >/proc/self/oom_score_adj; } >/dev/null 2>&1
 
 while [ -z "$told" ]; do
   note
@@ -38,7 +40,7 @@ while [ -z "$told" ]; do
   # The mesh refuses this node for good, see EXIT_REFUSED in daemon/main/refusal.ts.
   if [ "$code" = 77 ]; then break; fi
   restarts=$((restarts + 1))
-  # Jobs live for 6 s without a daemon, so the first restart comes at once. The pauses then double up to 32 s.
+  # Jobs pause after 6 s without a daemon, so the first restart comes at once. The pauses then double up to 32 s.
   if [ $(($(uptime) - began)) -ge 60 ]; then pause=0; fi
   if [ "$pause" -gt 0 ] && [ -z "$told" ]; then
     sleep "$pause" &

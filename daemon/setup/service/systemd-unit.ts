@@ -1,5 +1,16 @@
 import type { ServiceSettings } from "./service.ts";
 
+const MEMORY_PROTECTION = "MemoryLow=512M";
+
+/** A unit's memory is protected only as far as that of its slice is, see MemoryLow= in systemd.resource-control(5). */
+export const SLICE_DROP_IN = `# For gpumesh.service.\n[Slice]\n${MEMORY_PROTECTION}\n`;
+
+/**
+ * Keeps needrestart from restarting the service after updates of libraries. The form is that of `override_rc` in
+ * /etc/needrestart/needrestart.conf (needrestart 3.6).
+ */
+export const NEEDRESTART_EXCEPTION = "$nrconf{override_rc}{qr(^gpumesh\\.service$)} = 0;\n";
+
 /**
  * The text of the daemon's unit file. The options are described in systemd.service(5), systemd.exec(5), systemd.kill(5)
  * and systemd.resource-control(5). A drop-in with `User=` makes the daemon run as another user.
@@ -9,8 +20,6 @@ export function systemdUnit({ program, data, compileCache }: ServiceSettings): s
 Description=gpumesh, the daemon of this machine
 Wants=network-online.target
 After=network-online.target
-# GPUs are ready only after these. A unit that the machine lacks is ignored.
-After=nvidia-persistenced.service nvidia-fabricmanager.service
 # By default systemd gives up after five quick restarts.
 StartLimitIntervalSec=0
 
@@ -20,7 +29,7 @@ Environment=${argument(`NODE_COMPILE_CACHE=${compileCache}`)}
 Restart=always
 # The mesh has refused this node for good. systemctl status shows the reason.
 RestartPreventExitStatus=77
-# Jobs end 6 s after their daemon.
+# Jobs pause 6 s after their daemon.
 RestartSec=1
 # A daemon that leads hands over first.
 TimeoutStopSec=60
@@ -29,6 +38,10 @@ KillMode=process
 # By default a job that is out of memory would end the daemon. When the whole machine is, others go first.
 OOMPolicy=continue
 OOMScoreAdjust=-900
+# A daemon that waits for a CPU or for its own pages misses its lease. Jobs run with normal priority.
+Nice=-5
+CPUWeight=1000
+${MEMORY_PROTECTION}
 # The deadlines of jobs are here if the daemon is not root, and must outlive it.
 RuntimeDirectory=gpumesh
 RuntimeDirectoryPreserve=yes

@@ -1,14 +1,19 @@
 import { execFile } from "node:child_process";
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { SetupError } from "../data-folder.ts";
 import { END_OF_LOG_LINES, type Service, type ServiceSettings, type ServiceState } from "./service.ts";
-import { systemdUnit } from "./systemd-unit.ts";
+import { NEEDRESTART_EXCEPTION, SLICE_DROP_IN, systemdUnit } from "./systemd-unit.ts";
 
 const UNIT = "gpumesh.service";
 /** The unit has systemd keep it when the service stops. */
 const RUNTIME_FOLDER = "/run/gpumesh";
 const UNIT_FILE = `/etc/systemd/system/${UNIT}`;
+const OTHER_FILES = {
+  "/etc/systemd/system/system.slice.d/gpumesh.conf": SLICE_DROP_IN,
+  "/etc/needrestart/conf.d/gpumesh.conf": NEEDRESTART_EXCEPTION,
+};
 
 /** Whether systemd runs this machine, see sd_booted(3). */
 export function hasSystemd(): boolean {
@@ -32,12 +37,14 @@ export class Systemd implements Service {
   }
 
   async install(): Promise<void> {
-    const text = systemdUnit(this.#settings);
-    if (!existsSync(UNIT_FILE) || readFileSync(UNIT_FILE, "utf8") !== text) {
-      writeFileSync(`${UNIT_FILE}.new`, text);
-      renameSync(`${UNIT_FILE}.new`, UNIT_FILE);
-      await systemctl("daemon-reload");
+    const files = Object.entries({ ...OTHER_FILES, [UNIT_FILE]: systemdUnit(this.#settings) });
+    const changed = files.filter(([path, text]) => !existsSync(path) || readFileSync(path, "utf8") !== text);
+    for (const [path, text] of changed) {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(`${path}.new`, text);
+      renameSync(`${path}.new`, path);
     }
+    if (changed.length > 0) await systemctl("daemon-reload");
     await systemctl("--quiet", "enable", UNIT);
   }
 
@@ -68,6 +75,7 @@ export class Systemd implements Service {
     if (!existsSync(UNIT_FILE)) return;
     await systemctl("--quiet", "disable", UNIT);
     rmSync(UNIT_FILE);
+    for (const path of Object.keys(OTHER_FILES)) rmSync(path, { force: true });
     await systemctl("daemon-reload");
     rmSync(RUNTIME_FOLDER, { recursive: true, force: true });
   }

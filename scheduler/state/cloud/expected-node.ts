@@ -4,6 +4,7 @@ import { nodeId, session, type NodeId } from "../../model/ids.ts";
 import type { Gpu } from "../../model/node/inventory.ts";
 import { isReady, type NodeFacts, type NodeRecord } from "../../model/node/node.ts";
 import type { PlanView } from "../planning/what-if.ts";
+import { expectedGpus, workingGpus } from "./probation.ts";
 
 /** What a machine of the pool really has. It counts from then on, because the plan may promise more. */
 export function shapeSeen({ machine }: PoolPlan, { inventory }: NodeFacts): MachineShape {
@@ -58,13 +59,20 @@ export function expectedNode(plan: PoolPlan, id: NodeId, spot: boolean): NodeRec
 }
 
 /** The node is not there yet, or not ready for its first job. */
-export function isOnItsWay({ name, state }: Machine, view: Pick<PlanView, "nodes">): boolean {
+export function isOnItsWay(
+  { name, pool, state, probation }: Machine,
+  view: Pick<PlanView, "nodes" | "cloud">,
+): boolean {
   if (state.kind === "unwanted") return false;
   const node = view.nodes.get(name);
   if (node === undefined) return state.kind !== "joined";
   if (node.leaving !== undefined || node.drain !== null) return false;
   const { awaitsSetup, lacksVolumes: _, ...rest } = node;
-  return node.state.kind === "joining" || (awaitsSetup === true && isReady(rest));
+  const plan =
+    probation === undefined || probation.failure !== undefined ? undefined : view.cloud.plans.get(pool);
+  const awaitsGpus =
+    plan !== undefined && node.facts !== null && workingGpus(node.facts) < expectedGpus(plan);
+  return node.state.kind === "joining" || ((awaitsSetup === true || awaitsGpus) && isReady(rest));
 }
 
 /** How many further machines of each kind the pool may have. Machines that the provider still has count. */

@@ -2,10 +2,18 @@ import type { Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { NodeId, PoolId } from "../../model/ids.ts";
 import type { State } from "../state.ts";
+import type { NodeFacts } from "../../model/node/node.ts";
 
 /** A machine with fewer has a fault, such as a missing driver, and says nothing about the pool's shape. */
 export function expectedGpus({ seen, machine }: PoolPlan): number {
   return seen?.gpus || machine.gpus;
+}
+
+/** The daemon may start before NVIDIA's services, so a new machine has this long for its GPUs. */
+export const GPU_START_MS = 180_000;
+
+export function workingGpus({ inventory }: NodeFacts): number {
+  return inventory.gpus.filter(({ healthy }) => healthy).length;
 }
 
 /** A spot machine that disappears after it has joined was taken back by its cloud, and has not failed. */
