@@ -9,8 +9,9 @@ import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { removeShortPaths } from "../executor/short-path.ts";
 import { SetupError, type DataFolder } from "../setup/data-folder.ts";
 import { processesOf } from "../node/processes-of.ts";
+import { PartFolder } from "../executor/part-folder.ts";
 
-/** Without control groups, the shims end the jobs when the lease has run out, 6 s after the daemon. */
+/** Without control groups, the shims end the jobs. Those of earlier versions wait for the end of the lease. */
 const END_MS_MAX = 30_000;
 const LOOK_INTERVAL_MS = 50;
 
@@ -19,6 +20,7 @@ export async function endNode(folder: DataFolder): Promise<void> {
   const config = folder.readConfig();
   if (config === null) return;
   const { cgroupBaseName } = processesOf(folder, config);
+  PartFolder.abandonAll(folder.executor);
   const groups = cgroupFolders(cgroupBaseName);
   for (const group of groups) await killCgroup(group);
   // It would wait for the next daemon. Its servers end with it.

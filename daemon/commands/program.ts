@@ -31,6 +31,7 @@ import { Installation } from "../setup/service/installation.ts";
 import { startInBackground } from "../setup/start.ts";
 import { leaveSurroundings } from "../node/surroundings.ts";
 import { VERSION } from "../setup/version.ts";
+import { PartFolder } from "../executor/part-folder.ts";
 
 /**
  * `gpumesh` runs this program for some of its commands, and passes the command that the user typed as the program's
@@ -143,7 +144,7 @@ interface DevOptions {
 
 async function dev(options: DevOptions): Promise<void> {
   if (options.stop) {
-    const stopped = await stopDevMesh(options.data);
+    const stopped = await stopDevMesh(options.data, ({ executor }) => PartFolder.abandonAll(executor));
     process.stdout.write(
       `Stopped ${stopped.length === 0 ? "nothing: no daemon was running" : stopped.join(", ")}.\n`,
     );

@@ -73,7 +73,7 @@ export function serviceCommand(): Command {
     .action(() => installedNode().service.start());
   command
     .command("stop")
-    .description("stop the service; jobs run on for 6 s")
+    .description("stop the service; its jobs pause until it starts again")
     .action(() => installedNode().service.stop());
   command
     .command("show")

@@ -4,6 +4,7 @@
  *     <stateDir>/parts/<id>/part.json          the handle and the deadline file's path
  *     <stateDir>/parts/<id>/token              what marks the part's processes: an entry of their environment, and a limit
  *     <stateDir>/parts/<id>/ended              nothing of this part may start any more; when the rest is killed
+ *     <stateDir>/parts/<id>/abandoned          no daemon will come back for it, so its shims kill it
  *     <stateDir>/parts/<id>/gone               proof that no process of the part is left
  *     <stateDir>/parts/<id>/account/           the user database that commands see under an account of the mesh
  *     <stateDir>/parts/<id>/commands/<name>/   one command; shim/shim.sh names its files
@@ -62,6 +63,11 @@ export class PartFolder {
 
   static list(stateDir: string): readonly PartFolder[] {
     return namesIn(join(stateDir, "parts")).map((id) => new PartFolder(stateDir, id));
+  }
+
+  /** For a node that ends for good. Its jobs would otherwise wait for the next daemon. */
+  static abandonAll(stateDir: string): void {
+    for (const { path } of PartFolder.list(stateDir)) writeFileSync(join(path, "abandoned"), "");
   }
 
   create(record: PartRecord): void {

@@ -6,19 +6,21 @@ import type { MemoryStore } from "../store/testing/memory-store.ts";
 import { StoreError } from "../store/store.ts";
 import { NOW, propose, storeOfMesh } from "./leader.fixture.ts";
 import { Registrations } from "./registrations.ts";
+import { Boots } from "./boots.ts";
 
 const node = nodeId("n1");
 const facts = (machine: TestMachine = {}): string =>
   JSON.stringify(testFacts(node, { format: FORMAT, ...machine }));
 
+const boots = new Boots({ heardAtMs: () => -Infinity, silentMs: () => 0 }, () => false);
 let store: MemoryStore;
 let registrations: Registrations;
 let session: Session;
 
 beforeEach(async () => {
   store = await storeOfMesh(node);
-  session = await new Registrations(store, () => NOW).open(node, facts());
-  registrations = new Registrations(store, () => NOW);
+  session = await new Registrations(store, () => NOW, boots).open(node, facts());
+  registrations = new Registrations(store, () => NOW, boots);
 });
 
 describe("a node that calls the next leader", () => {

@@ -4,18 +4,18 @@ import type { NodeFacts } from "../../scheduler/model/node/node.ts";
 import { parseNodeFacts } from "../../scheduler/model/schemas.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import type { Store } from "../store/store.ts";
-
-/** The mesh will never take this daemon again. */
-export class LeftBehind extends Error {}
+import { LeftBehind, type Boots } from "./boots.ts";
 
 /** Brings what daemons say about their nodes into the state, for one term of a leader. Rejects what it cannot take. */
 export class Registrations {
   readonly #store: Store;
   readonly #now: () => number;
+  readonly #boots: Boots;
   /** The newest proposal for each node, while it may still be committed. */
   readonly #proposed = new Map<NodeId, object>();
 
-  constructor(store: Store, now: () => number) {
+  constructor(store: Store, now: () => number, boots: Boots) {
+    this.#boots = boots;
     this.#store = store;
     this.#now = now;
   }
@@ -29,6 +29,7 @@ export class Registrations {
    */
   async open(name: string, factsJson: string, member?: number, absentMs = 0): Promise<Session> {
     const facts = factsOf(name, factsJson);
+    this.#boots.check(facts, this.#store.view().nodes.get(facts.id));
     if (absentMs > 0 || this.#unchangedSession(facts) === null) return this.#commit(facts, member, absentMs);
     await this.#store.readBarrier();
     const session = this.#unchangedSession(facts);

@@ -168,8 +168,13 @@ describe("a connection", () => {
     expect(again.received[0]?.welcome?.session).toBeGreaterThan(session);
   });
 
-  it("gets a new session with a new boot id", async () => {
+  it("gets a new session with a new boot id, once the earlier boot is silent", async () => {
     const daemon = await welcomed("n2");
+    const early = server.dial("n2");
+    early.hello({ bootId: "boot-2" });
+    await until(() => early.ended);
+    expect([early.kinds, daemon.ended]).toEqual([[], false]);
+    await until(() => leases.silentMs(nodeId("n2")) >= 2_500);
     const again = server.dial("n2");
     again.hello({ bootId: "boot-2" });
     await again.welcomed();

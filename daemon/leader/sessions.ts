@@ -15,7 +15,8 @@ import type { Store } from "../store/store.ts";
 import { DirectoryDeltas } from "./directory-deltas.ts";
 import type { Leases } from "./leases.ts";
 import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
-import { LeftBehind, Registrations } from "./registrations.ts";
+import { Boots, LeftBehind } from "./boots.ts";
+import { Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
 import { reachesRung } from "../../scheduler/state/apply/early-stopping.ts";
@@ -63,7 +64,8 @@ export class Sessions {
 
   constructor(options: SessionsOptions) {
     this.#options = options;
-    this.#registrations = new Registrations(options.store, options.now);
+    const boots = new Boots(options.leases, (node) => this.#lines.has(node));
+    this.#registrations = new Registrations(options.store, options.now, boots);
     this.#deltas = new DirectoryDeltas(options.directory, (line, message) => this.#send(line, message));
   }
 

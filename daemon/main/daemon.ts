@@ -56,6 +56,8 @@ import { NodeRefused } from "./refusal.ts";
 import { RaftMember } from "./raft-member.ts";
 import { jobPaths } from "../node/job-paths.ts";
 import { createServers } from "./servers.ts";
+import { refuseClone } from "./clone.ts";
+import { PartFolder } from "../executor/part-folder.ts";
 
 export interface RunOptions {
   readonly folder: DataFolder;
@@ -172,6 +174,7 @@ export class Daemon {
       if (credentials.kind === "fault") throw new SetupError(credentials.message);
       if (credentials.kind === "absent")
         throw new SetupError(`${folder.identity} holds no certificate: remove ${folder.path} and join again`);
+      await refuseClone(folder, config, credentials.credentials);
       const folderProblem = (): string | null => disk.folderProblem();
       const facts = await OwnFacts.read({ config, dataDir: folder.path, folderProblem, log: options.log });
       daemon = new Daemon(options, config, credentials.credentials, facts);
@@ -185,7 +188,7 @@ export class Daemon {
     }
   }
 
-  /** Stops serving. Jobs go on under their shims until a daemon adopts them or their lease expires. */
+  /** Stops serving. Jobs go on under their shims until a daemon adopts them, and pause if their lease expires first. */
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -282,8 +285,9 @@ export class Daemon {
       runAs: this.#config.runAs,
       bootClockMs,
       onLeftBehind: (reason) => {
-        if (!isAboutReplaced(reason, this.#certificate.credentials))
-          this.#options.onFatal(new NodeRefused(reason));
+        if (isAboutReplaced(reason, this.#certificate.credentials)) return;
+        PartFolder.abandonAll(folder.executor);
+        this.#options.onFatal(new NodeRefused(reason));
       },
       onWelcome: () => this.#welcomed(),
       onLeaderClock: (nowMs) => this.#facts.leaderClock(nowMs),
@@ -338,6 +342,7 @@ export class Daemon {
       retention: openRetention(folder.path, this.#config, agent, mesh, this.#ending.signal),
       runAs: this.#config.runAs,
       replica: () => this.#raft.replica,
+      voter: () => this.#raft.voter,
       witness: this.#witness,
       peerDiscovery: this.#peerDiscovery,
       certificate: this.#certificate,
@@ -402,18 +407,18 @@ export class Daemon {
   }
 
   #leaderName(): string | null {
-    const number = this.#raft.replica?.store.leadership().leader ?? null;
+    const number = this.#raft.voter?.store.leadership().leader ?? null;
     const known = number === null ? undefined : this.#directory.byNumber(number);
     return known?.name ?? this.#agent?.leader()?.name ?? null;
   }
 
   #apiContext(): ApiContext {
     const digest = (): string => {
-      const signer = this.#raft.replica?.store.view().mesh?.authority.certificatePem;
+      const signer = this.#raft.voter?.store.view().mesh?.authority.certificatePem;
       return spkiDigestOf(new X509Certificate(signer ?? this.#certificate.credentials.authorityPem));
     };
     return {
-      store: () => this.#raft.replica?.store ?? null,
+      store: () => this.#raft.voter?.store ?? null,
       directory: this.#directory,
       peers: this.#peers,
       now: () => Date.now(),

@@ -37,6 +37,16 @@ export class RaftMember {
     return this.#replica;
   }
 
+  /**
+   * The replica, if it takes part in elections. Any other may name a leader that is long gone, so users' calls must not
+   * rely on it.
+   */
+  get voter(): Replica | null {
+    const { config, directory } = this.#options;
+    const votes = directory.byName(config.name)?.raftRole === "voter";
+    return votes || this.#replica?.store.leadership().leads === true ? this.#replica : null;
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true;
     // If a replica is starting now, wait until it has failed or can be stopped.

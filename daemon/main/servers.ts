@@ -67,6 +67,8 @@ export interface ServersOptions {
   /** The user for jobs that name none; undefined for the daemon's own. */
   readonly runAs: string | undefined;
   readonly replica: () => Replica | null;
+  /** See `RaftMember.voter`. */
+  readonly voter: () => Replica | null;
   readonly witness: Witness;
   readonly peerDiscovery: PeerDiscovery;
   readonly certificate: OwnCertificate;
@@ -140,7 +142,7 @@ function peerService(options: ServersOptions): PeerHandlers {
   return {
     Session: (call) => {
       const name = callingDaemon(call);
-      const replica = options.replica();
+      const replica = options.voter();
       if (replica !== null) return replica.leader.acceptSession(call, name, peerIdentity(call)?.member);
       const leader = leaderName() ?? "";
       call.write({ notLeader: { leader, address: context.directory.byName(leader)?.address ?? "" } });

@@ -138,17 +138,22 @@ async function untilWelcomed(daemons: readonly DevDaemon[]): Promise<void> {
  * Stops all running daemons of the folder, including those that did not serve in time and those of pools. Resolves to
  * their names.
  */
-export async function stopDevMesh(dir: string): Promise<readonly string[]> {
+export async function stopDevMesh(
+  dir: string,
+  endJobs: (folder: DataFolder) => void,
+): Promise<readonly string[]> {
   const names = existsSync(dir) ? readdirSync(dir).filter((name) => /^dev\d+$/.test(name)) : [];
   if (names.length === 0) throw new SetupError(`no development mesh was started in ${resolve(dir)}`);
   const stopped: string[] = [];
-  for (const name of names) {
-    if (await stopDaemon(new DataFolder(join(dir, name)))) stopped.push(name);
-  }
+  const stop = async (parent: string, name: string): Promise<void> => {
+    const folder = new DataFolder(join(parent, name));
+    if (await stopDaemon(folder)) stopped.push(name);
+    endJobs(folder);
+  };
+  for (const name of names) await stop(dir, name);
   // Now nobody can start another machine.
   const machines = machinesOf(dir);
-  for (const name of existsSync(machines) ? readdirSync(machines) : [])
-    if (await stopDaemon(new DataFolder(join(machines, name)))) stopped.push(name);
+  for (const name of existsSync(machines) ? readdirSync(machines) : []) await stop(machines, name);
   rmSync(join(dir, "daemons.json"), { force: true });
   return stopped;
 }

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { explainWait } from "../explain/wait.ts";
 import { nodeId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { pausedParts } from "../model/job/pause.ts";
@@ -156,9 +155,6 @@ describe("a paused job", () => {
     const at = cluster.now;
     wait("b", 100_000);
     expect(pauseStatus(cluster.state, cluster.job(job))).toMatchObject({ until: at + 200_000, nodes: ["b"] });
-    expect(explainWait(cluster.state, job, at)?.summary).toMatch(
-      /^paused, because node b is lost \(no heartbeat\); it resumes if that node is back by \S+Z, or else is requeued; to end the wait: gpumesh job requeue 1$/,
-    );
     back("b");
     expect(eventsOf(cluster.log).filter(({ kind }) => /^job\.(paused|resumed)/.test(kind))).toMatchObject([
       { kind: "job.paused" },

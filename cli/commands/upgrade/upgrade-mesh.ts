@@ -226,7 +226,7 @@ export class Upgrade {
     if (interruptions.length > 0)
       note(
         this.#cli,
-        "Jobs survive a daemon's restart of at most 6 s. If other nodes are as busy, press Ctrl-C, and drain each before its upgrade.",
+        "Until all nodes can pause jobs, these survive a daemon's restart of at most 6 s. If other nodes are as busy, press Ctrl-C, and drain each before its upgrade.",
       );
   }
 

@@ -1,8 +1,9 @@
 import * as grpc from "@grpc/grpc-js";
-import { loadApi, loadMesh } from "../../../proto/load.ts";
+import { loadApi } from "../../../proto/load.ts";
 import type { Member } from "../../mesh/members/directory.ts";
-import { channelErrorOf, openChannel, peerIdentity, unusedCredentials } from "../../mesh/tls/channels.ts";
+import { channelErrorOf, openChannel, unusedCredentials } from "../../mesh/tls/channels.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
+import { whoAnswers } from "../../mesh/members/who-answers.ts";
 
 const CALL_TIMEOUT_MS = 10_000;
 /** Any node that answers knows whether there is a leader, so a large mesh needs only a sample. */
@@ -54,14 +55,7 @@ async function probe(address: string, identity: Credentials): Promise<Survivor |
   const client = [address, unusedCredentials, { channelOverride: channel }] as const;
   const limit = (): grpc.CallOptions => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
   try {
-    const name = await new Promise<string>((resolve, reject) => {
-      // An introduction without addresses changes nothing.
-      const call = new (loadMesh().Acquaintance)(...client).meet({}, limit(), (error) => {
-        const context = call.getAuthContext();
-        if (error !== null) reject(error);
-        else resolve((context && peerIdentity({ getAuthContext: () => context }))?.name ?? "");
-      });
-    });
+    const name = await whoAnswers(address, channel, CALL_TIMEOUT_MS);
     const hasLeader = await new Promise<boolean>((resolve) => {
       new (loadApi().Api)(...client).listVoters({}, limit(), (error) => resolve(error === null));
     });

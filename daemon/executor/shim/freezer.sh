@@ -18,8 +18,10 @@ keep_deadline() {
   fi
 }
 
-is_pause_too_long() {
-  [ "$((deadline + pause_max))" -le "$now" ]
+# Whether no daemon is expected any more: the pause is too long, the node was ended, or its data folder is gone.
+is_abandoned() {
+  [ "$((deadline + pause_max))" -le "$now" ] || [ -e "$part/abandoned" ] ||
+    { [ "$deadline" -le "$now" ] && ! [ -d "$part" ]; }
 }
 
 # A process may fork before its signal arrives, so this goes on until a scan finds nothing new. A job that forks faster

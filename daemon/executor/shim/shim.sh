@@ -125,7 +125,7 @@ outstay() {
   has_tagged_processes || return 0
   while [ -e "$part" ] && ! [ -e "$part/gone" ]; do
     keep_deadline
-    if is_pause_too_long; then
+    if is_abandoned; then
       kill_tagged_processes
       return
     fi
@@ -146,7 +146,9 @@ command_child() {
   ulimit -l unlimited 2>/dev/null || ulimit -l "$(ulimit -H -l)"
   # The limit on processes is -p in one shell and -u in another.
   [ -z "$user_processes_max" ] || ulimit -p "$user_processes_max" 2>/dev/null || ulimit -u "$user_processes_max"
+  # The daemon's protection is not for jobs.
   echo "$oom_score" >/proc/self/oom_score_adj
+  [ "$stat_nice" -ge 0 ] || renice 0 -p "$stat_pid" >/dev/null
   read_clock
   write_record started "$boot_id $guard $guard_start $stat_pid $stat_start $now"
   # A command that starts during a pause begins when the pause is over.
@@ -177,7 +179,7 @@ guard() {
     woken=
     keep_deadline
     [ -e "$deadline_file" ] || restore_deadline
-    if is_pause_too_long; then
+    if is_abandoned; then
       end_by deadline "$now"
       kill_tagged_processes
     elif [ -e "$dir/stop" ] && read -r stop_at <"$dir/stop"; then

@@ -99,7 +99,6 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
       ["missing", () => null],
       ["not a number", () => "soon\n"],
       ["empty", () => ""],
-      ["past", () => `${Math.floor(bootClockMs() / 10)}\n`],
     ])("has a shim that starts nothing by itself when the deadline is %s", async (_, deadline) => {
       const exit = await runShim((_late, folder) => {
         const { deadlineFile } = folder.record() ?? { deadlineFile: "" };
@@ -107,7 +106,7 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
         const text = deadline();
         if (text !== null) writeFileSync(deadlineFile, text);
       });
-      expect(exit).toMatchObject({ code: 126, endedBy: "deadline", reason: "no deadline lies ahead" });
+      expect(exit).toMatchObject({ code: 126, endedBy: "deadline", reason: "it has no deadline" });
       const command = harness.shellCommand("task-1", "true");
       await expect(harness.executor.start(part, command)).rejects.toMatchObject({
         code: "no-deadline-ahead",
@@ -235,6 +234,14 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
 
       expect(await harness.executor.wait(other, "task-0")).toMatchObject({ code: 137, endedBy: "deadline" });
       await until(() => liveProcess(escaped) === undefined);
+    });
+
+    it("kills the commands of a node that has ended for good, whatever their deadline", async () => {
+      const other = { ...harness.newPart(), id: "13.1" };
+      const command = harness.command("task-0", { kind: "runs", onTerm: "end" });
+      (await harness.otherDaemon(other, command, harness.bootClockMs() + 600_000)).kill("SIGKILL");
+      PartFolder.abandonAll(harness.options.stateDir);
+      expect(await harness.executor.wait(other, "task-0")).toMatchObject({ code: 137, endedBy: "deadline" });
     });
 
     it("lets a fresh executor adopt its commands after the daemon was killed", async () => {

@@ -66,7 +66,8 @@ export class PeerDiscovery {
     Meet: (call, callback) => {
       const caller = peerIdentity(call);
       const { address, others } = call.request;
-      if (caller?.role === "daemon") this.#found(caller.name, address);
+      // A leader tells of a new address once it knows that the caller is no clone.
+      if (caller?.role === "daemon" && !this.#options.hasLeader()) this.#found(caller.name, address);
       this.#suspect([...others, address]);
       callback(null, this.#introduction());
       // A user names addresses when the mesh has not come back by itself: look there at once.

@@ -19,7 +19,9 @@ const training = { command: `sh -c '${script}' train`, slotsPerNode: 1, checkpoi
 it("a job continues over its time limits from the checkpoints of its grace periods", async () => {
   const id = await mesh.submit({ ...training, onTimeLimit: "requeue" });
   const { attempts } = await mesh.succeeded(id);
-  // A node may refuse an attempt before it starts, for example if its port is taken.
+  // The only excuse for an extra attempt: another program on this machine has taken its port.
+  for (const { reason } of attempts.filter(({ startedAtMs }) => startedAtMs === 0))
+    expect(reason).toMatch(/on which the job listens, is not free \(EADDRINUSE\)/);
   const started = attempts.filter(({ startedAtMs }) => startedAtMs > 0).map(({ outcome }) => outcome);
   expect(started, attempts.map(({ reason }) => reason).join("\n")).toEqual([
     "requeued",

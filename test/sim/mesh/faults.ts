@@ -3,6 +3,7 @@ import { Plots } from "./plots.ts";
 import type { Plot } from "./plots.ts";
 import type { Fault } from "./scenario.ts";
 import type { World } from "./simulation.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
 
 type Ambush = Extract<Fault, { readonly kind: "ambush" }>;
 type FaultOfOne = Exclude<Fault, Plot | { readonly kind: "split" | "hand over" | "ambush" }>;
@@ -88,7 +89,7 @@ export class Faults {
         return node.kill(fault.ms);
       case "upgrade":
         // Real voters have registered before they vote, so the mesh knows their format.
-        if (!nodes.every(({ name }) => this.#leader()?.store?.view().nodes.get(name)?.facts))
+        if (!nodes.every(({ name }) => this.#leader()?.store?.view().nodes.get(nodeId(name))?.facts))
           return void clock.after(1_000, () => this.#strikeAt(node, fault));
         verdict.mark("daemon upgraded");
         return node.upgrade(fault.ms);

@@ -1,0 +1,45 @@
+import type { NodeId } from "../../scheduler/model/ids.ts";
+import { whyCloneIsRefused } from "../../scheduler/model/node/clone.ts";
+import type { NodeFacts, NodeRecord } from "../../scheduler/model/node/node.ts";
+import type { Leases } from "./leases.ts";
+import { KILL_MS, SILENCE_MS } from "./timing.ts";
+
+/** The mesh will never take this daemon again. */
+export class LeftBehind extends Error {}
+
+/** A renewal that arrives this long after the first hello of another boot was sent after that boot began. */
+const IN_FLIGHT_MS_MAX = 3_000;
+/** Two renewals are missing. */
+const QUIET_MS = 2_500;
+
+/**
+ * Tells a reboot from a clone. A new boot id counts as proof that the node's ranks have ended, so it is accepted only
+ * when the earlier boot is no longer heard.
+ */
+export class Boots {
+  readonly #leases: Pick<Leases, "heardAtMs" | "silentMs">;
+  readonly #isConnected: (node: NodeId) => boolean;
+  /** When (`performance.now`) each boot that waits has first said hello. */
+  readonly #sinceMs = new Map<string, number>();
+
+  constructor(leases: Pick<Leases, "heardAtMs" | "silentMs">, isConnected: (node: NodeId) => boolean) {
+    this.#leases = leases;
+    this.#isConnected = isConnected;
+  }
+
+  /** Throws LeftBehind for a clone, and another error while it is too early to tell. The daemon then calls again. */
+  check({ id, bootId, address }: NodeFacts, known: NodeRecord | undefined): void {
+    if (known?.state.kind !== "ready" || known.facts === null || known.facts.bootId === bootId) return;
+    const key = `${known.session} ${bootId}`;
+    const sinceMs = this.#sinceMs.get(key) ?? performance.now();
+    this.#sinceMs.delete(key);
+    if (this.#leases.heardAtMs(id) >= sinceMs + IN_FLIGHT_MS_MAX)
+      throw new LeftBehind(whyCloneIsRefused(id, known.facts.address));
+    // A machine that comes back at its own address has nearly always rebooted.
+    const quietMs = this.#isConnected(id) ? QUIET_MS : 0;
+    if (this.#leases.silentMs(id) >= (address === known.facts.address ? quietMs : SILENCE_MS + KILL_MS))
+      return;
+    this.#sinceMs.set(key, sinceMs);
+    throw new Error("it has a new boot id, and its earlier boot was heard a moment ago");
+  }
+}
