@@ -178,10 +178,10 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
     exclude: [CI_JOURNEY_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "frameworks"],
+    needs: ["root", "network namespaces", "debootstrap", "frameworks", "open mpi 5", "gcc"],
     workers: 1,
     testTimeoutMs: 900_000,
-    limitMinutes: 60,
+    limitMinutes: 80,
   },
   {
     name: "retention",

@@ -2,7 +2,10 @@ import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import { z } from "zod";
 
 const RawEvent = z
-  .object({ event: z.enum(["submit", "ack", "start", "stop", "kill"]), at: z.number().int().nonnegative() })
+  .object({
+    event: z.enum(["submit", "ack", "start", "stop", "kill", "back", "runs"]),
+    at: z.number().int().nonnegative(),
+  })
   .catchall(z.union([z.string(), z.number(), z.boolean()]));
 
 /**

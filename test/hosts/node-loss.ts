@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { bootSeconds, overlaps, rankLives, writeRecorder } from "../harness/rank-scripts.ts";
+import { bootSeconds, overlaps, rankLives, writeRecorder, type RankLife } from "../harness/rank-scripts.ts";
 import type { TestDaemon } from "../harness/test-daemon.ts";
 import type { TestMesh } from "../harness/test-mesh.ts";
 import type { Hosts } from "./hosts.ts";
@@ -29,6 +29,15 @@ export interface LossRound {
   readonly healthyKilled: boolean;
 }
 
+/** The result of an outage that ends in time. Times are in seconds of the boot clock. */
+export interface Return {
+  /** For how long the rank had not run when the job was shown as paused. */
+  readonly silentSeconds: number;
+  readonly backAt: number;
+  readonly runsAt: number;
+  readonly attempts: number;
+}
+
 /** A mesh on five hosts, each with a network of its own. One host at a time is cut off while it runs a job. */
 export class NodeLoss {
   readonly mesh: TestMesh;
@@ -47,19 +56,10 @@ export class NodeLoss {
     return new NodeLoss(await startOnHosts(HOST_COUNT, 1, { image }));
   }
 
-  /** Cuts off the node of a running job, observes the job, and restores the mesh. */
+  /** Cuts off the node of a running job that does not wait for it, observes the job, and restores the mesh. */
   async round(cut: Cut): Promise<LossRound> {
     const { mesh } = this;
-    this.#rounds += 1;
-    const [script, finish, records] = ["sh", "finish", "records"].map((end) =>
-      join(mesh.dir, `loss-${this.#rounds}.${end}`),
-    ) as [string, string, string];
-    writeRecorder(script, records, finish);
-    const toolkit = { pythonInterpreterPath: "/bin/sh", pythonScriptFilePath: script };
-    const id = await mesh.submit({ name: "loss", nodeCount: 1, slotsPerNode: 1, pyTorchSettings: toolkit });
-    await mesh.until(() => rankLives(records).length === 1, "the first rank");
-    const node = (await mesh.client.job(id)).attempts[0]?.parts[0]?.node ?? "";
-    const leader = await this.#leaderBeside(node);
+    const { id, finish, records, node, leader } = await this.#begin({ nodeTimeout: "0" });
 
     const cutAt = bootSeconds();
     if (cut === STALL) mesh.daemon(node).pause();
@@ -83,6 +83,48 @@ export class NodeLoss {
     await mesh.untilWhole();
     const healthyKilled = cut === "leader only" && (!isAlive || lives.length !== 1);
     return { cut, cutAt, startedAt, overlaps: overlaps(rankLives(records)).length, healthyKilled };
+  }
+
+  /** Cuts off the node of a running job until it is lost, and then lets it return within the job's wait. */
+  async outage(cut: "both ways" | typeof STALL): Promise<Return> {
+    const { mesh } = this;
+    const { id, finish, records, node, leader } = await this.#begin({});
+    const life = (): RankLife => rankLives(records)[0] as RankLife;
+    // The leader waits as long as the attempt has run, which includes the time until the node is lost.
+    if (cut === STALL) mesh.daemon(node).pause();
+    else this.#cut(cut, numberOf(node), numberOf(leader.name));
+    await mesh.until(async () => (await mesh.client.job(id)).pause !== null, "the pause");
+    const silentSeconds = bootSeconds() - life().to;
+
+    const backAt = bootSeconds();
+    this.#hosts.heal();
+    mesh.daemon(node).resume();
+    await mesh.until(() => life().to > backAt || rankLives(records).length > 1, "the rank to run again");
+    const runsAt = bootSeconds();
+    writeFileSync(finish, "");
+    const { attempts } = await mesh.succeeded(id);
+    await mesh.untilWhole();
+    return { silentSeconds, backAt, runsAt, attempts: attempts.length };
+  }
+
+  async #begin(properties: { readonly nodeTimeout?: string }) {
+    const { mesh } = this;
+    this.#rounds += 1;
+    const [script, finish, records] = ["sh", "finish", "records"].map((end) =>
+      join(mesh.dir, `loss-${this.#rounds}.${end}`),
+    ) as [string, string, string];
+    writeRecorder(script, records, finish);
+    const pyTorchSettings = { pythonInterpreterPath: "/bin/sh", pythonScriptFilePath: script };
+    const id = await mesh.submit({
+      name: "loss",
+      nodeCount: 1,
+      slotsPerNode: 1,
+      pyTorchSettings,
+      ...properties,
+    });
+    await mesh.until(() => rankLives(records).length === 1, "the first rank");
+    const node = (await mesh.client.job(id)).attempts[0]?.parts[0]?.node ?? "";
+    return { id, finish, records, node, leader: await this.#leaderBeside(node) };
   }
 
   /** The leader, on another node than this one. Transfers the lead first if necessary. */

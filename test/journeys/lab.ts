@@ -8,7 +8,7 @@ import { untilOrThrow } from "../harness/test-daemon.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
 import { CleanMachines, type CleanMachine } from "../install/clean-machines.ts";
-import { FRAMEWORKS_PREFIX } from "../machine.ts";
+import { FRAMEWORKS_PREFIX, OPEN_MPI_5_PREFIX } from "../machine.ts";
 
 const VOTERS = ["host-1", "host-2", "host-3"] as const;
 const WORKERS = ["host-4", "host-5", "host-6"];
@@ -23,6 +23,8 @@ interface LabOptions {
   readonly sshfs?: boolean;
   /** The workers are spot VMs, each with a metadata server on its own loopback. */
   readonly spot?: boolean;
+  /** All machines also have Open MPI 5. */
+  readonly openMpi?: boolean;
 }
 
 /**
@@ -35,10 +37,16 @@ export class Lab {
   readonly #metadataServers = new Map<string, TiedProcess>();
 
   /** Leaves nothing behind if it rejects. */
-  static async start({ emptyNodes = false, sshfs = false, spot = false }: LabOptions = {}): Promise<Lab> {
+  static async start({
+    emptyNodes = false,
+    sshfs = false,
+    spot = false,
+    openMpi = false,
+  }: LabOptions = {}): Promise<Lab> {
     const count = [...VOTERS, ...WORKERS, LAPTOP].length;
     const disks = sshfs ? { layers: [await debianWith(["sshfs"])] } : {};
-    const lab = new Lab(await CleanMachines.boot(count, "systemd", [FRAMEWORKS_PREFIX], disks));
+    const prefixes = [FRAMEWORKS_PREFIX, ...(openMpi ? [OPEN_MPI_5_PREFIX] : [])];
+    const lab = new Lab(await CleanMachines.boot(count, "systemd", prefixes, disks));
     try {
       if (emptyNodes)
         for (const name of [...VOTERS, ...WORKERS])
@@ -61,6 +69,14 @@ export class Lab {
   /** The machine with the owner's credentials. */
   get owner(): CleanMachine {
     return this.machine(VOTERS[0]);
+  }
+
+  get laptop(): CleanMachine {
+    return this.machine(LAPTOP);
+  }
+
+  get nodes(): readonly string[] {
+    return [...VOTERS, ...WORKERS];
   }
 
   get workers(): readonly CleanMachine[] {
@@ -99,6 +115,26 @@ export class Lab {
       ),
     ]);
     return outputs.map(({ output }) => output).join("\n");
+  }
+
+  /** Drops all packets from and to these machines, until `heal`. */
+  isolate(names: readonly string[]): void {
+    const numbers = this.#all.machines.map((_, index) => index + 1);
+    for (const one of numbers.filter((number) => names.includes(`host-${number}`)))
+      for (const other of numbers.filter((number) => number !== one)) {
+        this.#all.hosts.cut(one, other);
+        this.#all.hosts.cut(other, one);
+      }
+  }
+
+  heal(): void {
+    this.#all.hosts.heal();
+  }
+
+  /** Whether there is a leader, and no node is lost. */
+  async isWhole(): Promise<boolean> {
+    const { code, output } = await this.owner.type("gpumesh node list");
+    return code === 0 && !/lost|not heard/.test(output);
   }
 
   /** Gives a spot worker the notice that it will be taken away. */

@@ -45,6 +45,15 @@ export class Training {
     );
   }
 
+  /** Waits for a save that has not been reported yet. */
+  nextSave(): Promise<number> {
+    const sinceMs = performance.now();
+    return this.#until(
+      () => this.#attempts.at(-1)?.saves.find(({ atMs }) => atMs > sinceMs)?.step,
+      "another save",
+    );
+  }
+
   #read(piece: string): void {
     this.#output += piece;
     // A piece of stderr may arrive between a report and its line break.
