@@ -38,6 +38,6 @@ it.each([
   ["a reboot with a new address", true, false, 0, "accepted after 9 s"],
   ["a clone", true, true, Infinity, "refused after 3 s"],
   ["a clone that advertises the original's address", false, true, Infinity, "refused after 3 s"],
-])("judges %s", (_, isElsewhere, isConnected, renewsForMs, expected) => {
+])("decides on %s", (_, isElsewhere, isConnected, renewsForMs, expected) => {
   expect(fate({ isElsewhere, isConnected, renewsForMs })).toBe(expected);
 });

@@ -14,7 +14,7 @@ import { backoffMs } from "../../runtime/backoff.ts";
 /** A connection attempt that takes longer is replaced by a new one. */
 const CONNECT_TIMEOUT_MS = 2_000;
 /** How long a connection to a machine that accepts it is kept at least, by the number of those dropped before it. */
-const PATIENCE = { firstMs: CONNECT_TIMEOUT_MS, maxMs: 16_000 };
+const DROP_BACKOFF = { firstMs: CONNECT_TIMEOUT_MS, maxMs: 16_000 };
 
 /** Opens a mutual TLS channel to the daemon with this name at this address. */
 export type OpenPeerChannel = (peer: { readonly name: string; readonly address: string }) => grpc.Channel;
@@ -106,8 +106,8 @@ export class Peers {
     const channel = this.#connections.get(name)?.channel;
     const ageMs = channel === undefined ? null : reachedForMs(channel);
     if (ageMs !== null) {
-      const drops = ageMs > 2 * PATIENCE.maxMs ? 1 : (this.#drops.get(name) ?? 0) + 1;
-      if (ageMs < backoffMs(PATIENCE, drops)) return;
+      const drops = ageMs > 2 * DROP_BACKOFF.maxMs ? 1 : (this.#drops.get(name) ?? 0) + 1;
+      if (ageMs < backoffMs(DROP_BACKOFF, drops)) return;
       this.#drops.set(name, drops);
     }
     this.#connections.get(name)?.close();
