@@ -37,7 +37,7 @@ export class Project {
 
   /** Runs a command on this many daemons, and then `use` while they run. */
   async expectMesh(daemons: number, use: () => Promise<void> = async () => {}): Promise<void> {
-    expect(await this.run(this.#gpumesh, "--version")).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(await this.run(this.#gpumesh, "--version")).toMatch(/^\d+\.\d+\.\d+(-dev)?\n$/);
     await this.run(this.#gpumesh, "up", "--dev", String(daemons), "--data", this.#data);
     try {
       const words = [

@@ -26,8 +26,12 @@ it("torchrun and MPI outlast outages and overload in one attempt, and then a dea
   onTestFailed,
 }) => {
   const shell = await checkOut();
+  // By default the command stops following a job after 30 s without a leader.
   const run = (name: string, command: string): Training =>
-    new Training(shell, `gpumesh run --name ${name} --nodes 2 --slots 1 --checkpoint out ${command}`);
+    new Training(
+      shell,
+      `gpumesh --timeout 300 run --name ${name} --nodes 2 --slots 1 --checkpoint out ${command}`,
+    );
   const results = async (trainings: readonly Training[]): Promise<readonly (string | undefined)[]> =>
     (await Promise.all(trainings.map(({ ended }) => ended))).map((text) => /result \w+/.exec(text)?.[0]);
   for (const worker of lab.workers) await worker.does("sudo touch /srv/hurry");

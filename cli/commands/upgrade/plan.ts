@@ -135,5 +135,7 @@ function compareVersions(one: string, other: string): number {
   const parts = (version: string): readonly number[] =>
     version.split(".").map((part) => Number.parseInt(part, 10));
   const others = parts(other);
-  return parts(one).reduce((found, part, index) => found || part - (others[index] ?? 0), 0);
+  const byNumbers = parts(one).reduce((found, part, index) => found || part - (others[index] ?? 0), 0);
+  // 0.3.0-dev comes before 0.3.0.
+  return byNumbers || Number(other.includes("-")) - Number(one.includes("-"));
 }

@@ -81,6 +81,7 @@ main() {
   until true >"$dir/returned" || ! [ -d "$dir" ]; do sleep 0.5; done
   # Not KILL: the guard may have stopped processes of other commands, which it must continue.
   kill -s USR1 "$guard"
+  kill -s CONT "$guard"
   ended_by=
   [ -e "$dir/ending" ] && read -r ended_by <"$dir/ending"
   # The file is empty if the disk was full or the guard was killed while it wrote, or missing if the daemon's own KILL was

@@ -21,6 +21,8 @@ export interface CoordinatorOptions {
   /** Until when (`performance.now`) the ranks of other nodes may still save; null while those of this node run. */
   readonly endsAt: () => number | null;
   readonly everyMs: number;
+  /** The time since the ranks were last paused. A pause does not make a save overdue. */
+  readonly runningMs?: () => number;
 }
 
 /**
@@ -41,7 +43,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
   /** Returns whether a later look could find a save. */
   const look = async (): Promise<boolean> => {
     const nodes = await options.observe();
-    const pendingMs = performance.now() - idleAt;
+    const pendingMs = Math.min(performance.now() - idleAt, options.runningMs?.() ?? Infinity);
     const decision = decideSnapshot({ automatic: options.automatic, nodes, taken, pendingMs });
     if (decision.kind === "idle") [idleAt, failures] = [performance.now(), 0];
     else if (decision.kind === "wait") {
@@ -58,6 +60,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       if (endsAt !== null || performance.now() >= retryAt) if (!(await look()) || isLast) return;
     } catch (error) {
       failures += 1;
+      if (error instanceof NodeSilent) idleAt = performance.now();
       retryAt = performance.now() + backoffMs({ firstMs: options.everyMs, maxMs: RETRY_MS_MAX }, failures);
       if (failures > FAILURES_UNREPORTED && !signal.aborted) {
         if (!(error instanceof NodeSilent)) await report(errorMessage(error));

@@ -67,6 +67,7 @@ export class GangSnapshots {
         snapshot: (nodes, at) => this.#snapshot(nodes, at).finally(() => (this.#isCopying = false)),
         reportProblem: (problem) => reportCheckpoint(this.#mesh, entry, { problem }),
         endsAt: () => this.#own.endsAt,
+        runningMs: this.#own.runningMs,
         everyMs: Math.max(LOOK_EVERY_MS, this.#nodes.length * LOOK_EVERY_MS_PER_NODE),
       },
       this.#signal,

@@ -17,7 +17,7 @@ const STOP_SPREAD_MS = 5_000;
 export class WatchedDirectory {
   readonly entry: AssignedEntry;
   readonly #directory: WorkerDirectory;
-  readonly #runningMs: () => number;
+  readonly runningMs: () => number;
   readonly #worker = new WorkerProcess<typeof calls>("checkpoint");
   #stop: Promise<{ readonly at: number; readonly wasQuiet: boolean }> | null = null;
   #ranks: NodeObservation["ranks"] = "running";
@@ -28,7 +28,7 @@ export class WatchedDirectory {
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;
-    this.#runningMs = runningMs;
+    this.runningMs = runningMs;
     const own = {
       attempt: entryKey(entry),
       node: entry.partIndex,
@@ -97,6 +97,6 @@ export class WatchedDirectory {
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */
   async #look(isFresh: boolean): Promise<Observation> {
     const seen = await this.#worker.call("observe", { ...this.#directory, isFresh });
-    return { ...seen, quietMs: Math.min(seen.quietMs, this.#runningMs()) };
+    return { ...seen, quietMs: Math.min(seen.quietMs, this.runningMs()) };
   }
 }
