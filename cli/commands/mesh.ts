@@ -11,8 +11,9 @@ import { table } from "../output/table.ts";
 import { instant, span } from "../output/times.ts";
 import { spanOf } from "./time-flags.ts";
 import { durationSeconds } from "../../scheduler/model/text/duration.ts";
+import { addStorageCommand } from "./storage.ts";
 
-/** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|rotate-ca|find|upgrade|backup|backup-schedule|restore|recover|record` */
+/** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|storage|rotate-ca|find|upgrade|backup|backup-schedule|restore|recover|record` */
 export function addMeshCommands(program: Command, bind: Bind): void {
   const group = program.command("mesh").description("the voters of the mesh, and its settings");
   addVotersCommand(group, bind);
@@ -36,6 +37,7 @@ export function addMeshCommands(program: Command, bind: Bind): void {
   });
   addTransferCommand(group, bind);
   addSetCommand(group, bind);
+  addStorageCommand(group, bind);
   addRotateCaCommand(group, bind);
   addFindCommand(group, bind);
   addUpgradeCommand(group, bind);

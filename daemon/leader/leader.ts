@@ -21,8 +21,7 @@ import { startNotifier, type NotifierOptions } from "../notify/notifier.ts";
 import { startVoters } from "./voters.ts";
 import { startWitnesses } from "./witnesses.ts";
 import type { Peers } from "../mesh/peers.ts";
-import { startResultCopies } from "./result-copies.ts";
-import { startCheckpointRepair } from "./checkpoint-repair.ts";
+import { Replication } from "./replication.ts";
 import { startHangs } from "./hangs.ts";
 import { startNodeTimeouts } from "./node-timeouts.ts";
 
@@ -122,8 +121,7 @@ export class Leader {
       startHangs({ store, sessions, now, log }),
       ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),
-      ...(peers === undefined ? [] : [startResultCopies({ store, directory, peers, now, log })]),
-      ...(peers === undefined ? [] : [startCheckpointRepair({ store, peers, now, log })]),
+      ...(peers === undefined ? [] : [Replication.start({ store, directory, peers, now, log })]),
       startWitnesses({ store, leases, now, log }),
       startBootstrap({ store, commands: meshBootstrap ?? [], log }),
     ];

@@ -13,6 +13,7 @@ import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 import { withPoolEnvironment } from "../../scheduler/model/pool/job-settings.ts";
+import { locatedSpec } from "../../scheduler/state/artifacts/holders.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 
@@ -85,7 +86,7 @@ function orderFor(
           prepare: {
             term,
             jobId: job.id,
-            specJson: JSON.stringify(withoutSealed(ofNodes.spec)),
+            specJson: JSON.stringify(withoutSealed(locatedSpec(view, ofNodes.spec))),
             attemptJson: JSON.stringify(attempt),
             secrets: secretsOfJob(view, ofNodes),
           },

@@ -17,7 +17,7 @@ import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
 import { KeptResults } from "./results/kept-results.ts";
 import { fetchContent, type ContentSources } from "./fetch-content.ts";
 
-/** Nodes that are asked for a second copy before the caller is told that there is none. */
+/** Nodes that are asked for a second copy before one is accepted. */
 const KEEPERS_TRIED_MAX = 8;
 /** A node of the same gang asks for a chunk that may still be on its way here. */
 const COMING_MS_MAX = 10_000;
@@ -259,7 +259,7 @@ export class BlobStore {
     return { id, bytes, nodes: await this.replicate(id, (peer, done) => peer.keepContent(request, done)) };
   }
 
-  /** Has a second node fetch an upload, unless the mesh has none. Returns the nodes that keep it. */
+  /** Has a second node fetch an upload, if one can. Returns the nodes that keep it. The leader adds a missing copy later. */
   async replicate(
     id: string,
     ask: (peer: PeerClient, done: (error: ServiceError | null) => void) => void,
@@ -280,7 +280,11 @@ export class BlobStore {
       if (fault === null) return [self, name];
       faults.push(`${name}: ${fault}`);
     }
-    throw new Error(`no second node could keep the folder: ${faults.join("; ")}`);
+    this.#options.log(
+      `upload ${id} has one copy until another node can take one: ${faults.join("; ")}`,
+      "warn",
+    );
+    return [self];
   }
 
   async #chunk(id: string, digest: Buffer, signal: AbortSignal): Promise<Buffer | null> {

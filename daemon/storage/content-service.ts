@@ -54,7 +54,8 @@ export function contentCalls(
     },
     PutContent: (call) => {
       answer(call, async () => {
-        for await (const message of blobStore.take(call)) call.write(message);
+        for await (const message of blobStore.take(call.iterator({ destroyOnReturn: false })))
+          call.write(message);
         call.end();
       });
     },

@@ -113,7 +113,7 @@ export class ContentStore {
   async remove(ids: readonly string[]): Promise<void> {
     const gone: Buffer[] = [];
     for (const id of ids) {
-      gone.push(...((await this.digests(id).catch(() => null)) ?? []));
+      for (const digest of (await this.digests(id).catch(() => null)) ?? []) gone.push(digest);
       await rm(this.#list(id), { force: true });
     }
     const needed = await this.#needed();

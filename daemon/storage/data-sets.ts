@@ -13,6 +13,7 @@ import { fetchFromAnyNode, type OtherNodes } from "./cached-copies.ts";
 import { removeFolder } from "./remove-folder.ts";
 import { fetchAndUse, isDiskFull, type Transfers } from "./transfer/transfers.ts";
 import { untar } from "./untar.ts";
+import { publishFolder } from "./publish-folder.ts";
 
 const CLEAN_EVERY_MS = 3_600_000;
 const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
@@ -160,7 +161,7 @@ export class DataSets {
       await this.#makeParents(place);
       await mkdir(draft, { mode: 0o755 });
       await unpack(chunks, draft, signal);
-      await rename(draft, place);
+      await publishFolder(draft, place);
       return READY;
     } catch (error) {
       await removeFolder(draft).catch(() => undefined);

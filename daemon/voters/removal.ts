@@ -8,8 +8,8 @@ import { wantedVoters } from "./wanted-voters.ts";
 import { hereBy } from "./wish.ts";
 
 /**
- * How far the removal of a node has come. `moving`: it still belongs to the mesh, because its jobs have to stop or its
- * vote has to move. `refused`: no daemon accepts anything of it any more. `over`: the mesh can forget it.
+ * How far the removal of a node has come. `moving`: it still belongs to the mesh, because its jobs have to stop, or its
+ * vote or its artifacts have to move. `refused`: no daemon accepts anything of it any more. `over`: the mesh can forget it.
  */
 export type RemovalStage = "moving" | "refused" | "over";
 
@@ -17,7 +17,7 @@ export type RemovalStage = "moving" | "refused" | "over";
 export function stageOfRemoval(view: StateView, raft: Members, node: NodeRecord): RemovalStage | null {
   const { id, number, leaving } = node;
   if (leaving === undefined) return null;
-  const isIdle = view.allocationsOf(id).length === 0;
+  const isIdle = view.allocationsOf(id).length === 0 && leaving.holdsArtifacts !== true;
   const isMember = raft.joint || raft.voters.includes(number) || raft.learners.includes(number);
   if (isMember || !(isIdle || leaving.atOnce === true)) return "moving";
   const isWitness = standing(view.mesh?.witnesses ?? { current: NO_WITNESSES, next: null }).some(

@@ -4,6 +4,7 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { ApiClient as _gpumesh_v1_ApiClient, ApiDefinition as _gpumesh_v1_ApiDefinition } from './gpumesh/v1/Api.ts';
 import type { ApiToken as _gpumesh_v1_ApiToken, ApiToken__Output as _gpumesh_v1_ApiToken__Output } from './gpumesh/v1/ApiToken.ts';
 import type { ArrayMember as _gpumesh_v1_ArrayMember, ArrayMember__Output as _gpumesh_v1_ArrayMember__Output } from './gpumesh/v1/ArrayMember.ts';
+import type { ArtifactAtRisk as _gpumesh_v1_ArtifactAtRisk, ArtifactAtRisk__Output as _gpumesh_v1_ArtifactAtRisk__Output } from './gpumesh/v1/ArtifactAtRisk.ts';
 import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Attempt__Output } from './gpumesh/v1/Attempt.ts';
 import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from './gpumesh/v1/AttemptNetwork.ts';
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
@@ -73,6 +74,7 @@ import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output 
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
 import type { GetPoolHistoryRequest as _gpumesh_v1_GetPoolHistoryRequest, GetPoolHistoryRequest__Output as _gpumesh_v1_GetPoolHistoryRequest__Output } from './gpumesh/v1/GetPoolHistoryRequest.ts';
+import type { GetStorageRequest as _gpumesh_v1_GetStorageRequest, GetStorageRequest__Output as _gpumesh_v1_GetStorageRequest__Output } from './gpumesh/v1/GetStorageRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from './gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from './gpumesh/v1/GetUsageRequest.ts';
@@ -240,6 +242,8 @@ import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest
 import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from './gpumesh/v1/SharedFolder.ts';
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from './gpumesh/v1/SnapshotStatus.ts';
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
+import type { Storage as _gpumesh_v1_Storage, Storage__Output as _gpumesh_v1_Storage__Output } from './gpumesh/v1/Storage.ts';
+import type { StorageUse as _gpumesh_v1_StorageUse, StorageUse__Output as _gpumesh_v1_StorageUse__Output } from './gpumesh/v1/StorageUse.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from './gpumesh/v1/SubmitJobsReply.ts';
@@ -281,6 +285,7 @@ export interface ProtoGrpcType {
       Api: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_ApiClient> & { service: _gpumesh_v1_ApiDefinition }
       ApiToken: MessageTypeDefinition<_gpumesh_v1_ApiToken, _gpumesh_v1_ApiToken__Output>
       ArrayMember: MessageTypeDefinition<_gpumesh_v1_ArrayMember, _gpumesh_v1_ArrayMember__Output>
+      ArtifactAtRisk: MessageTypeDefinition<_gpumesh_v1_ArtifactAtRisk, _gpumesh_v1_ArtifactAtRisk__Output>
       Attempt: MessageTypeDefinition<_gpumesh_v1_Attempt, _gpumesh_v1_Attempt__Output>
       AttemptNetwork: MessageTypeDefinition<_gpumesh_v1_AttemptNetwork, _gpumesh_v1_AttemptNetwork__Output>
       AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
@@ -350,6 +355,7 @@ export interface ProtoGrpcType {
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
       GetPoolHistoryRequest: MessageTypeDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_GetPoolHistoryRequest__Output>
+      GetStorageRequest: MessageTypeDefinition<_gpumesh_v1_GetStorageRequest, _gpumesh_v1_GetStorageRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GetUsageReply: MessageTypeDefinition<_gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageReply__Output>
       GetUsageRequest: MessageTypeDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageRequest__Output>
@@ -518,6 +524,8 @@ export interface ProtoGrpcType {
       SharedFolder: MessageTypeDefinition<_gpumesh_v1_SharedFolder, _gpumesh_v1_SharedFolder__Output>
       SnapshotStatus: MessageTypeDefinition<_gpumesh_v1_SnapshotStatus, _gpumesh_v1_SnapshotStatus__Output>
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
+      Storage: MessageTypeDefinition<_gpumesh_v1_Storage, _gpumesh_v1_Storage__Output>
+      StorageUse: MessageTypeDefinition<_gpumesh_v1_StorageUse, _gpumesh_v1_StorageUse__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
       SubmitJobsReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsReply__Output>

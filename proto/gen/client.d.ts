@@ -1854,6 +1854,41 @@ interface SetPersonReply__Output {
   'token': (string);
   'expiresAtMs': (number);
 }
+interface StorageUse__Output {
+  'name': (string);
+  'copies': (number);
+  'bytes': (number);
+}
+interface ArtifactAtRisk__Output {
+  /**
+   * Such as `the code of job 12`.
+   */
+  'title': (string);
+  /**
+   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: all have left the mesh.
+   */
+  'state': (string);
+  'holders': (string)[];
+}
+interface Storage__Output {
+  /**
+   * Each copy counts. The size of logs and results is not known, and those with a single copy are left out.
+   */
+  'kinds': (StorageUse__Output)[];
+  /**
+   * The name is empty for what all workspaces share.
+   */
+  'workspaces': (StorageUse__Output)[];
+  'nodes': (StorageUse__Output)[];
+  /**
+   * The artifacts that lack a copy, those with the fewest first; 100 at most.
+   */
+  'atRisk': (ArtifactAtRisk__Output)[];
+  /**
+   * How many there are in all.
+   */
+  'atRiskCount': (number);
+}
 interface CommandEnd__Output {
   /**
    * The exit code as a shell reports it.
@@ -1984,6 +2019,8 @@ interface ContentCalls {
    * @param open gives the content from its beginning; called again after a broken connection
    */
   putContent(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<Content__Output>;
+  /** The space that artifacts take, and those that lack a copy. */
+  storage(): Promise<Storage__Output>;
   /** The first of these nodes, up to 64, that do not have the folder or do not let jobs enter it. */
   nodesWithout(folder: string, nodes: readonly string[], options?: {
     readonly runAs?: string;
@@ -2170,6 +2207,8 @@ interface MembershipCalls {
   removeNode(node: string, options?: RemovalOptions): Promise<{
     /** Its disk holds a copy of the mesh's state, and with it the key of the mesh's authority. */
     readonly holdsKey: boolean;
+    /** The first of the artifacts whose last copy went with it. */
+    readonly lost: readonly string[];
   }>;
 }
 interface DrainOptions {

@@ -2,19 +2,29 @@ import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud
 import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
-import { lastHolders } from "../state/files/copies.ts";
+import { lastHolders } from "./spared.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
 import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
 import { isReady } from "../model/node/node.ts";
 import { GPU_START_MS } from "../state/cloud/probation.ts";
+import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
+import { canHold } from "../state/artifacts/placement.ts";
+import { stays } from "../state/files/results.ts";
+import { formatOf } from "../state/format.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
+
+interface Stored {
+  readonly holders: ReadonlyMap<NodeId, JobId>;
+  /** Reads every job, so it is called only for a machine that goes. */
+  readonly artifacts: () => ReadonlyMap<string, Artifact>;
+}
 
 /**
  * Says which machines the pools need and which they do not. A pool gets what its waiting gangs would need to start, each
  * gang whole or not at all, and always its fewest. A machine that no job has needed for the pool's idle time goes, unless
- * it has the last copy of a checkpoint or an input. Its logs and results are moved first.
+ * it has the last copy of a checkpoint or an input. Its other artifacts are moved first.
  *
  * Applied in the order given, every command is accepted. After a few calls it returns nothing, until something changes
  * or falls due.
@@ -30,6 +40,8 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   if (due.length > 0) return due;
   const demand = known ?? demandOf(view, now);
   const holders = lastHolders(view);
+  let all: ReturnType<typeof catalogue> | undefined;
+  const artifacts = () => (all ??= catalogue(view.committed, now));
   const asks = demand.missing.map(({ pool, spot, job }): AskMachine => ({
     kind: "askMachine",
     at: now,
@@ -48,7 +60,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
       const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot).length;
       commands.push(
         ...fewest(view, plan, spot, kind.length + coming, now),
-        ...commandsForKind(view, plan, kind, { ...demand, holders }, now),
+        ...commandsForKind(view, plan, kind, { ...demand, holders, artifacts }, now),
       );
     }
   }
@@ -93,7 +105,7 @@ function commandsForKind(
   view: PlanView,
   plan: PoolPlan,
   machines: readonly Machine[],
-  { needed, holders }: Demand & { readonly holders: ReadonlyMap<NodeId, JobId> },
+  { needed, holders, artifacts }: Demand & Stored,
   now: number,
 ): readonly AutoscaleCommand[] {
   const commands: AutoscaleCommand[] = [];
@@ -113,7 +125,7 @@ function commandsForKind(
     const note = (is: NoteMachine["is"]): number =>
       commands.push({ kind: "noteMachine", at: now, machine: name, is });
     const retire = (reason: string, more?: Partial<GiveUpMachine>): void => {
-      if (!mustEvacuate(view, machine, now)) return giveUp(machine, reason, more);
+      if (!mustEvacuate(view, machine, artifacts, now)) return giveUp(machine, reason, more);
       left -= 1;
       if (evacuatingSince === undefined) note("evacuating");
     };
@@ -159,12 +171,25 @@ function idleExpiry(
     : { reason: `it was ordered for job ${job}, which could not start there`, failed: true };
 }
 
+/** Results wait for a limited time. The last copy of anything else stays until it is moved. */
 function mustEvacuate(
-  { files, nodes, cloud }: PlanView,
+  { committed: view }: PlanView,
   { name, pool, evacuatingSince }: Machine,
+  artifacts: Stored["artifacts"],
   now: number,
 ): boolean {
-  const hasTime =
-    cloud.plans.get(pool)?.leaving?.atOnce !== true && now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
-  return hasTime && files.atRisk.has(name) && nodes.get(name)?.state.kind === "ready";
+  const { files, nodes, cloud } = view;
+  if (cloud.plans.get(pool)?.leaving?.atOnce === true || nodes.get(name)?.state.kind !== "ready")
+    return false;
+  if (now - (evacuatingSince ?? now) < EVACUATION_MS_MAX && files.atRisk.has(name)) return true;
+  // Machines that go together must not count on each other.
+  const isSafe = (artifact: Artifact): boolean => {
+    const holders = holdersOf(view, artifact);
+    return (
+      artifact.kind === "results" ||
+      !holders.includes(name) ||
+      holders.some((node) => stays(view, node) && canHold(view, node))
+    );
+  };
+  return formatOf(view) >= 4 && !artifacts().values().every(isSafe);
 }

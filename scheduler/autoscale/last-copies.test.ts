@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from "vitest";
 import { nodeId, poolId, type JobId } from "../model/ids.ts";
-import { dueCopies } from "../state/files/copies.ts";
+import { dueResults } from "../state/artifacts/plan.fixture.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
 import { autoscale } from "./autoscale.ts";
@@ -64,7 +64,7 @@ it("keeps the machine with a job's inputs until a node that stays has a copy", (
   cluster.exit(train, first);
   cluster.stop(train, first);
   cluster.submit({ inputsFrom: [train] });
-  expect([...dueCopies(cluster.state)]).toMatchObject([{ targets: ["n1", second] }]);
+  expect(dueResults(cluster)).toMatchObject([{ targets: ["n1", second] }]);
   expect(survivors()).toEqual([first]);
 
   const part = { job: train, attempt: 1, node: nodeId(first), holders: [nodeId("n1")] };
@@ -85,11 +85,11 @@ it.each([
   ["declared lost", { holders: [], lost: { reason: "too large" } }],
 ])("keeps an idle machine until the files of any ended attempt are %s", (_, outcome) => {
   const part = cancelledOn(first);
-  expect([...dueCopies(cluster.state)]).toEqual([]);
+  expect(dueResults(cluster)).toEqual([]);
   expect(survivors()).toEqual([first]);
-  expect([...dueCopies(cluster.state)]).toMatchObject([{ part, targets: ["n1"], why: "evacuation" }]);
+  expect(dueResults(cluster)).toMatchObject([{ part, targets: ["n1"], why: "evacuation" }]);
   cluster.must({ kind: "noteResultCopy", at: cluster.now, part: { ...part, ...outcome } });
-  expect([...dueCopies(cluster.state)]).toEqual([]);
+  expect(dueResults(cluster)).toEqual([]);
   expect(autoscale(cluster.state, cluster.now)).toMatchObject([{ kind: "giveUpMachine", machine: first }]);
 });
 
@@ -104,5 +104,5 @@ it("does not pay for ever for a machine whose files cannot be moved", () => {
   expect(survivors()).toEqual([first]);
   cluster.skip(EVACUATION_MS_MAX);
   expect(survivors()).toEqual([]);
-  expect([...dueCopies(cluster.state)]).toMatchObject([{ part, why: "orphan" }]);
+  expect(dueResults(cluster)).toMatchObject([{ part, why: "orphan" }]);
 });

@@ -3,7 +3,7 @@ import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../model/po
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { lastHolders } from "../state/files/copies.ts";
+import { lastHolders } from "./spared.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 import { autoscale } from "./autoscale.ts";
 import { demandOf, type Demand } from "./demand.ts";

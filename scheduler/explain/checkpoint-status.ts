@@ -5,6 +5,7 @@ import { retainedUntil } from "../model/job/retention.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { formatOf } from "../state/format.ts";
 import type { StateView } from "../state/state-view.ts";
+import { located } from "../state/artifacts/holders.ts";
 
 /** As `jobs.proto` describes it. Either `whyNone` is set, or `savedAtMs` and the fields after it. */
 export interface CheckpointStatus {
@@ -34,7 +35,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   if (newest === undefined) return { ...common, whyNone: whyNone(job) };
   const until = retainedUntil(job);
   if (now >= until) return { ...common, whyNone: `it expired at ${formatInstant(until)}` };
-  const nodes = [...new Set(newest.parts.flatMap((part) => part.nodes))].toSorted();
+  const nodes = [...new Set(newest.parts.flatMap((part) => located(view, part).nodes))].toSorted();
   const isSingle = spec.member === undefined && spec.trial === undefined;
   return {
     ...common,

@@ -1,5 +1,5 @@
 import type { Fault } from "../model/fault.ts";
-import { activeAttempt, type JobSpec } from "../model/job/job.ts";
+import { activeAttempt, type Code, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/data-set.ts";
 import type { StateView } from "../state/state-view.ts";
 import { retainedUntil, storedContents } from "../model/job/retention.ts";
@@ -32,6 +32,8 @@ export function contentsInUse(
 ): ReadonlySet<string> {
   const used = new Set<string>();
   const note = (id: string): void => void (ids.has(id) && used.add(id));
+  const isKeeper = ({ id, nodes }: Code): boolean =>
+    nodes.includes(keeper) || view.files.copies.get(id)?.added.some((node) => node === keeper) === true;
   for (const [, spec] of specsInUse(view)) for (const { id } of storedContents(spec)) note(id);
   for (const { attached = {} } of view.sweeps.values().filter(hasTrialsLeft))
     for (const { id } of storedContents(attached)) note(id);
@@ -39,11 +41,11 @@ export function contentsInUse(
     if (retainedUntil(job) <= now) continue;
     const { spec, steps = [] } = job;
     const held = [...storedContents(spec), ...steps.flatMap(({ parts }) => parts)];
-    for (const content of held) if (content.nodes.includes(keeper)) note(content.id);
+    for (const content of held) if (isKeeper(content)) note(content.id);
     // Nodes that have restored a checkpoint need not read its files again for the next one.
     const from = activeAttempt(job)?.from?.name;
     for (const { id } of steps.find(({ name }) => name === from)?.parts ?? []) note(id);
   }
-  for (const { id, nodes } of view.mesh?.dataSets ?? []) if (nodes.includes(keeper)) note(id);
+  for (const set of view.mesh?.dataSets ?? []) if (isKeeper(set)) note(set.id);
   return used;
 }

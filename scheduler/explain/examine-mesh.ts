@@ -2,6 +2,7 @@ import type { Finding } from "../model/node/finding.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { count } from "./demand.ts";
 import { nextStep, type NodeStatus } from "./node-next-step.ts";
+import { storageFindings, type StorageReport } from "./storage.ts";
 
 /** The mesh in the fields of the API, so that the CLI can also examine one with an older leader. */
 export interface MeshPicture {
@@ -12,6 +13,7 @@ export interface MeshPicture {
     readonly confinedUsers?: number;
   };
   readonly nodes: readonly Node[];
+  readonly storage?: Pick<StorageReport, "atRisk">;
   readonly voters: {
     readonly members: readonly { readonly name?: string; readonly role?: string; readonly state?: string }[];
     readonly doing: string;
@@ -35,11 +37,12 @@ interface Node extends NodeStatus {
 const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];
 
 /** What is wrong with a mesh, the worst first. */
-export function examineMesh({ status, nodes, voters }: MeshPicture): readonly Finding[] {
+export function examineMesh({ status, nodes, voters, storage }: MeshPicture): readonly Finding[] {
   const found = [
     ...voterFindings(voters),
     ...nodes.flatMap(nodeFindings),
     ...versionFindings(nodes),
+    ...(storage === undefined ? [] : storageFindings(storage)),
     ...isolationFindings(status, nodes),
   ];
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])

@@ -31,6 +31,7 @@ import type { NoteHang } from "./job/hang.ts";
 import type { BeginDue, ChangeJob } from "./job/job-change.ts";
 import type { NoteBackup, SetBackupSchedule } from "./backup.ts";
 import type { GpuTime } from "./job/gpu-time.ts";
+import type { NoteCopies } from "./copies.ts";
 
 /**
  * Every change of the replicated state is one of these commands. A command carries the time (`at`, Unix ms), random
@@ -72,6 +73,7 @@ export type Command =
   | LeaveSpot
   | RemoveJobs
   | NoteResultCopy
+  | NoteCopies
   | SetQuota
   | ClearNodes
   | SetPool

@@ -32,6 +32,7 @@ import type { State } from "./state.ts";
 import { noteResultCopy } from "./files/results.ts";
 import { noteHang } from "./apply/hangs.ts";
 import { noteRungs } from "./apply/early-stopping.ts";
+import { noteCopies } from "./artifacts/holders.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -152,6 +153,8 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return removeJobs(state, command);
     case "noteResultCopy":
       return noteResultCopy(state, command);
+    case "noteCopies":
+      return noteCopies(state, command);
     case "placeGang":
       return placeGang(state, command, index);
     case "makeRoom":

@@ -3,6 +3,7 @@ import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
+import { locatedCheckpoint } from "./artifacts/holders.ts";
 
 /** The newest may hold half a save, or all of its holders may be lost. */
 const NEWEST_KEPT = 2;
@@ -34,9 +35,11 @@ export function withCheckpoint(
  * waits for those of the newest.
  */
 export function nextCheckpoint(
-  { nodes }: Pick<StateView, "nodes">,
-  { steps = [] }: Pick<JobRecord, "steps">,
+  view: Pick<StateView, "nodes" | "files">,
+  job: Pick<JobRecord, "steps">,
 ): CheckpointRecord | undefined {
+  const { nodes } = view;
+  const steps = (job.steps ?? []).map((step) => locatedCheckpoint(view, step));
   const isThere = (name: string): boolean => nodes.get(nodeId(name))?.state.kind === "ready";
   const isWhole = ({ parts }: CheckpointRecord): boolean => parts.every((part) => part.nodes.some(isThere));
   return steps.findLast((step) => step.verdict !== "skipped" && isWhole(step)) ?? steps.at(-1);

@@ -13,6 +13,7 @@ import { cloudKey, cloudRecordAt, cloudRecordsOf, type CloudRecord } from "./clo
 import { createState, placeOf } from "./state.ts";
 import type { Answer, Mesh, RecordKey, StateView } from "./state-view.ts";
 import type { State } from "./state.ts";
+import type { Copies } from "../model/copies.ts";
 
 /** One stored piece of the state, as plain JSON data. All records together with the version are the whole state. */
 export type StateRecord =
@@ -29,6 +30,7 @@ export type StateRecord =
   | { readonly kind: "account"; readonly account: Account }
   | { readonly kind: "day"; readonly sums: DaySums }
   | { readonly kind: "results"; readonly results: JobResults }
+  | { readonly kind: "copies"; readonly copies: Copies }
   | { readonly kind: "answer"; readonly answer: Answer };
 
 /** All records of the state, in the same order on every replica: by kind, then by name or number. */
@@ -44,6 +46,7 @@ export function* recordsOf(view: StateView): Generator<StateRecord> {
   for (const [, account] of sorted(view.accounts)) yield { kind: "account", account };
   for (const [, sums] of sorted(view.days)) yield { kind: "day", sums };
   for (const [, results] of sorted(view.files.copied)) yield { kind: "results", results };
+  for (const [, copies] of sorted(view.files.copies)) yield { kind: "copies", copies };
   for (const [, answer] of sorted(view.answers)) yield { kind: "answer", answer };
   yield* cloudRecordsOf(view.cloud);
   for (const resource of view.resources.all()) yield { kind: "resource", resource };
@@ -74,6 +77,8 @@ export function recordKey(record: StateRecord): RecordKey {
       return `day/${record.sums.day}`;
     case "results":
       return `results/${record.results.job}`;
+    case "copies":
+      return `copies/${record.copies.id}`;
     case "answer":
       return `answer/${placeOf(record.answer)}`;
     case "resource":
@@ -134,6 +139,10 @@ export function recordAt(view: StateView, key: RecordKey): StateRecord | null {
       const results = view.files.copied.get(jobId(Number(name)));
       return results === undefined ? null : { kind, results };
     }
+    case "copies": {
+      const copies = view.files.copies.get(name);
+      return copies === undefined ? null : { kind, copies };
+    }
     case "answer": {
       const answer = view.answers.get(Number(name));
       return answer === undefined ? null : { kind, answer };
@@ -176,6 +185,8 @@ export function restoreRecord(state: State, record: StateRecord): void {
       return state.putDay(record.sums.day, record.sums);
     case "results":
       return state.files.put(record.results);
+    case "copies":
+      return state.files.putCopies(record.copies);
     case "answer":
       return state.putAnswer(record.answer);
     case "resource":

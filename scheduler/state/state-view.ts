@@ -147,6 +147,8 @@ export interface StateView {
   /** What Batch AI's API knows by name. */
   readonly resources: ResourceView;
   readonly files: FileView;
+  /** The state itself, for a plan that looks at it through supposed changes. */
+  readonly committed: StateView;
   readonly sweeps: ReadonlyMap<JobId, Sweep>;
   /** The newest job of each submitted trial, by the index of the trial. */
   trialsOf(sweep: JobId): ReadonlyMap<number, JobRecord>;
@@ -220,9 +222,9 @@ export interface StateView {
   answerTo(requestId: string): ApplyResult | null;
 }
 
-/** `mesh`, `token/ID`, `admission/NODE`, `node/ID`, `job/NUMBER`, `array/NUMBER`, `sweep/NUMBER`, `quota/KEY`, `account/KEY`, `day/NUMBER`, `results/NUMBER` or `answer/PLACE`: see `recordKey`. */
+/** `mesh`, `token/ID`, `admission/NODE`, `node/ID`, `job/NUMBER`, `array/NUMBER`, `sweep/NUMBER`, `quota/KEY`, `account/KEY`, `day/NUMBER`, `results/NUMBER`, `copies/ID` or `answer/PLACE`: see `recordKey`. */
 export type RecordKey =
   | "mesh"
   | CloudKey
   | ResourceKey
-  | `${"token" | "admission" | "node" | "job" | "array" | "sweep" | "quota" | "account" | "day" | "results" | "answer"}/${string}`;
+  | `${"token" | "admission" | "node" | "job" | "array" | "sweep" | "quota" | "account" | "day" | "results" | "copies" | "answer"}/${string}`;

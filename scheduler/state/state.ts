@@ -98,6 +98,9 @@ export class State implements StateView {
   get version(): number {
     return this.#version;
   }
+  get committed(): StateView {
+    return this;
+  }
   get mesh(): Mesh | null {
     return this.#mesh;
   }

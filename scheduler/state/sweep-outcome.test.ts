@@ -3,7 +3,7 @@ import { jobId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import type { Dependency } from "../model/job/job.ts";
 import type { SweepRules } from "../model/job/sweep.ts";
-import { dueCopies } from "./files/copies.ts";
+import { dueResults } from "./artifacts/plan.fixture.ts";
 import { neededInputs } from "./files/results.ts";
 import { TestCluster, testSpec } from "./testing/cluster.fixture.ts";
 
@@ -94,9 +94,9 @@ describe("inputs from a sweep", () => {
     const search = startSweep(4);
     search.cluster.register("n2", { format: 3 });
     const [, job] = ["0.5", "1e-5", "0.1"].map((value, index) => search.trial(index, value));
-    expect([...dueCopies(search.cluster.state)]).toMatchObject([{ part: { job }, targets: ["n2"] }]);
+    expect(dueResults(search.cluster)).toMatchObject([{ part: { job }, targets: ["n2"] }]);
     search.trial(3, "1");
-    expect([...dueCopies(search.cluster.state)]).toEqual([]);
+    expect(dueResults(search.cluster)).toEqual([]);
   });
 
   it("stay the same when the sweep is resubmitted", () => {

@@ -46,7 +46,7 @@ it("a sweep of 30 trials outlives the leader and two nodes, and its best model i
   // The best trial loses its second node too, after its end. The hold keeps the sweep from ending before that.
   await expect.poll(findBest, POLLING).toMatchObject({ state: "running", attempts: [{}, {}] });
   await shell("gpumesh job hold search");
-  const copied = new RegExp(`the results ${(await findBest())?.id}\\D.* are copied to`);
+  const copied = new RegExp(`results of job ${(await findBest())?.id} .*: copied to`);
   const leader = await findLeader();
   await expect
     .poll(() => leader.does("sudo journalctl --unit gpumesh --output cat"), POLLING)

@@ -11,6 +11,7 @@ import { BrokenCall } from "../broken-call.ts";
 import { chunksOf } from "../../../proto/chunks.ts";
 import type { Connection } from "../connection.ts";
 import { Retrying } from "../retrying.ts";
+import type { Storage__Output } from "../../../proto/gen/gpumesh/v1/Storage.ts";
 
 /** Chunks that were read, and that the daemon has not answered yet. */
 const CHUNKS_AHEAD_MAX = 32;
@@ -46,6 +47,8 @@ export interface ContentCalls {
     open: () => AsyncIterable<Uint8Array>,
     onProgress?: (progress: PutProgress) => void,
   ): Promise<Content__Output>;
+  /** The space that artifacts take, and those that lack a copy. */
+  storage(): Promise<Storage__Output>;
   /** The first of these nodes, up to 64, that do not have the folder or do not let jobs enter it. */
   nodesWithout(
     folder: string,
@@ -85,6 +88,7 @@ export function contentCalls(connection: Connection): ContentCalls {
     },
     putContent: (open, onProgress) =>
       upload((report) => put(connection, open(), connection.signalWith(undefined), report), onProgress),
+    storage: () => connection.unary<Storage__Output>((api, call, done) => api.getStorage({}, call, done)),
     async nodesWithout(path, nodes, { runAs = "" } = {}) {
       const request = { path, runAs, nodes: [...nodes] };
       try {

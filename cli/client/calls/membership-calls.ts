@@ -47,6 +47,8 @@ export interface MembershipCalls {
   ): Promise<{
     /** Its disk holds a copy of the mesh's state, and with it the key of the mesh's authority. */
     readonly holdsKey: boolean;
+    /** The first of the artifacts whose last copy went with it. */
+    readonly lost: readonly string[];
   }>;
 }
 
@@ -87,13 +89,14 @@ export function membershipCalls(connection: Connection): MembershipCalls {
             // This client belongs to the node itself, and the mesh now refuses both. If the only answer got lost, the disk may
             // hold the key.
             const isOwn = error instanceof ApiError && error.message.startsWith(`${node} was removed`);
-            if (isOwn) return { doing: "", holdsKey: true, ...before, done: true };
+            if (isOwn) return { doing: "", holdsKey: true, lost: [], ...before, done: true };
             throw error;
           });
         const holdsKey: boolean = reply.holdsKey || before.holdsKey === true;
-        if (reply.done) return { holdsKey };
+        const lost: string[] = reply.lost.length > 0 ? reply.lost : (before.lost ?? []);
+        if (reply.done) return { holdsKey, lost };
         if (reply.doing !== before.doing) onProgress?.(reply.doing);
-        before = { doing: reply.doing, holdsKey };
+        before = { doing: reply.doing, holdsKey, lost };
         await setTimeout(REMOVAL_POLL_MS);
       }
     },

@@ -3,6 +3,7 @@ import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 
 interface DoctorOptions {
   readonly machine?: boolean;
@@ -42,7 +43,12 @@ async function meshFindings(cli: Cli, options: GlobalOptions): Promise<readonly 
       options,
       async (mesh) => {
         const [status, nodes, voters] = await Promise.all([mesh.status(), mesh.nodes(), mesh.voters()]);
-        return examineMesh({ status, nodes, voters });
+        const storage = await mesh.storage().catch((error: unknown) => {
+          // An older leader keeps no catalogue.
+          if (hasErrorCode(error, "UNIMPLEMENTED")) return { atRisk: [] };
+          throw error;
+        });
+        return examineMesh({ status, nodes, voters, storage });
       },
       TIMEOUTS,
     );

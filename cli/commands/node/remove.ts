@@ -1,29 +1,37 @@
 import type { Command } from "commander";
 import { note, present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
+import { visible } from "../../output/visible.ts";
 
 /** `gpumesh node remove` */
 export function addRemoveCommand(group: Command, bind: Bind): void {
   const command = group
     .command("remove")
-    .description("remove a node from the mesh for good; its jobs start on other nodes")
+    .description("remove a node from the mesh for good; its jobs and stored files move to other nodes")
     .argument("<node>", "the node's name")
-    .option("--now", "refuse the node at once, without time for its jobs to save their work");
+    .option(
+      "--now",
+      "refuse the node at once, without time for its jobs to save their work or for its files to move",
+    );
   bind<{ readonly now?: true }>(command, async (cli, options, [node = ""]) =>
     withMesh(cli, options, async (mesh) => {
       const removed = await mesh.removeNode(node, {
         atOnce: options.now === true,
         onProgress: (doing) => note(cli, `${doing} ...`),
       });
-      await present(cli, options, { node, ...removed }, () => farewell(node, removed.holdsKey));
+      await present(cli, options, { node, ...removed }, () => farewell(node, removed));
       return EXIT.ok;
     }),
   );
 }
 
-function farewell(node: string, holdsKey: boolean): string {
+function farewell(
+  node: string,
+  { holdsKey, lost }: { readonly holdsKey: boolean; readonly lost: readonly string[] },
+): string {
   return [
     `${node} is removed: every daemon refuses it, and a new machine may join under its name.`,
+    ...lost.map((title) => `Lost with it: ${visible(title)}.`),
     ...(holdsKey
       ? [
           `Its disk holds the key of the mesh: wipe it, or whoever reads it can join and see all secrets.`,

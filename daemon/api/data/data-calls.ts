@@ -21,6 +21,7 @@ import {
 } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
+import { located } from "../../../scheduler/state/artifacts/holders.ts";
 
 /** Voters of an older format do not know the command, and nodes would start jobs without their data. */
 const DATA_FORMAT = 2;
@@ -75,6 +76,7 @@ export async function listDataSets(
     takesTrees: (view.mesh?.format ?? 0) >= TREE_FORMAT,
     dataSets: [...readersOfData(view)]
       .filter(([{ workspace }]) => isSeen(workspace))
+      .map(([set, jobs]) => [located(view, set), jobs] as const)
       .map(([{ name, workspace, files, bytes, fileBytes, putBy, putAt, nodes }, jobs]) => ({
         name,
         ...(workspace !== undefined && { workspace }),

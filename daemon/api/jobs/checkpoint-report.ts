@@ -1,6 +1,6 @@
 import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
-import { replicaCandidates } from "../../../scheduler/explain/checkpoint-replicas.ts";
+import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { noteCheckpoint } from "./job-calls.ts";
 import { findOwnAttempt } from "./own-job.ts";

@@ -10,6 +10,7 @@ import { checkpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import { callErrorOf } from "../call-error.ts";
+import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 
 const fileLocations = z.object({
   /** The newest comes last. */
@@ -38,9 +39,10 @@ export async function locateFiles(neighbours: Neighbours, job: number): Promise<
 }
 
 export async function locateOnLeader(context: ApiContext, job: number): Promise<LocateFilesReply> {
-  const { jobs, files } = (await freshStore(context)).view();
+  const view = (await freshStore(context)).view();
+  const { jobs, files } = view;
   const locations: FileLocations = {
-    checkpoints: jobs.get(jobId(job))?.steps ?? [],
+    checkpoints: (jobs.get(jobId(job))?.steps ?? []).map((step) => locatedCheckpoint(view, step)),
     copied: files.copied.get(jobId(job)),
   };
   return { locationsJson: JSON.stringify(locations) };

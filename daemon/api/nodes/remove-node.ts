@@ -11,9 +11,14 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../call-error.ts";
 import { describeStep, votersAtHand } from "./voter-calls.ts";
+import { catalogue, type Artifact } from "../../../scheduler/state/artifacts/catalogue.ts";
+import { mustMove } from "../../../scheduler/state/artifacts/emptying.ts";
+import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
+import { formatOf } from "../../../scheduler/state/format.ts";
 
 /** Voters of an older format do not know this command. */
 const REMOVES_FROM_FORMAT = 2;
+const LOST_NAMED_MAX = 20;
 
 /** Begins the removal of a node, or reports how far it has come. */
 export async function removeNode(
@@ -30,12 +35,22 @@ export async function removeNode(
   if (hasBegun && known?.leaving === undefined) return { done: true };
   if (known === undefined)
     throw new CallError(status.NOT_FOUND, unknownName("node", name, [...at.view.nodes.keys()].toSorted()));
+  const artifacts = () => catalogue(at.view, context.now()).values();
+  const lost: Artifact[] = [];
   if (!hasBegun) {
     const refused = (why: string): CallError => new CallError(status.FAILED_PRECONDITION, why);
     if ((at.view.mesh?.format ?? 0) < REMOVES_FROM_FORMAT)
       throw refused(`${id} cannot be removed before all nodes have this version of gpumesh`);
     const why = whyNotRemoved(at, known, context.now());
     if (why !== null) throw refused(why);
+    const isAway = known.state.kind !== "ready";
+    if (atOnce || isAway)
+      lost.push(...lastCopies(at.view, catalogue(at.view, context.now(), id).values(), id));
+    const needed = mustMove(at.view, lost, known);
+    if (!atOnce && needed.length > 0 && formatOf(at.view) >= 4)
+      throw refused(
+        `${id} does not answer, and has the last copy of ${summarize(needed)}: start it, or lose that with --now`,
+      );
     const command = { kind: "removeNode", at: context.now(), requestId, node: id, by } as const;
     await resultOf(storeOf(context).propose(atOnce ? { ...command, atOnce } : command));
   }
@@ -45,9 +60,33 @@ export async function removeNode(
   const isMember = at.members.voters.includes(known.number) || at.members.learners.includes(known.number);
   return {
     done,
-    doing: done || record === undefined ? "" : whatItWaitsFor(at, record, context.now()),
+    doing:
+      done || record === undefined
+        ? ""
+        : (whatMoves(at, record, artifacts) ?? whatItWaitsFor(at, record, context.now())),
+    lost: lost
+      .toSorted((a, b) => b.copies - a.copies)
+      .slice(0, LOST_NAMED_MAX)
+      .map(({ title }) => title),
     holdsKey: isMember || known.facts?.holdsKey === true,
   };
+}
+
+/** Null unless the removal waits for artifacts. */
+function whatMoves(
+  { view }: VotersAtHand,
+  node: NodeRecord,
+  artifacts: () => Iterable<Artifact>,
+): string | null {
+  if (node.leaving?.holdsArtifacts !== true || view.allocationsOf(node.id).length > 0) return null;
+  const left = mustMove(view, artifacts(), node);
+  if (left.length === 0) return null;
+  const how = node.state.kind === "ready" ? "copying from" : "waiting for";
+  return `${how} ${node.id}: ${summarize(left)}; --now would lose that`;
+}
+
+function summarize([first, ...others]: readonly Artifact[]): string {
+  return `${first?.title}${others.length === 0 ? "" : `, and ${others.length} more`}`;
 }
 
 function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string {
@@ -64,5 +103,5 @@ function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string
     const step = describeStep(at, nextStep(at, wantedVoters({ view, members, leader, now })));
     return `${id} gives up its vote${step === "" ? "" : `: ${step}`}`;
   }
-  return `the voters change`;
+  return members.joint ? "the voters change" : `${id} is struck off the holders of artifacts`;
 }

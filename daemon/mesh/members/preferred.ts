@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ResultPart } from "../../../scheduler/model/job/results.ts";
+import { resultsKey, type ResultPart } from "../../../scheduler/model/job/results.ts";
 import type { Directory } from "./directory.ts";
 
 /**
@@ -10,11 +10,6 @@ export function preferred(names: readonly string[], key: string): readonly strin
   const placeOf = (name: string): string => createHash("sha256").update(`${key} ${name}`).digest("hex");
   const placed = names.map((name) => ({ name, place: placeOf(name) }));
   return placed.toSorted((a, b) => (a.place < b.place ? -1 : 1)).map(({ name }) => name);
-}
-
-/** The key of what one node's part of an attempt has written. */
-export function resultsKey(job: number, attempt: number, node: string): string {
-  return `${job}.${attempt}/${node}`;
 }
 
 /** More nodes are not asked. The copies are on the first ones, unless many nodes were full or away. */

@@ -1,5 +1,5 @@
 import { constants, existsSync, lstatSync } from "node:fs";
-import { chown, mkdir, mkdtemp, readdir, rename, statfs } from "node:fs/promises";
+import { chown, mkdir, mkdtemp, readdir, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
@@ -12,12 +12,13 @@ import { openOutput, type CommandLog } from "../../agent/output/output-file.ts";
 import { CallError } from "../../api/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
 import { files } from "../../files/files.ts";
-import { resultsKey } from "../../mesh/members/preferred.ts";
+import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { Copy } from "../transfer/copy-results.ts";
 import type { Results } from "../transfer/serve-results.ts";
 import { isDiskFull } from "../transfer/transfers.ts";
 import { dataIn, unpackFolder } from "./archive.ts";
+import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
 
 const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
 const NODE_NAME = /^[\w][-.\w]{0,252}$/;
@@ -57,6 +58,7 @@ export class KeptResults {
     if (this.#drafts.has(draft)) throw new CallError(status.UNAVAILABLE, "it is fetching them already");
     this.#drafts.add(draft);
     try {
+      await dropDraftOfEarlierBoot(draft);
       await copy({ names: missing, folder: draft, user: keeper() });
       for (const name of missing) await publish(join(draft, name), this.#placeOf({ ...part, name }));
       await removeFolder(draft);
@@ -162,7 +164,7 @@ export class KeptResults {
 async function publish(draft: string, place: string): Promise<void> {
   await mkdir(dirname(place), { recursive: true, mode: 0o700 });
   // Results never change, and another node may be reading the copy that is here.
-  if (!existsSync(place)) await rename(draft, place);
+  if (!existsSync(place)) await publishFolder(draft, place);
 }
 
 /** The user who owns the copies: as root, nobody could tell a job's programs and devices from the node's own. */

@@ -9,7 +9,8 @@ import type { MadeResults } from "../../agent/part/job-storage.ts";
 import { CallError } from "../../api/call-error.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers, PeerConnection } from "../../mesh/peers.ts";
-import { preferred, resultsKey } from "../../mesh/members/preferred.ts";
+import { preferred } from "../../mesh/members/preferred.ts";
+import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
 
 const IDLE_MS_MAX = 60_000;

@@ -92,8 +92,8 @@ async function upload(owner?: string): Promise<{ readonly id: string; readonly s
   return { id, sent };
 }
 
-function expectInStore(store: string, id: string, owner?: string): void {
-  unpackTree(join(root, store), { id, owner, folder: join(root, "to") }, ignore);
+async function expectInStore(store: string, id: string, owner?: string): Promise<void> {
+  await unpackTree(join(root, store), { id, owner, folder: join(root, "to") }, ignore);
   expect(sh("diff -r from to || true")).toBe("");
 }
 
@@ -130,7 +130,7 @@ describe("an upload", () => {
     write("a new one", 100_000);
     const { id, sent } = await upload();
     expect(sent).toBeLessThan(BLOCK_BYTES);
-    expectInStore("a", id);
+    await expectInStore("a", id);
   });
 
   it("refuses a block with a wrong hash", async () => {
@@ -156,7 +156,7 @@ describe("an upload", () => {
     const { id } = await upload("ada");
     for (const other of ["bob", undefined])
       expect(() => expectInStore("a", id, other)).toThrow("another user");
-    expectInStore("a", id, "ada");
+    await expectInStore("a", id, "ada");
   });
 
   it.each(["../a", "/a", "a//b", String.raw`\u012e\u012e/a`])("cannot have the path %s", (path) => {
@@ -180,7 +180,7 @@ describe("a fetch", () => {
     const bad = (): TransferStream => dial(offer(service), options);
     await expect(resuming(() => fetchTree(stored("b", id), { id }, [bad()], ignore))).rejects.toThrow(cause);
     await fetchTree(stored("b", id), { id }, [bad(), dial(offer(holder(id)), { node: "n2" })], ignore);
-    expectInStore("b", id);
+    await expectInStore("b", id);
   });
 
   it("works on a file system without O_DIRECT", async () => {
@@ -196,7 +196,7 @@ describe("a fetch", () => {
     write("model", BLOCK_BYTES + 1);
     const { id } = await upload();
     await fetchTree(stored("b", id), { id }, [dial(offer(holder(id)))], ignore);
-    expectInStore("b", id);
+    await expectInStore("b", id);
     expect(refuse).toHaveBeenCalledTimes(5);
   });
 
@@ -209,7 +209,7 @@ describe("a fetch", () => {
       fetchTree(stored("c", id), { id, upstream: "n2" }, [dial(offer(spared)), before], ignore),
       fetchTree(stored("b", id), { id }, [dial(offer(holder(id)))], ignore),
     ]);
-    expectInStore("c", id);
+    await expectInStore("c", id);
     expect(spared).not.toHaveBeenCalled();
   });
 

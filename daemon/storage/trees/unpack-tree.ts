@@ -1,7 +1,8 @@
-import { chmodSync, existsSync, mkdirSync, renameSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import type { Entry } from "../../../transfer/manifest.ts";
 import { StoredTree } from "./block-store.ts";
 import { writeTree } from "./write-tree.ts";
+import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
 
 export interface Unpack {
   readonly id: string;
@@ -11,15 +12,16 @@ export interface Unpack {
 }
 
 /** Writes a tree as a folder that all may read and none may change. Until it is whole it is `FOLDER.new`, which a second call completes. */
-export function unpackTree(
+export async function unpackTree(
   store: string,
   { id, owner, folder }: Unpack,
   onBytes: (bytes: number) => void,
-): void {
+): Promise<void> {
   const tree = new StoredTree(store, id);
   if (tree.root(id).owner !== owner) throw new Error("another user has uploaded it");
   const draft = `${folder}.new`;
   if (!existsSync(folder)) {
+    await dropDraftOfEarlierBoot(draft);
     mkdirSync(draft, { recursive: true, mode: 0o700 });
     writeTree(draft, Array.from(tree.entries(id), readOnly), {
       read: (digest, buffer) => tree.read(digest, buffer),
@@ -28,7 +30,7 @@ export function unpackTree(
       onBytes,
     });
     chmodSync(draft, 0o555);
-    renameSync(draft, folder);
+    await publishFolder(draft, folder);
   }
 }
 

@@ -409,6 +409,8 @@ export interface JobRecord extends Submission {
   readonly gpuTime?: GpuTime;
   /** This is what `inShort` gives. Only in memory. */
   readonly isShort?: true;
+  /** The attempts that `inShort` has left out of `history`. Only in memory. */
+  readonly earlier?: readonly Pick<PastAttempt, "number" | "nodes" | "startedAt">[];
   /** The newest complete steps of its work, the newest last; absent for none. */
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */

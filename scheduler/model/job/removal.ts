@@ -41,7 +41,7 @@ export function remainsOf(spec: JobSpec): JobSpec {
 
 /** The removed job: its number, name and outcome stay. */
 export function withoutDetails(job: JobRecord, removed: Removal): JobRecord {
-  const { isShort: _, ...rest } = inShort(job);
+  const { isShort: _, earlier: _earlier, ...rest } = inShort(job);
   return { ...rest, spec: remainsOf(job.spec), removed };
 }
 
@@ -64,5 +64,11 @@ export function inShort(job: JobRecord): JobRecord {
     ...(items && { items }),
     ...(uploadedEnvironment && { uploadedEnvironment }),
   };
-  return { ...job, spec: { ...remainsOf(job.spec), ...gpu, ...limit, ...stored }, history, isShort: true };
+  // The leader must know where its logs and results are.
+  const outputs = job.spec.outputs === undefined ? {} : { outputs: job.spec.outputs };
+  const earlier = job.history
+    .slice(0, -1)
+    .map(({ number, nodes, startedAt }) => ({ number, nodes, startedAt }));
+  const spec = { ...remainsOf(job.spec), ...gpu, ...limit, ...stored, ...outputs };
+  return { ...job, spec, history, ...(earlier.length > 0 && { earlier }), isShort: true };
 }

@@ -9,10 +9,18 @@ export interface ResultPart {
   readonly node: NodeId;
   /** That node, and then those that are known to have a copy. Some may have left the mesh. */
   readonly holders: readonly NodeId[];
-  /** Only machines that the mesh may delete have the files. `keep`: the job has `outputs.keep`, so no size limit applies. */
+  /**
+   * Only machines that the mesh may delete are known to have the files. `keep`: the job has `outputs.keep`, so no size limit
+   * applies; from format 4 on, such results are at risk on any node until their copy is recorded.
+   */
   readonly atRisk?: "limited" | "keep";
   /** Why the files were not moved off their machine, and the node that got at least the logs. */
   readonly lost?: { readonly reason: string; readonly logsOn?: NodeId };
+}
+
+/** The id of what one node's part of an attempt has written. */
+export function resultsKey(job: number, attempt: number, node: string): string {
+  return `${job}.${attempt}/${node}`;
 }
 
 /** Larger results of one part are deleted with their machine. Logs do not count. */

@@ -163,6 +163,8 @@ export interface Leaving {
   readonly by: string;
   /** The mesh refuses the node before it is proven that its jobs have ended. */
   readonly atOnce?: true;
+  /** Artifacts may still count on its copies. From format 4 on. */
+  readonly holdsArtifacts?: true;
 }
 
 export interface NodeRecord {
@@ -188,6 +190,8 @@ export interface NodeRecord {
   readonly leftBehindAt: number | null;
   /** Set while the node leaves the mesh for good. It takes no work and does not vote. Then the mesh forgets it. */
   readonly leaving?: Leaving;
+  /** A restore has given its name to an empty machine, and artifacts may still count on it. From format 4 on. */
+  readonly isWiped?: true;
   /** Its certificates carry its number, so that they can be refused even if another machine gets its name. */
   readonly numbered?: true;
   readonly state: NodeState;

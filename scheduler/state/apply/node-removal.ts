@@ -6,6 +6,7 @@ import { standing } from "../../model/node/witnesses.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { formatOf } from "../format.ts";
 
 /**
  * Begins the removal of a node. Its gangs end as on a drained node whose deadline has passed, and start elsewhere. The
@@ -25,7 +26,7 @@ export function removeNode(state: State, { node: id, requestId, by, at, atOnce }
         "impossible",
         `without ${id} no node of the mesh is ready: join or start another one first; to end the mesh, stop its daemons and remove their data folders`,
       );
-    beginLeaving(state, node, { at, by, atOnce });
+    beginLeaving(state, node, { at, by, atOnce, holdsArtifacts: formatOf(state) >= 4 });
     return APPLIED;
   });
 }
@@ -33,14 +34,29 @@ export function removeNode(state: State, { node: id, requestId, by, at, atOnce }
 export function beginLeaving(
   state: State,
   node: NodeRecord,
-  { at, by, atOnce }: Pick<RemoveNode, "at" | "by"> & { readonly atOnce?: true | undefined },
+  {
+    at,
+    by,
+    atOnce,
+    holdsArtifacts,
+  }: Pick<RemoveNode, "at" | "by"> & {
+    readonly atOnce?: true | undefined;
+    readonly holdsArtifacts?: boolean;
+  },
 ): void {
   const { since, by: first } = node.leaving ?? { since: at, by };
   state.putNode({
     ...node,
     placeable: node.placeable + 1,
     drain: { since, by: first, reason: "it leaves the mesh", deadline: since },
-    leaving: { since, by: first, ...((atOnce ?? node.leaving?.atOnce) && { atOnce: true }) },
+    leaving: {
+      since,
+      by: first,
+      ...((atOnce ?? node.leaving?.atOnce) && { atOnce: true }),
+      ...((node.leaving?.holdsArtifacts ?? (node.leaving === undefined && holdsArtifacts)) && {
+        holdsArtifacts: true,
+      }),
+    },
   });
 }
 
@@ -54,6 +70,7 @@ export function forgetNode(state: State, { node: id }: ForgetNode): ApplyResult 
   if (mesh === null || node?.leaving === undefined) return stale(`node ${id} does not leave the mesh`);
   const [held] = state.allocationsOf(id);
   if (held !== undefined) return stale(`job ${held.job} may still run on node ${id}`);
+  if (node.leaving.holdsArtifacts) return stale(`node ${id} may still hold artifacts`);
   if (standing(mesh.witnesses).some(({ members }) => members.includes(id)))
     return stale(`node ${id} is still a witness`);
   const { numbers = [], names = [] } = mesh.removed ?? {};

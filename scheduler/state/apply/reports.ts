@@ -16,6 +16,7 @@ import { moveJob } from "../transition.ts";
 import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
+import { afterLostUpload } from "../artifacts/lost.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -158,7 +159,8 @@ function takeRefused({ state, job, current, part, at }: Context, report: Report<
   if (current.kind === "terminating") {
     settle(state, job, withAttempt(current, attempt), at);
   } else if (outage !== undefined && formatOf(state) >= 2) {
-    const outcome = afterOutage(job, outage, part.node, reason);
+    const outcome =
+      (outage === "code" ? afterLostUpload(state, job) : null) ?? afterOutage(job, outage, part.node, reason);
     settle(state, job, terminating(current, attempt, outcome), at);
   } else {
     const blamed = attempt.parts[cutOffPart(network.survey) ?? -1] ?? part;

@@ -5,6 +5,7 @@ import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { withUids } from "../uids.ts";
 import { resumeFromBackup } from "./backups.ts";
+import { formatOf } from "../format.ts";
 
 /** Long enough for a voter to reboot or upgrade. Short enough that a second voter is rarely lost in this time. */
 export const VOTER_REPLACE_AFTER_MS_DEFAULT = 5 * 60_000;
@@ -65,6 +66,7 @@ export function recoverMesh(state: State, command: RecoverMesh): ApplyResult {
     if (node !== null) state.putNode({ ...node, leftBehindAt: command.at, vote: "barred" });
   }
   const survivor = state.nodes.get(command.survivor);
-  if (survivor !== undefined) state.putNode({ ...survivor, vote: "automatic" });
+  const isWiped = command.restoreEpoch !== undefined && formatOf(state) >= 4;
+  if (survivor !== undefined) state.putNode({ ...survivor, vote: "automatic", ...(isWiped && { isWiped }) });
   return APPLIED;
 }

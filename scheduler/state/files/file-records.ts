@@ -1,10 +1,13 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import type { JobResults } from "../../model/job/results.ts";
+import type { Copies } from "../../model/copies.ts";
 
 export interface FileView {
   /** Results that were copied, or made on a pool's machine. They have their own records: an ended job never changes. */
   readonly copied: ReadonlyMap<JobId, JobResults>;
+  /** By the id of the artifact. */
+  readonly copies: ReadonlyMap<string, Copies>;
   /** The jobs with results at risk, by the machine that made them. No set is empty. */
   readonly atRisk: ReadonlyMap<NodeId, ReadonlySet<JobId>>;
   /** The jobs that have not ended, and have inputs or a checkpoint. */
@@ -14,11 +17,12 @@ export interface FileView {
 /** A part of `State`: where copies of results are, and which jobs still need stored files. */
 export class FileRecords implements FileView {
   readonly copied = new Map<JobId, JobResults>();
+  readonly copies = new Map<string, Copies>();
   readonly atRisk = new Map<NodeId, Set<JobId>>();
   readonly readers = new Map<JobId, JobRecord>();
-  readonly #onChange: (key: `results/${string}`) => void;
+  readonly #onChange: (key: `${"results" | "copies"}/${string}`) => void;
 
-  constructor(onChange: (key: `results/${string}`) => void) {
+  constructor(onChange: (key: `${"results" | "copies"}/${string}`) => void) {
     this.#onChange = onChange;
   }
 
@@ -34,6 +38,15 @@ export class FileRecords implements FileView {
   remove(job: JobId): void {
     this.#unindex(job);
     if (this.copied.delete(job)) this.#onChange(`results/${job}`);
+  }
+
+  putCopies(copies: Copies): void {
+    this.copies.set(copies.id, copies);
+    this.#onChange(`copies/${copies.id}`);
+  }
+
+  removeCopies(id: string): void {
+    if (this.copies.delete(id)) this.#onChange(`copies/${id}`);
   }
 
   index(job: JobRecord): void {

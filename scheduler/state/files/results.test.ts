@@ -3,7 +3,7 @@ import type { JobId } from "../../model/ids.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
-import { dueCopies } from "./copies.ts";
+import { dueResults } from "../artifacts/plan.fixture.ts";
 import { neededInputs } from "./results.ts";
 
 let cluster: TestCluster;
@@ -21,7 +21,7 @@ function succeed(job: JobId, node: string): JobId {
 
 /** Makes the copies that are due, and returns the nodes that got them. */
 function copy(): readonly string[] {
-  return [...dueCopies(cluster.state)].flatMap(({ part, targets }) => {
+  return dueResults(cluster).flatMap(({ part, targets }) => {
     const holders = targets.slice(0, 1);
     cluster.must({ kind: "noteResultCopy", at: cluster.now, part: { ...part, holders } });
     return holders;
@@ -41,12 +41,12 @@ it("copies results once a dependent job appears, and replaces a lost copy", () =
   const train = succeed(cluster.submit(), "n2");
   expect(copy()).toEqual([]);
   const evaluate = cluster.submit({ inputsFrom: [train] });
-  expect([copy(), copy()]).toEqual([["n1"], []]);
-  cluster.expire("n2");
   expect([copy(), copy()]).toEqual([["n3"], []]);
+  cluster.expire("n2");
+  expect([copy(), copy()]).toEqual([["n1"], []]);
   cluster.place(evaluate, "n1");
   expect(cluster.attempt(evaluate).inputs).toMatchObject([
-    { parts: [{ node: "n2", holders: ["n2", "n1", "n3"] }] },
+    { parts: [{ node: "n2", holders: ["n2", "n3", "n1"] }] },
   ]);
 
   const restored = restoreState(recordsOf(cluster.state), cluster.state.version);

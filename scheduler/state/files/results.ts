@@ -3,7 +3,7 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import type { Attempt, JobRecord, JobSpec, PastAttempt } from "../../model/job/job.ts";
-import type { NoteResultCopy, ResultPart } from "../../model/job/results.ts";
+import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/job/results.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
@@ -61,16 +61,17 @@ export function stays({ nodes, cloud }: Pick<PlanView, "nodes" | "cloud">, name:
   );
 }
 
-/** Records the files that an attempt, which ends now, leaves on machines of a pool. */
+/** Records the files that an attempt, which ends now, leaves on machines of a pool, or has copied by itself. */
 export function noteResultsAtRisk(
   state: State,
   { id: job, spec, history }: JobRecord,
   past: PastAttempt,
 ): void {
-  const machines = past.nodes.filter((node) => state.cloud.machines.has(node));
+  const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : "limited";
+  const hasUnknownCopy = atRisk === "keep" && formatOf(state) >= 4;
+  const machines = past.nodes.filter((node) => hasUnknownCopy || state.cloud.machines.has(node));
   const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
   if (formatOf(state) < 3 || machines.length === 0 || !hasOutput) return;
-  const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : "limited";
   const remembered = new Set(history.map(({ number }) => number));
   const earlier = state.files.copied.get(job)?.parts.filter(({ attempt }) => remembered.has(attempt)) ?? [];
   const added = machines.map((node): ResultPart => ({
@@ -87,13 +88,22 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
   const { job, attempt, node, lost } = part;
   const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
   const { parts = [] } = state.files.copied.get(job) ?? {};
-  const known = parts.find(isSame) ?? resultParts(state, job).find(isSame);
+  const isKnownJob =
+    formatOf(state) >= 4 && state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
+  const own = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
+  const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
   if (known === undefined) return stale(`job ${job} has no results`);
   const holders = [...new Set([...known.holders, ...part.holders])];
   const safe = { job, attempt, node, holders };
   const unsafe = lost === undefined ? { ...known, holders } : { ...safe, lost };
   const noted = holders.some((holder) => stays(state, holder)) ? safe : unsafe;
   state.files.put({ job, parts: [...parts.filter((other) => !isSame(other)), noted] });
+  const copies = state.files.copies.get(resultsKey(job, attempt, node));
+  if (copies !== undefined)
+    state.files.putCopies({
+      ...copies,
+      lacking: copies.lacking.filter((name) => name !== part.holders.at(-1)),
+    });
   return APPLIED;
 }
 

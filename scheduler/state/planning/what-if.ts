@@ -33,6 +33,7 @@ export interface PlanView extends Pick<
   | "arrays"
   | "bestTrialOf"
   | "files"
+  | "committed"
   | "placesLeft"
   | "quotas"
   | "usageOf"
@@ -102,6 +103,7 @@ function delegate(view: PlanView): PlanView {
     poolSize: (pool) => view.poolSize(pool),
     durations: view.durations,
     files: view.files,
+    committed: view.committed,
     arrays: () => view.arrays(),
     bestTrialOf: (sweep) => view.bestTrialOf(sweep),
     array: (id) => view.array(id),

@@ -150,7 +150,7 @@ it("inputs outlive their machine and job remove", async () => {
   });
   await expect(mesh.client.removeJobs([train])).rejects.toThrow(`job ${evaluate} takes its inputs`);
   await mesh.until(
-    () => mesh.logs().includes(`results ${train}.1/${origin.name} are copied`),
+    () => mesh.logs().includes(`results of job ${train} (attempt 1 on ${origin.name}): copied`),
     "the results are copied",
   );
   await origin.killNode();

@@ -228,6 +228,42 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     edits: [{ file: "daemon/executor/executor.ts", find: "{ allowEarlier: true }", put: "{}" }],
   },
   {
+    bug: "leaves-with-last-copy",
+    what: "a node leaves before its last copies have moved",
+    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    edits: [
+      { file: "scheduler/state/artifacts/emptying.ts", find: "node).length === 0", put: "node).length >= 0" },
+    ],
+  },
+  {
+    bug: "name-counts-as-copy",
+    what: "a new machine counts as a holder of what a removed node of its name had",
+    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    edits: [
+      {
+        file: "scheduler/state/artifacts/catalogue.ts",
+        find: "!lacking.includes(name)",
+        put: "lacking !== null",
+      },
+    ],
+  },
+  {
+    bug: "copies-only-on-spot",
+    what: "two copies on spot nodes count as enough",
+    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    edits: [
+      { file: "scheduler/state/artifacts/plan.ts", find: "(lacksCopy || isExposed)", put: "lacksCopy" },
+    ],
+  },
+  {
+    bug: "copies-kept-for-ever",
+    what: "the record of an artifact outlives all that needed it",
+    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    edits: [
+      { file: "scheduler/state/artifacts/emptying.ts", find: " && job.removed === undefined", put: "" },
+    ],
+  },
+  {
     bug: "lower-term",
     what: "orders of a lower leader term are obeyed",
     // A leader that was replaced can take no session in, so none of its orders comes after one of the next leader.

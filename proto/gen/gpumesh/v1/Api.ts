@@ -42,6 +42,7 @@ import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output 
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from '../../gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from '../../gpumesh/v1/GetMeshRequest.ts';
 import type { GetPoolHistoryRequest as _gpumesh_v1_GetPoolHistoryRequest, GetPoolHistoryRequest__Output as _gpumesh_v1_GetPoolHistoryRequest__Output } from '../../gpumesh/v1/GetPoolHistoryRequest.ts';
+import type { GetStorageRequest as _gpumesh_v1_GetStorageRequest, GetStorageRequest__Output as _gpumesh_v1_GetStorageRequest__Output } from '../../gpumesh/v1/GetStorageRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from '../../gpumesh/v1/GetSweepRequest.ts';
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from '../../gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from '../../gpumesh/v1/GetUsageRequest.ts';
@@ -145,6 +146,7 @@ import type { SetVoteReply as _gpumesh_v1_SetVoteReply, SetVoteReply__Output as 
 import type { SetVoteRequest as _gpumesh_v1_SetVoteRequest, SetVoteRequest__Output as _gpumesh_v1_SetVoteRequest__Output } from '../../gpumesh/v1/SetVoteRequest.ts';
 import type { SettledJobsReply as _gpumesh_v1_SettledJobsReply, SettledJobsReply__Output as _gpumesh_v1_SettledJobsReply__Output } from '../../gpumesh/v1/SettledJobsReply.ts';
 import type { SettledJobsRequest as _gpumesh_v1_SettledJobsRequest, SettledJobsRequest__Output as _gpumesh_v1_SettledJobsRequest__Output } from '../../gpumesh/v1/SettledJobsRequest.ts';
+import type { Storage as _gpumesh_v1_Storage, Storage__Output as _gpumesh_v1_Storage__Output } from '../../gpumesh/v1/Storage.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from '../../gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from '../../gpumesh/v1/SubmitJobRequest.ts';
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from '../../gpumesh/v1/SubmitJobsReply.ts';
@@ -553,6 +555,21 @@ export interface ApiClient extends grpc.Client {
   getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
   getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
   getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The space that artifacts take, and those that lack a copy.
+   */
+  GetStorage(argument: _gpumesh_v1_GetStorageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  GetStorage(argument: _gpumesh_v1_GetStorageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  GetStorage(argument: _gpumesh_v1_GetStorageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  GetStorage(argument: _gpumesh_v1_GetStorageRequest, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  /**
+   * The space that artifacts take, and those that lack a copy.
+   */
+  getStorage(argument: _gpumesh_v1_GetStorageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  getStorage(argument: _gpumesh_v1_GetStorageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  getStorage(argument: _gpumesh_v1_GetStorageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
+  getStorage(argument: _gpumesh_v1_GetStorageRequest, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
   
   /**
    * One sweep and its progress.
@@ -1615,6 +1632,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   GetPoolHistory: grpc.handleUnaryCall<_gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory>;
   
   /**
+   * The space that artifacts take, and those that lack a copy.
+   */
+  GetStorage: grpc.handleUnaryCall<_gpumesh_v1_GetStorageRequest__Output, _gpumesh_v1_Storage>;
+  
+  /**
    * One sweep and its progress.
    */
   GetSweep: grpc.handleUnaryCall<_gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep>;
@@ -1966,6 +1988,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   GetLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   GetMesh: MethodDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_Mesh, _gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh__Output>
   GetPoolHistory: MethodDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_PoolHistory, _gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory__Output>
+  GetStorage: MethodDefinition<_gpumesh_v1_GetStorageRequest, _gpumesh_v1_Storage, _gpumesh_v1_GetStorageRequest__Output, _gpumesh_v1_Storage__Output>
   GetSweep: MethodDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   GetUsage: MethodDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageRequest__Output, _gpumesh_v1_GetUsageReply__Output>
   GrantJobFiles: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_TransferGrant__Output>

@@ -14,6 +14,10 @@ export interface RemoveNodeReply {
    * The node's disk holds a copy of the mesh's state, and with it the key of its authority.
    */
   'holdsKey'?: (boolean);
+  /**
+   * In the first reply: the artifacts whose last copy goes with the node, 20 at most.
+   */
+  'lost'?: (string)[];
 }
 
 export interface RemoveNodeReply__Output {
@@ -29,4 +33,8 @@ export interface RemoveNodeReply__Output {
    * The node's disk holds a copy of the mesh's state, and with it the key of its authority.
    */
   'holdsKey': (boolean);
+  /**
+   * In the first reply: the artifacts whose last copy goes with the node, 20 at most.
+   */
+  'lost': (string)[];
 }

@@ -8,7 +8,7 @@ export interface RemoveNodeRequest {
   'requestId'?: (string);
   'node'?: (string);
   /**
-   * Refuse the node before its jobs have stopped.
+   * Refuse the node before its jobs have stopped and its artifacts have moved.
    */
   'atOnce'?: (boolean);
 }
@@ -20,7 +20,7 @@ export interface RemoveNodeRequest__Output {
   'requestId': (string);
   'node': (string);
   /**
-   * Refuse the node before its jobs have stopped.
+   * Refuse the node before its jobs have stopped and its artifacts have moved.
    */
   'atOnce': (boolean);
 }

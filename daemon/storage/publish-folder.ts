@@ -1,0 +1,22 @@
+import { execFile } from "node:child_process";
+import { statSync } from "node:fs";
+import { rename } from "node:fs/promises";
+import { uptime } from "node:os";
+import { dirname } from "node:path";
+import { promisify } from "node:util";
+import { syncToDisk } from "../../runtime/durable-file.ts";
+import { removeFolder } from "./remove-folder.ts";
+
+/** Gives a complete folder its final name. After a power failure, a folder of that name is whole or absent. */
+export async function publishFolder(draft: string, place: string): Promise<void> {
+  // One syncfs(2) instead of an fsync for each of up to a million files.
+  await promisify(execFile)("sync", ["-f", draft]);
+  await rename(draft, place);
+  await syncToDisk(dirname(place));
+}
+
+/** A draft is completed by the sizes of its files. Those prove nothing if the machine has booted since they were written. */
+export async function dropDraftOfEarlierBoot(draft: string): Promise<void> {
+  const changedAtMs = statSync(draft, { throwIfNoEntry: false })?.ctimeMs ?? Infinity;
+  if (changedAtMs < Date.now() - uptime() * 1_000) await removeFolder(draft);
+}

@@ -1,0 +1,44 @@
+// Original file: proto/gpumesh/v1/storage.proto
+
+import type { StorageUse as _gpumesh_v1_StorageUse, StorageUse__Output as _gpumesh_v1_StorageUse__Output } from '../../gpumesh/v1/StorageUse.ts';
+import type { ArtifactAtRisk as _gpumesh_v1_ArtifactAtRisk, ArtifactAtRisk__Output as _gpumesh_v1_ArtifactAtRisk__Output } from '../../gpumesh/v1/ArtifactAtRisk.ts';
+
+export interface Storage {
+  /**
+   * Each copy counts. The size of logs and results is not known, and those with a single copy are left out.
+   */
+  'kinds'?: (_gpumesh_v1_StorageUse)[];
+  /**
+   * The name is empty for what all workspaces share.
+   */
+  'workspaces'?: (_gpumesh_v1_StorageUse)[];
+  'nodes'?: (_gpumesh_v1_StorageUse)[];
+  /**
+   * The artifacts that lack a copy, those with the fewest first; 100 at most.
+   */
+  'atRisk'?: (_gpumesh_v1_ArtifactAtRisk)[];
+  /**
+   * How many there are in all.
+   */
+  'atRiskCount'?: (number);
+}
+
+export interface Storage__Output {
+  /**
+   * Each copy counts. The size of logs and results is not known, and those with a single copy are left out.
+   */
+  'kinds': (_gpumesh_v1_StorageUse__Output)[];
+  /**
+   * The name is empty for what all workspaces share.
+   */
+  'workspaces': (_gpumesh_v1_StorageUse__Output)[];
+  'nodes': (_gpumesh_v1_StorageUse__Output)[];
+  /**
+   * The artifacts that lack a copy, those with the fewest first; 100 at most.
+   */
+  'atRisk': (_gpumesh_v1_ArtifactAtRisk__Output)[];
+  /**
+   * How many there are in all.
+   */
+  'atRiskCount': (number);
+}

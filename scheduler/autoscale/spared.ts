@@ -1,0 +1,28 @@
+import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
+import { durability, DURABILITY } from "../state/artifacts/placement.ts";
+import { located } from "../state/artifacts/holders.ts";
+import { neededInputs, resultParts } from "../state/files/results.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+
+/**
+ * The nodes that scale-down must spare, each with a job that needs it: the most durable holder of each input and of
+ * the newest checkpoint of every job that has not ended.
+ */
+export function lastHolders({ committed: view }: PlanView): ReadonlyMap<NodeId, JobId> {
+  const spared = new Map<NodeId, JobId>();
+  // A machine that is being evacuated can still be kept.
+  const rank = (name: NodeId): number => {
+    const isThere =
+      view.cloud.machines.get(name)?.state.kind === "joined" && view.nodes.get(name)?.state.kind === "ready";
+    return Math.max(durability(view, name), isThere ? DURABILITY.spot : DURABILITY.going);
+  };
+  const spare = (holders: readonly NodeId[], job: JobId): void => {
+    const [best] = holders.toSorted((a, b) => rank(b) - rank(a));
+    if (best !== undefined) spared.set(best, job);
+  };
+  for (const { id, steps } of view.files.readers.values())
+    for (const part of steps?.at(-1)?.parts ?? []) spare(located(view, part).nodes.map(nodeId), id);
+  for (const [source, reader] of neededInputs(view))
+    for (const { holders } of resultParts(view, source)) spare(holders, reader);
+  return spared;
+}

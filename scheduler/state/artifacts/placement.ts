@@ -1,0 +1,61 @@
+import { nodeId, type NodeId } from "../../model/ids.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { isReady, type NodeRecord } from "../../model/node/node.ts";
+import type { StateView } from "../state-view.ts";
+
+type View = Pick<StateView, "nodes" | "cloud">;
+
+const CANDIDATES_MAX = 4;
+
+/** How likely files on a node are to be there later, from worst to best. */
+export const DURABILITY = { going: 0, away: 1, spot: 2, scaled: 3, permanent: 4 } as const;
+
+export function durability({ nodes, cloud }: View, name: NodeId): number {
+  const [node, machine] = [nodes.get(name), cloud.machines.get(name)];
+  const isRetired = machine?.state.kind === "unwanted" || machine?.evacuatingSince !== undefined;
+  if (node === undefined || node.leaving !== undefined || node.leftBehindAt !== null || isRetired)
+    return DURABILITY.going;
+  if (node.state.kind !== "ready") return DURABILITY.away;
+  if (node.facts?.spot === true) return DURABILITY.spot;
+  return machine === undefined ? DURABILITY.permanent : DURABILITY.scaled;
+}
+
+export function canHold(view: View, name: NodeId): boolean {
+  return durability(view, name) > DURABILITY.away;
+}
+
+/**
+ * The nodes that could hold a further copy of an artifact, the best first. Copies must not die together, so a good node is
+ * not spot, stays when its pool shrinks, and is outside the job's gang and the holders' failure domains. Among equals, a
+ * holder of the job's previous checkpoint already has most blocks.
+ */
+export function replicaCandidates(
+  view: View,
+  job: JobRecord | undefined,
+  holders: readonly string[],
+  fits: (node: NodeId) => boolean = () => true,
+): readonly NodeId[] {
+  const gang = new Set<string>(job && activeAttempt(job)?.parts.map(({ node }) => node));
+  const domains = new Set(
+    holders.flatMap((name) => view.nodes.get(nodeId(name))?.facts?.failureDomain ?? []),
+  );
+  const previous = job?.steps?.at(-1)?.parts[0]?.nodes ?? [];
+  const cost = (node: NodeRecord): number =>
+    [
+      !isReady(node),
+      node.facts?.spot === true,
+      view.cloud.machines.has(node.id),
+      gang.has(node.id),
+      node.drain !== null,
+      domains.has(node.facts?.failureDomain ?? ""),
+      !previous.includes(node.id),
+    ].reduce((sum, isWorse) => 2 * sum + Number(isWorse), 0);
+  const nodes = [...view.nodes.values()].filter(
+    ({ id }) => canHold(view, id) && !holders.includes(id) && fits(id),
+  );
+  return nodes
+    .map((node, index) => ({ id: node.id, cost: cost(node), turn: (index + (job?.id ?? 0)) % nodes.length }))
+    .toSorted((a, b) => a.cost - b.cost || a.turn - b.turn)
+    .slice(0, CANDIDATES_MAX)
+    .map(({ id }) => id);
+}
