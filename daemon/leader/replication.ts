@@ -15,12 +15,14 @@ import type { Command } from "../../scheduler/model/command.ts";
 const DEBOUNCE_MS = 200;
 const COPIES_AT_ONCE = 8;
 const BACKOFF = { firstMs: 1_000, maxMs: 600_000 };
+/** For the records of artifacts whose retention has ended. */
+const SCAN_EVERY_MS = 24 * 3_600_000;
 /** Reading the whole catalogue takes at most one part in so many of the leader's time. */
 const SCAN_SHARE = 20;
 
 /**
  * Makes the copies that `dueCopies` names while this daemon leads, and empties the nodes that leave. It reads the whole
- * catalogue only when the nodes have changed, or something has become due.
+ * catalogue only when the nodes have changed, when something has become due, and once a day.
  */
 export class Replication {
   readonly #options: CopyOptions & { readonly log: Logger };
@@ -81,13 +83,13 @@ export class Replication {
     clearTimeout(this.#later);
     // The wall clock may jump, so no timer is longer than the longest back-off.
     const waitMs = Math.min(Math.max(this.#scanAt - now, 0), BACKOFF.maxMs);
-    if (this.#scanAt < Infinity) this.#later = setTimeout(() => this.#checkSoon(), waitMs).unref();
+    this.#later = setTimeout(() => this.#checkSoon(), waitMs).unref();
   }
 
   #scan(view: StateView, now: number): void {
     const beganMs = performance.now();
     const all = catalogue(view, now);
-    this.#scanAt = Infinity;
+    this.#scanAt = now + SCAN_EVERY_MS;
     this.#queue = new Map();
     for (const id of this.#failures.keys()) if (!all.has(id)) this.#failures.delete(id);
     this.#enqueue(view, all.values(), now);

@@ -8,7 +8,7 @@ it("says why a job is paused, until when, and how to end the wait", () => {
   const job = cluster.submit();
   cluster.run(job, "b");
   cluster.skip(3_600_000);
-  cluster.expire("b");
+  cluster.expire("b", "no heartbeat");
   expect(explainWait(cluster.state, job, cluster.now)?.summary).toMatch(
     /^paused, because node b is lost \(no heartbeat\); it resumes if that node is back by \S+Z, or else is requeued; to end the wait: gpumesh job requeue 1$/,
   );

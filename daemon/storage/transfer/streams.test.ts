@@ -155,7 +155,7 @@ describe("an upload", () => {
     write("python", 10);
     const { id } = await upload("ada");
     for (const other of ["bob", undefined])
-      expect(() => expectInStore("a", id, other)).toThrow("another user");
+      await expect(expectInStore("a", id, other)).rejects.toThrow("another user");
     await expectInStore("a", id, "ada");
   });
 

@@ -44,7 +44,9 @@ export function catalogue(view: StateView, now: number, mayLeave?: NodeId): Read
     yield* ofMesh(view);
     for (const array of view.arrays()) yield* ofArray(array);
     const leaving = new Set<string>(
-      view.nodes.values().flatMap(({ id, leaving: is }) => (is || id === mayLeave ? [id] : [])),
+      view.nodes
+        .values()
+        .flatMap(({ id, leaving: is }) => (is?.holdsArtifacts === true || id === mayLeave ? [id] : [])),
     );
     for (const job of view.jobs.values()) {
       yield* ofJob(job, now);

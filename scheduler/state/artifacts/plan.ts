@@ -103,7 +103,7 @@ function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId
   if (formatOf(view) < 4 && encoding.kind === "folders") return encoding.isInput;
   if (formatOf(view) < 4 && !(kind === "checkpoint" && job !== undefined && view.files.readers.has(job)))
     return false;
-  if (copies === 1 && !holders.some((node) => view.nodes.get(node)?.leaving !== undefined)) return false;
+  if (copies === 1 && !holders.some((node) => view.nodes.get(node)?.leaving?.holdsArtifacts)) return false;
   if (sourcesOf(view, artifact).length > 0) return true;
   // `outputs.keep` makes copies of which the mesh learns only by asking.
   return encoding.kind === "folders" && copies > 1 && !encoding.part.lost && !view.files.copies.has(id);
