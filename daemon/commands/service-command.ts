@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { rmdirSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
@@ -31,6 +31,7 @@ import {
 import { readOwnDaemon } from "../setup/own-daemon.ts";
 import { overSshCommand } from "./over-ssh-command.ts";
 import { restoreCommand } from "./restore/restore-command.ts";
+import { removeIfEmpty } from "../../runtime/remove-if-empty.ts";
 
 const HTTP_PORT = 7481;
 /** The daemons that are asked to remove this node. One is enough. */
@@ -278,14 +279,6 @@ function serviceFor(installation: Installation, folder: DataFolder): Service {
 function caller(): User {
   const own = { name: "", uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0, home: homedir() };
   return findUser(process.env["SUDO_USER"] ?? "") ?? own;
-}
-
-function removeIfEmpty(folder: string): void {
-  try {
-    rmdirSync(folder);
-  } catch {
-    // Others have files there.
-  }
 }
 
 function say(text: string): void {

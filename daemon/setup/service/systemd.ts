@@ -5,6 +5,7 @@ import { promisify } from "node:util";
 import { SetupError } from "../data-folder.ts";
 import { END_OF_LOG_LINES, type Service, type ServiceSettings, type ServiceState } from "./service.ts";
 import { NEEDRESTART_EXCEPTION, SLICE_DROP_IN, systemdUnit } from "./systemd-unit.ts";
+import { removeIfEmpty } from "../../../runtime/remove-if-empty.ts";
 
 const UNIT = "gpumesh.service";
 /** The unit has systemd keep it when the service stops. */
@@ -14,6 +15,7 @@ const OTHER_FILES = {
   "/etc/systemd/system/system.slice.d/gpumesh.conf": SLICE_DROP_IN,
   "/etc/needrestart/conf.d/gpumesh.conf": NEEDRESTART_EXCEPTION,
 };
+const OTHER_FOLDERS = [...Object.keys(OTHER_FILES).map((path) => dirname(path)), "/etc/needrestart"];
 
 /** Whether systemd runs this machine, see sd_booted(3). */
 export function hasSystemd(): boolean {
@@ -76,6 +78,7 @@ export class Systemd implements Service {
     await systemctl("--quiet", "disable", UNIT);
     rmSync(UNIT_FILE);
     for (const path of Object.keys(OTHER_FILES)) rmSync(path, { force: true });
+    for (const folder of OTHER_FOLDERS) removeIfEmpty(folder);
     await systemctl("daemon-reload");
     rmSync(RUNTIME_FOLDER, { recursive: true, force: true });
   }
