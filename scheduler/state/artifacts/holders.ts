@@ -5,6 +5,7 @@ import type { Code, JobSpec } from "../../model/job/job.ts";
 import { APPLIED } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
+import { nodeId } from "../../model/ids.ts";
 
 type View = Pick<StateView, "files" | "nodes">;
 
@@ -36,10 +37,12 @@ const HOLDERS_MAX = 16;
 export function located<Content extends Code>({ files, nodes }: View, content: Content): Content {
   const copies = files.copies.get(content.id);
   if (copies === undefined) return content;
-  const lacking: readonly string[] = copies.lacking;
-  const named = [...new Set([...content.nodes, ...copies.added])];
-  const members = named.filter((name) => (nodes as ReadonlyMap<string, unknown>).has(name));
-  const best = [members.filter((name) => !lacking.includes(name)), members].find(({ length }) => length > 0);
+  const named = [...new Set([...content.nodes.map(nodeId), ...copies.added])];
+  const members = named.filter((name) => nodes.has(name));
+  const holders = members.filter((name) => !copies.lacking.includes(name));
+  const ready = holders.filter((name) => nodes.get(name)?.state.kind === "ready");
+  // A lost holder is left out once it has been replaced.
+  const best = ready.length >= 2 ? ready : [holders, members].find(({ length }) => length > 0);
   return { ...content, nodes: (best ?? named).slice(-HOLDERS_MAX) };
 }
 

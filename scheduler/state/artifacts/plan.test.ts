@@ -193,9 +193,7 @@ it.each([
   ]);
   cluster.skip(waitMs);
   world.settle();
-  expect(cluster.state.mesh?.dataSets?.map((set) => located(cluster.state, set).nodes)).toEqual([
-    ["a", "b", "c"],
-  ]);
+  expect(cluster.state.mesh?.dataSets?.map((set) => located(cluster.state, set).nodes)).toEqual([["a", "c"]]);
 });
 
 it("keeps the code and checkpoint of an ended job for the retention period", () => {

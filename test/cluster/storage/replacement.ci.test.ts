@@ -63,7 +63,7 @@ it("replaces the copy of a dead node, and names what --now loses", async () => {
   const first = await holdersOfData();
   const dead = first.find((node) => node !== "n3") ?? "";
   await mesh.daemon(dead).killNode();
-  await mesh.until(async () => (await holdersOfData()).length > first.length, "another copy");
+  await mesh.until(async () => !(await holdersOfData()).includes(dead), "another copy");
   expect((await mesh.client.storage()).atRisk).toEqual([]);
   await mesh.daemon(dead).start();
   await mesh.untilWhole();
