@@ -93,7 +93,7 @@ export class NodeLoss {
     // The leader waits as long as the attempt has run, which includes the time until the node is lost.
     if (cut === STALL) mesh.daemon(node).pause();
     else this.#cut(cut, numberOf(node), numberOf(leader.name));
-    await mesh.until(async () => (await mesh.client.job(id)).pause !== null, "the pause");
+    await mesh.until(async () => Boolean((await mesh.client.job(id)).pause), "the pause");
     const silentSeconds = bootSeconds() - life().to;
 
     const backAt = bootSeconds();
