@@ -127,7 +127,7 @@ export interface ReportedExit {
   readonly command: string;
   /** As a shell gives it: 128 + signal, 127 not found, 126 not executable. */
   readonly code: number;
-  /** What ended it: itself, an order to stop, a pause from which it never resumed, or the loss of its shim. */
+  /** The cause of its end: itself, an order to stop, a pause from which it never resumed, or the loss of its shim. */
   readonly endedBy: "itself" | "stopped" | "deadline" | "shim-lost";
   readonly reason: string | null;
   /** Only for the task of a map. */
@@ -206,7 +206,7 @@ export interface Attempt {
   readonly absences?: Absences;
 }
 
-/** What the absences of its nodes mean for an attempt. Instants are Unix ms. */
+/** The absences of an attempt's nodes. Instants are Unix ms. */
 export interface Absences {
   /** When the present pause began; absent if no part is paused. */
   readonly pausedAt?: number;

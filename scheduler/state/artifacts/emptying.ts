@@ -8,7 +8,7 @@ import { jobId } from "../../model/ids.ts";
 /** Keeps an entry of the log small. */
 const CHANGES_MAX = 1_000;
 
-/** What must move before the node may leave. The logs and ordinary results of a lost node do not hold it up. */
+/** The artifacts that must move before the node may leave. The logs and ordinary results of a lost node do not hold it up. */
 export function mustMove(
   view: StateView,
   artifacts: Iterable<Artifact>,

@@ -13,7 +13,7 @@ import { dueCopies, sourcesOf, targetsOf } from "./plan.ts";
 class World {
   readonly cluster = new TestCluster();
   readonly disks = new Map<NodeId, Set<string>>();
-  /** What users still need, with its number of copies. */
+  /** The artifacts that users still need, each with its number of copies. */
   readonly needed = new Map<string, number>();
   readonly jobs: JobId[] = [];
   #serial = 0;
