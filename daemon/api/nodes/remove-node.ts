@@ -63,7 +63,7 @@ export async function removeNode(
     doing:
       done || record === undefined
         ? ""
-        : (whatMoves(at, record, artifacts) ?? whatItWaitsFor(at, record, context.now())),
+        : ((isMember ? null : whatMoves(at, record, artifacts)) ?? whatItWaitsFor(at, record, context.now())),
     lost: lost
       .toSorted((a, b) => b.copies - a.copies)
       .slice(0, LOST_NAMED_MAX)

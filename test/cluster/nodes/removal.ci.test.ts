@@ -27,9 +27,7 @@ describe("a node that is removed from the mesh", () => {
       onProgress: (doing) => seen.push(doing),
     });
     expect(holdsKey).toBe(true);
-    expect(seen.join("\n")).toMatch(
-      /gets a grace period[^]*(gives up its vote|copying from .*logs and results of job 1)/,
-    );
+    expect(seen.join("\n")).toMatch(/gives up its vote/);
     const { attempts } = await finish(job);
     expect(attempts.map(({ outcome }) => outcome)).toEqual(["moved", "succeeded"]);
     expect(attempts[0]?.parts[0]?.node).toBe(leader.name);
