@@ -93,6 +93,7 @@ export class Link {
   #delayMs = REDIAL_DELAY_MIN_MS;
   #timer: NodeJS.Timeout | null = null;
   #renewals: NodeJS.Timeout | null = null;
+  #dialledAtMs = 0;
   #lastAcceptedMs = 0;
   #readingsSentMs = -Infinity;
   #stopped = false;
@@ -140,6 +141,7 @@ export class Link {
     const { peers } = this.#options;
     const callee = this.#callees.next();
     this.#callee = callee;
+    this.#dialledAtMs = this.#options.bootClockMs();
     if (callee === null) return this.#redial();
     if (callee.through === null) return this.#open(callee, peers.connection(callee.name));
     peers.connectionThrough(callee.through, callee.name).then(
@@ -284,8 +286,10 @@ export class Link {
     if (this.#stopped) return;
     // If two members name each other as the leader, this daemon must not call them in turn without a pause.
     const delay = this.#callees.hasHint && this.#callee?.isHinted !== true ? 0 : this.#delayMs;
+    // A call that timed out has waited already. So one is always under way when the network returns.
+    const waitedMs = this.#options.bootClockMs() - this.#dialledAtMs;
     this.#delayMs = Math.min(this.#delayMs * 2, REDIAL_DELAY_MAX_MS);
-    this.#timer = setTimeout(() => this.#dial(), delay + extraMs);
+    this.#timer = setTimeout(() => this.#dial(), Math.max(0, delay - waitedMs) + extraMs);
   }
 }
 
