@@ -8,8 +8,8 @@ const root = join(import.meta.dirname, "..");
 const ENTRIES = {
   "cli/client/main": "cli/client/client.ts",
   "daemon/main": "daemon/main.js",
-  "daemon/files/main": "daemon/files/main.js",
-  "daemon/storage/worker-main": "daemon/storage/worker-main.js",
+  "daemon/guarded-fs/main": "daemon/guarded-fs/main.js",
+  "daemon/workers/worker-main": "daemon/workers/worker-main.js",
 };
 
 /** Files that the code reads from its own folder, and the client's types. */

@@ -8,7 +8,7 @@ import { changeJob } from "../daemon/api/jobs/change-job.ts";
 import { cancelJob, getJob, listJobs } from "../daemon/api/jobs/job-calls.ts";
 import { listNodes } from "../daemon/api/nodes/mesh-calls.ts";
 import { listPools } from "../daemon/api/pools/pool-calls.ts";
-import { MemoryStore } from "../daemon/store/testing/memory-store.ts";
+import { MemoryStore } from "../daemon/state-store/testing/memory-store.ts";
 import type { Command } from "../scheduler/model/command.ts";
 import type { JobId } from "../scheduler/model/ids.ts";
 import { memberId } from "../scheduler/model/job/job-array.ts";

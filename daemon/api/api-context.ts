@@ -6,9 +6,9 @@ import type { InstallerEndpoint } from "../http/join-line.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
-import type { Store } from "../store/store.ts";
-import { StoreError } from "../store/store.ts";
-import { CallError } from "./call-error.ts";
+import type { Store } from "../state-store/store.ts";
+import { StoreError } from "../state-store/store.ts";
+import { CallError } from "../mesh/call-error.ts";
 import type { GpuReading__Output as GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
 import type { GpuTime } from "../../scheduler/model/job/gpu-time.ts";
 

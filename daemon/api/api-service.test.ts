@@ -6,7 +6,7 @@ import type { SubmitJobReply__Output } from "../../proto/gen/gpumesh/v1/SubmitJo
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { Member } from "../mesh/members/directory.ts";
 import { makeMesh } from "../mesh/tls/listener.fixture.ts";
-import type { MemoryStore } from "../store/testing/memory-store.ts";
+import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { JOB_FILE, MESH_ID, NOW, propose, reply, storeOfMesh, TestDaemons, until } from "./api.fixture.ts";
 
 const mesh = makeMesh(MESH_ID);

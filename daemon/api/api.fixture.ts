@@ -18,7 +18,7 @@ import type { TestMesh } from "../mesh/tls/listener.fixture.ts";
 import { Peers } from "../mesh/peers.ts";
 import type { Role } from "../security/ca.ts";
 import { hashSecret } from "../security/join-token.ts";
-import { MemoryStore } from "../store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import type { ApiContext } from "./api-context.ts";
 import { apiService } from "./api-service.ts";
 import { joinHandler } from "./nodes/join-service.ts";

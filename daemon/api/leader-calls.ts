@@ -1,6 +1,6 @@
 import { leaderCallNames, methodName, type LeaderCallName, type RequestOf } from "../../proto/api-calls.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
-import type { EventTrail } from "../store/event-trail.ts";
+import type { EventTrail } from "../state-store/event-trail.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { listEventsOf } from "./events/event-calls.ts";

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { CallError } from "./call-error.ts";
+import { CallError } from "../mesh/call-error.ts";
 
 const NESTING_MAX = 32;
 

@@ -6,7 +6,7 @@ import { afterAll, expect, it } from "vitest";
 import { newPassphraseKey } from "../../runtime/passphrase-key.ts";
 import { recordsOf } from "../../scheduler/state/records.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { MemoryStore } from "../store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { createBackup, openBackup } from "./backup.ts";
 import { backUpIfDue } from "./schedule.ts";
 

@@ -3,8 +3,8 @@ import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import { recordKey, recordsOf, type StateRecord } from "../../scheduler/state/records.ts";
 import type { Mesh, StateView } from "../../scheduler/state/state-view.ts";
-import { ReplicatedState } from "../store/replicated-state.ts";
-import type { Members, Store } from "../store/store.ts";
+import { ReplicatedState } from "../state-store/replicated-state.ts";
+import type { Members, Store } from "../state-store/store.ts";
 import { BackupError, decryptBackup, encryptBackup } from "./backup-file.ts";
 
 /** The first document of a backup. The state's records follow. */

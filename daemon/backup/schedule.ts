@@ -6,8 +6,8 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { BackupSchedule } from "../../scheduler/model/backup.ts";
-import { files } from "../files/files.ts";
-import type { Store } from "../store/store.ts";
+import { files } from "../guarded-fs/files.ts";
+import type { Store } from "../state-store/store.ts";
 import { createBackup } from "./backup.ts";
 
 const CHECK_INTERVAL_MS = 1_000;

@@ -6,7 +6,7 @@ import { loadMesh } from "../../proto/load.ts";
 import { openChannel, unusedCredentials, watchConnecting } from "../mesh/tls/channels.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
-import { RESUME_MS_MAX, type SftpSession } from "../storage/sftp/session.ts";
+import { RESUME_MS_MAX, type SftpSession } from "../volumes/sftp/session.ts";
 
 const RETRY_MS = 200;
 const CONNECT_MS_MAX = 5_000;

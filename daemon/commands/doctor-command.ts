@@ -15,7 +15,7 @@ import { readOwnDaemon } from "../setup/own-daemon.ts";
 import { Installation } from "../setup/service/installation.ts";
 import { problemsOf } from "../setup/service/machine-check.ts";
 import { nodeProblemsOf, type NodeStanding, type OtherNode } from "../setup/service/node-check.ts";
-import { mountableKinds } from "../storage/volumes/kinds.ts";
+import { mountableKinds } from "../volumes/kinds.ts";
 import { readMachineFacts } from "./machine-facts.ts";
 import { DEFAULT_PORT, defaultDataDir } from "./node-options.ts";
 import { VERSION } from "../setup/version.ts";

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
 import { DataFolder } from "../setup/data-folder.ts";
-import { SftpSession } from "../storage/sftp/session.ts";
+import { SftpSession } from "../volumes/sftp/session.ts";
 import { connectSession } from "./connect-sftp-session.ts";
 
 /** How long the other node gets to hear that the session is over. */

@@ -1,7 +1,7 @@
 import { linesOfRun } from "../../scheduler/simulate/run/recorded-run.ts";
 import { PROPOSAL_ID_BYTES } from "../raft/proposals.ts";
 import { type DataFolder, SetupError } from "../setup/data-folder.ts";
-import { decodeCommand } from "../store/store.ts";
+import { decodeCommand } from "../state-store/store.ts";
 import { withLog } from "./recover.ts";
 
 /**

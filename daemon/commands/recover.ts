@@ -9,8 +9,8 @@ import { Directory } from "../mesh/members/directory.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { lockDataFolder } from "../setup/lock.ts";
-import { ReplicatedState } from "../store/replicated-state.ts";
-import { encodeCommand } from "../store/store.ts";
+import { ReplicatedState } from "../state-store/replicated-state.ts";
+import { encodeCommand } from "../state-store/store.ts";
 
 /**
  * What one member has on disk. The survivor with the highest last term continues; if these are equal, the one with the

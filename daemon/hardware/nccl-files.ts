@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
-import { files } from "../files/files.ts";
+import { files } from "../guarded-fs/files.ts";
 
 /** NVIDIA's daemon for virtual machines writes this file, and NCCL looks for it at this path by itself. */
 const TOPOLOGYD_FILE = "/var/run/nvidia-topologyd/virtualTopology.xml";

@@ -9,9 +9,9 @@ import type { Logger } from "../../runtime/logger.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import type { ApiContext } from "../api/api-context.ts";
-import { CallError, callErrorOf } from "../api/call-error.ts";
-import { abortedBy } from "../api/jobs/read-log.ts";
+import { CallError, callErrorOf } from "../mesh/call-error.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
+import { abortedBy } from "../mesh/server-streams.ts";
 import { installedFolder } from "./installed-folder.ts";
 import {
   CALLS_PATH,

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import { nodeId } from "../../scheduler/model/ids.ts";
-import { MemoryStore } from "../store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { startBootstrap } from "./bootstrap.ts";
 import { NOW, propose } from "./leader.fixture.ts";
 

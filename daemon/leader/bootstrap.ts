@@ -1,7 +1,7 @@
 import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 
 const RETRY_DELAY_MS = 500;
 

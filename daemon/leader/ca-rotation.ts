@@ -12,7 +12,7 @@ import { callPeer } from "../mesh/call-peer.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { holderDigest } from "../security/identity.ts";
 import { readIssued, renewed } from "../security/renewal.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 500;
 const NODES_AT_ONCE = 32;

@@ -9,7 +9,7 @@ import { callPeer } from "../mesh/call-peer.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import { resultSources } from "../mesh/members/preferred.ts";
 import type { Peers } from "../mesh/peers.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 
 const COPY_MS_MAX = 24 * 3_600_000;
 /** After so many failures, a machine that waits to be deleted moves only the logs. */

@@ -4,7 +4,7 @@ import type { DrainNodes } from "../../scheduler/model/node/drain-command.ts";
 import { evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 250;
 /** The name under which the mesh drains nodes that their cloud takes away or restarts. */

@@ -3,7 +3,7 @@ import { every } from "../../runtime/periodic.ts";
 import { isNewHang, type NoteHang } from "../../scheduler/model/job/hang.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
 
 const CHECK_INTERVAL_MS = 2_000;

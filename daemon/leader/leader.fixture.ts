@@ -12,7 +12,7 @@ import type { FromLeader__Output } from "../../proto/gen/gpumesh/v1/FromLeader.t
 import type { PartStatus } from "../../proto/gen/gpumesh/v1/PartStatus.ts";
 import { loadMesh } from "../../proto/load.ts";
 import type { Member } from "../mesh/members/directory.ts";
-import { MemoryStore } from "../store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import type { SessionStream } from "./sessions.ts";
 
 /** The time (Unix ms) of every command in these tests. */

@@ -3,7 +3,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Directory } from "../mesh/members/directory.ts";
-import type { Leadership, Store } from "../store/store.ts";
+import type { Leadership, Store } from "../state-store/store.ts";
 import { startCaRotation } from "./ca-rotation.ts";
 import { startBackups } from "../backup/schedule.ts";
 import { startEvictions } from "./evictions.ts";

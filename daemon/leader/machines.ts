@@ -5,7 +5,7 @@ import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import type { Done, Provider } from "../cloud/providers/provider.ts";
 import { hashSecret, tokenOfRequest } from "../security/join-token.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import { machineSteps } from "./machine-steps.ts";
 import { secretsOfProvider } from "./open-secrets.ts";
 

@@ -4,7 +4,7 @@ import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Directory, Member } from "../mesh/members/directory.ts";
 import type { PersonOfMesh } from "../mesh/members/users.ts";
 import type { Removed } from "../mesh/members/removed.ts";
-import type { Members, Store } from "../store/store.ts";
+import type { Members, Store } from "../state-store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 import { LEASE_MS } from "./timing.ts";
 import { formatAccount } from "../../scheduler/model/users/account.ts";

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { pauseStatus } from "../../scheduler/state/pause-status.ts";
-import { MemoryStore } from "../store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { startNodeTimeouts } from "./node-timeouts.ts";
 
 const WAIT_MS = 300_000;

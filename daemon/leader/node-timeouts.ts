@@ -3,7 +3,7 @@ import { every } from "../../runtime/periodic.ts";
 import type { NodeId, Session } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import { SILENCE_MS } from "./timing.ts";
 
 const TICK_INTERVAL_MS = 250;

@@ -3,7 +3,7 @@ import type { NodeId, Session } from "../../scheduler/model/ids.ts";
 import type { NodeFacts } from "../../scheduler/model/node/node.ts";
 import { parseNodeFacts } from "../../scheduler/model/schemas.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import { LeftBehind, type Boots } from "./boots.ts";
 
 /** Brings what daemons say about their nodes into the state, for one term of a leader. Rejects what it cannot take. */

@@ -1,6 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 
 const CHECK_INTERVAL_MS = 500;

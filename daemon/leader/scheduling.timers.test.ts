@@ -4,8 +4,8 @@ import { jobId } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import type { PartReport } from "../../scheduler/model/job/part-report.ts";
-import type { MemoryStore } from "../store/testing/memory-store.ts";
-import { StoreError } from "../store/store.ts";
+import type { MemoryStore } from "../state-store/testing/memory-store.ts";
+import { StoreError } from "../state-store/store.ts";
 import { NOW, propose, register, storeOfMesh, submit, until } from "./leader.fixture.ts";
 import { startScheduling } from "./scheduling.ts";
 

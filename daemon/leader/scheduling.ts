@@ -3,7 +3,7 @@ import { scalingPlanOf } from "../../scheduler/autoscale/scaling-plan.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 

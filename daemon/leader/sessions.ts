@@ -11,7 +11,7 @@ import type { Hello__Output } from "../../proto/gen/gpumesh/v1/Hello.ts";
 import type { PartActivity__Output } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus__Output } from "../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { Directory } from "../mesh/members/directory.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import { DirectoryDeltas } from "./directory-deltas.ts";
 import type { Leases } from "./leases.ts";
 import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";

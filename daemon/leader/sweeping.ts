@@ -5,7 +5,7 @@ import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
 import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
 import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
-import { StoreError, type Store } from "../store/store.ts";
+import { StoreError, type Store } from "../state-store/store.ts";
 import { SweepFiles } from "./sweep-files.ts";
 import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
 

@@ -3,7 +3,7 @@ import { every } from "../../runtime/periodic.ts";
 import { nextStep } from "../voters/next-step.ts";
 import type { VoterStep } from "../voters/next-step.ts";
 import { wantedVoters } from "../voters/wanted-voters.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 500;
 

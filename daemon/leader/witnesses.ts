@@ -3,7 +3,7 @@ import { every } from "../../runtime/periodic.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { reliesOnWitnesses } from "../../scheduler/state/apply/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 import { wantedWitnesses } from "../voters/wanted-witnesses.ts";
 import type { Leases } from "./leases.ts";
 

@@ -19,7 +19,7 @@ import { FullFolder } from "../setup/full-folder.fixture.ts";
 import { initMesh } from "../setup/init.ts";
 import { joinMesh } from "../setup/join.ts";
 import type { JoinOptions as AnyJoin } from "../setup/join.ts";
-import { MemoryStore } from "../store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 
 /** One machine has made a mesh and serves its join service. A second machine joins. */
 let dir: string;

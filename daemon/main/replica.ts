@@ -15,9 +15,9 @@ import { GrpcTransport } from "../raft/transport/grpc-transport.ts";
 import type { PeerGate } from "../raft/peers/peer-gate.ts";
 import type { OpenChannel } from "../raft/transport/peer-link.ts";
 import type { SnapshotTransfer } from "../raft/transport/transport.ts";
-import { EventTrail } from "../store/event-trail.ts";
-import { RaftStore } from "../store/raft-store.ts";
-import type { Store } from "../store/store.ts";
+import { EventTrail } from "../state-store/event-trail.ts";
+import { RaftStore } from "../state-store/raft-store.ts";
+import type { Store } from "../state-store/store.ts";
 import { deliver } from "../notify/deliver.ts";
 import { collectRarely, optimize } from "./optimizer.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeCertificateHandlers } from "../../proto/gen/gpumesh/v1/NodeCertificate.ts";
-import { callErrorOf } from "../api/call-error.ts";
+import { callErrorOf } from "../mesh/call-error.ts";
 import type { OwnCertificate } from "./own-certificate.ts";
 
 /** Lets the leader replace this daemon's certificate during a rotation of the CA key. */

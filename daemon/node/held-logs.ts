@@ -4,9 +4,9 @@ import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogR
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import { readHeldLog } from "../agent/output/held-log.ts";
-import { CallError } from "../api/call-error.ts";
-import { FileSystemHangs } from "../files/file-child.ts";
-import type { BlobStore } from "../storage/blob-store.ts";
+import { CallError } from "../mesh/call-error.ts";
+import { FileSystemHangs } from "../guarded-fs/file-child.ts";
+import type { BlobStore } from "../artifacts/chunks/blob-store.ts";
 
 interface LogSources {
   readonly agent: Agent;

@@ -12,7 +12,7 @@ import type { OpenPeerChannel } from "../mesh/peers.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import { writeDaemonCredentials } from "../security/credentials-store.ts";
 import { withRenewed } from "../security/renewal.ts";
-import type { Store } from "../store/store.ts";
+import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 10_000;
 /** The pause after a failure, unless the certificate has ended. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { hang, whyNoMounts } from "../files/mounted.fixture.ts";
+import { hang, whyNoMounts } from "../guarded-fs/mounted.fixture.ts";
 import { leaveSurroundings } from "./surroundings.ts";
 
 it("searches folders that may hang last for programs, and does not run in such a folder", (context) => {

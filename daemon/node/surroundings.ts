@@ -1,4 +1,4 @@
-import { files } from "../files/files.ts";
+import { files } from "../guarded-fs/files.ts";
 
 /**
  * Changes the working folder and PATH that this process has inherited, because they may be on a file system that hangs

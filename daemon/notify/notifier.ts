@@ -2,8 +2,8 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import type { Subscription } from "../../scheduler/model/events/subscription.ts";
 import { SUBSCRIPTION_OWNER, unsealInMesh } from "../security/sealing.ts";
-import type { EventTrail } from "../store/event-trail.ts";
-import type { Store } from "../store/store.ts";
+import type { EventTrail } from "../state-store/event-trail.ts";
+import type { Store } from "../state-store/store.ts";
 import { messageFor, type Message } from "./message.ts";
 
 /** Sends a message to a place: a URL, an address or a command line. Rejects with the reason, without secrets. */

@@ -1,7 +1,7 @@
 import { closeSync, constants } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { openOutput } from "../../daemon/agent/output/output-file.ts";
+import { openOutput } from "../../daemon/artifacts/logs/output-file.ts";
 import { openPipe } from "../../daemon/agent/remote-shell/named-pipe.ts";
 import type { Usage } from "../model/step.ts";
 

@@ -11,7 +11,7 @@ import { answerCall } from "../../daemon/http/connect/answer-call.ts";
 import { HttpPort } from "../../daemon/http/http-port.ts";
 import { decide, planScaling } from "../../daemon/leader/scheduling.ts";
 import { freeAddress } from "../../daemon/setup/free-address.ts";
-import type { MemoryStore } from "../../daemon/store/testing/memory-store.ts";
+import type { MemoryStore } from "../../daemon/state-store/testing/memory-store.ts";
 import { launchChromium } from "../browser/chromium.ts";
 import type { BenchResult } from "./bench.ts";
 import { largeStore } from "./overview/large-store.ts";

@@ -2,12 +2,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { lookInto, mountsBelow, unmount } from "../../daemon/storage/volumes/mount-point.ts";
+import { lookInto, mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
 import {
   password,
   smbServer,
   type StorageServer,
-} from "../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
+} from "../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 
 const FROZEN_MS = 600_000;

@@ -17,12 +17,12 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
-import { mountsBelow, unmount } from "../../daemon/storage/volumes/mount-point.ts";
+import { mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
 import {
   azureBlobServer,
   password,
   smbServer,
-} from "../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
+} from "../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { openMpiFiles } from "../hosts/open-mpi-files.ts";
 import { readRecipe, recipePath, RECIPES } from "../peers/batch-ai/recipes.ts";
 import { cliProgram } from "../programs.ts";

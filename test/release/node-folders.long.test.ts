@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { mountsBelow, unmount } from "../../daemon/storage/volumes/mount-point.ts";
+import { mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
 import { install } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";

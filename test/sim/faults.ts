@@ -1,5 +1,5 @@
 import type { ConfState } from "../../daemon/raft/core/core.ts";
-import type { RaftStore } from "../../daemon/store/raft-store.ts";
+import type { RaftStore } from "../../daemon/state-store/raft-store.ts";
 import type { Damage, DiskImage } from "./disk.ts";
 import { Operators } from "./operators.ts";
 import { isDetectable } from "./put-back.ts";

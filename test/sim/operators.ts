@@ -1,6 +1,6 @@
-import type { RaftStore } from "../../daemon/store/raft-store.ts";
-import { StoreError } from "../../daemon/store/store.ts";
-import type { MemberChange } from "../../daemon/store/store.ts";
+import type { RaftStore } from "../../daemon/state-store/raft-store.ts";
+import { StoreError } from "../../daemon/state-store/store.ts";
+import type { MemberChange } from "../../daemon/state-store/store.ts";
 import type { Running } from "./faults.ts";
 import type { Fault, MembersChange } from "./scenario.ts";
 import type { World } from "./simulation.ts";

@@ -3,7 +3,7 @@ import type { RaftLimits } from "../../daemon/raft/raft-limits.ts";
 import { LogError } from "../../daemon/raft/log/raft-log.ts";
 import type { OpenLogOptions, RaftLog, RecoveredLog } from "../../daemon/raft/log/raft-log.ts";
 import type { CompactionLimits } from "../../daemon/raft/log/synced-entries.ts";
-import { RaftStore } from "../../daemon/store/raft-store.ts";
+import { RaftStore } from "../../daemon/state-store/raft-store.ts";
 import type { Clock } from "./clock.ts";
 import type { Disk } from "./disk.ts";
 import type { MachineClock } from "./machine-clock.ts";

@@ -17,18 +17,26 @@ describe("importComplaints", () => {
     ],
     ["scheduler/state/apply.ts", "../../proto/gen/api.ts", "scheduler/state may not import proto/gen/api.ts"],
     ["daemon/raft/core/raft.ts", "../driver.ts", "daemon/raft/core may not import daemon/raft/driver.ts"],
-    ["daemon/raft/driver.ts", "../store/store.ts", "daemon/raft may not import daemon/store/store.ts"],
+    [
+      "daemon/raft/driver.ts",
+      "../state-store/store.ts",
+      "daemon/raft may not import daemon/state-store/store.ts",
+    ],
     [
       "daemon/agent/hooks/image.ts",
-      "../../store/store.ts",
-      "daemon/agent may not import daemon/store/store.ts",
+      "../../state-store/store.ts",
+      "daemon/agent may not import daemon/state-store/store.ts",
     ],
     [
       "daemon/agent/agent.ts",
       "../leader/dispatch.ts",
       "daemon/agent may not import daemon/leader/dispatch.ts",
     ],
-    ["daemon/security/ca.ts", "../store/store.ts", "daemon/security may not import daemon/store/store.ts"],
+    [
+      "daemon/security/ca.ts",
+      "../state-store/store.ts",
+      "daemon/security may not import daemon/state-store/store.ts",
+    ],
     ["daemon/api/submit.ts", "../../scheduler/cycle.ts", "daemon/api may not import scheduler/cycle.ts"],
     ["daemon/main.ts", "../cli/main.ts", "daemon/main may not import cli/main.ts"],
     ["cli/commands/up.ts", "../../daemon/main.ts", "cli may not import daemon/main.ts"],
@@ -64,21 +72,21 @@ describe("importComplaints", () => {
   });
 
   it.each([
-    ["a type", `import type { X } from "../store/x.ts";`],
-    ["a side effect", `import "../store/x.ts";`],
-    ["a re-export", `export { x } from "../store/x.ts";`],
-    ["a re-export of all", `export * from "../store/x.ts";`],
-    ["import()", `export const x = () => import("../store/x.ts");`],
-    ["an import type", `export type X = import("../store/x.ts").X;`],
-    ["an import over two lines", `import {\n  x,\n} from "../store/x.ts";`],
+    ["a type", `import type { X } from "../state-store/x.ts";`],
+    ["a side effect", `import "../state-store/x.ts";`],
+    ["a re-export", `export { x } from "../state-store/x.ts";`],
+    ["a re-export of all", `export * from "../state-store/x.ts";`],
+    ["import()", `export const x = () => import("../state-store/x.ts");`],
+    ["an import type", `export type X = import("../state-store/x.ts").X;`],
+    ["an import over two lines", `import {\n  x,\n} from "../state-store/x.ts";`],
   ])("sees %s", (_, text) => {
     expect(complaintsOf("daemon/agent/agent.ts", text)).toEqual([
-      expect.stringContaining("daemon/agent may not import daemon/store/x.ts"),
+      expect.stringContaining("daemon/agent may not import daemon/state-store/x.ts"),
     ]);
   });
 
   it("does not take text or comments for imports", () => {
-    const text = `// import { x } from "../store/x.ts";\nexport const hint = 'import "../store/x.ts"';`;
+    const text = `// import { x } from "../state-store/x.ts";\nexport const hint = 'import "../store/x.ts"';`;
     expect(complaintsOf("daemon/agent/agent.ts", text)).toEqual([]);
   });
 
@@ -90,7 +98,7 @@ describe("importComplaints", () => {
 
   it("gives the line, and says what may be imported instead", () => {
     const [complaint] = importComplaints({
-      path: "daemon/store/store.ts",
+      path: "daemon/state-store/store.ts",
       text: `\n\nimport { x } from "../mesh/x.ts";`,
     });
     expect(complaint).toMatchObject({ line: 3 });

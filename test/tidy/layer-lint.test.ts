@@ -4,8 +4,8 @@ import { layers } from "./layers.ts";
 
 describe("importPatterns", () => {
   it.each([
-    ["daemon/agent", "../store/store.ts"],
-    ["daemon/agent", "../../store/store.ts"],
+    ["daemon/agent", "../state-store/store.ts"],
+    ["daemon/agent", "../../state-store/store.ts"],
     ["daemon/agent", "../../scheduler/cycle.ts"],
     ["daemon/agent", "../../../scheduler/queue/order.ts"],
     ["scheduler/model", "../state/records.ts"],
@@ -18,7 +18,7 @@ describe("importPatterns", () => {
 
   it.each([
     ["daemon/agent", "../executor/executor.ts"],
-    ["daemon/agent", "./store/x.ts"],
+    ["daemon/agent", "./state-store/x.ts"],
     ["daemon/agent", "../../scheduler/launch/mpi.ts"],
     ["scheduler/cycle", "./queue/order.ts"],
     ["daemon/main", "./leader/scheduling.ts"],

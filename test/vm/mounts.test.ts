@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Installed } from "./installed.ts";
-import { password } from "../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
+import { password } from "../../daemon/volumes/testing/storage-servers.fixture.ts";
 
 const ganesha = `NFS_CORE_PARAM { Protocols = 4; Enable_UDP = None; Enable_NLM = false; Enable_RQUOTA = false; }
 NFS_KRB5 { Active_krb5 = false; }

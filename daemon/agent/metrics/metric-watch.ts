@@ -11,9 +11,9 @@ import {
   type MetricReading,
 } from "../../../scheduler/model/metrics/metric.ts";
 import { OutputReader } from "../../../scheduler/model/metrics/output-reader.ts";
-import { findFiles } from "../output/find-files.ts";
-import { openOutput } from "../output/output-file.ts";
-import type { WrittenFolder } from "../part/job-storage.ts";
+import { findFiles } from "../../artifacts/results/find-files.ts";
+import { openOutput } from "../../artifacts/logs/output-file.ts";
+import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
 import { readScalars, RECORD_BYTES_MAX } from "./event-file.ts";
 
 const LOOK_EVERY_MS = 500;

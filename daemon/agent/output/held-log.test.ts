@@ -9,7 +9,7 @@ import { cleanUp, temporaryFolder } from "../testing/agent.fixture.ts";
 import type { LogPiece, ReadOptions } from "./held-log.ts";
 import { readHeldLog } from "./held-log.ts";
 import { LogLimit } from "./log-limit.ts";
-import type { CommandLog } from "./output-file.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }));
 afterEach(() => void vi.useRealTimers());

@@ -1,7 +1,7 @@
 import { watch } from "node:fs";
-import { files } from "../../files/files.ts";
-import { gapIn } from "./log-limit.ts";
-import { openOutput, fileSize, type CommandLog } from "./output-file.ts";
+import { gapIn } from "../../artifacts/logs/log-gap.ts";
+import { files } from "../../guarded-fs/files.ts";
+import { openOutput, fileSize, type CommandLog } from "../../artifacts/logs/output-file.ts";
 
 const CHUNK_BYTES_MAX = 65_536;
 /** Poll interval for the end of a command that nobody announces, and for a file that does not exist yet. */

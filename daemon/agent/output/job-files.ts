@@ -16,14 +16,14 @@ import {
 import { SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
-import { files } from "../../files/files.ts";
+import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
+import { files } from "../../guarded-fs/files.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { isLink } from "../part/job-folder.ts";
-import type { WrittenFolder } from "../part/job-storage.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
-import { findFiles } from "./find-files.ts";
-import { openOutput } from "./output-file.ts";
+import { findFiles } from "../../artifacts/results/find-files.ts";
+import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 const PIECE_BYTES = 262_144;
 

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { openOutput, type CommandLog } from "./output-file.ts";
-import { nextLine } from "./next-line.ts";
+import { openOutput, type CommandLog } from "../../artifacts/logs/output-file.ts";
+import { nextLine } from "../../artifacts/logs/next-line.ts";
 
 /** The least time between two marks of one log. */
 const MARK_MS = 10_000;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CHECKPOINT_MARK_NAME, SAVE_BEGIN_NAME } from "../../../scheduler/launch/layout.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
-import { files } from "../../files/files.ts";
+import { files } from "../../guarded-fs/files.ts";
 
 /** How often the mesh hears of saved work at most. A job may save more often. */
 const LOOK_EVERY_MS = 30_000;

@@ -3,7 +3,7 @@ import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import { OutageError } from "../../executor/containers/outage.ts";
 import { ExecutorError, type CommandExit } from "../../executor/executor.ts";
 import { causeIn } from "./cause-in.ts";
-import { openOutput, type CommandLog } from "../output/output-file.ts";
+import { openOutput, type CommandLog } from "../../artifacts/logs/output-file.ts";
 
 /** The code with which `docker run` says that it could not start a command. */
 const EXIT_NOT_STARTED = 125;

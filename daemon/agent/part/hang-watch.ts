@@ -3,7 +3,7 @@ import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { FailedRank } from "./failed-rank.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { fileSize, type CommandLog } from "../output/output-file.ts";
+import { fileSize, type CommandLog } from "../../artifacts/logs/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
 import { RankMark } from "./rank-mark.ts";
 import { IdleDetector, type GpuActivity, type PartIdleness, type Work } from "./idle-detector.ts";

@@ -7,7 +7,7 @@ import { REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import type { ImageConfig } from "../../executor/executor.ts";
-import { openOutput } from "../output/output-file.ts";
+import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 type Variables = Readonly<Record<string, string>>;
 

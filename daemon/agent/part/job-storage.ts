@@ -1,5 +1,6 @@
 import type { Code, Items } from "../../../scheduler/model/job/job.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import type { MadeResults } from "../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
 import type { VolumeMounts } from "./hooks/volumes.ts";
@@ -37,28 +38,6 @@ export interface WantedData extends Wanted {
   readonly owner?: string;
   /** For a data set: it is unpacked in that folder too. */
   readonly isPrivate?: boolean;
-}
-
-export interface WrittenFolder {
-  /** As the paths of its files begin for users, such as `outputs/MODEL`. */
-  readonly name: string;
-  readonly path: string;
-  /** Only what has changed since this file was made is the job's own; absent for all. */
-  readonly newerThan?: string;
-  /** Paths below it that are left out. */
-  readonly except?: readonly string[];
-}
-
-/** What one node's part of an attempt has written. */
-export interface MadeResults {
-  readonly job: number;
-  readonly attempt: number;
-  /** On how many nodes it should be, this one among them. */
-  readonly keep: number;
-  readonly folders: readonly WrittenFolder[];
-  readonly onRetry: (why: string) => void;
-  readonly user: string | undefined;
-  readonly onBytes: (bytes: number) => void;
 }
 
 /** The folder in which an attempt saves steps of its work. */

@@ -1,5 +1,5 @@
 import { constants } from "node:fs";
-import { openOutput } from "../output/output-file.ts";
+import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 /** Ten digits, until the year 2286. */
 const BYTES = 11;

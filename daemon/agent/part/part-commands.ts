@@ -2,7 +2,7 @@ import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import type { LaunchResult, PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
 import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import type { CommandLog } from "../output/output-file.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { notSaved, reportedExit } from "./command-exit.ts";
 import { toCommandSpec } from "./command-spec.ts";
 import type { PartContext } from "./part-context.ts";

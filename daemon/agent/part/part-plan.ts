@@ -22,7 +22,7 @@ import { mountFor, type FolderMount } from "../../executor/containers/folder-mou
 import { findUser, hasDaemonRights, runAs, userOfJob } from "../../executor/run-as.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
-import type { CommandLog } from "../output/output-file.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import type { PartContext } from "./part-context.ts";
 import { planStablePaths, type StablePaths } from "./stable-paths.ts";
 import { constrainGpus } from "./constrain-gpus.ts";

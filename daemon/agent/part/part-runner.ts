@@ -17,7 +17,7 @@ import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import type { CommandLog } from "../output/output-file.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";

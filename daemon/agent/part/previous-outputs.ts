@@ -1,5 +1,5 @@
 import { pathOnNode, type JobView } from "../../executor/job-view.ts";
-import { files } from "../../files/files.ts";
+import { files } from "../../guarded-fs/files.ts";
 
 const PREVIOUS_OUTPUT = /^(?:GPUMESH|AZ_BATCHAI)_PREV_OUTPUT_/;
 

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { RANK_MARK_NAME } from "../../../scheduler/launch/layout.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
-import type { OpenFile } from "../../files/files.ts";
-import { openOutput } from "../output/output-file.ts";
+import type { OpenFile } from "../../guarded-fs/files.ts";
+import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 /** How much of a mark is read: enough for a few thousand ranks. */
 const BYTES_MAX = 65_536;

@@ -4,7 +4,7 @@ import { Socket } from "node:net";
 import { z } from "zod";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { openPipe } from "./named-pipe.ts";
-import { openOutput, fileSize } from "../output/output-file.ts";
+import { openOutput, fileSize } from "../../artifacts/logs/output-file.ts";
 import type { ShellExit } from "./run-shell.ts";
 
 const REQUEST_BYTES_MAX = 524_288;

@@ -5,10 +5,10 @@ import type { Logger } from "../../../runtime/logger.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
-import { files } from "../../files/files.ts";
+import { files } from "../../guarded-fs/files.ts";
 import { NEVER_MS } from "../link/lease.ts";
 import { LogLimit } from "../output/log-limit.ts";
-import type { CommandLog } from "../output/output-file.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { userCommandName, type Surroundings } from "../part/part-plan.ts";
 import type { CommandSite } from "../remote-shell/run-shell.ts";
 

@@ -5,7 +5,7 @@ import type { ListAuditRequest__Output } from "../../../proto/gen/gpumesh/v1/Lis
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { callErrorOf } from "../call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import type { AuditTrail } from "./audit-trail.ts";
 
 const ENTRIES_MAX = 1_000;

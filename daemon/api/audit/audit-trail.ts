@@ -1,5 +1,5 @@
 import type { Logger } from "../../../runtime/logger.ts";
-import { LineFile } from "../../store/line-file.ts";
+import { LineFile } from "../../state-store/line-file.ts";
 
 /** What somebody did, or was refused, through this daemon. */
 export interface AuditNote {

@@ -11,7 +11,7 @@ import {
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { parseBackupKey } from "./take-backup.ts";
 
 const EVERY_MS_MIN = 60_000;

@@ -5,7 +5,7 @@ import type { PassphraseKey } from "../../../runtime/passphrase-key.ts";
 import { send } from "../../../runtime/streams.ts";
 import { createBackup } from "../../backup/backup.ts";
 import { freshStore, needFormat, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 export async function takeBackup(
   context: ApiContext,

@@ -19,7 +19,7 @@ import {
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
 import { located } from "../../../scheduler/state/artifacts/holders.ts";
 

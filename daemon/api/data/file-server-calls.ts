@@ -16,7 +16,7 @@ import {
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 export async function setFileServer(
   context: ApiContext,

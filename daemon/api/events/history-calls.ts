@@ -4,9 +4,9 @@ import type { GetPoolHistoryRequest__Output as GetPoolHistoryRequest } from "../
 import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumesh/v1/GpuHistory.ts";
 import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpumesh/v1/PoolHistory.ts";
 import { nodeId, poolId } from "../../../scheduler/model/ids.ts";
-import type { EventTrail } from "../../store/event-trail.ts";
+import type { EventTrail } from "../../state-store/event-trail.ts";
 import { checkName, freshStore, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { gpuHistory } from "./gpu-history.ts";
 import { poolHistory } from "./pool-history.ts";

@@ -21,7 +21,7 @@ import {
   resultOf,
   storeOf,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 const PLACE_LENGTH_MAX = 4_096;
 

@@ -2,7 +2,7 @@ import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { MeshChanged } from "../../../proto/gen/gpumesh/v1/MeshChanged.ts";
 import type { WatchMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/WatchMeshRequest.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 const PAUSE_MS = 100;
 

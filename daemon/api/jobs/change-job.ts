@@ -17,7 +17,7 @@ import {
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { parseUpdate } from "./parse-update.ts";
 import { checkFeasibility, checkRights } from "./submit-calls.ts";
 

@@ -4,7 +4,7 @@ import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
-import { CallError, callErrorOf } from "../call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
 import { relayFirst, sourceAt } from "./relay-first.ts";
 

@@ -5,7 +5,7 @@ import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { bestTrial } from "../../../scheduler/model/job/trial-ranking.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { mustBeOwn, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
 /** Every node of the dependent job fetches the files of each task. */

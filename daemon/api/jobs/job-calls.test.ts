@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.ts";
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import {
   contextOf,
   JOB_FILE,

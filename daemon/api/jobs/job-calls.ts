@@ -13,10 +13,10 @@ import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import type { NoteCheckpointReply } from "../../../proto/gen/gpumesh/v1/NoteCheckpointReply.ts";
 import type { NoteCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/NoteCheckpointRequest.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { withActivity } from "./job-activity.ts";
 import { presentArray, presentFolded, stateOfArray } from "./present-array.ts";

@@ -10,7 +10,7 @@ import { jobId as toJobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
 import { peerKey } from "../../mesh/tls/channels.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
-import { CallError, callErrorOf } from "../call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { refuseRemoved, type LogSource } from "./read-log.ts";
 import { listCheckpoint, relayFromHolder } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";

@@ -3,7 +3,7 @@ import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { placeOfSecret, secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
 
 export const secretValueSchema = text("a value");

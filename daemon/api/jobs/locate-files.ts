@@ -9,7 +9,7 @@ import { jobResults } from "../../../scheduler/model/job/results.ts";
 import { checkpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
-import { callErrorOf } from "../call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 
 const fileLocations = z.object({

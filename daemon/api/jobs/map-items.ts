@@ -7,7 +7,7 @@ import type { JobArray } from "../../../scheduler/model/job/job-array.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
 import { isTerminal, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
 import { needFormat, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 type Request = Pick<SubmitJobRequest__Output, "array" | "items">;
 

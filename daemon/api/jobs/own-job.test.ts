@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { TestCluster, testExit } from "../../../scheduler/state/testing/cluster.fixture.ts";
-import { MemoryStore } from "../../store/testing/memory-store.ts";
+import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf } from "../api.fixture.ts";
 import { serveOwnJob } from "./own-job.ts";
 

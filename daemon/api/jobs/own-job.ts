@@ -7,7 +7,7 @@ import { jobId } from "../../../scheduler/model/ids.ts";
 import { activeAttempt, type Attempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { freshStore, needFormat, resultOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { findAny, presentAny } from "./job-calls.ts";
 
 /** Acts as the job's submitter, for a node of its present attempt. */

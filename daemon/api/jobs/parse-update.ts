@@ -13,7 +13,7 @@ import {
 import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
 import { durationAllowed, durationSeconds } from "../../../scheduler/model/text/duration.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 const VALUE_LENGTH_MAX = 100;
 

@@ -2,7 +2,7 @@ import { formatIndexes, indexesOf, countIndexes } from "../../../scheduler/model
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { presentJob, presentRemoval } from "./present-job.ts";

@@ -14,7 +14,7 @@ import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.t
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ArrayMember } from "../../../proto/gen/gpumesh/v1/ArrayMember.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
 import type { AttemptNetwork } from "../../../proto/gen/gpumesh/v1/AttemptNetwork.ts";

@@ -5,7 +5,7 @@ import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts
 import type { LogChunk__Output } from "../../../proto/gen/gpumesh/v1/LogChunk.ts";
 import type { ReadLogRequest } from "../../../proto/gen/gpumesh/v1/ReadLogRequest.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { JOB_FILE, MESH_ID, NOW, propose, reply, storeOfMesh, TestDaemons, until } from "../api.fixture.ts";
 
 const mesh = makeMesh(MESH_ID);

@@ -8,7 +8,8 @@ import type { ReadHeldLogRequest } from "../../../proto/gen/gpumesh/v1/ReadHeldL
 import type { ReadLogRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadLogRequest.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
 import { relay } from "../middleware/forward.ts";
 
 /** Reads a log on this daemon's own disk. Throws a CallError if there is no such log. */
@@ -79,14 +80,6 @@ async function copy(heldLogs: HeldLogs, request: ReadHeldLogRequest, call: LogCa
   await writeChunks(heldLogs(request, abortedBy(call)), call);
 }
 
-/** A signal that aborts when the caller is gone. */
-export function abortedBy<Request, Reply>(call: ServerWritableStream<Request, Reply>): AbortSignal {
-  const gone = new AbortController();
-  call.on("cancelled", () => gone.abort());
-  if (call.cancelled) gone.abort();
-  return gone.signal;
-}
-
 /** Writes all chunks, no faster than the caller reads, then ends the call. */
 export async function writeChunks<Request>(
   chunks: AsyncIterable<HeldLogChunk>,
@@ -97,18 +90,4 @@ export async function writeChunks<Request>(
     if (!call.write(chunk)) await waitForDrain(call);
   }
   call.end();
-}
-
-/** Resolves when the caller has read what was written, or is gone. */
-export function waitForDrain<Request, Reply>(call: ServerWritableStream<Request, Reply>): Promise<void> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      call.off("drain", done);
-      call.off("cancelled", done);
-      resolve();
-    };
-    call.on("drain", done);
-    call.on("cancelled", done);
-    if (call.cancelled) done();
-  });
 }

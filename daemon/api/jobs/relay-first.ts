@@ -1,8 +1,8 @@
 import { status, type ClientReadableStream, type ServerWritableStream } from "@grpc/grpc-js";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { CallError } from "../call-error.ts";
-import { waitForDrain } from "./read-log.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { waitForDrain } from "../../mesh/server-streams.ts";
 
 /** Begins a call to another daemon; undefined if its address is not known. */
 export type Source<Reply> = () => ClientReadableStream<Reply> | undefined;

@@ -13,7 +13,7 @@ import type { SettledJobsReply } from "../../../proto/gen/gpumesh/v1/SettledJobs
 import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsRequest.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
 /** Voters of an older format do not know this command. */

@@ -13,9 +13,9 @@ import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.t
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { isConfined } from "../../../scheduler/model/users/confinement.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, needFormat, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { findAny } from "./job-calls.ts";
 import { checkFeasibility, queue } from "./submit-calls.ts";
 

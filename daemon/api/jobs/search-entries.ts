@@ -3,7 +3,7 @@ import { indexesOf } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import { isTerminal, type JobRecord, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
 import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { stateOfArray, stateOfGroup } from "./present-array.ts";
 
 type StateView = ReturnType<Store["view"]>;

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
 import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, JOB_FILE, jobRequest, NOW, propose, storeOfMesh, submitTrial } from "../api.fixture.ts";
 import { cancelJob } from "./job-calls.ts";
 import { searchJobs } from "./search-jobs.ts";

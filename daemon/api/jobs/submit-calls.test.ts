@@ -5,8 +5,8 @@ import { REGISTRY_PASSWORD } from "../../../scheduler/model/secrets/secret.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import { unseal } from "../../security/sealing.ts";
-import { MemoryStore } from "../../store/testing/memory-store.ts";
-import { StoreError } from "../../store/store.ts";
+import { MemoryStore } from "../../state-store/testing/memory-store.ts";
+import { StoreError } from "../../state-store/store.ts";
 import {
   contextOf,
   JOB_FILE,

@@ -35,10 +35,10 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { SubmitJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsRequest.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";

@@ -4,7 +4,7 @@ import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/Sub
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { uploadedEnvironment as uploadSchema } from "../../../scheduler/model/job/job-spec.ts";
 import { needFormat, storeOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 const submitterFactsSchema = z.object({
   git: z

@@ -4,7 +4,7 @@ import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts
 import { retainedUntil, storedContents } from "../../../scheduler/model/job/retention.ts";
 import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { needFormat, storeOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { codeOf } from "./submit-calls.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 

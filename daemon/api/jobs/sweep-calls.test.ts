@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, NOW, storeOfMesh, submitTrial, turnsDuring } from "../api.fixture.ts";
 import { cancelJob, getJob } from "./job-calls.ts";
 import { createSweep, listSweeps, resubmitSweep, stopSweep } from "./sweep-calls.ts";

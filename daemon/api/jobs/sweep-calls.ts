@@ -19,10 +19,10 @@ import type { ListSweepsReply } from "../../../proto/gen/gpumesh/v1/ListSweepsRe
 import type { ListSweepsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSweepsRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 import { checkUploadsKept, sweepAttachments } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";

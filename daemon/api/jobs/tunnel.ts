@@ -12,7 +12,7 @@ import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
 import { channelErrorOf } from "../../mesh/tls/channels.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { CallError, callErrorOf } from "../call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { forwardedFor, relayBoth } from "../middleware/forward.ts";
 
 type TunnelCall = ServerDuplexStream<TunnelInput__Output, TunnelOutput>;

@@ -5,7 +5,7 @@ import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJob
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../../scheduler/model/job/job.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, JOB_FILE, jobRequest, NOW, propose, storeOfMesh, until } from "../api.fixture.ts";
 import { submitJob } from "./submit-calls.ts";
 import { watchJob } from "./watch-job.ts";

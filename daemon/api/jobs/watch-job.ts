@@ -6,7 +6,7 @@ import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJob
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
-import { callErrorOf, CallError } from "../call-error.ts";
+import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 import { findAny, presentAny, stateOf } from "./job-calls.ts";
 
 /**

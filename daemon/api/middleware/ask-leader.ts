@@ -3,7 +3,7 @@ import type { CallOptions, requestCallback } from "@grpc/grpc-js";
 import { LeaderClient, NoLeader } from "../../mesh/leader-client.ts";
 import type { PeerConnection } from "../../mesh/peers.ts";
 import type { ApiContext } from "../api-context.ts";
-import { callErrorOf, CallError } from "../call-error.ts";
+import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 
 const TIMEOUT_MS = 10_000;
 

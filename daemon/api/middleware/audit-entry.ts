@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { declarationOf, isCallName } from "../../../proto/api-calls.ts";
-import type { CallError } from "../call-error.ts";
+import type { CallError } from "../../mesh/call-error.ts";
 import type { AuditNote, AuditTrail } from "../audit/audit-trail.ts";
 
 const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);

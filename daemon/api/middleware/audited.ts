@@ -2,7 +2,7 @@ import type { Metadata, ServerUnaryCall, ServiceError } from "@grpc/grpc-js";
 import type { ApiHandlers } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import { peerIdentity } from "../../mesh/tls/channels.ts";
-import { callErrorOf } from "../call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { forwardedUser } from "./forward.ts";
 import type { AuditTrail } from "../audit/audit-trail.ts";
 import { noteCall, subjectOf } from "./audit-entry.ts";

@@ -11,7 +11,7 @@ import { pump } from "../../../runtime/streams.ts";
 import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { saysRemoved } from "../../mesh/members/removed.ts";
-import { CallError, callErrorOf } from "../call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 
 /**
  * Marks a forwarded call. No daemon forwards such a call again, so it cannot go round between two daemons that take

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ServerUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { peerIdentity } from "../../mesh/tls/channels.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 /** The part of a unary or streaming call that identifies its caller. */
 export type IncomingCall = Pick<ServerUnaryCall<unknown, unknown>, "getAuthContext" | "metadata">;

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { MemoryStore } from "../../store/testing/memory-store.ts";
+import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { heldUntil, LeaderWait } from "./leader-wait.ts";
 
 const SELF = 2;

@@ -1,4 +1,4 @@
-import type { Leadership, Store } from "../../store/store.ts";
+import type { Leadership, Store } from "../../state-store/store.ts";
 
 /** An election is faster than this, unless a majority of the voters is away. */
 const HOLD_MS_MAX = 2_000;

@@ -5,7 +5,7 @@ import { mayDo, type UserRole } from "../../../scheduler/model/users/user.ts";
 import { peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import { accessOf, type Access, type Caller } from "../../mesh/members/users.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { forwardedUser } from "./forward.ts";
 import { guard, type IncomingCall } from "./guard.ts";
 

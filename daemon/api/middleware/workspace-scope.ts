@@ -6,9 +6,9 @@ import { jobId, poolId, type JobId } from "../../../scheduler/model/ids.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 type StateView = ReturnType<Store["view"]>;
 

@@ -7,10 +7,10 @@ import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/Dr
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { ResumeNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeNodesRequest.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { consensusOf } from "./mesh-calls.ts";
 import { presentNode } from "./present-mesh.ts";
 

@@ -8,7 +8,7 @@ import { openJoiningChannel } from "../../mesh/tls/channels.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import type { TestMesh } from "../../mesh/tls/listener.fixture.ts";
 import { createKeyAndRequest, identityOf } from "../../security/ca.ts";
-import { MemoryStore } from "../../store/testing/memory-store.ts";
+import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, MESH_ID, NOW, reply, SECRET, storeOfMesh, TestDaemons } from "../api.fixture.ts";
 import { join } from "./join-service.ts";
 

@@ -10,8 +10,8 @@ import { directoryMessage } from "../../mesh/members/directory-wire.ts";
 import { CERTIFICATE_DAYS, certifyKey, nodeNameSchema, verifiedRequest } from "../../security/ca.ts";
 import type { Role } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
-import type { Store } from "../../store/store.ts";
-import { callErrorOf, CallError } from "../call-error.ts";
+import type { Store } from "../../state-store/store.ts";
+import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import type { ApiContext } from "../api-context.ts";
 

@@ -16,10 +16,10 @@ import type { RevokeJoinTokenRequest__Output } from "../../../proto/gen/gpumesh/
 import { joinLine } from "../../http/join-line.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { authorityKeyOf, checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 const VALID_DEFAULT_MS = 3_600_000;
 const VALID_MAX_MS = 7 * 24 * 3_600_000;

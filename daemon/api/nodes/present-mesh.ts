@@ -9,7 +9,7 @@ import type { NodeId } from "../../../scheduler/model/ids.ts";
 import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
 import type { Reservation } from "../../../scheduler/model/node/reservation.ts";
 import { runsUntil } from "../../../scheduler/model/job/time-limits.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { Clearing } from "../../../proto/gen/gpumesh/v1/Clearing.ts";
 import type { Gpu as PresentedGpu } from "../../../proto/gen/gpumesh/v1/Gpu.ts";
 import type { HeldShare } from "../../../proto/gen/gpumesh/v1/HeldShare.ts";

@@ -9,7 +9,7 @@ import { stageOfRemoval, whyNotRemoved } from "../../voters/removal.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, resultOf, storeOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { describeStep, votersAtHand } from "./voter-calls.ts";
 import { catalogue, type Artifact } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { mustMove } from "../../../scheduler/state/artifacts/emptying.ts";

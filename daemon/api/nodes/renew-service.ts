@@ -11,9 +11,9 @@ import type { Identity } from "../../security/ca.ts";
 import { NOBODY, whyRemoved } from "../../mesh/members/removed.ts";
 import { readIssued, renewed } from "../../security/renewal.ts";
 import { whyRetired } from "../../security/retired-keys.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
-import { callErrorOf, CallError } from "../call-error.ts";
+import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 import { logIn } from "../users/log-in.ts";
 import { noteCertified } from "../users/note-certified.ts";
 

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, expect, it } from "vitest";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import {

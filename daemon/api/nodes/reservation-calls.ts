@@ -7,7 +7,7 @@ import type { ReleaseNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/
 import type { ReserveNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReserveNodesRequest.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { asTheyAre, invalid, knownNodes, REASON_LENGTH_MAX } from "./drain-calls.ts";
 
 type StateView = ReturnType<Store["view"]>;

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ResetGpusReply } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
 import type { ResetGpusRequest__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
 import { checkRequestId, freshStore, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { invalid, knownNodes } from "./drain-calls.ts";
 
 const GPUS_MAX = 64;

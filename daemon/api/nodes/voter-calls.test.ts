@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, machine, NOW, propose, SECRET, storeOfMesh } from "../api.fixture.ts";
 import { configureMesh, listVoters, setVote, transferLeader } from "./voter-calls.ts";
 

@@ -18,7 +18,7 @@ import { wantedVoters } from "../../voters/wanted-voters.ts";
 import { whyNotWished } from "../../voters/wish.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { NODE_TIMEOUT_SECONDS_MAX } from "../../../scheduler/model/job/pause.ts";
 
 const REPLACE_AFTER_MIN_MS = 1_000;

@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from "vitest";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { PlanScaling } from "../../../scheduler/explain/decision.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { planPoolBy } from "./scaling-plan-calls.ts";

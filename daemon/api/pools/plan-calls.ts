@@ -17,10 +17,10 @@ import type { DeletePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/De
 import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 /** Voters of an older format do not know machines that the mesh makes. */
 const PLANS_FROM_FORMAT = 2;

@@ -13,7 +13,7 @@ import type { SetProviderReply } from "../../../proto/gen/gpumesh/v1/SetProvider
 import type { SetProviderRequest__Output } from "../../../proto/gen/gpumesh/v1/SetProviderRequest.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { storeWithPlans } from "./plan-calls.ts";
 
 const PROGRAM_LENGTH_MAX = 100_000;

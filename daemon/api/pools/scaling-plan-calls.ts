@@ -9,7 +9,7 @@ import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.
 import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { validateJob } from "../jobs/submit-calls.ts";
 import { planNamed, storeWithPlans } from "./plan-calls.ts";
 

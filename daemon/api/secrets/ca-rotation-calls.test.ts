@@ -4,7 +4,7 @@ import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { recordsOf } from "../../../scheduler/state/records.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { KEPT_OWNER, ownerOfJob, SUBSCRIPTION_OWNER, unseal, unsealInMesh } from "../../security/sealing.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { authorityKeyOf, type ApiContext } from "../api-context.ts";
 import {
   contextOf,

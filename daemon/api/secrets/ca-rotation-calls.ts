@@ -13,7 +13,7 @@ import { createSuccessor } from "../../security/ca.ts";
 import { answers } from "../../voters/members.ts";
 import { nameOf } from "../../voters/next-step.ts";
 import { freshStore, needFormat, resultOf, storeOf, type ApiContext } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { votersAtHand } from "../nodes/voter-calls.ts";
 import { resealSecrets } from "./reseal.ts";
 

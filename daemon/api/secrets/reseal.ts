@@ -9,7 +9,7 @@ import {
   unseal,
   type Label,
 } from "../../security/sealing.ts";
-import { COMMAND_BYTES_MAX } from "../../store/store.ts";
+import { COMMAND_BYTES_MAX } from "../../state-store/store.ts";
 import { resultOf, storeOf, type ApiContext } from "../api-context.ts";
 
 /** A command has each value twice. */

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, JOB_FILE, jobRequest, NOW, storeOfMesh } from "../api.fixture.ts";
 import { listSecrets, setSecret } from "./secret-calls.ts";
 import { submitJob } from "../jobs/submit-calls.ts";

@@ -16,7 +16,7 @@ import {
   resultOf,
   storeOf,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { secretValueSchema } from "../jobs/job-secrets.ts";
 

@@ -16,7 +16,7 @@ import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { accessOf, type Access } from "../../mesh/members/users.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, secretMatches, tokenOfRequest } from "../../security/join-token.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import {
   authorityKeyOf,
   checkName,
@@ -26,7 +26,7 @@ import {
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { requireUserSupport, roleNamed } from "./user-calls.ts";
 
 const DAY_MS = 86_400_000;

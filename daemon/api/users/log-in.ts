@@ -6,7 +6,7 @@ import { whyNotForLogin } from "../../../scheduler/model/tokens/join-token.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
 import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
-import { CallError, callErrorOf } from "../call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { noteCertified } from "./note-certified.ts";
 
 const FORWARD_TIMEOUT_MS = 10_000;

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from "vitest";
-import type { MemoryStore } from "../../store/testing/memory-store.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf, storeOfMesh } from "../api.fixture.ts";
 import { listQuotas, setQuota } from "./quota-calls.ts";
 

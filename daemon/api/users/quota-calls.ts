@@ -12,7 +12,7 @@ import type { SetQuotaRequest__Output } from "../../../proto/gen/gpumesh/v1/SetQ
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { requireUserSupport } from "./user-calls.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { presentSlots } from "../nodes/present-slots.ts";

@@ -9,7 +9,7 @@ import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/Set
 import { USER_ROLES, type UserRecord, type UserRole } from "../../../scheduler/model/users/user.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import {
   authorityKeyOf,
   checkName,
@@ -20,7 +20,7 @@ import {
   storeOf,
   type ApiContext,
 } from "../api-context.ts";
-import { CallError } from "../call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { NodeAccount } from "../../../scheduler/model/users/account.ts";
 import { accountOf } from "../../../scheduler/model/users/confinement.ts";

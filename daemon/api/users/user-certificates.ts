@@ -10,7 +10,7 @@ import { peerIdentity } from "../../mesh/tls/channels.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
-import { callErrorOf, CallError } from "../call-error.ts";
+import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 import { noteCertified } from "./note-certified.ts";
 
 /**

@@ -23,7 +23,7 @@ import {
 import { checkAddress } from "../../setup/free-address.ts";
 import { makePortKey } from "../../setup/installer-endpoint.ts";
 import { lockDataFolder } from "../../setup/lock.ts";
-import { encodeCommand } from "../../store/store.ts";
+import { encodeCommand } from "../../state-store/store.ts";
 import { findSurvivors, whyNotRestore } from "./survivors.ts";
 
 const RECORDS_PER_WRITE = 4_096;

@@ -3,7 +3,7 @@ import { totalmem } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import Docker from "dockerode";
-import { files } from "../../files/files.ts";
+import { files } from "../../guarded-fs/files.ts";
 import {
   ExecutorError,
   type ContainerSetup,

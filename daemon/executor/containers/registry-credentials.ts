@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { z } from "zod";
-import { files } from "../../files/files.ts";
+import { files } from "../../guarded-fs/files.ts";
 import { ExecutorError } from "../executor.ts";
 
 export type RegistryCredentials =

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
-import { mountOf, readMounts } from "../../files/mount-location.ts";
+import { mountOf, readMounts } from "../../guarded-fs/mount-location.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import type { JobView } from "../job-view.ts";
 import { needProgram, systemPath } from "./system-programs.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import findMyWay from "find-my-way";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
-import { CallError, callErrorOf } from "../../api/call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { holderOf, type TokenHolder } from "../../api/users/api-token-calls.ts";
 import { whyNotEnough } from "../../api/middleware/roles.ts";
 import { readJson } from "../../api/read-json.ts";

@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import { z } from "zod";
 import type { FilePiece__Output } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../../api/api-context.ts";
-import { callErrorOf } from "../../api/call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { textResponse, type PortResponse, type PortRequest } from "../port-request.ts";
 
 export const LINKS_PATH = "/job-files/";

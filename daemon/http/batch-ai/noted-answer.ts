@@ -1,6 +1,6 @@
 import type { ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
-import { CallError } from "../../api/call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { holderOf } from "../../api/users/api-token-calls.ts";
 import type { PortResponse, PortRequest } from "../port-request.ts";
 import { answerBatchAi } from "./answer-batch-ai.ts";

@@ -1,7 +1,7 @@
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
 type StateView = ReturnType<Store["view"]>;

@@ -1,6 +1,6 @@
 import type { JobFile__Output } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { JobFiles__Output } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
-import { callErrorOf } from "../../api/call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { linkTo } from "./file-links.ts";
 import { propertiesIn } from "./body.ts";
 import { RequestFault } from "./fault.ts";

@@ -1,5 +1,5 @@
 import type { Resource } from "../../../scheduler/model/resource.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import { RequestFault } from "./fault.ts";
 import { otherJob } from "./other-jobs.ts";
 import type { AuthorizedRequest } from "./route.ts";

@@ -1,6 +1,6 @@
 import type { ApiContext } from "../../api/api-context.ts";
 import type { TokenHolder } from "../../api/users/api-token-calls.ts";
-import type { Store } from "../../store/store.ts";
+import type { Store } from "../../state-store/store.ts";
 import type { ActionName } from "./actions.ts";
 
 /** A request whose caller may do what it asks. */

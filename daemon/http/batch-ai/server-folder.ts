@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import type { TunnelOutput__Output } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
-import { callErrorOf } from "../../api/call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { forwardedFor } from "../../api/middleware/forward.ts";
 import { RequestFault } from "./fault.ts";
 import type { AuthorizedRequest } from "./route.ts";

@@ -8,7 +8,7 @@ import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { askLeader } from "../../api/middleware/ask-leader.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { noteCall, subjectOf } from "../../api/middleware/audit-entry.ts";
-import { CallError, callErrorOf } from "../../api/call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import type { LeaderCalls } from "../../api/leader-calls.ts";
 import { holderOf, openLink, type TokenHolder } from "../../api/users/api-token-calls.ts";
 import { needOf, whyNotEnough } from "../../api/middleware/roles.ts";

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { CallError } from "../../api/call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 
 /** A byte of flags and four of length stand before each message of a stream. */
 const HEAD_BYTES = 5;

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { CallError } from "../../api/call-error.ts";
+import type { CallError } from "../../mesh/call-error.ts";
 
 /** As https://connectrpc.com/docs/protocol#error-codes has them. Those that are missing go as 500. */
 const httpStatuses: ReadonlyMap<status, number> = new Map([

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
-import { callErrorOf } from "../../api/call-error.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { consensusOf } from "../../api/nodes/mesh-calls.ts";
 import { holderOf } from "../../api/users/api-token-calls.ts";
 import { textResponse, type PortResponse, type PortRequest } from "../port-request.ts";

@@ -3,7 +3,7 @@ import { name, text } from "../schema-words.ts";
 import type { Attempt, JobSpec } from "./job.ts";
 import type { SecretValue } from "../secrets/secret.ts";
 
-/** What nodes can mount; each kind has a file in `daemon/storage/volumes/`. */
+/** What nodes can mount; each kind has a file in `daemon/volumes/`. */
 export const VOLUME_KINDS = ["s3", "azureBlob", "smb", "nfs", "folder", "node", "rclone", "command"] as const;
 export type VolumeKind = (typeof VOLUME_KINDS)[number];
 

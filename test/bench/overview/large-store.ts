@@ -1,6 +1,6 @@
 import { storeOfMesh, machine, propose, NOW, SECRET } from "../../../daemon/api/api.fixture.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
-import type { MemoryStore } from "../../../daemon/store/testing/memory-store.ts";
+import type { MemoryStore } from "../../../daemon/state-store/testing/memory-store.ts";
 import { cycle } from "../../../scheduler/cycle.ts";
 import type { Command } from "../../../scheduler/model/command.ts";
 import { FORMAT } from "../../../scheduler/model/format.ts";

@@ -5,7 +5,7 @@ import { optimize } from "../../../daemon/main/optimizer.ts";
 import { DEFAULT_COMPACTION } from "../../../daemon/raft/core-config.ts";
 import { LevelLog } from "../../../daemon/raft/log/level-log.ts";
 import type { OpenLogOptions, RaftLog } from "../../../daemon/raft/log/raft-log.ts";
-import { RaftStore } from "../../../daemon/store/raft-store.ts";
+import { RaftStore } from "../../../daemon/state-store/raft-store.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { BENCH_MESH_ID } from "../raft/issue.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { hang, whyNoMounts } from "../../../daemon/files/mounted.fixture.ts";
+import { hang, whyNoMounts } from "../../../daemon/guarded-fs/mounted.fixture.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 /** More than the daemon's threads for files. */

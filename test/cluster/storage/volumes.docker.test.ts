@@ -2,12 +2,12 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { PrivateEngine } from "../../../daemon/executor/testing/engine.fixture.ts";
-import { mountsBelow, unmount } from "../../../daemon/storage/volumes/mount-point.ts";
+import { mountsBelow, unmount } from "../../../daemon/volumes/mount-point.ts";
 import {
   password,
   smbServer,
   type StorageServer,
-} from "../../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
+} from "../../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { whyNot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 

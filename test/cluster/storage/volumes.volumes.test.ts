@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { lookInto, mountsBelow, unmount } from "../../../daemon/storage/volumes/mount-point.ts";
+import { lookInto, mountsBelow, unmount } from "../../../daemon/volumes/mount-point.ts";
 import {
   password,
   s3Server,
   smbServer,
   type StorageServer,
-} from "../../../daemon/storage/volumes/testing/storage-servers.fixture.ts";
+} from "../../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 let mesh: TestMesh;

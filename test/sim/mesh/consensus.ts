@@ -3,7 +3,7 @@ import { apply } from "../../../scheduler/state/apply.ts";
 import { recordsOf, restoreState } from "../../../scheduler/state/records.ts";
 import { createState } from "../../../scheduler/state/state.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
-import type { MemberChange, MemberProgress, Members } from "../../../daemon/store/store.ts";
+import type { MemberChange, MemberProgress, Members } from "../../../daemon/state-store/store.ts";
 import type { Clock } from "../clock.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";

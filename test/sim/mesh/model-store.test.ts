@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { vi } from "vitest";
-import { storeContract } from "../../../daemon/store/testing/store-contract.ts";
+import { storeContract } from "../../../daemon/state-store/testing/store-contract.ts";
 import { Clock } from "../clock.ts";
 import { MachineClock } from "../machine-clock.ts";
 import { Process } from "../process.ts";

@@ -1,14 +1,14 @@
 import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
-import { Listeners } from "../../../daemon/store/listeners.ts";
+import { Listeners } from "../../../daemon/state-store/listeners.ts";
 import {
   decodeCommand,
   encodeCommand,
   PROPOSE_TIMEOUT_MS,
   READ_TIMEOUT_MS,
   StoreError,
-} from "../../../daemon/store/store.ts";
+} from "../../../daemon/state-store/store.ts";
 import type {
   Leadership,
   MemberChange,
@@ -16,7 +16,7 @@ import type {
   Members,
   Store,
   StoreErrorCode,
-} from "../../../daemon/store/store.ts";
+} from "../../../daemon/state-store/store.ts";
 import type { Process } from "../process.ts";
 import type { Consensus } from "./consensus.ts";
 

@@ -6,7 +6,7 @@ import type { JobData, JobSpec } from "../../../../scheduler/model/job/job.ts";
 import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
-import { files } from "../../../files/files.ts";
+import { files } from "../../../guarded-fs/files.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";

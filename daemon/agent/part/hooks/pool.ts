@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
-import { files } from "../../../files/files.ts";
+import { files } from "../../../guarded-fs/files.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import type { HookName } from "../../pool/pool-hooks.ts";
 import type { PartContext } from "../part-context.ts";

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { sharesCode } from "../../../../scheduler/launch/shared-folder.ts";
 import { FIRST_PART_FOLDER } from "../../../../scheduler/model/job/volume.ts";
-import { files } from "../../../files/files.ts";
+import { files } from "../../../guarded-fs/files.ts";
 import { CODE_READY_MARK, isCodeLinked } from "../../output/job-files.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";

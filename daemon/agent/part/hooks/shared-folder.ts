@@ -8,8 +8,8 @@ import {
 } from "../../../../scheduler/launch/shared-folder.ts";
 import { GANG_FOLDER } from "../../../../scheduler/model/job/volume.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
-import { files } from "../../../files/files.ts";
-import { readMounts } from "../../../files/mount-location.ts";
+import { files } from "../../../guarded-fs/files.ts";
+import { readMounts } from "../../../guarded-fs/mount-location.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook } from "./hook.ts";

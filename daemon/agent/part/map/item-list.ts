@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { FAILED_ITEMS_NAME, ITEMS_MAX } from "../../../../scheduler/model/job/items.ts";
-import { openOutput } from "../../output/output-file.ts";
+import { openOutput } from "../../../artifacts/logs/output-file.ts";
 
 const PIECE_BYTES = 262_144;
 /** The job may have put a file of any size there. */

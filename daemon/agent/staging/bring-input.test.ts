@@ -1,0 +1,89 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import { PeerServers } from "../../mesh/peer-server.fixture.ts";
+import type { Transfers } from "../../artifacts/streams/transfers.ts";
+import { bringInput } from "./bring-input.ts";
+
+let root: string;
+let mesh: PeerServers;
+const sh = (script: string): string => execFileSync("sh", ["-ec", script], { cwd: root, encoding: "utf8" });
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "inputs-"));
+  sh("mkdir code n1 n2");
+  mesh = new PeerServers();
+});
+afterEach(() => {
+  mesh.stop();
+  rmSync(root, { recursive: true });
+});
+
+const faults = new Map<string, Error | null>();
+
+/** The node has the folder of its name. */
+function serve(name: string, fault: Error | null = null): Promise<void> {
+  faults.set(name, fault);
+  return mesh.start(name, {});
+}
+
+const copy: Transfers["copy"] = async (from, _, { folder }) => {
+  const fault = faults.get(from);
+  if (fault) throw fault;
+  sh(`mkdir -p ${folder}; cp -aT ${from} ${folder}/code`);
+};
+
+function bring(...nodes: readonly string[]) {
+  const job = jobId(1);
+  const parts = nodes.map(nodeId).map((node) => ({ job, attempt: 1, node, holders: [node] }));
+  const wanted = {
+    input: { job, parts },
+    folder: join(root, "code"),
+    user: undefined,
+    onBytes: () => undefined,
+  };
+  return bringInput(
+    { directory: mesh.directory, transfers: { copy }, drafts: root },
+    wanted,
+    new AbortController().signal,
+  );
+}
+
+it("takes the newest version of each file and link, also over newer code", async () => {
+  sh(`for name in a b; do for folder in n1 n2 code; do echo $folder >$folder/$name; done; done
+    ln -s a n1/last; ln -s b n2/last; ln -s a n1/best; ln -s b n2/best; chmod 664 n1/a; chmod 750 n2/b
+    touch -hd 2020-01-01 n1/b n2/a n1/last n2/best; touch -hd 2021-01-01 n1/a n2/b n2/last n1/best`);
+  await Promise.all([serve("n1"), serve("n2")]);
+  expect(await bring("n1", "n2")).toEqual({ kind: "prepared" });
+  expect(sh("cd code; echo $(cat a b; readlink last best; stat -c %a a b; ls ..)")).toBe(
+    "n1 n2 b a 664 750 code n1 n2\n",
+  );
+});
+
+it("writes through no link of the working directory", async () => {
+  sh("mkdir n1/out elsewhere; touch n1/out/model; ln -s ../elsewhere code/out");
+  await serve("n1");
+  expect(await bring("n1")).toHaveProperty(
+    "reason",
+    expect.stringContaining("cannot overwrite non-directory"),
+  );
+  expect(sh("ls elsewhere")).toBe("");
+});
+
+it("waits after an interruption until another holder answers", async () => {
+  sh("touch n1/half n2/whole");
+  await serve("n1", new Interrupted("broken"));
+  expect(await bring("n1")).toMatchObject({ kind: "refused", outage: "code" });
+  await serve("n2");
+  expect(await bring("n1")).toEqual({ kind: "prepared" });
+  expect(sh("ls code")).toBe("whole\n");
+});
+
+it("refuses to start without inputs", async () => {
+  expect(await bring("n1")).toHaveProperty("reason", expect.stringMatching(/are gone.*gpumesh job rerun 1/));
+  await serve("n1");
+  expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("job 1 left no files"));
+});

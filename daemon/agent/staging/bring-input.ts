@@ -1,0 +1,139 @@
+import { hash } from "node:crypto";
+import { chown, mkdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { status } from "@grpc/grpc-js";
+import { errorMessage } from "../../../runtime/errors.ts";
+import type { ResultPart } from "../../../scheduler/model/job/results.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import type { WantedInput } from "../part/job-storage.ts";
+import { runScript } from "../part/hooks/run-script.ts";
+import { READY, readyUnless, type Readiness } from "../part/hooks/hook.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
+import { runAs } from "../../executor/run-as.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
+import { resultSources } from "../../mesh/members/preferred.ts";
+import { removeFolder } from "../../artifacts/remove-folder.ts";
+import type { Transfers } from "../../artifacts/streams/transfers.ts";
+
+interface Mesh {
+  readonly directory: Directory;
+  readonly transfers: Pick<Transfers, "copy">;
+  /** A folder that all users can pass through, and whose old entries are removed. */
+  readonly drafts: string;
+}
+
+// $1 is the staging folder: one node's files arrive in `part`, and are merged into `all`. $2 is the working directory.
+// With these options cp makes hard links, and writes through no symbolic link.
+const OVERLAY = "cp -RPlT --remove-destination";
+const BEGIN = `rm -rf "$1" && mkdir -m 700 "$1" && mkdir "$1/all"`;
+/** The daemon writes nothing inside a user's folder, so the user takes the download from $3. */
+const TAKE_PART = `rm -rf "$1/part" && mv -T "$3/code" "$1/part"`;
+/** The newest version wins: after a restore, each node also has old versions of the files that other nodes rewrite. */
+const MERGE_PART = `${OVERLAY} --update "$1/part" "$1/all"`;
+const HAS_FILES = `[ -n "$(ls -A "$1/all")" ]`;
+const FINISH = `${OVERLAY} "$1/all" "$2"`;
+
+/** Lays the files that another job wrote into its working directory, on all of its nodes, over the folder. */
+export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortSignal): Promise<Readiness> {
+  const {
+    input: { job, parts },
+    folder,
+    user,
+  } = wanted;
+  const staging = `${folder}.staging`;
+  const run = async (script: string, draft = ""): Promise<void> => {
+    const fault = await runScript(script, [staging, folder, draft], user, signal);
+    if (fault !== null) throw new Error(fault);
+  };
+  if (parts.length === 0) return gone(job, "they were removed");
+  try {
+    await run(BEGIN);
+    for (const part of parts) {
+      const draft = join(mesh.drafts, `${hash("sha256", `${folder} ${job} ${part.node}`)}.input`);
+      try {
+        const fetched = await fromAnyHolder(mesh, part, (source) =>
+          download(mesh, source, part, { ...wanted, folder: draft }, signal),
+        );
+        if (fetched.kind === "refused") return fetched;
+        await run(TAKE_PART, draft);
+      } finally {
+        await removeFolder(draft);
+      }
+      await run(MERGE_PART);
+    }
+    if ((await runScript(HAS_FILES, [staging], user)) !== null)
+      return readyUnless(
+        `job ${job} left no files in its working directory, so there are no inputs; to see where it wrote: gpumesh job files ${job}`,
+      );
+    await run(FINISH);
+    return READY;
+  } catch (error) {
+    return readyUnless(
+      `the inputs from job ${job} cannot be laid over the working directory: ${errorMessage(error)}`,
+    );
+  } finally {
+    await runScript(`rm -rf "$1"`, [staging], user);
+  }
+}
+
+/** Tries the nodes in turn. The job waits for a holder that is only unreachable, and fails if none is left. */
+async function fromAnyHolder(
+  { directory }: Mesh,
+  part: ResultPart,
+  fetch: (source: string) => Promise<void>,
+): Promise<Readiness> {
+  const away: string[] = [];
+  let fault = `no node has the files that it wrote on ${part.node}`;
+  for (const source of resultSources(directory, part)) {
+    try {
+      await fetch(source);
+      return READY;
+    } catch (error) {
+      const { code, details } = blameSource(error);
+      if (code === status.FAILED_PRECONDITION) fault = `${source} cannot read them: ${details}`;
+      else if (code !== status.NOT_FOUND && part.holders.some((name) => name === source)) away.push(source);
+    }
+  }
+  if (away.length === 0) return gone(part.job, fault);
+  const cause = `the inputs from job ${part.job} are on ${away.join(" and ")}, which cannot be reached`;
+  return { kind: "refused", outage: "code", reason: `${cause}; bring ${away[0]} back, or ${cure(part.job)}` };
+}
+
+/** Throws an error that is this node's own, such as a full disk. */
+function blameSource(error: unknown): CallError {
+  if (error instanceof Interrupted) return new CallError(status.UNAVAILABLE, error.message);
+  if (!(error instanceof Error)) throw error;
+  if (error.name === "UnreadableResults") return new CallError(status.FAILED_PRECONDITION, error.message);
+  if ("details" in error) return callErrorOf(error);
+  throw error;
+}
+
+/** Copies one node's working directory to `FOLDER/code`, and then hands the folder to the user. */
+async function download(
+  { transfers, drafts }: Mesh,
+  source: string,
+  { job: jobId, attempt, node }: ResultPart,
+  { folder, user: name, onBytes }: WantedInput,
+  signal: AbortSignal,
+): Promise<void> {
+  const as = runAs(name);
+  const user = as.kind === "user" ? as.user : null;
+  await mkdir(drafts, { recursive: true, mode: 0o711 });
+  // An earlier daemon has handed it over already.
+  if (user !== null && (await stat(folder).catch(() => null))?.uid === user.uid) await removeFolder(folder);
+  await transfers.copy(
+    source,
+    { jobId, attempt, node },
+    { names: ["code"], folder, user },
+    { signal, onBytes },
+  );
+  if (user !== null) await chown(folder, user.uid, user.gid);
+}
+
+function gone(job: number, why: string): Readiness {
+  return readyUnless(`the inputs from job ${job} are gone: ${why}; ${cure(job)}`);
+}
+
+function cure(job: number): string {
+  return `make them again (gpumesh job rerun ${job}) and submit this job with --inputs-from the new one`;
+}

@@ -1,0 +1,106 @@
+import { hash } from "node:crypto";
+import { dirname } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { SerialQueue } from "../../../runtime/serial-queue.ts";
+import { countBatches, OFFSET_BYTES } from "../../../scheduler/model/job/items.ts";
+import { unpackedMark } from "../output/job-files.ts";
+import { READY, type Readiness } from "../part/hooks/hook.ts";
+import type { WantedBatch } from "../part/job-storage.ts";
+import { toShellList } from "../part/map/item-list.ts";
+import { runAs } from "../../executor/run-as.ts";
+import type { BlobStore } from "../../artifacts/chunks/blob-store.ts";
+import { untar } from "../../artifacts/untar.ts";
+
+const INDEXES_MAX = 32;
+const UNPACK = `tar -x --no-same-owner -f - -C "$1"`;
+/** Under a newer mark, neither the items nor the setup's files count as the task's outputs. */
+const WRITE_LIST = `cat >"$1" && touch "$2"`;
+
+interface Chunk {
+  readonly digest: Buffer;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Reads the bytes from `start` up to `end`. */
+type ReadRange = (start: number, end: number) => AsyncIterable<Buffer>;
+
+/** Hands out the batches of maps. A node fetches and indexes a map's items once, so a task reads only its own. */
+export class ItemBatches {
+  readonly #contents: BlobStore;
+  /** By content, the oldest first. */
+  readonly #indexes = new Map<string, { readonly turns: SerialQueue; chunks?: readonly Chunk[] }>();
+
+  constructor(contents: BlobStore) {
+    this.#contents = contents;
+  }
+
+  async bring(wanted: WantedBatch, signal: AbortSignal): Promise<Readiness> {
+    let read: ReadRange;
+    try {
+      read = await this.#open(wanted, signal);
+    } catch (error) {
+      return { kind: "refused", reason: `the items cannot be had: ${errorMessage(error)}`, outage: "code" };
+    }
+    try {
+      await unpackBatch(read, wanted, signal);
+      return READY;
+    } catch (error) {
+      // The next attempt fetches a chunk that is gone.
+      if (!signal.aborted) this.#indexes.delete(wanted.items.content.id);
+      return { kind: "refused", reason: `the items cannot be unpacked: ${errorMessage(error)}` };
+    }
+  }
+
+  async #open(wanted: WantedBatch, signal: AbortSignal): Promise<ReadRange> {
+    const { id } = wanted.items.content;
+    const contents = this.#contents;
+    const index = this.#indexes.get(id) ?? { turns: new SerialQueue() };
+    this.#indexes.set(id, index);
+    for (const old of [...this.#indexes.keys()].slice(0, -INDEXES_MAX)) this.#indexes.delete(old);
+    const chunks = await index.turns.run(async () => (index.chunks ??= await this.#fetch(wanted, signal)));
+    return async function* (start, end) {
+      for (const chunk of chunks.filter((one) => one.end > start && one.start < end))
+        for await (const data of contents.read(id, [chunk.digest], signal))
+          yield data.subarray(Math.max(0, start - chunk.start), end - chunk.start);
+    };
+  }
+
+  async #fetch({ items, onBytes }: WantedBatch, signal: AbortSignal): Promise<readonly Chunk[]> {
+    const chunks: Chunk[] = [];
+    signal.throwIfAborted();
+    for await (const data of await this.#contents.bringUpload(items.content, [], signal, onBytes)) {
+      signal.throwIfAborted();
+      const start = chunks.at(-1)?.end ?? 0;
+      chunks.push({ digest: hash("sha256", data, "buffer"), start, end: start + data.length });
+    }
+    return chunks;
+  }
+}
+
+async function unpackBatch(
+  read: ReadRange,
+  { items, index, folder, list, user }: WantedBatch,
+  signal: AbortSignal,
+): Promise<void> {
+  const as = runAs(user);
+  if (as.kind === "refused") throw new Error(as.reason);
+  const place = { cwd: dirname(folder), user: as.kind === "user" ? as.user : null };
+  const entry = items.content.bytes - (2 * (countBatches(items) - index) + 1) * OFFSET_BYTES;
+  const table = await buffer(read(entry, entry + 3 * OFFSET_BYTES));
+  const offset = (nth: number): number => table.readUIntBE(nth * OFFSET_BYTES, OFFSET_BYTES);
+
+  // Neither script notices every stream that breaks off.
+  let unread = offset(2) - offset(0);
+  async function* section(nth: number, convert = (data: Buffer) => data): AsyncGenerator<Buffer, void> {
+    for await (const data of read(offset(nth), offset(nth + 1))) {
+      unread -= data.length;
+      yield convert(data);
+    }
+  }
+  if (offset(2) > offset(1)) await untar(section(1), { script: UNPACK, words: [folder], ...place }, signal);
+  const words = [list, unpackedMark(folder)];
+  await untar(section(0, toShellList), { script: WRITE_LIST, words, ...place }, signal);
+  if (unread !== 0) throw new Error(`batch ${index} is incomplete`);
+}

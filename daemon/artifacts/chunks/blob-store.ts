@@ -1,0 +1,298 @@
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ServiceError, status } from "@grpc/grpc-js";
+import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import type { Logger } from "../../../runtime/logger.ts";
+import { every } from "../../../runtime/periodic.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import type { Code } from "../../../scheduler/model/job/job.ts";
+import type { Content } from "../../../proto/gen/gpumesh/v1/Content.ts";
+import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
+import type { PutContentOutput } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
+import { LeaderClient } from "../../mesh/leader-client.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
+import type { Peers } from "../../mesh/peers.ts";
+import { fetchFromAnyNode } from "../cached-copies.ts";
+import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
+import { KeptResults } from "../results/kept-results.ts";
+import { fetchContent, type ContentSources } from "./fetch-content.ts";
+
+/** Nodes that are asked for a second copy before one is accepted. */
+const KEEPERS_TRIED_MAX = 8;
+/** A node of the same gang asks for a chunk that may still be on its way here. */
+const COMING_MS_MAX = 10_000;
+const LOOK_EVERY_MS = 50;
+const CLEAN_EVERY_MS = 3_600_000;
+const ASK_MS_MAX = 15_000;
+const DIGESTS_A_PIECE = 8_192;
+const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
+
+export interface BlobStoreOptions {
+  readonly self: string;
+  readonly folder: string;
+  readonly directory: Directory;
+  readonly peers: Peers;
+  /** The name of the leader; null while this daemon knows none. */
+  readonly leaderName: () => string | null;
+  readonly log: Logger;
+}
+
+type StoredContent = Code & { readonly nodes: string[] } & Content;
+
+/** An answer that the sender has to correct. */
+export class WrongContent extends Error {}
+
+/** Stores uploaded code, serves it to other nodes, and fetches the code that this node needs. */
+export class BlobStore {
+  readonly #options: BlobStoreOptions;
+  readonly #store: ContentStore;
+  readonly results: KeptResults;
+  /** Those that this node is getting. */
+  readonly #coming = new Map<string, number>();
+
+  constructor(options: BlobStoreOptions) {
+    this.#options = options;
+    this.#store = new ContentStore(options.folder);
+    this.results = new KeptResults(join(options.folder, "results"));
+  }
+
+  /** Answers a sender's messages until its content is stored here and on a second node. */
+  async *take(messages: AsyncIterable<PutContentInput__Output>): AsyncGenerator<PutContentOutput, void> {
+    const digests: Buffer[] = [];
+    const asked: Buffer[] = [];
+    const known = this.#store.begin();
+    try {
+      for await (const { digest, data, complete } of messages) {
+        if (digest) {
+          if (digest.length !== DIGEST_BYTES) throw new WrongContent(`a digest has ${digest.length} bytes`);
+          digests.push(digest);
+          const isNew = !known.has(nameOf(digest));
+          known.add(nameOf(digest));
+          const wanted = isNew && !(await this.#store.has(digest));
+          if (wanted) asked.push(digest);
+          yield { wanted };
+        } else if (data) {
+          const expected = asked.shift();
+          if (expected === undefined) throw new WrongContent("a chunk came that was not asked for");
+          await this.#store.put(expected, data);
+        } else if (complete === true) {
+          if (asked.length > 0) throw new WrongContent(`${asked.length} chunks did not come`);
+          yield { stored: await this.#stored(digests) };
+          return;
+        }
+      }
+    } finally {
+      this.#store.end(known);
+    }
+  }
+
+  /** Stores what this node has made itself, here and on a second node. */
+  async store(chunks: AsyncIterable<Buffer>): Promise<Code> {
+    const digests: Buffer[] = [];
+    const names = this.#store.begin();
+    try {
+      for await (const chunk of chunks) {
+        const digest = await this.#store.add(chunk);
+        digests.push(digest);
+        names.add(nameOf(digest));
+      }
+      return await this.#stored(digests);
+    } finally {
+      this.#store.end(names);
+    }
+  }
+
+  /** Removes contents that nobody needs any more from all nodes that keep them. */
+  async forget(contents: readonly Pick<Code, "id" | "nodes">[]): Promise<void> {
+    const { self, peers } = this.#options;
+    if (contents.length === 0) return;
+    await this.#store.remove(contents.map(({ id }) => id));
+    for (const { id, nodes } of contents)
+      for (const name of nodes.filter((node) => node !== self)) {
+        const deadline = Date.now() + ASK_MS_MAX;
+        // A node that cannot be reached removes it when nobody has asked for it in a week.
+        peers.connection(name)?.peer.keepContent({ id, isOver: true }, { deadline }, () => undefined);
+      }
+  }
+
+  async has(id: string): Promise<boolean> {
+    return (await this.#store.digests(id)) !== null;
+  }
+
+  /** Removes a content here. */
+  async drop(id: string): Promise<void> {
+    await this.#store.remove([id]);
+  }
+
+  /** The chunks with these digests, or for none the list of all digests. Ends early if one is not here. */
+  async *read(id: string, wanted: readonly Buffer[], signal: AbortSignal): AsyncGenerator<Buffer, void> {
+    if (wanted.length === 0) {
+      const digests = await this.#store.digests(id);
+      if (digests === null) throw new WrongContent(`this node does not keep ${id}`);
+      for (let at = 0; at < digests.length; at += DIGESTS_A_PIECE)
+        yield Buffer.concat(digests.slice(at, at + DIGESTS_A_PIECE));
+    }
+    for (const digest of wanted) {
+      const chunk = await this.#chunk(id, digest, signal);
+      if (chunk === null) throw new WrongContent(`this node does not have all of ${id}`);
+      yield chunk;
+    }
+  }
+
+  /** Keeps a content that another node has. */
+  async keep(id: string, from: string, signal: AbortSignal): Promise<void> {
+    await this.bring(id, { holders: [from], gang: [] }, signal);
+    await this.#store.flush(id);
+  }
+
+  /** Gets what this node lacks of a content, and returns its chunks in order. */
+  async bring(
+    id: string,
+    sources: Omit<ContentSources, "self">,
+    signal: AbortSignal,
+    onBytes?: (bytes: number) => void,
+  ): Promise<AsyncIterable<Buffer>> {
+    const { self, peers } = this.#options;
+    this.#coming.set(id, (this.#coming.get(id) ?? 0) + 1);
+    try {
+      await this.#store.touch(id);
+      const get = (): Promise<readonly Buffer[]> =>
+        fetchContent({ store: this.#store, peers }, id, { self, ...sources }, signal, onBytes);
+      return this.#whole(await get(), get);
+    } finally {
+      const others = (this.#coming.get(id) ?? 1) - 1;
+      if (others === 0) this.#coming.delete(id);
+      else this.#coming.set(id, others);
+    }
+  }
+
+  /** The same for what a user has uploaded, which other nodes may have cached. */
+  bringUpload(
+    upload: Code,
+    gang: readonly string[],
+    signal: AbortSignal,
+    onBytes: (bytes: number) => void,
+  ): Promise<AsyncIterable<Buffer>> {
+    return fetchFromAnyNode(this.#options, upload, signal, (holders) =>
+      this.bring(upload.id, { holders, gang }, signal, onBytes),
+    );
+  }
+
+  /** What this node has fetched. A crash of the machine may have damaged a chunk since then, which is fetched again. */
+  async *#whole(
+    digests: readonly Buffer[],
+    fetchAgain: () => Promise<unknown>,
+  ): AsyncGenerator<Buffer, void> {
+    for (const digest of digests) {
+      let chunk = await this.#store.get(digest);
+      if (chunk === null) {
+        await fetchAgain();
+        chunk = await this.#store.get(digest);
+      }
+      if (chunk === null) throw new WrongContent(`chunk ${nameOf(digest)} was lost while it was needed`);
+      yield chunk;
+    }
+  }
+
+  /** Removes old contents from time to time, until the signal aborts. */
+  cleanUntil(signal: AbortSignal): void {
+    const clean = async (): Promise<void> => {
+      await this.clean((ids) => this.#usedOf(ids, this.#options.self));
+      await this.#cleanResults();
+    };
+    every(CLEAN_EVERY_MS, clean, {
+      signal,
+      onError: (error) => this.#options.log(`old folders of jobs were not removed: ${String(error)}`, "warn"),
+    });
+  }
+
+  /**
+   * Removes what no job needs and nobody has asked for in a week.
+   *
+   * @param usedOf says which of these contents belong to a job that has not ended
+   */
+  async clean(
+    usedOf: (ids: readonly string[]) => Promise<readonly string[]>,
+    now = Date.now(),
+  ): Promise<void> {
+    const old = now - UNUSED_MS_MAX;
+    await this.#store.removeStrays(old);
+    const unused = await this.#store.unusedSince(old);
+    if (unused.length === 0) return;
+    const used = new Set(await usedOf(unused));
+    await this.#store.remove(unused.filter((id) => !used.has(id)));
+  }
+
+  /** Removes the copies of what removed jobs have written on other nodes. */
+  async #cleanResults(): Promise<void> {
+    const jobIds = [...(await this.results.jobs())];
+    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
+    if (jobIds.length === 0 || leader.name() === null) return;
+    const { removed } = await leader.call<{ removed: number[] }>(ASK_MS_MAX, ({ api }, options, done) =>
+      api.settledJobs({ jobIds }, options, done),
+    );
+    await this.results.remove(new Set(removed));
+  }
+
+  /** Which of these contents belong to a job that has not ended. */
+  usedByJobs(ids: readonly string[]): Promise<readonly string[]> {
+    return this.#usedOf(ids, "");
+  }
+
+  /** @param keeper the data sets that this node keeps count too */
+  async #usedOf(ids: readonly string[], keeper: string): Promise<readonly string[]> {
+    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
+    const used = await leader.call<{ ids: string[] }>(ASK_MS_MAX, ({ api }, options, done) =>
+      api.usedContents({ ids: [...ids], keeper }, options, done),
+    );
+    return used.ids;
+  }
+
+  async #stored(digests: readonly Buffer[]): Promise<StoredContent> {
+    const id = await this.#store.keep(Buffer.concat(digests));
+    const bytes = await this.#store.bytes(digests);
+    // The sender tries again, and is then asked for it.
+    if (bytes === null) throw new CallError(status.UNAVAILABLE, "an old chunk was removed meanwhile");
+    await this.#store.flush(id);
+    const request = { id, from: this.#options.self };
+    // Without a deadline: the other node gives up when nothing moves.
+    return { id, bytes, nodes: await this.replicate(id, (peer, done) => peer.keepContent(request, done)) };
+  }
+
+  /** Has a second node fetch an upload, if one can. Returns the nodes that keep it. The leader adds a missing copy later. */
+  async replicate(
+    id: string,
+    ask: (peer: PeerClient, done: (error: ServiceError | null) => void) => void,
+  ): Promise<string[]> {
+    const { self, directory, peers } = this.#options;
+    const others = directory.members().filter(({ name, address }) => name !== self && address !== "");
+    if (others.length === 0) return [self];
+    const faults: string[] = [];
+    // Starts somewhere else for each content, so that they are spread over the mesh.
+    const first = Number.parseInt(id.slice(0, 8), 16) % others.length;
+    for (let nth = 0; nth < Math.min(others.length, KEEPERS_TRIED_MAX); nth++) {
+      const name = others[(first + nth) % others.length]?.name ?? "";
+      const line = peers.connection(name);
+      if (line === null) continue;
+      const fault = await new Promise<string | null>((resolve) => {
+        ask(line.peer, (error) => resolve(error?.details ?? null));
+      });
+      if (fault === null) return [self, name];
+      faults.push(`${name}: ${fault}`);
+    }
+    this.#options.log(
+      `upload ${id} has one copy until another node can take one: ${faults.join("; ")}`,
+      "warn",
+    );
+    return [self];
+  }
+
+  async #chunk(id: string, digest: Buffer, signal: AbortSignal): Promise<Buffer | null> {
+    const until = performance.now() + COMING_MS_MAX;
+    for (;;) {
+      const chunk = await this.#store.get(digest);
+      if (chunk !== null || !this.#coming.has(id) || performance.now() > until) return chunk;
+      await sleep(LOOK_EVERY_MS, undefined, { signal });
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { asUser, findUser } from "../../executor/run-as.ts";
+import type { WrittenFolder } from "./made-results.ts";
+
+const SILENT_MS_MAX = 60_000;
+const RECORD = /(\d+) (\d+) (-?[\d.]+) ([^\0]*)\0([^\0]*)\0/gy;
+
+export interface FoundFile {
+  readonly path: string;
+  readonly size: number;
+  readonly changedAtMs: number;
+  /** The target of a link; empty for a file. */
+  readonly link: string;
+  readonly mode: number;
+}
+
+/** The arguments with which find(1) selects the job's own files and links. An action has to follow. */
+export function findArguments({
+  path,
+  newerThan,
+  except = [],
+}: Omit<WrittenFolder, "name">): readonly string[] {
+  const literal = (name: string): string => `${path}/${name}`.replaceAll(/[*?[\\]/g, String.raw`\$&`);
+  const pruned = except.flatMap((name) => ["-path", literal(name), "-prune", "-o"]);
+  const newer = newerThan === undefined ? [] : ["-cnewer", newerThan];
+  // Output files that were on a volume have left copies, and a link to these in their folder's place.
+  return ["-H", path, ...pruned, "(", "-type", "f", "-o", "-type", "l", ")", ...newer];
+}
+
+/**
+ * Lists as the job's user, who cannot see more than the job. Yields some files in each turn of the event loop, so their
+ * number does not matter. Files may go meanwhile: then find fails, and has listed the rest.
+ */
+export async function* findFiles(
+  folder: Omit<WrittenFolder, "name">,
+  user: string | undefined,
+  { prefix = "", encoding = "utf8" }: { readonly prefix?: string; readonly encoding?: BufferEncoding } = {},
+): AsyncGenerator<FoundFile[], void> {
+  const found = user === undefined ? undefined : findUser(user);
+  const isOther = found !== undefined && found.uid !== process.getuid?.();
+  const argv = ["/usr/bin/find", ...findArguments(folder), "-printf", String.raw`%s %m %T@ %P\0%l\0`];
+  const [program = "", ...words] = isOther ? asUser(found, argv) : argv;
+  const child = spawn(program, words, { env: { LC_ALL: "C" }, stdio: ["ignore", "pipe", "ignore"] });
+  await once(child, "spawn");
+  const exit = once(child, "exit");
+  const fault = (why: string): Error => new Error(`the files in ${folder.path} cannot be listed: ${why}`);
+  const giveUp = (): void => void child.stdout.destroy(fault(`no answer for ${SILENT_MS_MAX / 1_000} s`));
+  let [rest, silence] = ["", setTimeout(giveUp, SILENT_MS_MAX)];
+  try {
+    for await (const text of child.stdout.setEncoding(encoding) as AsyncIterable<string>) {
+      clearTimeout(silence);
+      const files: FoundFile[] = [];
+      rest = (rest + text).replaceAll(
+        RECORD,
+        (_, ...[size, mode = "", seconds, path, link = ""]: string[]) => {
+          const facts = {
+            changedAtMs: Math.floor(Number(seconds) * 1_000),
+            mode: Number.parseInt(mode, 8) & 0o777,
+          };
+          if (path) files.push({ path: prefix + path, size: link === "" ? Number(size) : 0, link, ...facts });
+          return "";
+        },
+      );
+      if (files.length > 0) yield files;
+      await nextTurn();
+      silence = setTimeout(giveUp, SILENT_MS_MAX);
+    }
+    await exit;
+    if (child.signalCode !== null) throw fault(`find ended with ${child.signalCode}`);
+  } finally {
+    clearTimeout(silence);
+    child.kill("SIGKILL");
+  }
+}

@@ -1,0 +1,174 @@
+import { constants, existsSync, lstatSync } from "node:fs";
+import { chown, mkdir, mkdtemp, readdir, statfs } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { status } from "@grpc/grpc-js";
+import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
+import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
+import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
+import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
+import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
+import { findFiles } from "./find-files.ts";
+import { openOutput, type CommandLog } from "../logs/output-file.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { runAs, type User } from "../../executor/run-as.ts";
+import { files } from "../../guarded-fs/files.ts";
+import { resultsKey } from "../../../scheduler/model/job/results.ts";
+import { removeFolder } from "../remove-folder.ts";
+import type { Copy } from "../streams/copy-results.ts";
+import type { Results } from "../streams/serve-results.ts";
+import { isDiskFull } from "../streams/transfers.ts";
+import { dataIn, unpackFolder } from "./archive.ts";
+import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
+
+const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
+const NODE_NAME = /^[\w][-.\w]{0,252}$/;
+const PIECE_BYTES = 262_144;
+
+/** The part of an attempt whose files are asked for. */
+export interface PartOfJob {
+  readonly jobId: number;
+  readonly attempt: number;
+  readonly node: string;
+}
+
+/** Copies of what jobs have written on other nodes. */
+export class KeptResults {
+  readonly #folder: string;
+  readonly #drafts = new Set<string>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Has `copy` bring these folders. After an interruption, the next call finds the files that have come. */
+  async fetch(
+    { names, freeBytesMin, ...part }: FetchResultsRequest__Output,
+    copy: (wanted: Copy) => Promise<void>,
+  ): Promise<void> {
+    const missing = names.filter((name) => !existsSync(this.#placeOf({ ...part, name })));
+    if (missing.length === 0) return;
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const { bavail, bsize } = await statfs(this.#folder);
+    if (bavail * bsize < freeBytesMin)
+      throw new CallError(
+        status.RESOURCE_EXHAUSTED,
+        "the node that should take them has too little free disk space",
+      );
+    const draft = join(this.#folder, `${part.jobId}.new-${part.attempt}.${part.node}`);
+    if (this.#drafts.has(draft)) throw new CallError(status.UNAVAILABLE, "it is fetching them already");
+    this.#drafts.add(draft);
+    try {
+      await dropDraftOfEarlierBoot(draft);
+      await copy({ names: missing, folder: draft, user: keeper() });
+      for (const name of missing) await publish(join(draft, name), this.#placeOf({ ...part, name }));
+      await removeFolder(draft);
+    } catch (error) {
+      if (isDiskFull(error)) await removeFolder(draft);
+      throw error;
+    } finally {
+      this.#drafts.delete(draft);
+    }
+  }
+
+  /** Takes one folder from a daemon before format 3. An interrupted call leaves nothing under its name. */
+  async take(messages: AsyncIterable<KeepResultsInput__Output>, signal: AbortSignal): Promise<void> {
+    const input = messages[Symbol.asyncIterator]();
+    const { value: first } = (await input.next()) as IteratorResult<KeepResultsInput__Output, undefined>;
+    if (!first?.folder) throw new Error("the first message names no folder");
+    const place = this.#placeOf(first.folder);
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const draft = await mkdtemp(join(this.#folder, `${first.folder.jobId}.new-`));
+    try {
+      const user = keeper();
+      if (user !== null) await chown(draft, user.uid, user.gid);
+      await unpackFolder(dataIn({ [Symbol.asyncIterator]: () => input }), draft, user?.name, signal);
+      await publish(draft, place);
+    } finally {
+      await removeFolder(draft);
+    }
+  }
+
+  /** The copied folders of this part, and the user who reads them; null if there are none. */
+  async written(part: PartOfJob): Promise<Results | null> {
+    const root = this.#folderOf(part);
+    const outputs = await readdir(join(root, "outputs")).catch(() => []);
+    const names = [...(await readdir(root).catch(() => [])), ...outputs.map((id) => `outputs/${id}`)];
+    const folders = names
+      .filter((name) => FOLDER_NAME.test(name))
+      .map((name) => ({ name, path: join(root, name) }));
+    return folders.length === 0 ? null : { folders, user: keeper()?.name, isCopy: true };
+  }
+
+  /** Null if nothing of this part is kept here. */
+  async list(part: PartOfJob): Promise<AsyncIterable<JobFile[]> | null> {
+    const folder = this.#folderOf(part);
+    return (await files.look(folder)) === null ? null : findFiles({ path: folder }, undefined);
+  }
+
+  /** One stream of a command, by the name of its file; null if the part's logs are not kept here. */
+  log(part: PartOfJob, command: string, fileName: string): CommandLog | null {
+    const folder = join(this.#folderOf(part), "logs");
+    if (!existsSync(folder)) return null;
+    const path = join(folder, basename(fileName));
+    // A link may lead to the copies of other jobs, which have the same owner.
+    if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) return null;
+    const name = `${part.jobId}.${part.attempt}/${command}`;
+    return { name, stdoutPath: path, stderrPath: path, owner: keeper()?.uid ?? null, ended: true };
+  }
+
+  async *read(part: PartOfJob, path: string, start: number): AsyncGenerator<FilePiece, void> {
+    const absent = new Error(`this node has no copy of ${path} of job ${part.jobId}`);
+    if (path.split("/").includes("..")) throw absent;
+    // A link in the way may lead to files of others.
+    const owner = keeper()?.uid ?? null;
+    const place = join(this.#folderOf(part), path);
+    const file = await openOutput(place, owner, constants.O_RDONLY | constants.O_NOFOLLOW);
+    if (file === null) throw absent;
+    try {
+      const { size } = await file.facts();
+      for (let offset = start; ;) {
+        const data = await file.read(offset, PIECE_BYTES);
+        if (data.length === 0) return;
+        yield { data, size };
+        offset += data.length;
+      }
+    } finally {
+      await file.close();
+    }
+  }
+
+  /** The jobs of which something is kept here. */
+  async jobs(): Promise<ReadonlySet<number>> {
+    const names = await readdir(this.#folder).catch(() => []);
+    return new Set(names.map((name) => Number.parseInt(name, 10)));
+  }
+
+  async remove(jobs: ReadonlySet<number>): Promise<void> {
+    for (const name of await readdir(this.#folder).catch(() => []))
+      if (jobs.has(Number.parseInt(name, 10))) await removeFolder(join(this.#folder, name));
+  }
+
+  #placeOf({ name, ...part }: ResultsFolder__Output): string {
+    if (!FOLDER_NAME.test(name))
+      throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(name)} is no folder of a job`);
+    return join(this.#folderOf(part), name);
+  }
+
+  #folderOf({ jobId, attempt, node }: PartOfJob): string {
+    if (!NODE_NAME.test(node))
+      throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(node)} is not the name of a node`);
+    return join(this.#folder, resultsKey(jobId, attempt, node));
+  }
+}
+
+async function publish(draft: string, place: string): Promise<void> {
+  await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+  // Results never change, and another node may be reading the copy that is here.
+  if (!existsSync(place)) await publishFolder(draft, place);
+}
+
+/** The user who owns the copies: as root, nobody could tell a job's programs and devices from the node's own. */
+function keeper(): User | null {
+  const as = runAs(process.getuid?.() === 0 ? "nobody" : undefined);
+  return as.kind === "user" ? as.user : null;
+}

@@ -1,0 +1,144 @@
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ServiceError, status } from "@grpc/grpc-js";
+import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
+import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/TransferProgress.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { findFiles } from "./find-files.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import type { Directory } from "../../mesh/members/directory.ts";
+import type { Peers, PeerConnection } from "../../mesh/peers.ts";
+import { preferred } from "../../mesh/members/preferred.ts";
+import { resultsKey } from "../../../scheduler/model/job/results.ts";
+import { packFolder, UnreadableResults } from "./archive.ts";
+import type { MadeResults } from "./made-results.ts";
+
+const IDLE_MS_MAX = 60_000;
+/** For so long nodes are asked again after the last progress, for example while all are restarted. */
+const TRY_MS_MAX = 600_000;
+const TRY_EVERY_MS = 5_000;
+const FAULTS_NAMED_MAX = 3;
+/** Copies that no job has asked for leave this much of a disk free. */
+const DISK_RESERVE_BYTES = 2e9;
+
+interface Mesh {
+  readonly self: string;
+  readonly directory: Directory;
+  readonly peers: Peers;
+}
+
+/**
+ * Copies what a job has written here to other nodes. Returns why that cannot be done, or null. Retries only while
+ * enough nodes are left that may still take a copy.
+ */
+export async function sendResults(
+  { self, directory, peers }: Mesh,
+  made: MadeResults,
+): Promise<string | null> {
+  let until = performance.now() + TRY_MS_MAX;
+  let furthest = 0;
+  /** A full node starts again each time, so only a try that gets further than all before it is progress. */
+  const send = (name: string): Promise<void> => {
+    let sent = 0;
+    const onBytes = (bytes: number): void => {
+      sent += bytes;
+      if (sent > furthest) [furthest, until] = [sent, performance.now() + TRY_MS_MAX];
+      made.onBytes(bytes);
+    };
+    return sendPart(peers.connection(name), self, { ...made, onBytes });
+  };
+  const holders = new Set([self]);
+  const refusing = new Set<string>();
+  const faults = new Map<string, string>();
+  for (;;) {
+    const names = directory.members().flatMap(({ name, address }) => (address === "" ? [] : name));
+    const isCandidate = (name: string): boolean => !holders.has(name) && !refusing.has(name);
+    for (const name of preferred(names.filter(isCandidate), resultsKey(made.job, made.attempt, self))) {
+      try {
+        await send(name);
+        faults.delete(name);
+        if (holders.add(name).size >= made.keep) return null;
+      } catch (error) {
+        if (error instanceof UnreadableResults)
+          return `its results cannot be read (outputs.keep): ${error.message}`;
+        if (error instanceof CallError && error.code === status.INVALID_ARGUMENT) refusing.add(name);
+        faults.set(name, `${name}: ${errorMessage(error)}`);
+      }
+    }
+    const why = [...faults.values()].slice(0, FAULTS_NAMED_MAX).join("; ") || "the mesh has no other node";
+    const canPass = holders.size + names.filter(isCandidate).length >= made.keep;
+    if (!canPass || performance.now() > until)
+      return `its results are on ${holders.size} of ${made.keep} nodes (outputs.keep): ${why}`;
+    made.onRetry(why);
+    await sleep(TRY_EVERY_MS, undefined, { ref: false });
+  }
+}
+
+/** Copies the folders that a job has written on `node` to one other daemon. */
+export async function sendPart(
+  line: PeerConnection | null,
+  node: string,
+  { job: jobId, attempt, folders, user, onBytes }: Omit<MadeResults, "keep" | "onRetry">,
+  freeBytesMin = 0,
+): Promise<void> {
+  if (line === null) throw new Error("its address is not known");
+  const part = { jobId, attempt, node };
+  try {
+    const call = line.peer.fetchResults({ ...part, names: folders.map(({ name }) => name), freeBytesMin });
+    for await (const { bytes } of call as AsyncIterable<TransferProgress__Output>) onBytes(bytes);
+  } catch (error) {
+    const { code, details } = error as ServiceError;
+    if (code === status.DATA_LOSS) throw new UnreadableResults(details);
+    if (code !== status.UNIMPLEMENTED) throw new CallError(code, details);
+    // A daemon before format 3, which would refuse the usage log.
+    for (const folder of folders.filter(({ name }) => name !== "usage"))
+      await sendArchive(line, { ...part, name: folder.name }, packFolder(folder, user), onBytes);
+  }
+}
+
+/** The free space that a node needs to take these results. Throws if they are over the limit, for which logs do not count. */
+export async function spaceNeeded(
+  { folders, user }: Pick<MadeResults, "folders" | "user">,
+  bytesMax: number,
+): Promise<number> {
+  let bytes = 0;
+  for (const folder of folders.filter(({ name }) => name !== "logs"))
+    for await (const files of findFiles(folder, user)) for (const { size } of files) bytes += size;
+  if (bytes <= bytesMax) return bytes + DISK_RESERVE_BYTES;
+  const sizes = `they had ${Math.ceil(bytes / 1e8) / 10} GB, and at most ${bytesMax / 1e9} GB are moved`;
+  throw new CallError(
+    status.OUT_OF_RANGE,
+    `${sizes}; to keep more, set outputs.keep: 2 or write to a volume`,
+  );
+}
+
+async function sendArchive(
+  line: PeerConnection,
+  folder: ResultsFolder,
+  archive: AsyncIterable<Buffer>,
+  onBytes: (bytes: number) => void,
+): Promise<void> {
+  const answer = Promise.withResolvers<CallError | null>();
+  const call = line.peer.keepResults((error) =>
+    answer.resolve(error && new CallError(error.code, error.details)),
+  );
+  try {
+    call.write({ folder });
+    for await (const data of archive) {
+      onBytes(data.length);
+      if (call.write({ data })) continue;
+      const taken = once(call, "drain", { signal: AbortSignal.timeout(IDLE_MS_MAX) }).then(
+        () => "taken" as const,
+        () => new Error(`it took nothing for ${IDLE_MS_MAX / 1_000} s`),
+      );
+      // The other node may refuse before it has everything.
+      const outcome = await Promise.race([taken, answer.promise]);
+      if (outcome !== "taken") throw outcome ?? new Error("it ended the call early");
+    }
+    call.end();
+    const refusal = await answer.promise;
+    if (refusal !== null) throw refusal;
+  } finally {
+    call.cancel();
+  }
+}

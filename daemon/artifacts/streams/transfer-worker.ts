@@ -1,0 +1,134 @@
+import { randomBytes } from "node:crypto";
+import type { Socket } from "node:net";
+import { createServer, type SecureContextOptions } from "node:tls";
+import { storedPath } from "../../../transfer/manifest.ts";
+import { STALL_MS_MAX, TransferStream, type Grant } from "../../../transfer/stream.ts";
+import { Throttle, type Throttles } from "../../../transfer/throttle.ts";
+import { StoredTree } from "../trees/block-store.ts";
+import { TreeFiles } from "../trees/tree-files.ts";
+import { unpackTree, type Unpack } from "../trees/unpack-tree.ts";
+import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
+import { copyResults, type Copy } from "./copy-results.ts";
+import { fetchTree, type Fetch } from "./fetch-tree.ts";
+import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
+import { serveResults, type Results } from "./serve-results.ts";
+import { serveBlocks, Upload } from "./tree-services.ts";
+
+const PIECE_BYTES = 262_144;
+
+/** A tree in this node's block store. */
+interface TreeName {
+  readonly store: string;
+  readonly name: string;
+}
+
+/** Comes with each call that opens a stream, so that a new process needs no other call first. */
+export interface Network {
+  readonly credentials: SecureContextOptions;
+  /** For all streams together, in each direction; undefined for no cap. */
+  readonly bytesPerSecond: number | undefined;
+}
+
+const grants = new Grants();
+const accepted = new Map<string, Socket>();
+const arriving = new Set<TreeName>();
+let throttles: Throttles | undefined;
+/** The tree that users have read last. They mostly read all of its files. */
+let lastRead: TreeFiles | undefined;
+
+/** The calls of the transfer process. An offer returns when its stream is over. */
+export const calls = {
+  /** Returns once the calls before it have begun. */
+  ping: (): void => undefined,
+
+  offerBlocks: ({ store, name, ...offer }: TreeName & GrantedTransfer, context: CallContext) => {
+    const isArriving = (): boolean => arriving.values().some((tree) => tree.name === name);
+    return grants.offer(offer, serveBlocks(new StoredTree(store, name), isArriving), context);
+  },
+
+  offerTreeFiles: (input: TreeName & GrantedTransfer, context: CallContext) => {
+    const files = openFiles(input);
+    const service: Service = (request) =>
+      request.verb === "read" ? files.read(request.path, request.offset, request.length).data : undefined;
+    return grants.offer(input, service, context);
+  },
+
+  offerResults: async (input: Results & GrantedTransfer, context: CallContext) => {
+    await using service = serveResults(input);
+    await grants.offer(input, service, context);
+  },
+
+  offerUpload: async (
+    input: TreeName & GrantedTransfer & { readonly owner: string | undefined },
+    context: CallContext,
+  ) => {
+    const upload = new Upload(input.store, input.name);
+    await grants.offer(input, upload.service, context);
+    return upload.complete(input.owner);
+  },
+
+  /** Takes a connection. `serve` follows once the daemon has closed its duplicate, which would take bytes away. */
+  accept: (_: null, { socket }: CallContext): string => {
+    const connection = randomBytes(16).toString("hex");
+    socket?.on("error", () => undefined);
+    if (socket !== undefined) accepted.set(connection, socket);
+    return connection;
+  },
+
+  /** @param hello the bytes that the daemon has read */
+  serve: (input: Network & { readonly connection: string; readonly hello: Buffer }): void => {
+    const raw = accepted.get(input.connection);
+    accepted.delete(input.connection);
+    if (raw === undefined || raw.destroyed) return;
+    const server = createServer({ ...input.credentials, requestCert: true, handshakeTimeout: STALL_MS_MAX });
+    server.on("tlsClientError", (_, socket) => socket.destroy());
+    server.on("secureConnection", (socket) => grants.serve(socket, shareThrottles(input)));
+    raw.pause().unshift(input.hello);
+    server.emit("connection", raw);
+  },
+
+  fetch: async (
+    input: TreeName & Fetch & Network & { readonly sources: readonly Grant[] },
+    { signal, onBytes }: CallContext,
+  ): Promise<void> => {
+    const tree = new StoredTree(input.store, input.name).create();
+    const streams = input.sources.map((source) => dial(source, input, signal));
+    arriving.add(input);
+    await fetchTree(tree, input, streams, onBytes).finally(() => {
+      arriving.delete(input);
+      for (const stream of streams) stream.close();
+    });
+  },
+
+  copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {
+    const stream = dial(input.source, input, signal);
+    return copyResults(stream, input, onBytes).finally(() => stream.close());
+  },
+
+  /** Blocks its process. */
+  unpack: (input: Unpack & { readonly store: string }, { onBytes }: CallContext) =>
+    unpackTree(input.store, input, onBytes),
+
+  remove: async ({ store, name }: TreeName): Promise<void> => {
+    const steps = new StoredTree(store, name).removeInSteps();
+    while (!steps.next().done) await shareThread();
+  },
+
+  list: (input: TreeName & { readonly page: number }) => openFiles(input).list(input.page),
+
+  read: (input: TreeName & { readonly path: string; readonly offset: number }) =>
+    openFiles(input).read(storedPath(input.path), input.offset, PIECE_BYTES),
+};
+
+function dial(source: Grant, network: Network, signal: AbortSignal): TransferStream {
+  return new TransferStream(source, { ...network, signal, throttles: shareThrottles(network) });
+}
+
+function shareThrottles({ bytesPerSecond }: Network): Throttles | undefined {
+  if (bytesPerSecond === undefined) return undefined;
+  return (throttles ??= { sending: new Throttle(bytesPerSecond), receiving: new Throttle(bytesPerSecond) });
+}
+
+function openFiles({ store, name }: TreeName): TreeFiles {
+  return lastRead?.id === name ? lastRead : (lastRead = new TreeFiles(store, name));
+}

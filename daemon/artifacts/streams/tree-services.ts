@@ -1,0 +1,82 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { NO_DATA } from "../../../transfer/frames.ts";
+import { digestBlock, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import { STALL_MS_MAX } from "../../../transfer/stream.ts";
+import { DamagedBlock, StoredTree } from "../trees/block-store.ts";
+import { shareThread } from "../../workers/worker-calls.ts";
+import type { Service } from "./grants.ts";
+
+/** The nodes of a gang begin to fetch within about this time of each other. */
+const GANG_SPREAD_MS = 3_000;
+const LOOK_EVERY_MS = 5;
+
+/** @param isArriving whether this node is fetching the tree */
+export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Service {
+  const beginsBy = performance.now() + GANG_SPREAD_MS;
+  return async (request) => {
+    if (request.verb !== "get" && request.verb !== "check" && request.verb !== "await") return undefined;
+    const { verb, digest } = request;
+    const arrivesBy = performance.now() + STALL_MS_MAX / 2;
+    if (verb === "await")
+      while (!tree.has(digest) && performance.now() < (isArriving() ? arrivesBy : beginsBy))
+        await sleep(LOOK_EVERY_MS);
+    try {
+      return verb === "check" ? tree.read(digest) : await tree.readUnchecked(digest);
+    } catch (error) {
+      if (error instanceof DamagedBlock) return NO_DATA;
+      throw error;
+    }
+  };
+}
+
+/** Takes a tree from a client. */
+export class Upload {
+  readonly #store: string;
+  readonly #tree: StoredTree;
+  #manifest: readonly string[] | null = null;
+
+  constructor(store: string, name: string) {
+    this.#store = store;
+    this.#tree = new StoredTree(store, name);
+  }
+
+  readonly service: Service = async (request, data) => {
+    if (request.verb === "finish") {
+      this.#manifest = JSON.parse(data.toString()) as readonly string[];
+      return NO_DATA;
+    }
+    if (request.verb !== "has" && request.verb !== "put") return undefined;
+    const { verb, digest } = request;
+    const tree = this.#tree.create();
+    // The id of a tree is no secret, and its root block would give away the digests of all its other blocks.
+    if (verb === "has")
+      return !new StoredTree(this.#store, digest).has(digest) && tree.adopt(digest) ? Buffer.of(1) : NO_DATA;
+    if (digestBlock(data) !== digest)
+      throw new Interrupted(`block ${digest.slice(0, 12)} arrived with a wrong hash`);
+    await tree.receive(data, digest);
+    return NO_DATA;
+  };
+
+  /** Checks that the tree is whole, and writes its root. `bytes` is the size of its files. */
+  async complete(owner: string | undefined): Promise<{ readonly id: string; readonly bytes: number }> {
+    if (this.#manifest === null) throw new Interrupted("the upload broke off");
+    const tree = this.#tree.create();
+    const id = tree.writeRoot({ manifest: this.#manifest, owner });
+    const blocks = new Set<string>();
+    let [bytes, files, folders] = [0, 0, 0];
+    for (const entry of tree.entries(id)) {
+      await shareThread();
+      if ((entry.kind === "folder" ? ++folders : ++files) > TREE_FILES_MAX)
+        throw new Error(`it has more than ${TREE_FILES_MAX} files: pack them into fewer`);
+      if (entry.kind !== "file") continue;
+      bytes += entry.size;
+      for (const digest of entry.blocks) blocks.add(digest);
+    }
+    for (const digest of blocks) {
+      await shareThread();
+      if (!tree.has(digest)) throw new DamagedBlock(`block ${digest.slice(0, 12)} was not uploaded`);
+    }
+    return { id, bytes };
+  }
+}

@@ -1,0 +1,63 @@
+import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
+import { BLOCK_BYTES, shownPath, type Entry } from "../../../transfer/manifest.ts";
+import type { FoundFile } from "../results/find-files.ts";
+import { StoredTree } from "./block-store.ts";
+
+const FILES_A_PAGE = 1_000;
+/** Neighbouring small files are in the blocks of several snapshots. */
+const CACHED_BLOCKS_MAX = 16;
+
+/** Reads the files of a stored tree by their paths. Of several versions of a path, the first counts. */
+export class TreeFiles {
+  readonly id: string;
+  readonly #tree: StoredTree;
+  readonly #byPath = new Map<string, Exclude<Entry, { kind: "folder" }>>();
+  readonly #inOrder;
+  /** The least recently used comes first. */
+  readonly #cached = new Map<string, Buffer>();
+
+  constructor(store: string, id: string) {
+    this.id = id;
+    this.#tree = new StoredTree(store, id);
+    for (const entry of this.#tree.entries(id))
+      if (entry.kind !== "folder" && !this.#byPath.has(entry.path)) this.#byPath.set(entry.path, entry);
+    this.#inOrder = [...this.#byPath.values()];
+  }
+
+  /** Files and links as users see them; none after the last page. */
+  list(page: number): FoundFile[] {
+    return this.#inOrder.slice(page * FILES_A_PAGE, (page + 1) * FILES_A_PAGE).map((entry) => {
+      const path = shownPath(entry.path);
+      return entry.kind === "link"
+        ? { path, size: 0, changedAtMs: 0, link: shownPath(entry.target), mode: 0 }
+        : { path, size: entry.size, changedAtMs: Math.floor(entry.mtimeMs), link: "", mode: entry.mode };
+    });
+  }
+
+  /** Bytes of a file, at most up to the end of a block, in a buffer from `takeBuffer`. `size` is that of the file. */
+  read(path: string, position: number, length: number): { readonly size: number; readonly data: Buffer } {
+    const entry = this.#byPath.get(path);
+    if (entry?.kind !== "file") throw new Error(`there is no file ${shownPath(path)}`);
+    const { size, blocks, offset = 0 } = entry;
+    const digest = blocks[Math.floor(position / BLOCK_BYTES)];
+    if (digest === undefined || position >= size) return { size, data: Buffer.alloc(0) };
+    const [start, bytes] = [offset + (position % BLOCK_BYTES), Math.min(length, size - position)];
+    if (start === 0 && bytes === BLOCK_BYTES) return { size, data: this.#tree.read(digest) };
+    const piece = this.#block(digest).subarray(start, start + bytes);
+    const data = takeBuffer(piece.length);
+    piece.copy(data);
+    return { size, data };
+  }
+
+  #block(digest: string): Buffer {
+    const block = this.#cached.get(digest) ?? this.#tree.read(digest);
+    this.#cached.delete(digest);
+    for (const [oldest, buffer] of this.#cached) {
+      if (this.#cached.size < CACHED_BLOCKS_MAX) break;
+      this.#cached.delete(oldest);
+      releaseBuffer(buffer);
+    }
+    this.#cached.set(digest, block);
+    return block;
+  }
+}

@@ -1,0 +1,54 @@
+import type { User } from "../executor/run-as.ts";
+import { StoredTree } from "../artifacts/trees/block-store.ts";
+import { actAs } from "../artifacts/trees/rights.ts";
+import type { CallContext } from "../workers/worker-calls.ts";
+import { CheckpointDirectory, type CaptureRequest, type DirectoryOptions } from "./checkpoint-directory.ts";
+import { levelNodes } from "./marks.ts";
+import { mergeNodes, type NodeEntry } from "./merge.ts";
+
+/** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
+export interface WorkerDirectory extends DirectoryOptions {
+  /** Null for the daemon's own. */
+  readonly user: User | null;
+}
+
+interface Merge {
+  readonly store: string;
+  /** The tree that has the manifests of the nodes, and gets the merged one. */
+  readonly name: string;
+  /** The snapshot of each node. */
+  readonly ids: readonly string[];
+  /** Set if they were taken at marks. */
+  readonly marks: { readonly isSaving: boolean } | null;
+}
+
+let opened: CheckpointDirectory | null = null;
+
+/** The calls of the process that looks after one attempt's checkpoint directory, as the job's user. */
+export const calls = {
+  prepare: (
+    input: WorkerDirectory & { readonly from: Parameters<CheckpointDirectory["prepare"]>[0] },
+    { onBytes }: CallContext,
+  ) => open(input).prepare(input.from, onBytes),
+
+  observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
+
+  capture: (input: WorkerDirectory & CaptureRequest, { onBytes }: CallContext) =>
+    open(input).capture(input, onBytes),
+
+  /** Null if the nodes are at different saves. */
+  merge: ({ store, name, ids, marks }: Merge): { readonly id: string; readonly bytes: number } | null => {
+    const tree = new StoredTree(store, name);
+    const nodes = ids.map((id) => [...tree.entries<NodeEntry>(id)]);
+    const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
+    if (level === null) return null;
+    const merged = mergeNodes(level);
+    const bytes = merged.reduce((sum, entry) => sum + (entry.kind === "file" ? entry.size : 0), 0);
+    return { id: tree.writeManifest(merged), bytes };
+  },
+};
+
+function open(directory: WorkerDirectory): CheckpointDirectory {
+  if (opened === null && directory.user !== null) actAs(directory.user);
+  return (opened ??= new CheckpointDirectory(directory));
+}

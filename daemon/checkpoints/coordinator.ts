@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { backoffMs } from "../../runtime/backoff.ts";
+import { errorMessage } from "../../runtime/errors.ts";
+import type { CaptureRequest } from "./checkpoint-directory.ts";
+import { decideSnapshot, type NodeObservation } from "./snapshot-policy.ts";
+
+const RETRY_MS_MAX = 30_000;
+/** One failure may be bad luck, such as a save that began during the copy. */
+const FAILURES_UNREPORTED = 1;
+
+export interface CoordinatorOptions {
+  readonly automatic: boolean;
+  /** Looks at the directory on each node that saves. */
+  readonly observe: () => Promise<readonly NodeObservation[]>;
+  /** Takes, replicates and commits a snapshot. False if the moment has passed. */
+  readonly snapshot: (
+    nodes: readonly NodeObservation[],
+    at: readonly CaptureRequest["at"][],
+  ) => Promise<boolean>;
+  readonly reportProblem: (problem: string) => Promise<unknown>;
+  /** Until when (`performance.now`) the ranks of other nodes may still save; null while those of this node run. */
+  readonly endsAt: () => number | null;
+  readonly everyMs: number;
+  /** The time since the ranks were last paused. A pause does not make a save overdue. */
+  readonly runningMs?: () => number;
+}
+
+/**
+ * Runs on the first node of a gang, and takes a snapshot between each two saves. Returns after the last one. It keeps nothing
+ * that a restarted daemon would need.
+ */
+export async function coordinateSnapshots(options: CoordinatorOptions, signal: AbortSignal): Promise<void> {
+  let taken: readonly NodeObservation[] = [];
+  let idleAt = performance.now();
+  let [failures, retryAt, isReported] = [0, 0, false];
+  const report = async (problem: string): Promise<void> => {
+    isReported ||= await options.reportProblem(problem).then(
+      () => true,
+      () => false,
+    );
+  };
+
+  /** Returns whether a later look could find a save. */
+  const look = async (): Promise<boolean> => {
+    const nodes = await options.observe();
+    const pendingMs = Math.min(performance.now() - idleAt, options.runningMs?.() ?? Infinity);
+    const decision = decideSnapshot({ automatic: options.automatic, nodes, taken, pendingMs });
+    if (decision.kind === "idle") [idleAt, failures] = [performance.now(), 0];
+    else if (decision.kind === "wait") {
+      if (decision.problem !== null) await report(decision.problem);
+    } else if (await options.snapshot(nodes, decision.at))
+      [taken, idleAt, failures, isReported] = [nodes, performance.now(), 0, false];
+    return nodes.some(({ ranks }) => ranks === "running");
+  };
+
+  while (!signal.aborted) {
+    const endsAt = options.endsAt();
+    const isLast = performance.now() >= (endsAt ?? Infinity);
+    try {
+      if (endsAt !== null || performance.now() >= retryAt) if (!(await look()) || isLast) return;
+    } catch (error) {
+      failures += 1;
+      if (error instanceof NodeSilent) idleAt = performance.now();
+      retryAt = performance.now() + backoffMs({ firstMs: options.everyMs, maxMs: RETRY_MS_MAX }, failures);
+      if (failures > FAILURES_UNREPORTED && !signal.aborted) {
+        if (!(error instanceof NodeSilent)) await report(errorMessage(error));
+        if (options.endsAt() !== null && (endsAt !== null || error instanceof NodeSilent)) return;
+      }
+    }
+    await sleep(options.everyMs, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+/** A node of the gang does not answer. The leader deals with that. */
+export class NodeSilent extends Error {}

@@ -1,0 +1,137 @@
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { StoredTree } from "../artifacts/trees/block-store.ts";
+import { pathOnDisk } from "../../transfer/manifest.ts";
+import { scanFolder } from "../artifacts/trees/scan-folder.ts";
+import { CheckpointDirectory } from "./checkpoint-directory.ts";
+import { levelNodes } from "./marks.ts";
+import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
+import { decideSnapshot, type NodeObservation } from "./snapshot-policy.ts";
+
+const ignore = (): void => undefined;
+
+/** Real checkpoint directories of a gang, in virtual time. Its nodes have one block store in place of a network. */
+export class TestGang implements Disposable {
+  readonly root = fs.mkdtempSync(join(fs.existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "gm-gang-"));
+  readonly store = join(this.root, "store");
+  /** The id of the newest checkpoint. */
+  newest: string | null = null;
+  readonly #size: number;
+  #now = 0;
+  #attempt = 0;
+  #generation = RESTORED;
+  #nodes: CheckpointDirectory[] = [];
+  #taken: readonly NodeObservation[] = [];
+
+  constructor(size: number, ship: (gang: TestGang) => void = ignore) {
+    this.#size = size;
+    this.restart(ship);
+  }
+
+  /** Begins the next attempt. `ship` writes the files that come with the job. */
+  restart(ship: (gang: TestGang) => void = ignore): void {
+    [this.#attempt, this.#generation] = [this.#attempt + 1, RESTORED];
+    ship(this);
+    this.restartDaemons();
+    for (const node of this.#nodes) node.prepare(this.newest === null ? null : { id: this.newest }, ignore);
+  }
+
+  restartDaemons(): void {
+    this.#taken = [];
+    this.#nodes = Array.from({ length: this.#size }, (_, node) => {
+      const [folder, attemptDir, mark] = [
+        this.path(node, ""),
+        this.path(node, ".."),
+        this.path(node, "../mark"),
+      ];
+      fs.mkdirSync(attemptDir, { recursive: true });
+      const options = {
+        store: this.store,
+        attempt: `${node}.${this.#attempt}`,
+        node,
+        attemptDir,
+        folder,
+        mark,
+      };
+      return new CheckpointDirectory(options, () => this.#now);
+    });
+  }
+
+  path(node: number, path: string): string {
+    return join(this.root, `${node}.${this.#attempt}`, "out", path);
+  }
+
+  write(node: number, path: string, content: string | Buffer): void {
+    this.awaitTick();
+    fs.mkdirSync(dirname(this.path(node, path)), { recursive: true });
+    fs.writeFileSync(this.path(node, path), content);
+  }
+
+  mark(node: number): void {
+    this.write(node, "../mark", "");
+  }
+
+  /** Virtual seconds take no time, so the file system's own clock must be seen to move. */
+  awaitTick(): void {
+    const touch = (): number => {
+      fs.writeFileSync(join(this.root, "clock"), "");
+      return fs.statSync(join(this.root, "clock")).ctimeMs;
+    };
+    for (const before = touch(); touch() === before;);
+  }
+
+  /** Scans now and after this time, and takes a snapshot if one is due. Returns whether there is a new checkpoint. */
+  pass(ms: number, duringCopy: () => void = ignore): boolean {
+    this.#now += 1;
+    for (const node of this.#nodes) node.observe(true);
+    this.#now += ms;
+    const nodes = this.#nodes.map((node) => ({
+      ...node.observe(true),
+      ranks: "running" as const,
+      cutOffMs: 0,
+    }));
+    const decision = decideSnapshot({ automatic: true, nodes, taken: this.#taken, pendingMs: 0 });
+    if (decision.kind !== "snapshot") return false;
+    const generation = this.#generation + 1;
+    const captures = this.#nodes.map((node, index) =>
+      node.capture({ generation, at: decision.at[index]!, version: nodes[index]!.version }, duringCopy)!,
+    );
+    const all = captures.map(({ id }, node) => [
+      ...new StoredTree(this.store, `${node}.${this.#attempt}.${generation}`).entries<NodeEntry>(id),
+    ]);
+    const level = decision.at.includes("mark")
+      ? levelNodes(
+          all,
+          captures.some(({ isSaving }) => isSaving),
+        )
+      : all;
+    if (level === null) return false;
+    this.#taken = nodes;
+    if (!captures.some(({ isNew }) => isNew)) return false;
+    const merged = mergeNodes(level);
+    const id = new StoredTree(this.store, "merge").create().writeManifest(merged);
+    const tree = new StoredTree(this.store, id).create();
+    tree.writeManifest(merged);
+    for (const entry of merged)
+      if (entry.kind === "file") for (const block of entry.blocks) tree.adopt(block);
+    [this.newest, this.#generation] = [id, generation];
+    return true;
+  }
+
+  /** The contents of a node's files, and `-> TARGET` for links. */
+  files(node: number): Record<string, string> {
+    const folder = this.path(node, "");
+    const entries = [...scanFolder(folder).values()].filter(({ kind }) => kind !== "folder");
+    return Object.fromEntries(
+      entries.map(({ path, target }) => [
+        path,
+        target === "" ? fs.readFileSync(pathOnDisk(folder, path), "latin1") : `-> ${target}`,
+      ]),
+    );
+  }
+
+  [Symbol.dispose](): void {
+    fs.rmSync(this.root, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,38 @@
+import type { ReportCheckpointReply__Output } from "../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
+import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import type { AssignedEntry } from "../agent/ledger.ts";
+import { LeaderClient } from "../mesh/leader-client.ts";
+import type { Peers } from "../mesh/peers.ts";
+
+const CALL_MS_MAX = 10_000;
+
+export interface MeshAccess {
+  readonly self: string;
+  readonly peers: Pick<Peers, "connection">;
+  /** Null while this daemon knows none. */
+  readonly leaderName: () => string | null;
+}
+
+/** Tells the leader one of these things, or none. Returns the job's checkpoints, and the best nodes for a second copy. */
+export async function reportCheckpoint(
+  { peers, leaderName }: MeshAccess,
+  { job, attempt }: AssignedEntry,
+  {
+    step,
+    ...rest
+  }: { readonly step?: CheckpointRecord; readonly problem?: string; readonly isDamaged?: boolean },
+): Promise<{ readonly steps: readonly CheckpointRecord[]; readonly candidates: readonly string[] }> {
+  const request = {
+    jobId: job,
+    attempt: attempt.number,
+    stepJson: step ? JSON.stringify(step) : "",
+    ...rest,
+  };
+  const leader = new LeaderClient(peers, leaderName);
+  // An election must not cost a job the checkpoint that it saved on its way out. A report is safe to repeat.
+  const reply = await leader.callIdempotent<ReportCheckpointReply__Output>(
+    CALL_MS_MAX,
+    ({ peer }, options, done) => peer.reportCheckpoint(request, options, done),
+  );
+  return { steps: JSON.parse(reply.stepsJson) as CheckpointRecord[], candidates: reply.candidates };
+}

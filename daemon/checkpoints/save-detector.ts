@@ -1,0 +1,113 @@
+import { signature, type Listing, type Scanned } from "../artifacts/trees/scan-folder.ts";
+
+/** A file that grows by more within this time is being saved. */
+const LOG_GROWTH = { bytes: 1e6, ms: 3_000 };
+/** A binary file that grows slowly is a slow save at first, and a log after this time. */
+const SLOW_SAVE_MS_MAX = 20_000;
+/** A small file that is rewritten so often without a new mark only shows progress. */
+const STATUS_REWRITES = 3;
+const SAMPLES_PER_SCAN_MAX = 10_000;
+
+/**
+ * Files that are never part of a save, however they are written: those of TensorBoard, Weights & Biases, MLflow and Hydra,
+ * of Lightning's loggers (lightning/fabric/loggers/csv_logs.py rewrites metrics.csv), and Python's bytecode.
+ */
+const KNOWN_LOG =
+  /(?:^|\/)(?:(?:__pycache__|wandb|mlruns|\.hydra)(?:\/|$)|(?:events\.out\.tfevents[^/]*|[^/]*\.log|hparams\.yaml|metrics\.csv)$)/;
+/** Programs may save below the folders of those tools too. */
+const WEIGHTS = /\.(?:ckpt|pth?|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
+
+export function isKnownLog(path: string): boolean {
+  return KNOWN_LOG.test(path) && !WEIGHTS.test(path);
+}
+
+/** Stands for the first `size` bytes of a file; null if it cannot be read. */
+export type Sampler = (
+  path: string,
+  size: number,
+) => { readonly digest: string; readonly isText: boolean } | null;
+
+interface Tracked {
+  readonly scanned: Scanned;
+  readonly digest: string | undefined;
+  /** When it was created or rewritten. */
+  readonly begunAt: number;
+  /** Its size at the beginning of the present period of `LOG_GROWTH`. */
+  readonly period: { readonly at: number; readonly size: number };
+  /** How often it was rewritten while the mark had this time. */
+  readonly rewrites: { readonly markedAt: number; readonly count: number };
+  readonly isLog: boolean;
+}
+
+/**
+ * Tells saves from logging in successive scans of a checkpoint directory. A save is a burst of creates, renames, deletes,
+ * rewrites and fast growth. A log only grows slowly.
+ */
+export class SaveDetector {
+  readonly #sample: Sampler;
+  readonly #tracked = new Map<string, Tracked>();
+  #activity: { readonly at: number; readonly path: string };
+  #savedBytes = 0;
+
+  constructor(sample: Sampler, now: number) {
+    this.#sample = sample;
+    this.#activity = { at: now, path: "" };
+  }
+
+  /** The time of the newest scan that has found a save in progress, and an entry that showed it. */
+  get activity(): { readonly at: number; readonly path: string } {
+    return this.#activity;
+  }
+
+  /** The sum of the bytes that saves have written. */
+  get savedBytes(): number {
+    return this.#savedBytes;
+  }
+
+  readonly isLog = (path: string): boolean => isKnownLog(path) || this.#tracked.get(path)?.isLog === true;
+
+  /** @param markedAt the time of the job's mark; 0 for none */
+  take(listing: Listing, now: number, markedAt: number): void {
+    for (const path of this.#tracked.keys())
+      if (!listing.has(path)) {
+        this.#tracked.delete(path);
+        this.#activity = { at: now, path };
+      }
+    let samples = 0;
+    for (const [path, scanned] of listing) {
+      const before = this.#tracked.get(path);
+      if ((before && signature(before.scanned) === signature(scanned)) || isKnownLog(path)) continue;
+      const maySample = scanned.kind === "file" && samples++ < SAMPLES_PER_SCAN_MAX;
+      const sample = maySample ? this.#sample(path, scanned.size) : null;
+      const hasGrown = before !== undefined && this.#isAppended(before, scanned);
+      const change = hasGrown
+        ? grown(before, scanned, now, sample?.isText === true)
+        : rewritten(before, scanned, now, markedAt);
+      this.#tracked.set(path, { ...change, scanned, digest: sample?.digest });
+      if (change.isLog) continue;
+      this.#activity = { at: now, path };
+      this.#savedBytes += scanned.size - (hasGrown ? before.scanned.size : 0);
+    }
+  }
+
+  /** A file that was truncated and written again may be longer too, so its old bytes must still be there. */
+  #isAppended({ scanned: old, digest }: Tracked, { path, ino, size }: Scanned): boolean {
+    if (ino !== old.ino || size <= old.size || old.size === 0 || digest === undefined) return false;
+    return this.#sample(path, old.size)?.digest === digest;
+  }
+}
+
+type Change = Omit<Tracked, "scanned" | "digest">;
+
+function grown(before: Tracked, { size }: Scanned, now: number, isText: boolean): Change {
+  const isOver = now - before.period.at > LOG_GROWTH.ms;
+  const period = isOver ? { at: now, size: before.scanned.size } : before.period;
+  if (size - period.size > LOG_GROWTH.bytes) return { ...before, period, begunAt: now, isLog: false };
+  return { ...before, period, isLog: isText || now - before.begunAt > SLOW_SAVE_MS_MAX };
+}
+
+function rewritten(before: Tracked | undefined, { size }: Scanned, now: number, markedAt: number): Change {
+  const count = before?.rewrites.markedAt === markedAt ? before.rewrites.count + 1 : 0;
+  const isLog = markedAt > 0 && count >= STATUS_REWRITES && size < LOG_GROWTH.bytes;
+  return { begunAt: now, period: { at: now, size: 0 }, rewrites: { markedAt, count }, isLog };
+}

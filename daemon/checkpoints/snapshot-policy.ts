@@ -1,0 +1,99 @@
+import type { ReportedExit } from "../../scheduler/model/job/job.ts";
+import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
+
+const QUIET_MS = 3_000;
+/** Large saves pause for longer, for example between shards. */
+const QUIET_MS_PER_GB = 1_000;
+const QUIET_MS_MAX = 15_000;
+/** A job that saves every few seconds is never quiet for long. After `BUSY_MS`, a shorter pause will do. */
+export const SHORT_QUIET_MS = 1_000;
+const BUSY_MS = 10_000;
+const NEVER_QUIET_MS = 60_000;
+
+export interface NodeObservation extends Observation {
+  /** `exited`: all of its ranks ended by their own will. `killed`: one crashed or was killed. */
+  readonly ranks: "running" | "exited" | "killed";
+  /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
+  readonly cutOffMs: number;
+}
+
+export type Decision =
+  /** Nothing has been saved since the last snapshot. */
+  | { readonly kind: "idle" }
+  | { readonly kind: "wait"; readonly problem: string | null }
+  /** `at` is for each node. */
+  | { readonly kind: "snapshot"; readonly at: readonly CaptureRequest["at"][] };
+
+export interface PolicyInput {
+  /** Quiet points count until the job touches its mark. */
+  readonly automatic: boolean;
+  readonly nodes: readonly NodeObservation[];
+  /** As they were at the last snapshot; empty before the first. */
+  readonly taken: readonly NodeObservation[];
+  /** For how long the answer has not been `idle`. */
+  readonly pendingMs: number;
+}
+
+/** Decides whether a gang is between two saves. */
+export function decideSnapshot(input: PolicyInput): Decision {
+  const { automatic, nodes, taken, pendingMs } = input;
+  if (!automatic || nodes.some(({ markedAt }) => markedAt > 0)) return decideByMarks(input);
+  const haveExited = (some: typeof nodes): boolean =>
+    some.length > 0 && some.every(({ ranks }) => ranks === "exited");
+  if (haveExited(nodes) && !haveExited(taken)) return { kind: "snapshot", at: nodes.map(() => "exit") };
+  if (nodes.every(({ version }, node) => version === taken[node]?.version)) return { kind: "idle" };
+  if (provenQuietMs(nodes) >= quietMsNeeded(input)) return { kind: "snapshot", at: nodes.map(() => "quiet") };
+  const [busiest] = nodes.toSorted((a, b) => a.quietMs - b.quietMs);
+  const problem =
+    `the checkpoint directory has not been quiet for a minute (last change: ${busiest?.busyPath}): ` +
+    "write such files elsewhere, or touch $GPUMESH_CHECKPOINT_MARK after each save";
+  return { kind: "wait", problem: pendingMs > NEVER_QUIET_MS ? problem : null };
+}
+
+function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {
+  const isMarkNew = nodes.map(({ markedAt }, node) => markedAt !== (taken[node]?.markedAt ?? 0));
+  if (!isMarkNew.includes(true)) return { kind: "idle" };
+  // Often only rank 0 touches the mark. Unless the job file says who does, the other nodes must only be quiet.
+  const isExcused = (node: NodeObservation): boolean =>
+    automatic &&
+    node.markedAt === 0 &&
+    (node.ranks === "exited" || (pendingMs >= SHORT_QUIET_MS && provenQuietMs([node]) >= SHORT_QUIET_MS));
+  const late = nodes.findIndex((node, index) => isMarkNew[index] !== true && !isExcused(node));
+  if (late < 0)
+    return { kind: "snapshot", at: nodes.map(({ markedAt }) => (markedAt > 0 ? "mark" : "quiet")) };
+  const problem =
+    `node index ${late} has not touched $GPUMESH_CHECKPOINT_MARK, although another node has: ` +
+    "touch it on each node, or set checkpoint.savedBy: firstNode";
+  return { kind: "wait", problem: pendingMs > NEVER_QUIET_MS ? problem : null };
+}
+
+function provenQuietMs(nodes: readonly NodeObservation[]): number {
+  return (
+    Math.min(...nodes.map(({ quietMs }) => quietMs)) - Math.max(...nodes.map(({ cutOffMs }) => cutOffMs))
+  );
+}
+
+function quietMsNeeded({ nodes, taken, pendingMs }: PolicyInput): number {
+  const bytes = Math.max(...nodes.map(({ savedBytes }, node) => savedBytes - (taken[node]?.savedBytes ?? 0)));
+  if (bytes < 1e9) return pendingMs > BUSY_MS ? SHORT_QUIET_MS : QUIET_MS;
+  return pendingMs > NEVER_QUIET_MS
+    ? QUIET_MS
+    : Math.min(QUIET_MS_MAX, QUIET_MS + (bytes / 1e9) * QUIET_MS_PER_GB);
+}
+
+const EXIT_TERMINATED = 143;
+
+/**
+ * Whether a node's ranks have finished any save that they began. After SIGTERM the exit code says little: a shell gives 143,
+ * and torchrun 1 (SignalException in torch/distributed/elastic/multiprocessing/api.py), also if each rank has saved and left.
+ * But if no save was in progress at the signal, a later one is that of a handler, which only SIGKILL cuts off.
+ */
+export function haveRanksExited(
+  exits: readonly ReportedExit[],
+  { wasQuietAtStop, hasLauncher }: { readonly wasQuietAtStop: boolean; readonly hasLauncher: boolean },
+): boolean {
+  return exits.every(({ code, endedBy }) => {
+    if (endedBy !== "stopped") return code === 0 && endedBy === "itself";
+    return code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (hasLauncher && code === 1)));
+  });
+}

@@ -1,0 +1,102 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ReportedExit } from "../../scheduler/model/job/job.ts";
+import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
+import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
+import type { CheckpointLocation } from "../agent/part/job-storage.ts";
+import { runAs } from "../executor/run-as.ts";
+import type { CallContext } from "../workers/worker-calls.ts";
+import { WorkerProcess } from "../workers/worker-process.ts";
+import type { Capture, CaptureRequest, Observation } from "./checkpoint-directory.ts";
+import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
+import { haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
+
+/** The order to stop reaches the nodes of a gang within this time of each other. */
+const STOP_SPREAD_MS = 5_000;
+
+/** One attempt's checkpoint directory on this node, and the state of the ranks that write into it. */
+export class WatchedDirectory {
+  readonly entry: AssignedEntry;
+  readonly #directory: WorkerDirectory;
+  readonly runningMs: () => number;
+  readonly #worker = new WorkerProcess<typeof calls>("checkpoint");
+  #stop: Promise<{ readonly at: number; readonly wasQuiet: boolean }> | null = null;
+  #ranks: NodeObservation["ranks"] = "running";
+  #cutOffAt: number | null = null;
+  #endsAt: number | null = null;
+
+  constructor({ entry, folder, mark, attemptDir, user, runningMs }: CheckpointLocation, store: string) {
+    const as = runAs(user);
+    if (as.kind === "refused") throw new Error(as.reason);
+    this.entry = entry;
+    this.runningMs = runningMs;
+    const own = {
+      attempt: entryKey(entry),
+      node: entry.partIndex,
+      user: as.kind === "user" ? as.user : null,
+    };
+    this.#directory = { store, attemptDir, folder, mark, ...own };
+  }
+
+  /** As in `CoordinatorOptions`. */
+  get endsAt(): number | null {
+    return this.#endsAt;
+  }
+
+  prepare(from: Parameters<typeof calls.prepare>[0]["from"], context: Partial<CallContext>): Promise<void> {
+    return this.#worker.call("prepare", { ...this.#directory, from }, context);
+  }
+
+  async observe(): Promise<NodeObservation> {
+    const ranks = this.#ranks;
+    const seen = await this.#look(ranks !== "running");
+    return { ...seen, ranks, cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt };
+  }
+
+  capture(request: CaptureRequest, context: Partial<CallContext>): Promise<Capture | null> {
+    return this.#worker.call("capture", { ...this.#directory, ...request }, context);
+  }
+
+  merge(input: Parameters<typeof calls.merge>[0]): Promise<ReturnType<typeof calls.merge>> {
+    return this.#worker.call("merge", input);
+  }
+
+  /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
+  async settle(): Promise<void> {
+    const { quietMs } = await this.#look(true);
+    await sleep(Math.max(0, SHORT_QUIET_MS - quietMs));
+  }
+
+  /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off. */
+  async stopping(): Promise<void> {
+    const look = async (at: number): Promise<{ readonly at: number; readonly wasQuiet: boolean }> => {
+      const seen = await this.#look(true).catch(() => null);
+      const wasQuiet = (seen?.quietMs ?? 0) - (performance.now() - at) >= SHORT_QUIET_MS / 2;
+      if (!wasQuiet) this.#cutOffAt = at;
+      return { at, wasQuiet };
+    };
+    await (this.#stop ??= look(performance.now()));
+  }
+
+  async ended(exits: readonly ReportedExit[]): Promise<void> {
+    const { spec } = this.entry;
+    const stop = await this.#stop;
+    const hasLauncher = spec.toolkit.kind !== "customToolkit" && spec.toolkit.kind !== "everyNode";
+    const haveExited = haveRanksExited(exits, { wasQuietAtStop: stop?.wasQuiet === true, hasLauncher });
+    const now = performance.now();
+    this.#ranks = haveExited ? "exited" : "killed";
+    this.#cutOffAt = haveExited ? null : (this.#cutOffAt ?? now);
+    // Without an order of the leader, the other nodes go on until this one has reported.
+    const isAlone = exits.some(({ endedBy }) => endedBy === "shim-lost");
+    this.#endsAt = isAlone ? now : (stop?.at ?? now) + stopGraceMs(spec) + STOP_SPREAD_MS;
+  }
+
+  close(): void {
+    this.#worker.stop();
+  }
+
+  /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */
+  async #look(isFresh: boolean): Promise<Observation> {
+    const seen = await this.#worker.call("observe", { ...this.#directory, isFresh });
+    return { ...seen, quietMs: Math.min(seen.quietMs, this.runningMs()) };
+  }
+}

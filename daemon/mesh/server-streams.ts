@@ -1,0 +1,23 @@
+import type { ServerWritableStream } from "@grpc/grpc-js";
+
+/** A signal that aborts when the caller is gone. */
+export function abortedBy<Request, Reply>(call: ServerWritableStream<Request, Reply>): AbortSignal {
+  const gone = new AbortController();
+  call.on("cancelled", () => gone.abort());
+  if (call.cancelled) gone.abort();
+  return gone.signal;
+}
+
+/** Resolves when the caller has read what was written, or is gone. */
+export function waitForDrain<Request, Reply>(call: ServerWritableStream<Request, Reply>): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      call.off("drain", done);
+      call.off("cancelled", done);
+      resolve();
+    };
+    call.on("drain", done);
+    call.on("cancelled", done);
+    if (call.cancelled) done();
+  });
+}

@@ -1,0 +1,56 @@
+import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import type { ApiContext } from "../../api/api-context.ts";
+import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
+import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
+import { unary } from "../../mesh/peer-handlers.ts";
+import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
+import type { CaptureRequest } from "../../checkpoints/checkpoint-directory.ts";
+import type { Checkpoints } from "../../checkpoints/checkpoints.ts";
+
+/** The calls between daemons about checkpoints and the trees that hold them. */
+export function checkpointPeerCalls({
+  checkpoints,
+  transfers,
+  context,
+}: {
+  readonly checkpoints: Checkpoints;
+  readonly transfers: Transfers;
+  readonly context: ApiContext;
+}): Pick<
+  PeerHandlers,
+  | "GrantTransfer"
+  | "KeepTree"
+  | "ReleaseTree"
+  | "ObserveDirectory"
+  | "CaptureDirectory"
+  | "GetSnapshotStatus"
+  | "ReportCheckpoint"
+> {
+  return {
+    GrantTransfer: unary((call) => transfers.grantBlocks(call.request.tree, peerKey(call))),
+    KeepTree: unary(async ({ request: { id, from } }, signal) => {
+      await transfers.fetch({ id, from }, { signal }).catch(async (error: unknown) => {
+        // After any other failure the blocks stay for the next try.
+        if (isDiskFull(error)) await checkpoints.release([id]).catch(() => undefined);
+        throw error;
+      });
+      return {};
+    }),
+    ReleaseTree: unary(({ request }) => checkpoints.release([request.id]).then(() => ({}))),
+    ObserveDirectory: unary(({ request }) =>
+      checkpoints
+        .directory(request.attempt)
+        .observe()
+        .catch((error: unknown) => ({ fault: errorMessage(error) })),
+    ),
+    CaptureDirectory: unary(async ({ request: { attempt, generation, at, version } }, signal) => {
+      const request = { generation, version, at: at as CaptureRequest["at"] };
+      return (await checkpoints.directory(attempt).capture(request, { signal })) ?? {};
+    }),
+    GetSnapshotStatus: unary(async ({ request }) => checkpoints.status(request.attempt)),
+    ReportCheckpoint: unary((call) =>
+      takeCheckpointReport(context, call.request, peerIdentity(call)?.name ?? ""),
+    ),
+  };
+}

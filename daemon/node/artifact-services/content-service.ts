@@ -1,0 +1,147 @@
+import { status } from "@grpc/grpc-js";
+import type { ApiHandlers } from "../../../proto/gen/gpumesh/v1/Api.ts";
+import type { LookForFolderRequest } from "../../../proto/gen/gpumesh/v1/LookForFolderRequest.ts";
+import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
+import { userOfJob } from "../../executor/run-as.ts";
+import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
+import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
+import type { Peers } from "../../mesh/peers.ts";
+import { WrongContent, type BlobStore } from "../../artifacts/chunks/blob-store.ts";
+import { digestsIn } from "../../artifacts/chunks/content-store.ts";
+import { resultCalls, type ResultCall } from "./result-calls.ts";
+import { mayEnter } from "../../executor/may-enter.ts";
+import { unary } from "../../mesh/peer-handlers.ts";
+import type { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
+import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
+
+/** A node that takes longer counts as one without the folder. */
+const LOOK_MS_MAX = 5_000;
+const LACKING_NAMED_MAX = 8;
+const NODES_ASKED_MAX = 64;
+
+/** The users' calls about uploaded code. Any daemon carries them out. */
+export function contentCalls(
+  {
+    blobStore,
+    transfers,
+    self,
+  }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly self: string },
+  peers: Peers,
+  confinementOf: (call: Parameters<ApiHandlers["FindFolder"]>[0]) => {
+    readonly confined: boolean;
+    readonly account: string | undefined;
+  },
+): Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder"> {
+  return {
+    PutTree: (call) => {
+      answer(call, async () => {
+        const owner = call.request.isPrivate ? peerIdentity(call)?.name : undefined;
+        const sender = { publicKey: peerKey(call), owner };
+        const { id, bytes } = await transfers.receive(
+          sender,
+          (grant) => call.write({ grant }),
+          abortedBy(call),
+        );
+        const nodes = await blobStore.replicate(id, (peer, done) =>
+          peer.keepTree({ id, from: [self] }, done),
+        );
+        call.write({ stored: { id, bytes, nodes } });
+        call.end();
+      });
+    },
+    PutContent: (call) => {
+      answer(call, async () => {
+        for await (const message of blobStore.take(call.iterator({ destroyOnReturn: false })))
+          call.write(message);
+        call.end();
+      });
+    },
+    FindFolder: (call, callback) => {
+      const { path, runAs, nodes } = call.request;
+      if (nodes.length > NODES_ASKED_MAX) {
+        const limit = `${nodes.length} nodes: ask at most ${NODES_ASKED_MAX}`;
+        callback(new CallError(status.INVALID_ARGUMENT, limit));
+        return;
+      }
+      const { confined, account = "" } = confinementOf(call);
+      const request = { path, runAs: runAs || account, confined };
+      const asked = nodes.map(async (name) => ((await isThere(peers, name, request)) ? [] : [name]));
+      void Promise.all(asked).then((lacking) =>
+        callback(null, { lacking: lacking.flat().slice(0, LACKING_NAMED_MAX) }),
+      );
+    },
+  };
+}
+
+/** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
+export function contentPeerCalls(
+  {
+    blobStore,
+    transfers,
+    steps,
+  }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly steps: LegacyCheckpoints },
+  runAs: string | undefined,
+): Pick<
+  PeerHandlers,
+  "ReadContent" | "KeepContent" | "HasContent" | "ShareStep" | "LookForFolder" | ResultCall
+> {
+  return {
+    ...resultCalls(blobStore.results),
+    ReadContent: (call) => {
+      answer(call, async () => {
+        const { id, digests } = call.request;
+        for await (const data of blobStore.read(id, digestsIn(digests), abortedBy(call))) {
+          if (!call.write({ data })) await waitForDrain(call);
+          if (call.cancelled) return;
+        }
+        call.end();
+      });
+    },
+    KeepContent: (call, callback) => {
+      const gone = new AbortController();
+      call.on("cancelled", () => gone.abort());
+      const { id, from, isOver } = call.request;
+      (isOver ? blobStore.drop(id) : blobStore.keep(id, from, gone.signal)).then(
+        () => callback(null, {}),
+        (error: unknown) => callback(faultOf(error)),
+      );
+    },
+    HasContent: unary(async ({ request: { id } }) => ({
+      found: (await blobStore.has(id)) || (await transfers.hasRoot(id)),
+    })),
+    ShareStep: (call, callback) => callback(null, steps.answer(call.request)),
+    LookForFolder: (call, callback) => {
+      const { path, runAs: named, confined } = call.request;
+      const user = userOfJob({ ...(named !== "" && { runAs: named }), confined }, runAs);
+      void mayEnter(path, user).then((found) => callback(null, { found }));
+    },
+  };
+}
+
+function isThere(peers: Peers, name: string, request: LookForFolderRequest): Promise<boolean> {
+  const line = peers.connection(name);
+  if (line === null) return Promise.resolve(false);
+  const deadline = Date.now() + LOOK_MS_MAX;
+  return new Promise((resolve) => {
+    line.peer.lookForFolder(request, { deadline }, (error, reply) => {
+      // A daemon of an older version cannot say. Its jobs start in the folder, as they always did.
+      resolve(error?.code === status.UNIMPLEMENTED || reply?.found === true);
+    });
+  });
+}
+
+function answer(call: { emit(event: "error", error: CallError): boolean }, work: () => Promise<void>): void {
+  work().catch((error: unknown) => call.emit("error", faultOf(error)));
+}
+
+function faultOf(error: unknown): CallError {
+  if (error instanceof WrongContent) return new CallError(status.FAILED_PRECONDITION, error.message);
+  if (error instanceof Interrupted) return new CallError(status.UNAVAILABLE, error.message);
+  const isFull = hasErrorCode(error, "ENOSPC");
+  return isFull || isDiskFull(error)
+    ? new CallError(status.RESOURCE_EXHAUSTED, "the disk of this node is full")
+    : callErrorOf(error);
+}

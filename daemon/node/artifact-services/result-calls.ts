@@ -1,0 +1,127 @@
+import { status, type ServerWritableStream } from "@grpc/grpc-js";
+import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
+import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import type { JobFilesService } from "../../agent/output/job-files-service.ts";
+import type { ApiContext } from "../../api/api-context.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { locateOnLeader } from "../../api/jobs/locate-files.ts";
+import { files as fileSystems } from "../../guarded-fs/files.ts";
+import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
+import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
+import type { Checkpoints } from "../../checkpoints/checkpoints.ts";
+import { unary, storageCallError } from "../../mesh/peer-handlers.ts";
+import type { Transfers } from "../../artifacts/streams/transfers.ts";
+import type { KeptResults, PartOfJob } from "../../artifacts/results/kept-results.ts";
+import { sendPart, spaceNeeded } from "../../artifacts/results/send-results.ts";
+
+export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
+
+/** The calls between daemons about copies of what jobs have written. */
+export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall> {
+  return {
+    KeepResults: unary((call, signal) => results.take(call, signal).then(() => ({}))),
+    ListKeptFiles: (call) =>
+      stream(call, async function* () {
+        const pages = await results.list(call.request);
+        if (pages === null) throw noCopy();
+        for await (const files of pages) yield { files };
+      }),
+    ReadKeptFile: (call) =>
+      stream(call, () => results.read(call.request, call.request.path, call.request.offset)),
+  };
+}
+
+interface HolderOptions {
+  readonly self: string;
+  readonly context: ApiContext;
+  readonly checkpoints: Checkpoints;
+  readonly transfers: Transfers;
+  readonly jobFiles: JobFilesService;
+  readonly blobStore: { readonly results: KeptResults };
+}
+
+/** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
+export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, transfers }: HolderOptions) {
+  const held = async (part: PartOfJob) => {
+    const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
+    const written = own ?? (await blobStore.results.written(part));
+    if (written === null) throw noCopy();
+    return written;
+  };
+  const pin = ({ jobId, tree, checkpointJson }: HeldCheckpointRequest__Output): CheckpointRecord => {
+    const step =
+      checkpoints.downloads.pinned(jobId, tree) ??
+      (checkpointJson && checkpointRecord.parse(JSON.parse(checkpointJson)));
+    if (step === "")
+      throw new Error("the job has replaced this checkpoint: fetch the new one into another folder");
+    checkpoints.downloads.pin(jobId, tree, step);
+    return step;
+  };
+  return {
+    ListHeldCheckpoint: (call) =>
+      stream(call, async function* () {
+        for await (const files of checkpoints.list(pin(call.request))) yield { files };
+      }),
+    ReadHeldCheckpoint: (call) =>
+      stream(call, async function* () {
+        const { request } = call;
+        for await (const piece of checkpoints.read(pin(request), request.path, request.offset)) {
+          pin(request);
+          yield piece;
+        }
+      }),
+    LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
+    GrantFiles: (call) =>
+      stream(call, async function* () {
+        const { checkpoint, names, publicKey } = call.request;
+        const key = publicKey.length > 0 ? publicKey : peerKey(call);
+        if (checkpoint !== null) {
+          const step = pin(checkpoint);
+          const { jobId, tree } = checkpoint;
+          yield await transfers.grantTreeFiles(tree, key, () => checkpoints.downloads.pin(jobId, tree, step));
+          return;
+        }
+        const written = await held(call.request);
+        const folders = written.folders.filter(({ name }) => names.length === 0 || names.includes(name));
+        if (folders.length < names.length) throw noCopy();
+        // Throws for a file system that hangs, which would hold up the transfer process.
+        for (const { path } of folders) await fileSystems.look(path);
+        yield await transfers.grantResults({ ...written, folders }, key);
+      }),
+    FetchResults: (call) =>
+      stream(call, async function* () {
+        const { request } = call;
+        const progress = { signal: abortedBy(call), onBytes: (bytes: number) => void call.write({ bytes }) };
+        const from = peerIdentity(call)?.name ?? "";
+        await blobStore.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
+        yield { bytes: 0 };
+      }),
+    CopyResults: unary(async (call) => {
+      const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
+      const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
+      if (to === self) return {};
+      const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
+      const freeBytesMin = maxBytes === 0 ? 0 : await spaceNeeded(made, maxBytes);
+      await sendPart(context.peers.connection(to), node, { ...made, folders }, freeBytesMin);
+      return {};
+    }),
+  } satisfies Partial<PeerHandlers>;
+}
+
+function stream<Request, Reply>(
+  call: ServerWritableStream<Request, Reply>,
+  replies: () => AsyncIterable<Reply>,
+): void {
+  Promise.try(async () => {
+    for await (const reply of replies()) {
+      if (call.cancelled) return;
+      if (!call.write(reply)) await waitForDrain(call);
+    }
+    call.end();
+  }).catch((error: unknown) => call.emit("error", storageCallError(error)));
+}
+
+function noCopy(): CallError {
+  return new CallError(status.NOT_FOUND, "this node has no copy");
+}

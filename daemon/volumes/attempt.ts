@@ -1,0 +1,52 @@
+import { spawn } from "node:child_process";
+import { adminPath } from "../executor/processes/system-programs.ts";
+
+export interface Attempted {
+  readonly code: number | null;
+  /** The last line of its standard error that says what happened. */
+  readonly said: string;
+}
+
+/** How long the rest of the output may take after the end of the program: a child of it may keep the pipe open. */
+const REST_MS_MAX = 200;
+
+/**
+ * Runs a program that uses a file system which may hang. Null if it does not end in time: it is killed then, and goes away
+ * when the file system answers.
+ */
+export function attempt(
+  argv: readonly string[],
+  msMax: number,
+  secrets: Readonly<Record<string, string>> = {},
+): Promise<Attempted | null> {
+  const [program = "", ...words] = argv;
+  return new Promise((resolve) => {
+    const child = spawn(program, words, {
+      cwd: "/",
+      env: { PATH: adminPath, LC_ALL: "C", ...secrets },
+      stdio: ["ignore", "ignore", "pipe"],
+    });
+    let said = "";
+    child.stderr.on("data", (chunk: Buffer) => (said = (said + chunk.toString()).slice(-2_000)));
+    const end = (result: Attempted | null): void => {
+      clearTimeout(timer);
+      child.stderr.destroy();
+      child.unref();
+      resolve(result);
+    };
+    const timer = setTimeout(() => {
+      child.kill("SIGKILL");
+      end(null);
+    }, msMax);
+    const ended = (code: number | null): void => end({ code, said: lastWords(said) });
+    child.once("error", (error) => end({ code: null, said: error.message }));
+    child.once("close", ended);
+    child.once("exit", (code) => setTimeout(() => ended(code), REST_MS_MAX));
+  });
+}
+
+function lastWords(said: string): string {
+  const lines = said.trim().split("\n");
+  // The last line of mount.cifs (mount.cifs.c, main) names only its manual.
+  return lines.findLast((line) => !line.startsWith("Refer to the mount.")) ?? "";
+}

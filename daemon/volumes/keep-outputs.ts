@@ -1,0 +1,61 @@
+import { existsSync, lchownSync, mkdirSync, symlinkSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import type { KeptFolder, PartVolumes } from "../agent/part/hooks/volumes.ts";
+import { asUser, runAs } from "../executor/run-as.ts";
+import { attempt } from "./attempt.ts";
+
+const COPY_MS_MAX = 30_000;
+/** Of a longer output file, only the end is kept, and of a larger folder nothing. */
+const BYTES_MAX = 64 * 1024 * 1024;
+
+/** Copies the output files of this node's ranks. Works as the job's user, whose links may lead anywhere. */
+const FILES = `cd -- "$1" && copies=$2 bytes=$3 && shift 3 && for file; do
+  [ ! -f "$file" ] || tail -c "$bytes" -- "$file" >"$copies/$file"
+done`;
+const FOLDER = `cd -- "$1" && [ "$(du -s --bytes . | cut -f1)" -le "$3" ] && cp -R --preserve=timestamps . "$2"`;
+
+/**
+ * Makes the folder on which a volume is going to be mounted, unless there is one. Folders of the job on that volume get
+ * links, which the volume hides until the end. Then the links lead to the copies, so that these are still found where the
+ * files were.
+ */
+export function makeTarget(target: string, kept: PartVolumes["kept"]): void {
+  if (existsSync(target)) return;
+  mkdirSync(target, { recursive: true });
+  for (const { folder, copies } of outermost(kept)) {
+    if (!folder.startsWith(`${target}/`)) continue;
+    mkdirSync(dirname(folder), { recursive: true });
+    symlinkSync(copies, folder);
+  }
+}
+
+/** Keeps copies of what a job has written to volumes. Without them the job is none the worse, so this never fails. */
+export async function keepOutputs({ root, user, kept }: PartVolumes): Promise<void> {
+  const as = runAs(user);
+  const outer = outermost(kept);
+  for (const { folder, names } of [...outer, ...kept.filter((one) => !outer.includes(one))]) {
+    if (!folder.startsWith(`${root}/`)) continue;
+    const copies = copiesOf(folder, outer);
+    mkdirSync(copies, { recursive: true, mode: 0o700 });
+    if (as.kind === "user") lchownSync(copies, as.user.uid, as.user.gid);
+    const script = names === null ? FOLDER : FILES;
+    const argv = ["/bin/sh", "-c", script, "sh", folder, copies, String(BYTES_MAX), ...(names ?? [])];
+    await attempt(as.kind === "user" ? asUser(as.user, argv) : argv, COPY_MS_MAX);
+  }
+}
+
+/** An output directory may contain the folder of the output files, or another one. */
+function outermost(kept: readonly KeptFolder[]): readonly KeptFolder[] {
+  return kept.filter(
+    ({ folder }, nth) =>
+      !kept.some(
+        (other, at) => folder.startsWith(`${other.folder}/`) || (at < nth && other.folder === folder),
+      ),
+  );
+}
+
+function copiesOf(folder: string, outer: readonly KeptFolder[]): string {
+  const holder = outer.find((one) => `${folder}/`.startsWith(`${one.folder}/`));
+  if (holder === undefined) throw new Error(`${folder} is in none of the folders that are kept`);
+  return join(holder.copies, relative(holder.folder, folder));
+}

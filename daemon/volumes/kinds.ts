@@ -1,0 +1,70 @@
+import { existsSync, readFileSync } from "node:fs";
+import { release } from "node:os";
+import { join } from "node:path";
+import { VOLUME_KINDS, type Volume, type VolumeKind } from "../../scheduler/model/job/volume.ts";
+import type { VolumeSupport } from "../../scheduler/model/node/node.ts";
+import { adminPath } from "../executor/processes/system-programs.ts";
+import { azureBlobByRclone } from "./azure-blob.ts";
+import { ownCommand } from "./command.ts";
+import { folderOfNode } from "./folder.ts";
+import { folderOfOtherNode } from "./other-node.ts";
+import { nfsByKernel } from "./nfs.ts";
+import { rcloneRemote } from "./rclone.ts";
+import { s3ByRclone } from "./s3.ts";
+import { smbByKernel, smbByRclone } from "./smb.ts";
+import type { Tool } from "./tool.ts";
+
+/** What mounts each kind, the best tool first. */
+const TOOLS: Readonly<Record<VolumeKind, readonly Tool[]>> = {
+  s3: [s3ByRclone],
+  azureBlob: [azureBlobByRclone],
+  smb: [smbByKernel, smbByRclone],
+  nfs: [nfsByKernel],
+  folder: [folderOfNode],
+  node: [folderOfOtherNode],
+  rclone: [rcloneRemote],
+  command: [ownCommand],
+};
+
+/** The best tool that this node has for the volume; else what is missing, as in `VolumeSupport`. */
+export function toolFor(volume: Volume): Tool | { readonly missing: string } {
+  const tools = TOOLS[volume.kind].filter(({ suits }) => suits?.(volume) !== false);
+  return tools.find(isHere) ?? { missing: lackOf(tools) };
+}
+
+/** What this node can mount now. */
+export function mountableKinds(): readonly VolumeSupport[] {
+  return VOLUME_KINDS.map((kind) => {
+    const tools = TOOLS[kind];
+    return tools.some(isHere) ? { kind } : { kind, missing: lackOf(tools) };
+  });
+}
+
+/** What is missing for the last of the tools, which needs the least. */
+function lackOf(tools: readonly Tool[]): string {
+  const { programs = [], packages = "", fileSystem = "" } = tools.at(-1) ?? {};
+  return programs.every(isOnPath) ? `its kernel has no ${fileSystem}` : `apt-get install ${packages}`;
+}
+
+function isHere({ programs, fileSystem }: Tool): boolean {
+  return programs.every(isOnPath) && (fileSystem === "" || kernelHas(fileSystem));
+}
+
+function isOnPath(program: string): boolean {
+  return adminPath.split(":").some((folder) => existsSync(join(folder, program)));
+}
+
+/** The kernel loads the module of a file system when something is mounted with it. */
+function kernelHas(fileSystem: string): boolean {
+  const known = readText("/proc/filesystems").split("\n");
+  if (known.some((line) => line.split("\t").at(-1) === fileSystem)) return true;
+  return readText(`/lib/modules/${release()}/modules.dep`).includes(`/${fileSystem}.ko`);
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
+}

@@ -1,0 +1,67 @@
+import { execFile } from "node:child_process";
+import { mkdir, rename, stat } from "node:fs/promises";
+import { dirname, join, relative } from "node:path";
+import { systemPath } from "../executor/processes/system-programs.ts";
+
+export interface UnsavedFile {
+  /** The path in the volume. */
+  readonly path: string;
+  /** Its only copy. */
+  readonly copy: string;
+  readonly bytes: number;
+}
+
+/**
+ * The files in rclone's cache that are not uploaded yet. rclone notes that beside each file with the first write
+ * (`Dirty` of `Info` in vfs/vfscache/item.go), so it is known after the death of rclone too.
+ *
+ * rclone empties a note before it writes it again, also when a file is closed (`_save` there). So a file counts as
+ * uploaded only if its note says so.
+ */
+export async function unsavedFiles(cache: string): Promise<readonly UnsavedFile[]> {
+  const notes = join(cache, "vfsMeta");
+  const found = await filesWithout('"Dirty": false', notes);
+  const files = found.map(async (note) => {
+    const copy = join(cache, "vfs", relative(notes, note));
+    const bytes = await stat(copy).then(
+      ({ size }) => size,
+      () => 0,
+    );
+    // The first folders name the remote.
+    return { path: relative(notes, note).split("/").slice(1).join("/"), copy, bytes };
+  });
+  return Promise.all(files);
+}
+
+/**
+ * Call it between two rclones. If the first died while it wrote a note, the next would delete that file. It cannot be
+ * uploaded either, because it may be a partial download. So it moves out of rclone's sight, and stays unsaved.
+ */
+export async function setAsideDoubtfulFiles(cache: string): Promise<void> {
+  const notes = join(cache, "vfsMeta");
+  for (const note of await filesWithout('"Dirty"', notes)) {
+    const [remote = "", ...path] = relative(notes, note).split("/");
+    for (const folder of [join(cache, "vfs"), notes]) {
+      const target = join(folder, "{doubtful}", ...path);
+      await mkdir(dirname(target), { recursive: true });
+      // A note may have no copy yet.
+      const isMoved = await rename(join(folder, remote, ...path), target).then(
+        () => true,
+        () => false,
+      );
+      if (!isMoved) break;
+    }
+  }
+}
+
+/** The file names may contain anything but NUL. */
+function filesWithout(text: string, folder: string): Promise<readonly string[]> {
+  const words = ["-rLZF", "--", text, folder];
+  const options = { env: { PATH: systemPath }, maxBuffer: 2 ** 28, encoding: "utf8" } as const;
+  return new Promise((resolve) => {
+    // It also fails if no file has the text, or if a file is removed while it reads.
+    execFile("grep", words, options, (_error, stdout) =>
+      resolve(stdout.split("\0").filter((name) => name !== "")),
+    );
+  });
+}

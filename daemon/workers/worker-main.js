@@ -1,0 +1,14 @@
+import { flushCompileCache } from "node:module";
+import "../../package/strip-types.js";
+
+/** The program of a WorkerProcess. Its argument says which calls it serves. */
+const { serveCalls } = await import("./worker-calls.ts");
+const kind = process.argv[2];
+const { calls } = await (kind === "checkpoint"
+  ? import("../checkpoints/checkpoint-worker.ts")
+  : kind === "sftp"
+    ? import("../volumes/sftp/sftp-worker.ts")
+    : import("../artifacts/streams/transfer-worker.ts"));
+// Node would write the cache at exit, but a worker is ended with SIGKILL.
+flushCompileCache();
+serveCalls(calls, kind === "sftp");
