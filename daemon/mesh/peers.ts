@@ -105,6 +105,8 @@ export class Peers {
   drop(name: string): void {
     const channel = this.#connections.get(name)?.channel;
     const ageMs = channel === undefined ? null : reachedForMs(channel);
+    // So the earlier connections were silent for lack of a network.
+    if (channel !== undefined && ageMs === null) this.#drops.delete(name);
     if (ageMs !== null) {
       const drops = ageMs > 2 * DROP_BACKOFF.maxMs ? 1 : (this.#drops.get(name) ?? 0) + 1;
       if (ageMs < backoffMs(DROP_BACKOFF, drops)) return;
