@@ -34,20 +34,31 @@ const IS_LAST = 0b10;
 
 /** Makes a call that answers with a stream, and returns its messages when it has ended. */
 export async function messagesOf<Message>(name: string, request: object): Promise<readonly Message[]> {
-  const bytes = await (await post(name, request)).arrayBuffer();
-  const heads = new DataView(bytes);
   const messages: Message[] = [];
-  for (let at = 0; at + HEAD_BYTES <= bytes.byteLength;) {
-    const length = heads.getUint32(at + 1);
-    const text = new TextDecoder().decode(new Uint8Array(bytes, at + HEAD_BYTES, length));
-    const message: unknown = JSON.parse(text);
-    if (heads.getUint8(at) === IS_LAST) {
-      const { error } = message as { readonly error?: Fault };
-      if (error !== undefined) throw new Refusal(error);
-      return messages;
+  for await (const message of streamMessages<Message>(name, request)) messages.push(message);
+  return messages;
+}
+
+/** The same messages as they arrive. */
+export async function* streamMessages<Message>(name: string, request: object): AsyncGenerator<Message, void> {
+  const reader = (await post(name, request)).body?.getReader();
+  let rest = new Uint8Array();
+  for (let next; (next = (await reader?.read())?.value) !== undefined;) {
+    const joined = new Uint8Array(rest.length + next.length);
+    joined.set(rest);
+    joined.set(next, rest.length);
+    for (rest = joined; rest.length >= HEAD_BYTES;) {
+      const end = HEAD_BYTES + new DataView(rest.buffer, rest.byteOffset).getUint32(1);
+      if (rest.length < end) break;
+      const message: unknown = JSON.parse(new TextDecoder().decode(rest.subarray(HEAD_BYTES, end)));
+      if (rest[0] === IS_LAST) {
+        const { error } = message as { readonly error?: Fault };
+        if (error !== undefined) throw new Refusal(error);
+        return;
+      }
+      yield message as Message;
+      rest = rest.subarray(end);
     }
-    messages.push(message as Message);
-    at += HEAD_BYTES + length;
   }
   throw new Refusal({ code: "unavailable", message: "the answer broke off" });
 }

@@ -40,6 +40,7 @@ export function jobFacts(job: Job): ComponentChild {
     ...(invocation === null ? [] : codeFacts(invocation)),
     ["Workspace", `${job.workspace}/${job.experiment}`],
     ["Lost", job.lostFiles ?? ""],
+    ["At risk", job.filesAtRisk ?? ""],
     ["Removed", job.removedAtMs === 0 ? "" : [ago(job.removedAtMs), ` by ${job.removedBy}`]],
   ]);
 }

@@ -2,7 +2,7 @@ import { h, type ComponentChild } from "preact";
 import type { JobFile__Output as JobFile } from "../proto/gen/gpumesh/v1/JobFile.ts";
 import type { JobFiles__Output as Listing } from "../proto/gen/gpumesh/v1/JobFiles.ts";
 import { ago } from "./amounts.ts";
-import { bytesOf, messagesOf } from "./calls.ts";
+import { bytesOf, messagesOf, streamMessages } from "./calls.ts";
 import { filterBox } from "./controls.ts";
 import { linkTo } from "./links.ts";
 import { param } from "./route.ts";
@@ -11,8 +11,6 @@ import { count, size } from "./words.ts";
 
 type NodeFile = JobFile & { readonly node: string };
 
-/** A file comes through the memory of the browser. */
-const BYTES_MAX = 50_000_000;
 const ROWS_MAX = 200;
 const RESULTS_MAX = 3;
 /** Each listing walks the job's folders on its nodes. */
@@ -26,6 +24,8 @@ export class JobFiles {
   readonly #changed: () => void;
   #listings: readonly Listing[] = [];
   #readAtMs = -Infinity;
+  /** The percentage of each download in progress, by node and path. */
+  readonly #downloads = new Map<string, number>();
   #trouble = "";
 
   constructor(jobId: number, changed: () => void) {
@@ -101,20 +101,36 @@ export class JobFiles {
   }
 
   #downloadButton(file: NodeFile): ComponentChild {
-    if (file.size > BYTES_MAX) return h("code", null, `gpumesh job files get ${this.#jobId}`);
+    const key = `${file.node}/${file.path}`;
+    const percent = this.#downloads.get(key);
+    if (percent !== undefined) return h("button", { disabled: true }, `${percent}%`);
     const onClick = (): void => {
       this.#trouble = "";
-      this.#download(file)
+      this.#download(file, key)
         .catch((error: unknown) => (this.#trouble = error instanceof Error ? error.message : String(error)))
-        .finally(this.#changed);
+        .finally(() => {
+          this.#downloads.delete(key);
+          this.#changed();
+        });
     };
     return h("button", { onClick, "aria-label": `Download ${file.path}` }, "Download");
   }
 
-  async #download({ node, path }: NodeFile): Promise<void> {
+  async #download({ node, path, size: total }: NodeFile, key: string): Promise<void> {
     const request = { jobId: this.#jobId, node, path };
-    const pieces = await messagesOf<{ readonly data: string }>("ReadJobFile", request);
-    const content = URL.createObjectURL(new Blob(pieces.map(({ data }) => bytesOf(data))));
+    // Browsers move blobs to the disk when they take too much memory.
+    const pieces: Blob[] = [];
+    let bytes = 0;
+    for await (const { data } of streamMessages<{ readonly data: string }>("ReadJobFile", request)) {
+      const piece = new Blob([bytesOf(data)]);
+      pieces.push(piece);
+      bytes += piece.size;
+      const percent = Math.floor((100 * bytes) / Math.max(bytes, total));
+      if (percent === this.#downloads.get(key)) continue;
+      this.#downloads.set(key, percent);
+      this.#changed();
+    }
+    const content = URL.createObjectURL(new Blob(pieces));
     const link = document.createElement("a");
     link.href = content;
     link.download = path.split("/").at(-1) ?? "file";

@@ -17,6 +17,7 @@ import { SettingsPage } from "./settings-page.ts";
 import { SweepPage } from "./sweep-page.ts";
 import { NodesPage } from "./nodes-page.ts";
 import { PoolsPage } from "./pools-page.ts";
+import { StoragePage } from "./storage-page.ts";
 import { UsagePage } from "./usage-page.ts";
 
 /** The page that the link names. It fetches its data on demand, and renders it. */
@@ -44,6 +45,7 @@ const menu: Readonly<Record<string, () => Page>> = {
   Sweeps: () => new JobsPage("Sweeps", readAgain),
   Nodes: () => new NodesPage(readAgain),
   Pools: () => new PoolsPage(),
+  Storage: () => new StoragePage(),
   Usage: () => new UsagePage(readAgain),
   Events: () => new EventsPage(readAgain),
   Settings: () => new SettingsPage(),

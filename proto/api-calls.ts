@@ -80,7 +80,7 @@ const API_CALLS = {
   GetPoolHistory: { role: "reader", scope: { pool: "pool" }, dashboard: true },
   ListFindings: { role: "reader", scope: "handler", dashboard: true },
   ListSecrets: { role: "reader", scope: "handler" },
-  GetStorage: { role: "reader", scope: "handler" },
+  GetStorage: { role: "reader", scope: "handler", dashboard: true },
   ListVoters: { role: "reader", scope: "handler", dashboard: true },
   ListPeople: { role: "reader", scope: "handler", dashboard: true },
   GetMesh: { role: "reader", scope: "handler", dashboard: true },

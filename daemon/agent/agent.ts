@@ -44,6 +44,8 @@ export interface AgentOptions
     Omit<LinkOptions, "facts" | "statuses" | "activities" | "absentMs" | "onOrder" | "onLease">,
     Pick<PartContext, "executor" | "findNetwork" | "storage" | "paths"> {
   readonly dataDir: string;
+  /** By default `jobs` in `dataDir`. */
+  readonly jobsDir?: string;
   /** The machine as its daemon reads it. The agent adds which GPUs are withheld. */
   readonly facts: () => NodeFacts;
   readonly gpus: Pick<GpuWatchOptions, "users" | "sample" | "idleMs" | "refresh">;
@@ -238,7 +240,7 @@ export class Agent {
     return {
       ...this.#options,
       ledger: this.#ledger,
-      jobsDir: join(this.#options.dataDir, "jobs"),
+      jobsDir: this.#options.jobsDir ?? join(this.#options.dataDir, "jobs"),
       runAs: this.#options.runAs,
       deadlineMs: () =>
         this.#parts.get(key)?.isNeverFenced === true ? NEVER_MS : this.#deadlines.deadlineMs(key),

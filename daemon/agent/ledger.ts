@@ -50,6 +50,7 @@ export interface AssignedEntry {
   readonly killAt?: number;
   /** As in the report that the attempt has stopped. */
   readonly noRankBegan?: true;
+  readonly noResults?: true;
   readonly reading?: MetricReading;
 }
 
@@ -255,6 +256,7 @@ const envelope = z.discriminatedUnion("kind", [
     exits: z.unknown(),
     killAt: z.number().exactOptional(),
     noRankBegan: z.literal(true).exactOptional(),
+    noResults: z.literal(true).exactOptional(),
     reading: metricReading.exactOptional(),
   }),
 ]);
@@ -298,6 +300,7 @@ function parseEntry(text: string, path: string): LedgerEntry {
     exits: report.value.exits,
     ...(entry.killAt !== undefined && { killAt: entry.killAt }),
     ...(entry.noRankBegan && { noRankBegan: true }),
+    ...(entry.noResults && { noResults: true }),
     ...(entry.reading && { reading: entry.reading }),
   };
 }

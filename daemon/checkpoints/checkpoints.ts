@@ -1,30 +1,27 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
-import type { UsedContentsReply__Output } from "../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { every } from "../../runtime/periodic.ts";
 import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
+import { Collector, type Cache } from "../artifacts/collector.ts";
 import { callPeer } from "../mesh/call-peer.ts";
-import { LeaderClient } from "../mesh/leader-client.ts";
+import type { MeshAccess } from "../mesh/leader-client.ts";
 import { CheckpointDownloads } from "./checkpoint-downloads.ts";
 import type { LegacyCheckpoints } from "./legacy/legacy-checkpoints.ts";
 import { fetchAndUse, isDamage, isDiskFull, type Transfers } from "../artifacts/streams/transfers.ts";
 import { GangSnapshots } from "./gang-snapshots.ts";
-import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
+import { reportCheckpoint } from "./report-checkpoint.ts";
 import { SharedDirectories } from "./shared-directory.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
-const COLLECT_EVERY_MS = 300_000;
 /** A younger tree may be a copy of which the leader has yet to hear. */
 const UNCOMMITTED_MS_MAX = 600_000;
 const STATUS_EVERY_MS = 250;
 const STATUS_MS_MAX = 4_000;
-const ASK_MS_MAX = 15_000;
 /** SIGTERM waits no longer for a look at the directory. */
 const STOP_DELAY_MS_MAX = 500;
 
@@ -56,10 +53,6 @@ export class Checkpoints implements JobCheckpoints {
   constructor(options: CheckpointsOptions) {
     this.#shared = new SharedDirectories(options, options.ending);
     this.#options = options;
-    every(COLLECT_EVERY_MS, () => this.collectGarbage(), {
-      signal: options.ending,
-      onError: (error) => options.log(`old checkpoints were not deleted: ${errorMessage(error)}`, "warn"),
-    });
     options.ending.addEventListener("abort", () => {
       for (const attempt of this.#watches.keys()) this.#close(attempt);
     });
@@ -196,26 +189,29 @@ export class Checkpoints implements JobCheckpoints {
     yield* this.#options.transfers.read(treeOfStep(step).id, path, offset);
   }
 
-  async collectGarbage(now = Date.now()): Promise<void> {
-    await this.release(await this.#options.transfers.unusedSince(now - UNCOMMITTED_MS_MAX));
-  }
+  /** All trees of this node, which its attempts and downloads may pin. */
+  readonly trees: Cache = {
+    unusedMsMax: UNCOMMITTED_MS_MAX,
+    lastUses: () => this.#options.transfers.lastUses(),
+    remove: (trees) => this.#options.transfers.remove(trees.filter((tree) => !this.#isPinned(tree))),
+  };
 
   /** Deletes those of these trees that neither an attempt on this node nor the leader needs here. */
   async release(trees: readonly string[]): Promise<void> {
-    const { peers, leaderName, self: keeper, transfers } = this.#options;
-    const isFree = (tree: string): boolean =>
-      !this.downloads.needs(tree) &&
-      !this.#options.isUnpacked(tree) &&
-      [...this.#watches].every(
-        ([attempt, { gang }]) => !tree.startsWith(`${attempt}.`) && !gang?.snapshots.needs(tree),
-      );
-    const ids = trees.filter(isFree);
-    if (ids.length === 0) return;
-    const used = await new LeaderClient(peers, leaderName).call<UsedContentsReply__Output>(
-      ASK_MS_MAX,
-      ({ api }, options, done) => api.usedContents({ ids, keeper }, options, done),
+    const { unneeded } = await new Collector(this.#options).findUnneeded(
+      trees.filter((tree) => !this.#isPinned(tree)),
     );
-    await transfers.remove([...new Set(ids).difference(new Set(used.ids))].filter(isFree));
+    await this.trees.remove([...unneeded]);
+  }
+
+  #isPinned(tree: string): boolean {
+    return (
+      this.downloads.needs(tree) ||
+      this.#options.isUnpacked(tree) ||
+      [...this.#watches].some(
+        ([attempt, { gang }]) => tree.startsWith(`${attempt}.`) || gang?.snapshots.needs(tree),
+      )
+    );
   }
 
   #watch(place: CheckpointLocation): Watch {

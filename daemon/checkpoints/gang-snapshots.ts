@@ -5,10 +5,11 @@ import { savingNodes, type CheckpointRecord } from "../../scheduler/model/job/ch
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
+import type { MeshAccess } from "../mesh/leader-client.ts";
 import type { Capture, CaptureRequest } from "./checkpoint-directory.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
 import { RESTORED } from "./merge.ts";
-import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
+import { reportCheckpoint } from "./report-checkpoint.ts";
 import type { NodeObservation } from "./snapshot-policy.ts";
 import type { WatchedDirectory } from "./watched-directory.ts";
 
@@ -96,14 +97,22 @@ export class GangSnapshots {
     try {
       const tree = await this.#gather(captures, generation, isMarked);
       if (tree === null) return false;
-      const nodes = [this.#mesh.self, ...(await this.#replicate(tree.id, before.candidates))];
       const newBytes = captures.reduce((sum, capture) => sum + capture.newBytes, 0);
       const isStartUp =
         from !== undefined && last === undefined && newBytes < Math.min(1e6, tree.bytes / 100);
       const kind = isMarked ? "marked" : newBytes === 0 || isStartUp ? "minor" : "quiet";
       const name = `${entryKey(entry)}.${generation}`;
-      const parts = [{ ...tree, nodes }];
-      const step: CheckpointRecord = { name, at: savedAt, attempt, parts, snapshot: { generation, kind } };
+      const heldBy = (holders: readonly string[]): CheckpointRecord => ({
+        name,
+        at: savedAt,
+        attempt,
+        parts: [{ ...tree, nodes: holders }],
+        snapshot: { generation, kind },
+      });
+      const labelJson = JSON.stringify({ job: entry.job, step: heldBy([this.#mesh.self]) });
+      await this.#mesh.transfers.label(tree.id, labelJson);
+      const nodes = [this.#mesh.self, ...(await this.#replicate(tree.id, labelJson, before.candidates))];
+      const step = heldBy(nodes);
       const after = await reportCheckpoint(this.#mesh, entry, { step });
       const dropped = before.steps.filter((old) => !after.steps.some((kept) => kept.name === old.name));
       this.#release(this.#uncommitted.filter(({ node }) => !nodes.includes(node)));
@@ -149,14 +158,14 @@ export class GangSnapshots {
   }
 
   /** The node that now holds the tree too; none if the mesh has no other. */
-  async #replicate(id: string, candidates: readonly string[]): Promise<readonly string[]> {
+  async #replicate(id: string, labelJson: string, candidates: readonly string[]): Promise<readonly string[]> {
     const { peers, self } = this.#mesh;
     const faults: string[] = [];
     for (const node of candidates) {
       this.#uncommitted = [...this.#uncommitted, { id, node }];
       try {
         await callPeer(peers, node, this.#signal, ({ peer }, done) =>
-          peer.keepTree({ id, from: [self] }, done),
+          peer.keepTree({ id, from: [self], labelJson }, done),
         );
         return [node];
       } catch (error) {

@@ -1,7 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import type { AssignedEntry } from "../agent/ledger.ts";
-import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
+import type { MeshAccess } from "../mesh/leader-client.ts";
+import { reportCheckpoint } from "./report-checkpoint.ts";
 
 /** No leader is known at first. The next call fails with this status, and later ones succeed. */
 function report(code: status): ReturnType<typeof reportCheckpoint> {

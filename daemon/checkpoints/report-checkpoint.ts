@@ -1,17 +1,9 @@
 import type { ReportCheckpointReply__Output } from "../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
-import { LeaderClient } from "../mesh/leader-client.ts";
-import type { Peers } from "../mesh/peers.ts";
+import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 
 const CALL_MS_MAX = 10_000;
-
-export interface MeshAccess {
-  readonly self: string;
-  readonly peers: Pick<Peers, "connection">;
-  /** Null while this daemon knows none. */
-  readonly leaderName: () => string | null;
-}
 
 /** Tells the leader one of these things, or none. Returns the job's checkpoints, and the best nodes for a second copy. */
 export async function reportCheckpoint(

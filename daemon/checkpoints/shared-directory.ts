@@ -3,7 +3,8 @@ import { entryKey } from "../agent/ledger.ts";
 import { findFiles } from "../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { files } from "../guarded-fs/files.ts";
-import { reportCheckpoint, type MeshAccess } from "./report-checkpoint.ts";
+import type { MeshAccess } from "../mesh/leader-client.ts";
+import { reportCheckpoint } from "./report-checkpoint.ts";
 import { isKnownLog } from "./save-detector.ts";
 
 const LOOK_EVERY_MS = 30_000;

@@ -36,7 +36,7 @@ export function doctorCommand(): Command {
       const folder = new DataFolder(data ?? installed?.data ?? defaultDataDir());
       const findings = [
         ...(await nodeFindings(folder, installed?.data === folder.path)),
-        ...problemsOf(await readMachineFacts(folder.path)),
+        ...problemsOf(await readMachineFacts(folder.path, folder.scratch)),
         ...lacks(),
       ];
       const more = whole === true ? await describe(folder) : {};

@@ -33,7 +33,7 @@ export async function endNode(folder: DataFolder): Promise<void> {
   for (const group of groups) await removeCgroup(group);
   const parent = findTmpfs() ?? tmpdir();
   rmSync(join(parent, cgroupBaseName), { recursive: true, force: true });
-  removeShortPaths(folder.path, parent);
+  removeShortPaths(folder.scratch, parent);
 }
 
 /** The shims and the programs from this folder. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
+import { defined } from "../../scheduler/model/defined.ts";
 import { findCgroup1, findCgroup2 } from "../executor/processes/cgroup.ts";
 import { askNvidiaSmi, gpuModelOf } from "../hardware/gpu-model.ts";
 import { hasNvidiaGpu, readDisk } from "../hardware/machine-health.ts";
@@ -9,15 +10,17 @@ import type { MachineFacts } from "../setup/service/machine-check.ts";
 
 const DRIVER_MS_MAX = 30_000;
 const SETTING_MS_MAX = 5_000;
+const LARGER_FACTOR = 3;
 const DOCKER_SOCKET = "/var/run/docker.sock";
 
 /** Reads the facts that `problemsOf` checks. */
-export async function readMachineFacts(dataDir: string): Promise<MachineFacts> {
+export async function readMachineFacts(dataDir: string, scratch = dataDir): Promise<MachineFacts> {
   const mounts = readFileSync("/proc/mounts", "utf8");
   const hasGpu = await hasNvidiaGpu();
   return {
     kernel: release(),
     data: { path: dataDir, freeMiB: Math.floor((await readDisk(existingPart(dataDir)))?.freeMiB ?? 0) },
+    ...defined({ largerDisk: await findLargerDisk(mounts, existingPart(scratch)) }),
     nowMs: Date.now(),
     isClockKept: await isClockKept(),
     controlGroups:
@@ -31,6 +34,17 @@ export async function readMachineFacts(dataDir: string): Promise<MachineFacts> {
     hasContainerEngine: process.env["DOCKER_HOST"] !== undefined || existsSync(DOCKER_SOCKET),
     hasUnattendedUpgrades: await hasUnattendedUpgrades(),
   };
+}
+
+/** Only local disks are asked, because others may hang. */
+async function findLargerDisk(mounts: string, scratch: string): Promise<MachineFacts["largerDisk"]> {
+  const paths = [...mounts.matchAll(/^\S+ ([^\s\\]+) (?:ext4|xfs|btrfs|zfs) rw/gm)].map(
+    ([, path = ""]) => path,
+  );
+  const [own, ...disks] = await Promise.all([scratch, ...paths].map((path) => readDisk(`${path}/`)));
+  const [largest] = disks.filter((disk) => disk !== null).toSorted((a, b) => b.freeMiB - a.freeMiB);
+  if (!own || !largest || largest.freeMiB < LARGER_FACTOR * own.freeMiB) return undefined;
+  return { path: resolve(largest.path), freeMiB: largest.freeMiB, ownFreeMiB: own.freeMiB };
 }
 
 async function driverProblems(): Promise<readonly string[]> {

@@ -3,6 +3,7 @@ import { homedir, hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
+import { defined } from "../../scheduler/model/defined.ts";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 import {
@@ -19,6 +20,7 @@ export const DEFAULT_PORT = 7480;
 /** What `init` and `join` take. */
 export interface NodeOptions {
   readonly data: string;
+  readonly scratch?: string;
   readonly advertise?: string;
   readonly name: string;
   readonly pool?: string;
@@ -71,6 +73,11 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       `the address where other machines reach this one (port ${DEFAULT_PORT} by default)`,
     )
     .option("--data <dir>", "data folder of the daemon", defaultDataDir())
+    .option(
+      "--scratch <dir>",
+      "folder on a large disk for jobs, checkpoints and data sets (default: the data folder)",
+      absolute,
+    )
     .option("--name <name>", "name of this node, a DNS label", defaultName())
     .option("--pool <pool>", "pool that the node belongs to (default: that of the join token, or `default`)")
     .option("--spot", "the provider may reclaim this VM at any time (default: what the join token says)")
@@ -152,6 +159,7 @@ export async function configOf(
     failureDomain,
     slots,
     ...gpuTolerance(options),
+    ...defined({ scratch: options.scratch }),
     ...(runAs === undefined ? {} : { runAs }),
     ...(labels === undefined ? {} : { labels }),
     ...(keepOutputMs === undefined ? {} : { keepOutputMs }),

@@ -116,7 +116,7 @@ async function setUp(command: Command, token: string | null, user: User): Promis
   const { installation, version } = installed();
   const folder = new DataFolder(data);
   const existing = folder.readConfig();
-  if (existing === null) await checkMachine(folder);
+  if (existing === null) await checkMachine(folder, command.opts<NodeOptions>().scratch);
   const config = await configOf(command, existing, parsed?.token.address ?? null);
   const service = serviceFor(installation, folder);
   await loadLateModules();
@@ -185,9 +185,10 @@ async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
   await service.remove();
   await endNode(folder);
   installation.forget();
-  if (!purge) return say(`The node's data stays in ${folder.path}.`);
+  if (!purge)
+    return say(`The node's data stays in ${[...new Set([folder.path, folder.scratch])].join(" and ")}.`);
   const [found, meshId] = [await readClientContext(contextDir), folder.readConfig()?.meshId];
-  rmSync(folder.path, { recursive: true, force: true });
+  for (const path of [folder.scratch, folder.path]) rmSync(path, { recursive: true, force: true });
   const cache = join(caller().home, ".cache/gpumesh");
   rmSync(cache, { recursive: true, force: true });
   removeIfEmpty(dirname(cache));
@@ -229,8 +230,8 @@ async function leaveMesh(installation: Installation, folder: DataFolder): Promis
 }
 
 /** Throws if this machine cannot be a node, and tells what else it lacks. */
-async function checkMachine(folder: DataFolder): Promise<void> {
-  const problems = problemsOf(await readMachineFacts(folder.path));
+async function checkMachine(folder: DataFolder, scratch: string | undefined): Promise<void> {
+  const problems = problemsOf(await readMachineFacts(folder.path, scratch));
   const stops = problems.filter(({ grade }) => grade === "error");
   if (stops.length > 0) throw new SetupError(stops.map(inOneLine).join("\n"));
   for (const problem of problems) say(`Note: ${inOneLine(problem)}`);

@@ -3,13 +3,13 @@ import type { Agent } from "../agent/agent.ts";
 import { fetchSettledJobs } from "./settled-jobs.ts";
 import { Retention } from "./retention.ts";
 import { retentionPolicyOf } from "./retention-policy.ts";
-import type { DaemonConfig } from "../setup/data-folder.ts";
+import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
 
 type Asking = Parameters<typeof fetchSettledJobs>[0] & { readonly log: Logger };
 
 /** Keeps the disk free of what ended jobs have left, until the signal aborts. */
 export function openRetention(
-  folder: string,
+  { path: folder, scratch }: DataFolder,
   config: DaemonConfig,
   agent: Agent,
   asking: Asking,
@@ -19,6 +19,7 @@ export function openRetention(
   const rules = retentionPolicyOf(config);
   const retention = new Retention({
     folder,
+    scratch,
     agent,
     rules,
     askLeader: (jobs) => fetchSettledJobs(asking, jobs),

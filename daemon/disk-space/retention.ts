@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { readdir, statfs } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { setImmediate as pause } from "node:timers/promises";
 import type { HeldJobsReply } from "../../proto/gen/gpumesh/v1/HeldJobsReply.ts";
 import type { HeldJobsRequest__Output } from "../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
@@ -34,6 +34,8 @@ export type Settled = Pick<SettledJobsReply__Output, "removed" | "ended" | "term
 export interface RetentionOptions {
   /** The daemon's data folder. */
   readonly folder: string;
+  /** Holds `jobs`; by default the data folder. */
+  readonly scratch?: string;
   readonly agent: Pick<Agent, "forget" | "endedAtMs">;
   readonly rules: RetentionPolicy;
   /** Rejects while no leader answers. */
@@ -49,7 +51,7 @@ export class Retention {
 
   constructor(options: RetentionOptions) {
     this.#options = options;
-    this.#jobsDir = join(options.folder, "jobs");
+    this.#jobsDir = join(options.scratch ?? options.folder, "jobs");
     this.#sinceMs = firstUse(join(options.folder, "job-room"));
   }
 
@@ -139,7 +141,7 @@ export class Retention {
 
   async #keepRules(names: readonly string[], term: number, nowMs: number): Promise<void> {
     const { rules, log } = this.#options;
-    const { bsize, blocks, bfree } = await statfs(this.#options.folder);
+    const { bsize, blocks, bfree } = await statfs(dirname(this.#jobsDir));
     const diskBytes = bsize * blocks;
     const isNew = ({ endedAtMs }: { readonly endedAtMs: number }): boolean => endedAtMs >= this.#sinceMs;
     const oldMs = nowMs - Math.min(rules.outputMs, rules.filesMs);

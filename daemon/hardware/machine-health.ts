@@ -1,11 +1,13 @@
 import { access, constants, readdir, readFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { hasErrorCode } from "../../runtime/errors.ts";
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import { SCRATCH_FAULT, type NodeFault } from "../../scheduler/model/node/node.ts";
 
 /** The readings that show whether a machine as a whole can run jobs. */
 export interface MachineReadings {
-  /** The disk of the data folder, which also holds the jobs; null if it cannot be read. */
+  /** As `Scratch.problem`. */
+  readonly scratchProblem?: string | null;
+  /** The fuller of the disks of the data folder and of the jobs; null if it cannot be read. */
   readonly disk: Disk | null;
   /** The job that has filled the disk, with how much it has written there; null if no single job has. */
   readonly diskFilledBy: string | null;
@@ -48,7 +50,16 @@ const CLOCK_OFF_MAX_MS = 30_000;
  * @param now Unix ms
  */
 export function checkMachineHealth(
-  { disk, diskFilledBy, folderProblem, hanging, gpuProblem, lacksDriver, clockAheadMs }: MachineReadings,
+  {
+    disk,
+    diskFilledBy,
+    folderProblem,
+    scratchProblem,
+    hanging,
+    gpuProblem,
+    lacksDriver,
+    clockAheadMs,
+  }: MachineReadings,
   known: readonly NodeFault[],
   now: number,
 ): readonly NodeFault[] {
@@ -56,6 +67,7 @@ export function checkMachineHealth(
   const found: Omit<NodeFault, "since">[] = [];
   const diskProblem = disk === null ? null : problemOf(disk, wasFull, diskFilledBy);
   if (folderProblem !== null) found.push({ kind: "folder", stopsJobs: true, reason: folderProblem });
+  if (scratchProblem) found.push({ kind: SCRATCH_FAULT, stopsJobs: true, reason: scratchProblem });
   if (gpuProblem !== null) found.push({ kind: "gpus", stopsJobs: true, reason: gpuProblem });
   if (lacksDriver === true) {
     const reason = "it has an NVIDIA GPU but no nvidia-smi, so jobs get no GPU: install the driver";
@@ -99,6 +111,12 @@ export function missingOn(
   const wanted = (total: number): number =>
     (wasFull ? RELIEF : 1) * Math.min(FREE_MIN, FREE_SHARE_MIN * total);
   return { mib: wanted(totalMiB) - freeMiB, files: wanted(totalFiles) - freeFiles };
+}
+
+/** The first of these disks that is nearly full or read-only, else the last. Never rejects. */
+export async function readWorstDisk(paths: readonly string[]): Promise<Disk | null> {
+  const disks = (await Promise.all([...new Set(paths)].map(readDisk))).filter((disk) => disk !== null);
+  return disks.find((disk) => problemOf(disk, true, null) !== null) ?? disks.at(-1) ?? null;
 }
 
 /** Never rejects. */

@@ -1,8 +1,10 @@
 import { status, type ServiceError } from "@grpc/grpc-js";
 import type { CopyResultsRequest } from "../../proto/gen/gpumesh/v1/CopyResultsRequest.ts";
+import type { KeepResultsReply__Output } from "../../proto/gen/gpumesh/v1/KeepResultsReply.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
-import { EVACUATED_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
+import { RESULT_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
+import { holdersOf, logsOnNodes } from "../../scheduler/state/artifacts/catalogue.ts";
 import { sourcesOf, type DueCopy } from "../../scheduler/state/artifacts/plan.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import { callPeer } from "../mesh/call-peer.ts";
@@ -12,7 +14,7 @@ import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";
 
 const COPY_MS_MAX = 24 * 3_600_000;
-/** After so many failures, a machine that waits to be deleted moves only the logs. */
+/** Before format 4, after so many failures, a machine that waits to be deleted moves only the logs. */
 const EVACUATION_FAILURES_MAX = 5;
 
 export interface CopyOptions {
@@ -44,9 +46,30 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
     const changes = [...from, to].map((node) => ({ id, node, isThere: false }));
     return { kind: "noteCopies", at: now(), changes };
   }
+  if (encoding.kind === "logs") {
+    const { origin } = encoding;
+    const source = from.includes(origin) ? origin : (from[failures % from.length] ?? origin);
+    await callPeer(peers, source, signal, ({ peer }, done) => peer.copyLogs({ origin, to }, done));
+    // Logs grow, so the copy of a holder that is away falls behind.
+    const stale = holdersOf(store.view(), due.artifact).filter(
+      (node) => node !== origin && !from.includes(node),
+    );
+    return {
+      kind: "noteCopies",
+      at: now(),
+      changes: [to, ...stale].map((node) => ({ id, node, isThere: node === to })),
+    };
+  }
+  const step =
+    job &&
+    store
+      .view()
+      .jobs.get(job)
+      ?.steps?.findLast(({ parts }) => parts[0]?.id === id);
+  const labelJson = step ? JSON.stringify({ job, step }) : "";
   await callPeer(peers, to, signal, ({ peer }, done) =>
     encoding.kind === "tree"
-      ? peer.keepTree({ id, from }, done)
+      ? peer.keepTree({ id, from, labelJson }, done)
       : peer.keepContent({ id, from: from[failures % from.length] ?? "" }, done),
   );
   if (formatOf(store.view()) >= 4 || job === undefined)
@@ -56,21 +79,31 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
 
 /** Returns the part with its new holders, or as lost. Null if no node has the files of a part that is not at risk. */
 async function copyResults(
-  { directory, peers }: CopyOptions,
+  { directory, peers, store }: CopyOptions,
   part: ResultPart,
   { due: { why, artifact }, to, failures }: Try,
 ): Promise<ResultPart | null> {
   const { job, attempt, node, holders } = part;
   const request = { jobId: job, attempt, node, to };
-  const isLimited = why !== "repair" && part.atRisk === "limited";
+  const isOld = formatOf(store.view()) < 4;
+  // With any limit, the copy leaves some of the other disk free.
+  const limit = isOld || why === "eager" ? RESULT_BYTES_MAX : Number.MAX_SAFE_INTEGER;
+  const maxBytes = why === "repair" || part.atRisk === "keep" ? 0 : limit;
+  const [logsOn] = logsOnNodes(store.view(), [node])
+    .flatMap((logs) => sourcesOf(store.view(), logs))
+    .filter((holder) => holder !== node);
   // Only `outputs.keep` makes whole copies that the state does not know of.
   const sources = artifact.copies === 1 || part.lost ? holders : resultSources(directory, part);
-  const gone = { ...part, lost: { reason: "no other node had a copy" } };
+  const gone = { ...part, lost: { reason: "no other node had a copy", ...(logsOn && { logsOn }) } };
   try {
-    const source = await copy(peers, sources, { ...request, maxBytes: isLimited ? EVACUATED_BYTES_MAX : 0 });
-    if (source !== null) return { job, attempt, node, holders: [source, to] };
+    const made = await copy(peers, sources, { ...request, maxBytes });
+    if (made !== null)
+      return { job, attempt, node, holders: [made.source, to], ...(!isOld && { bytes: made.bytes }) };
   } catch (error) {
     const { code, details: reason } = error as ServiceError;
+    if (why === "eager" && (code === status.OUT_OF_RANGE || code === status.DATA_LOSS))
+      return { ...part, notCopied: reason };
+    if (!isOld && why !== "orphan") throw error;
     if (why === "repair" || (code !== status.OUT_OF_RANGE && failures < EVACUATION_FAILURES_MAX)) throw error;
     if (why === "orphan") return gone;
     const source = await copy(peers, sources, { ...request, logsOnly: true });
@@ -84,15 +117,19 @@ async function copy(
   peers: Peers,
   sources: readonly string[],
   request: CopyResultsRequest,
-): Promise<NodeId | null> {
+): Promise<{ readonly source: NodeId; readonly bytes: number } | null> {
   let fault: ServiceError | null = null;
   for (const source of sources) {
     const line = peers.connection(source);
     if (line === null) continue;
-    const error = await new Promise<ServiceError | null>((resolve) => {
-      line.peer.copyResults(request, { deadline: Date.now() + COPY_MS_MAX }, resolve);
-    });
-    if (error === null) return nodeId(source);
+    const [error, reply] = await new Promise<[ServiceError | null, (KeepResultsReply__Output | undefined)?]>(
+      (resolve) => {
+        line.peer.copyResults(request, { deadline: Date.now() + COPY_MS_MAX }, (...outcome) =>
+          resolve(outcome),
+        );
+      },
+    );
+    if (error === null) return { source: nodeId(source), bytes: reply?.bytes ?? 0 };
     if (error.code !== status.NOT_FOUND) fault ??= error;
   }
   if (fault !== null) throw fault;

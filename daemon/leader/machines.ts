@@ -21,6 +21,7 @@ export interface MachineMaker {
   invite(
     name: string,
     token: { readonly id: string; readonly secret: string },
+    scratch?: string,
   ): {
     readonly joinToken: string;
     readonly userData: string;
@@ -173,7 +174,10 @@ class Rounds {
     log(`pool ${pool}: asking ${plan.provider} for machine ${name}`);
     const { size, gpus, cpus, memoryMiB } = plan.machine;
     const order = { name, mesh: mesh.id, pool, size, spot, gpus, cpus, memoryMiB, ...plan.vm };
-    const done: Done = await provider.create({ ...order, ...maker.invite(name, token) }, this.#signal);
+    const done: Done = await provider.create(
+      { ...order, ...maker.invite(name, token, plan.vm?.scratch) },
+      this.#signal,
+    );
     this.#signal.throwIfAborted();
     if (done.kind === "done")
       return this.#propose({ kind: "noteMachine", at: now(), machine: name, is: "made" });

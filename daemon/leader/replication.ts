@@ -173,15 +173,15 @@ export class Replication {
 }
 
 function describeOutcome(command: Command, to: NodeId): string {
-  if (command.kind === "noteResultCopy" && command.part.lost)
-    return `not moved, because ${command.part.lost.reason}`;
+  const why = command.kind === "noteResultCopy" && (command.part.lost?.reason ?? command.part.notCopied);
+  if (why) return `not moved, because ${why}`;
   return command.kind === "noteCopies" && command.changes[0]?.isThere === false
     ? "no node has them"
     : `copied to ${to}`;
 }
 
-/** Changes whenever a node can hold more or less than before. */
+/** Changes whenever a node can hold more or less than before, or has lost or found a copy. */
 function describeNodes(view: StateView): string {
   const nodes = view.nodes.values().map(({ id, state }) => `${id} ${state.kind} ${durability(view, id)}`);
-  return [formatOf(view), ...nodes].join();
+  return [formatOf(view), view.files.audits, ...nodes].join();
 }

@@ -1,9 +1,10 @@
 import { EventEmitter } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { Agent } from "../agent/agent.ts";
 import { GpuResets } from "../agent/gpus/gpu-resets.ts";
@@ -16,6 +17,8 @@ import { ShellRequests } from "../agent/remote-shell/shell-requests.ts";
 import { ExecSessions } from "../agent/tunnel/exec-sessions.ts";
 import { NodeCommands } from "../agent/tunnel/node-commands.ts";
 import type { ApiContext } from "../api/api-context.ts";
+import { retentionPolicyOf } from "../disk-space/retention-policy.ts";
+import { Scratch } from "../disk-space/scratch.ts";
 import { BlamingExecutor } from "../executor/blaming-executor.ts";
 import { bootClockMs, readBootId } from "../executor/boot-clock.ts";
 import { partOfProcess } from "../executor/processes/part-of-process.ts";
@@ -41,7 +44,7 @@ import { KeptDirectory } from "../setup/kept-directory.ts";
 import { lockDataFolder } from "../setup/lock.ts";
 import { followAddress } from "../setup/present-address.ts";
 import { FolderServer } from "../volumes/sftp/folder-server.ts";
-import { openStorage } from "../node/artifact-services/open-storage.ts";
+import { openStorage, type NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { diskUsers, type DiskUser } from "../disk-space/disk-users.ts";
 import { DiskWatch } from "../disk-space/disk-watch.ts";
 import { AuditTrail } from "../api/audit/audit-trail.ts";
@@ -52,10 +55,11 @@ import { OwnFacts } from "../node/own-facts.ts";
 import { machineMaker, ownProviders } from "./machine-maker.ts";
 import { VERSION } from "../setup/version.ts";
 import { processesOf } from "../node/processes-of.ts";
+import { maintainStorage } from "./maintain-storage.ts";
 import { NodeRefused } from "./refusal.ts";
 import { RaftMember } from "./raft-member.ts";
 import { jobPaths } from "../node/job-paths.ts";
-import { createServers } from "./servers.ts";
+import { createServers, type ServersOptions } from "./servers.ts";
 import { refuseClone } from "./clone.ts";
 import { PartFolder } from "../executor/part-folder.ts";
 
@@ -69,7 +73,7 @@ export interface RunOptions {
 }
 
 type Execution = ReturnType<typeof prepareExecution>;
-type Stores = ReturnType<typeof openStorage>;
+type Stores = NodeStorage;
 type Servers = ReturnType<typeof createServers>;
 
 /** One running daemon. It builds all parts from the configuration and connects them. */
@@ -152,33 +156,47 @@ export class Daemon {
         `${folder.path} is not the data folder of a daemon. Make a mesh with init, or join one`,
       );
     let daemon: Daemon | null = null;
-    const disk = new DiskWatch({
-      folder: folder.path,
-      users: () => (daemon === null ? [] : daemon.#diskUsers()),
-      onChange: (filledBy) => void (daemon === null || daemon.#facts.diskChanged(filledBy)),
-      log: options.log,
-    });
-    disk.start();
+    const watches: DiskWatch[] = [];
+    const watchDisk = (path: string): DiskWatch => {
+      const watch = new DiskWatch({
+        folder: path,
+        users: () => (daemon === null ? [] : daemon.#diskUsers()),
+        onChange: (filledBy) => void (daemon === null || daemon.#facts.diskChanged(filledBy)),
+        log: options.log,
+      });
+      watch.start();
+      watches.push(watch);
+      return watch;
+    };
+    const disk = watchDisk(folder.path);
     const unlockFolder = await lockDataFolder(folder).catch(async (error: unknown) => {
       await disk.stop();
       throw error;
     });
     const unlock = async (): Promise<void> => {
-      await disk.stop();
+      for (const watch of watches) await watch.stop();
       await unlockFolder();
     };
     try {
       const config = await followAddress(folder, stored);
-      files.dependOn(folder.path);
+      const scratch = new Scratch(folder, config);
+      for (const path of [folder.path, folder.scratch]) files.dependOn(path);
+      if (statSync(folder.scratch).dev !== statSync(folder.path).dev) watchDisk(folder.scratch);
       const credentials = await readDaemonCredentials(folder.identity);
       if (credentials.kind === "fault") throw new SetupError(credentials.message);
       if (credentials.kind === "absent")
         throw new SetupError(`${folder.identity} holds no certificate: remove ${folder.path} and join again`);
       await refuseClone(folder, config, credentials.credentials);
       const folderProblem = (): string | null => disk.folderProblem();
-      const facts = await OwnFacts.read({ config, dataDir: folder.path, folderProblem, log: options.log });
+      const facts = await OwnFacts.read({
+        config,
+        dataDir: folder.path,
+        folderProblem,
+        scratch: { path: folder.scratch, problem: scratch.problem },
+        log: options.log,
+      });
       daemon = new Daemon(options, config, credentials.credentials, facts);
-      await daemon.#start();
+      await daemon.#start(scratch);
       daemon.#unlock = unlock;
       return daemon;
     } catch (error) {
@@ -206,7 +224,7 @@ export class Daemon {
     await this.#unlock();
   }
 
-  async #start(): Promise<void> {
+  async #start(scratch: Scratch): Promise<void> {
     const { folder, log } = this.#options;
     const { name, meshId, advertise } = this.#config;
     if (folder.readWelcomedBoot() === readBootId()) this.#witness.open();
@@ -223,16 +241,42 @@ export class Daemon {
     // A voter can do this while all certificates of the mesh have ended.
     if (this.#raft.replica !== null) await this.#certificate.check();
     const http = this.#createHttpService();
-    const servers = this.#createServers(execution, stores, agent, http);
+    const servers = this.#createServers(
+      execution,
+      { ...stores, scratchProblem: scratch.problem },
+      agent,
+      http,
+    );
     await this.#listen(servers, stores);
 
     this.#certificate.start();
     this.#peerDiscovery.start();
     agent.start();
+    this.#maintain(stores, scratch);
     await this.#facts.watch(() => agent.factsChanged());
     await this.#openHttpPort(http);
     writeFileSync(folder.readyFile, `${advertise}\n`);
     log(`serving on ${advertise} as ${name} of mesh ${meshId}`);
+  }
+
+  #maintain(stores: Stores, scratch: Scratch): void {
+    const { folder, lease, onFatal } = this.#options;
+    const ending = this.#ending.signal;
+    const restartOnChange = (): void => {
+      if (scratch.hasChanged)
+        onFatal(
+          new SetupError("the scratch disk was mounted, unmounted or wiped: the daemon must start again"),
+        );
+    };
+    if (this.#config.scratch !== undefined)
+      every(1_000, restartOnChange, { signal: ending, onError: () => undefined });
+    if (scratch.problem === null)
+      maintainStorage(stores, {
+        folder,
+        policy: retentionPolicyOf(this.#config),
+        session: () => lease.session,
+        ending,
+      });
   }
 
   #openStorage({ processes }: Execution): Stores {
@@ -241,6 +285,7 @@ export class Daemon {
       credentials: () => this.#certificate.credentials,
       transferLimit: this.#config.transferLimit,
       folders: this.#options.folder,
+      running: () => new Set(this.#agent?.parts().map(({ name }) => name)),
       cgroupBaseName: processes.cgroupBaseName,
       directory: this.#directory,
       peers: this.#peers,
@@ -255,6 +300,7 @@ export class Daemon {
     const agent = await Agent.open({
       self: this.#config.name,
       dataDir: folder.path,
+      jobsDir: jobs.jobsDir,
       executor,
       peers: this.#peers,
       directory: this.#directory,
@@ -319,7 +365,12 @@ export class Daemon {
     });
   }
 
-  #createServers({ processes, jobs }: Execution, stores: Stores, agent: Agent, http: HttpService): Servers {
+  #createServers(
+    { processes, jobs }: Execution,
+    stores: Stores & Pick<ServersOptions, "scratchProblem">,
+    agent: Agent,
+    http: HttpService,
+  ): Servers {
     const { folder, log } = this.#options;
     const mesh = { peers: this.#peers, leaderName: (): string | null => this.#leaderName(), log };
     const ownCommands = { stateDir: folder.ownCommands, cgroupBaseName: `${processes.cgroupBaseName}/own` };
@@ -339,7 +390,7 @@ export class Daemon {
       }),
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
-      retention: openRetention(folder.path, this.#config, agent, mesh, this.#ending.signal),
+      retention: openRetention(folder, this.#config, agent, mesh, this.#ending.signal),
       runAs: this.#config.runAs,
       replica: () => this.#raft.replica,
       voter: () => this.#raft.voter,
@@ -443,6 +494,6 @@ function prepareExecution(folder: DataFolder, config: DaemonConfig, facts: OwnFa
   return {
     processes,
     executor: new BlamingExecutor({ ...processes, containerFolders }),
-    jobs: { jobsDir: join(folder.path, "jobs"), paths, runAs: config.runAs },
+    jobs: { jobsDir: folder.jobs, paths, runAs: config.runAs },
   };
 }

@@ -1,4 +1,5 @@
 import { JOIN_MS_MAX } from "../../scheduler/model/pool/machine.ts";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import type { InstallerEndpoint } from "../http/join-line.ts";
 
 const PAUSE_SECONDS = 10;
@@ -7,7 +8,12 @@ const PAUSE_SECONDS = 10;
  * The script that lets a new machine join. cloud-init runs it only once, so it retries for as long as the pool waits.
  * Providers append options of `join` to its last line.
  */
-export function firstBootScript({ url, pin }: InstallerEndpoint, token: string, name: string): string {
+export function firstBootScript(
+  { url, pin }: InstallerEndpoint,
+  token: string,
+  name: string,
+  scratch?: string,
+): string {
   return `#!/bin/sh
 install_gpumesh() {
   tries=${JOIN_MS_MAX / 1_000 / PAUSE_SECONDS}
@@ -19,6 +25,6 @@ install_gpumesh() {
     sleep ${PAUSE_SECONDS}
   done
 }
-install_gpumesh join ${token} --name ${name}
+install_gpumesh join ${token} --name ${name}${scratch === undefined ? "" : ` --scratch ${shellWord(scratch)}`}
 `;
 }

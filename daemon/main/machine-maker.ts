@@ -24,10 +24,10 @@ export function machineMaker(
       providers ??= load();
       return (await providers).find(...asked);
     },
-    invite(name, token) {
+    invite(name, token, scratch) {
       const joinToken = tokenOf(token);
       const place = installer();
-      const userData = place === null ? "" : firstBootScript(place, joinToken, name);
+      const userData = place === null ? "" : firstBootScript(place, joinToken, name, scratch);
       return { joinToken, userData };
     },
   };

@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { status } from "@grpc/grpc-js";
 import type { Logger } from "../../runtime/logger.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
 import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
@@ -7,6 +8,7 @@ import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogR
 import type { Agent } from "../agent/agent.ts";
 import type { GpuResets } from "../agent/gpus/gpu-resets.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
+import { holderReportCalls } from "../api/data/holder-reports.ts";
 import type { Retention } from "../disk-space/retention.ts";
 import { serveProbe } from "../agent/network/remote-prober.ts";
 import { serveShell } from "../agent/remote-shell/shell-service.ts";
@@ -14,9 +16,9 @@ import type { ExecSessions } from "../agent/tunnel/exec-sessions.ts";
 import { serveTunnel } from "../agent/tunnel/tunnel-service.ts";
 import { Turns } from "../../runtime/turns.ts";
 import { apiService } from "../api/api-service.ts";
-import { callErrorOf } from "../mesh/call-error.ts";
+import { CallError, callErrorOf } from "../mesh/call-error.ts";
 import { forwardedUser } from "../api/middleware/forward.ts";
-import { callingDaemon, daemonsOnly, notADaemon } from "../api/middleware/guard.ts";
+import { callingDaemon, daemonsOnly, guard, notADaemon } from "../api/middleware/guard.ts";
 import { joinHandler } from "../api/nodes/join-service.ts";
 import { certificatesService } from "../api/nodes/renew-service.ts";
 import { userCertificates } from "../api/users/user-certificates.ts";
@@ -30,37 +32,35 @@ import { peerIdentity, SERVER_OPTIONS } from "../mesh/tls/channels.ts";
 import { serveRelay } from "../mesh/relay.ts";
 import { answerPings } from "../mesh/witness/witness.ts";
 import type { Witness } from "../mesh/witness/witness.ts";
+import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { nodeCertificateService } from "../node/certificate-service.ts";
 import { heldLog } from "../node/held-logs.ts";
 import type { OwnCertificate } from "../node/own-certificate.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
-import { accountOfCaller, isConfinedCaller } from "../api/middleware/roles.ts";
+import { accountOfCaller, isConfinedCaller, workspaceOfCaller } from "../api/middleware/roles.ts";
 import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import { audited } from "../api/middleware/audited.ts";
 import { contentCalls, contentPeerCalls } from "../node/artifact-services/content-service.ts";
-import type { BlobStore } from "../artifacts/chunks/blob-store.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 import type { FolderServer } from "../volumes/sftp/folder-server.ts";
 import type { HttpService } from "../http/http-service.ts";
-import type { LegacyCheckpoints } from "../checkpoints/legacy/legacy-checkpoints.ts";
 import type { Replica } from "./replica.ts";
 import { holderCalls } from "../node/artifact-services/result-calls.ts";
 import { checkpointPeerCalls } from "../node/artifact-services/checkpoint-calls.ts";
-import type { Checkpoints } from "../checkpoints/checkpoints.ts";
-import type { Transfers } from "../artifacts/streams/transfers.ts";
 
-export interface ServersOptions {
+/** These read or write the scratch disk. While it is not mounted, a missing file must not count as lost. */
+const NEEDS_SCRATCH =
+  /^(?:Put|Keep|Grant|Copy|Fetch|Append|HasContent|ReadContent|(?:Read|List)(?:Kept|Held(?!Audit)))/;
+
+export interface ServersOptions extends NodeStorage {
+  readonly scratchProblem: string | null;
   readonly self: string;
   readonly context: ApiContext;
   readonly http: HttpService;
   readonly agent: Agent;
   readonly commands: ExecSessions;
   readonly gpuResets: GpuResets;
-  readonly blobStore: BlobStore;
-  readonly steps: LegacyCheckpoints;
-  readonly transfers: Transfers;
-  readonly checkpoints: Checkpoints;
   readonly folders: FolderServer;
   readonly jobFiles: JobFilesService;
   readonly retention: Retention;
@@ -95,6 +95,10 @@ export function createServers(options: ServersOptions): {
   const heldLogs = (request: ReadHeldLogRequest, signal: AbortSignal): AsyncIterable<HeldLogChunk> =>
     heldLog(options, request, signal);
   const leaderCalls = (): LeaderCalls | null => options.replica()?.calls ?? null;
+  const needScratch = (_: unknown, name: string): void => {
+    if (options.scratchProblem !== null && NEEDS_SCRATCH.test(name))
+      throw new CallError(status.UNAVAILABLE, `node ${self}: ${options.scratchProblem}`);
+  };
   const api = apiService({
     ...context,
     leaderCalls,
@@ -102,16 +106,20 @@ export function createServers(options: ServersOptions): {
     heldLogs,
     trust: () => options.certificate.trust,
     localCalls: {
-      ...contentCalls(options, context.peers, (call) => ({
-        confined: isConfinedCaller(context.directory, call),
-        account: accountOfCaller(context.directory, call),
-      })),
+      ...guard(
+        contentCalls(options, context.peers, (call) => ({
+          confined: isConfinedCaller(context.directory, call),
+          account: accountOfCaller(context.directory, call),
+          workspace: workspaceOfCaller(context.directory, call),
+        })),
+        needScratch,
+      ),
       ...auditCalls({ ...context, self, trail: options.trail }),
     },
     self,
   });
   mutual.addService(loadApi().Api.service, audited(options.trail, api, context.now));
-  mutual.addService(mesh.Peer.service, daemonsOnly(peerService(options)));
+  mutual.addService(mesh.Peer.service, daemonsOnly(guard(peerService(options), needScratch)));
   const raft = raftService({
     peerNumber: (call) => context.directory.byName(daemonName(call) ?? "")?.number ?? null,
     isMember: (number) => options.replica()?.isMember(number) ?? false,
@@ -180,6 +188,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ListHeldFiles: (call) => options.jobFiles.list(call),
     ReadHeldFile: (call) => options.jobFiles.read(call),
     ...holderCalls(options),
+    ...holderReportCalls(context),
     ClearJobs: (call, callback) => {
       return void options.retention.clear(call.request).then(
         (reply) => callback(null, reply),

@@ -8,6 +8,14 @@ const RETRY_EVERY_MS = 250;
 
 type Send<Reply> = (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void;
 
+/** How a part of this daemon reaches the others. */
+export interface MeshAccess {
+  readonly self: string;
+  readonly peers: Pick<Peers, "connection">;
+  /** Null while this daemon knows none. */
+  readonly leaderName: () => string | null;
+}
+
 /** This daemon knows no leader, or not its address. The call was not sent. */
 export class NoLeader extends Error {
   constructor() {

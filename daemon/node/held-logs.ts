@@ -4,6 +4,8 @@ import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogR
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import { readHeldLog } from "../agent/output/held-log.ts";
+import { LogIsGone } from "../api/jobs/read-log.ts";
+import { LogCopies } from "../artifacts/logs/log-copies.ts";
 import { CallError } from "../mesh/call-error.ts";
 import { FileSystemHangs } from "../guarded-fs/file-child.ts";
 import type { BlobStore } from "../artifacts/chunks/blob-store.ts";
@@ -11,12 +13,13 @@ import type { BlobStore } from "../artifacts/chunks/blob-store.ts";
 interface LogSources {
   readonly agent: Agent;
   readonly blobStore: BlobStore;
+  readonly logCopies: LogCopies;
   readonly retention: { isGone(part: string, path: string): boolean };
 }
 
 /** Reads a log from this node's disk: that of a part which ran here, or a copy from another node. */
 export async function* heldLog(
-  { agent, retention, blobStore }: LogSources,
+  { agent, retention, blobStore, logCopies }: LogSources,
   request: ReadHeldLogRequest,
   signal: AbortSignal,
 ): AsyncGenerator<HeldLogChunk, void> {
@@ -25,7 +28,10 @@ export async function* heldLog(
   const { command = "", copyOf = "", fileName = "" } = request;
   const part = copyOf === "" ? agent.part(job, attempt) : undefined;
   const copy =
-    copyOf === "" ? null : blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
+    copyOf === ""
+      ? null
+      : (blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName) ??
+        logCopies.log(copyOf, `${job}.${attempt}/${fileName}`));
   const current = () => part?.log(command) ?? copy;
   const log = current();
   if (log === null) {
@@ -58,5 +64,5 @@ export async function* heldLog(
 
 function outputIsGone(where: string): CallError {
   const why = "its node removed it to free the disk (gpumeshd init --help: --keep-output, --output-share)";
-  return new CallError(status.FAILED_PRECONDITION, `the output of ${where} is gone: ${why}`);
+  return new LogIsGone(status.FAILED_PRECONDITION, `the output of ${where} is gone: ${why}`);
 }

@@ -28,7 +28,7 @@ export function jobPaths(
   const name = `gm-${meshId.slice(1, 5)}`;
   // Ray makes all nodes use the head's TMPDIR (_init_temp in its node.py), so this path starts the same on each node.
   const place = [findTmpfs() ?? tmpdir(), name] as const;
-  const short = shortPathTo(folder.path, ...place);
+  const short = shortPathTo(folder.scratch, ...place);
   const shortBin = join(short, basename(folder.bin));
   // Open MPI tells all nodes the head's path of the remote shell, which may be that of another daemon on this machine.
   const bins = shortPaths(...place, DAEMONS_OF_MACHINE_MAX).map((path) => join(path, basename(folder.bin)));
@@ -40,7 +40,7 @@ export function jobPaths(
     ...(isWritable("/run") && { viewRoot: join("/run", `${name}-jobs`) }),
     home: homedir(),
     dataSets: folder.dataSets,
-    ...(canMount() && { dataMounts: join(folder.path, "data-mounts") }),
+    ...(canMount() && { dataMounts: join(folder.scratch, "data-mounts") }),
     topologyFile,
     // Read for each attempt, because the pool's set-up task may write the file.
     get ncclConf() {

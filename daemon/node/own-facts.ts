@@ -17,7 +17,7 @@ import type { GpuSample } from "../hardware/nvidia-smi-parser/samples.ts";
 import { InventoryWatch } from "../hardware/inventory-watch.ts";
 import { interfaceOfAddress } from "../hardware/interfaces.ts";
 import { readInventory } from "../hardware/inventory.ts";
-import { hasNvidiaGpu, checkMachineHealth, readDisk } from "../hardware/machine-health.ts";
+import { checkMachineHealth, hasNvidiaGpu, readWorstDisk } from "../hardware/machine-health.ts";
 import { KernelLog } from "../hardware/kernel-log.ts";
 import { readLinks } from "../hardware/nvidia-smi.ts";
 import { resetGpus } from "../hardware/reset-gpus.ts";
@@ -36,8 +36,9 @@ const HEALTH_INTERVAL_MS = 30_000;
 
 export interface OwnFactsOptions {
   readonly config: DaemonConfig;
-  /** The folder in which jobs run. */
   readonly dataDir: string;
+  /** The folder in which jobs run, if that is another. */
+  readonly scratch?: { readonly path: string; readonly problem: string | null };
   /** See `MachineReadings`. */
   readonly folderProblem: () => string | null;
   readonly log: Logger;
@@ -239,8 +240,8 @@ export class OwnFacts {
 
   /** Checks the machine as a whole for faults. */
   async #checkHealth(): Promise<void> {
-    const { dataDir, log } = this.#options;
-    const disk = await readDisk(dataDir);
+    const { dataDir, scratch, log } = this.#options;
+    const disk = await readWorstDisk([dataDir, scratch?.path ?? dataDir]);
     const flaps = await this.#checkRdma();
     const { state, gpus, problems } = this.#gpus;
     // If GPUs were known before, each of them is reported as unhealthy instead.
@@ -249,6 +250,7 @@ export class OwnFacts {
       disk,
       diskFilledBy: this.#diskFilledBy,
       folderProblem: this.#options.folderProblem(),
+      scratchProblem: scratch?.problem ?? null,
       hanging: files.hanging(),
       gpuProblem: isBlind ? problems.join("; ") : null,
       lacksDriver: state === "absent" && (await hasNvidiaGpu()),

@@ -39,6 +39,8 @@ export interface DaemonConfig {
   readonly outputShare?: number;
   /** The bandwidth of bulk transfers in MB/s, in each direction; absent for no limit. */
   readonly transferLimit?: number;
+  /** Jobs and artifacts are below this folder; absent for the data folder. */
+  readonly scratch?: string;
   /** For how long all other files of ended jobs stay; absent for ever. */
   readonly keepJobFilesMs?: number;
   /** The HTTPS port, from which new machines get the installer; absent if there is none. */
@@ -99,6 +101,7 @@ const configSchema = z.object({
   outputShare: z.number().min(0).max(100).exactOptional(),
   keepJobFilesMs: z.int().min(1).exactOptional(),
   httpPort: z.int().min(1).max(65_535).exactOptional(),
+  scratch: z.string().startsWith("/", "give an absolute path").exactOptional(),
   httpCert: z.string().exactOptional(),
   httpKey: z.string().exactOptional(),
   machines: z.string().exactOptional(),
@@ -155,6 +158,10 @@ const bootstrapSchema = z.object({
   token: z.object({ id: z.string(), secretHash: z.string(), expiresAt: z.number() }),
 });
 
+/** The folder of jobs and artifacts at the daemon's last start, and where its disk belongs. */
+const scratchSchema = z.object({ path: z.string(), mount: z.string(), isUsable: z.boolean() });
+type ScratchState = z.infer<typeof scratchSchema>;
+
 const welcomedSchema = z.object({ bootId: z.string() });
 
 /** A machine's request to join a mesh. If the answer is lost, a repeat with the same id gives the same node. */
@@ -189,6 +196,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   transferLimit: "--transfer-limit",
   outputShare: "--output-share",
   keepJobFilesMs: "--keep-job-files",
+  scratch: "--scratch",
   httpPort: "--http-port",
   httpCert: "--http-cert",
   httpKey: "--http-key",
@@ -229,20 +237,28 @@ export class DataFolder {
   get executor(): string {
     return join(this.path, "executor");
   }
+  /** Holds the jobs and artifacts. An empty folder stands in for a disk that is not mounted. */
+  get scratch(): string {
+    const { path = this.path, isUsable = true } = this.readScratch() ?? {};
+    return isUsable ? path : join(this.path, "no-scratch");
+  }
+  get jobs(): string {
+    return join(this.scratch, "jobs");
+  }
   /** Uploaded code, in chunks. */
   get contents(): string {
-    return join(this.path, "contents");
+    return join(this.scratch, "contents");
   }
   /** The data sets that jobs of this node read. */
   get dataSets(): string {
-    return join(this.path, "data-sets");
+    return join(this.scratch, "data-sets");
   }
   /** The state of commands that users run on the node outside jobs. */
   get ownCommands(): string {
     return join(this.path, "own-commands");
   }
   get bin(): string {
-    return join(this.path, "bin");
+    return join(this.scratch, "bin");
   }
   get logFile(): string {
     return join(this.path, "daemon.log");
@@ -267,7 +283,7 @@ export class DataFolder {
    */
   openForJobs(): void {
     if (existsSync(this.raft)) chmodSync(this.raft, 0o700);
-    for (const folder of [this.path, join(this.path, "jobs"), this.bin]) {
+    for (const folder of [this.path, this.scratch, this.jobs, this.bin]) {
       mkdirSync(folder, { recursive: true });
       chmodSync(folder, 0o711);
     }
@@ -330,6 +346,15 @@ export class DataFolder {
 
   writeWelcomedBoot(bootId: string): void {
     this.#writeNow("welcomed.json", { bootId });
+  }
+
+  /** Null if they were always in this folder. */
+  readScratch(): ScratchState | null {
+    return this.#read("scratch.json", scratchSchema);
+  }
+
+  writeScratch(state: ScratchState): void {
+    this.#writeNow("scratch.json", state);
   }
 
   #writeNow(name: string, document: unknown): void {

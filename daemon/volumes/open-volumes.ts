@@ -9,13 +9,17 @@ import { Volumes } from "./volumes.ts";
 const program = fileURLToPath(new URL("../main.js", import.meta.url));
 
 /** What mounts the volumes of this node's jobs. Its programs are apart from those of the jobs, and end after them. */
-export function openVolumes(dataFolder: string, cgroupBaseName: string, log: Logger): Volumes {
-  const own = join(dataFolder, "volume-files");
+export function openVolumes(
+  { path: dataFolder, scratch }: { readonly path: string; readonly scratch: string },
+  cgroupBaseName: string,
+  log: Logger,
+): Volumes {
+  const own = join(scratch, "volume-files");
   mkdirSync(own, { recursive: true, mode: 0o700 });
   const name = `${cgroupBaseName}/volumes`;
   return new Volumes({
     executor: new ProcessExecutor({ stateDir: join(own, "executor"), cgroupBaseName: name }),
-    roots: join(dataFolder, "volumes"),
+    roots: join(scratch, "volumes"),
     folder: join(own, "parts"),
     privateFolder: join(findTmpfs() ?? own, name, "private"),
     otherNodes: [process.execPath, program, "mount-folder", "--data", dataFolder],

@@ -572,10 +572,15 @@ interface Job__Output {
    * Absent unless the job is paused. Its state stays `running`, or `terminating` while it copies its outputs.
    */
   'pause'?: (JobPause__Output | null);
+  /**
+   * Why results on a spot or autoscaled node have no copy.
+   */
+  'filesAtRisk'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
+  '_filesAtRisk'?: "filesAtRisk";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -1265,6 +1270,10 @@ interface PoolPlan {
    * Azure: use SR-IOV for Ethernet.
    */
   'acceleratedNetworking'?: (boolean);
+  /**
+   * The folder on each VM for jobs and artifacts.
+   */
+  'scratch'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1284,6 +1293,7 @@ interface PoolPlan {
   '_securityType'?: "securityType";
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
+  '_scratch'?: "scratch";
 }
 interface PoolPlan__Output {
   /**
@@ -1341,6 +1351,10 @@ interface PoolPlan__Output {
    * Azure: use SR-IOV for Ethernet.
    */
   'acceleratedNetworking'?: (boolean);
+  /**
+   * The folder on each VM for jobs and artifacts.
+   */
+  'scratch'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1360,6 +1374,7 @@ interface PoolPlan__Output {
   '_securityType'?: "securityType";
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
+  '_scratch'?: "scratch";
 }
 /**
  * With this a script may call the HTTPS port.
@@ -1865,14 +1880,15 @@ interface ArtifactAtRisk__Output {
    */
   'title': (string);
   /**
-   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: all have left the mesh.
+   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: no member has it.
+   * `stuck`: it keeps a pool from deleting a machine, because no other node takes it.
    */
   'state': (string);
   'holders': (string)[];
 }
 interface Storage__Output {
   /**
-   * Each copy counts. The size of logs and results is not known, and those with a single copy are left out.
+   * Each copy counts. Logs have no size here, and results that were never copied are left out.
    */
   'kinds': (StorageUse__Output)[];
   /**

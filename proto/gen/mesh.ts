@@ -2,6 +2,8 @@ import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AcquaintanceClient as _gpumesh_v1_AcquaintanceClient, AcquaintanceDefinition as _gpumesh_v1_AcquaintanceDefinition } from './gpumesh/v1/Acquaintance.ts';
+import type { AppendLogsReply as _gpumesh_v1_AppendLogsReply, AppendLogsReply__Output as _gpumesh_v1_AppendLogsReply__Output } from './gpumesh/v1/AppendLogsReply.ts';
+import type { AppendLogsRequest as _gpumesh_v1_AppendLogsRequest, AppendLogsRequest__Output as _gpumesh_v1_AppendLogsRequest__Output } from './gpumesh/v1/AppendLogsRequest.ts';
 import type { ArrayMember as _gpumesh_v1_ArrayMember, ArrayMember__Output as _gpumesh_v1_ArrayMember__Output } from './gpumesh/v1/ArrayMember.ts';
 import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Attempt__Output } from './gpumesh/v1/Attempt.ts';
 import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from './gpumesh/v1/AttemptNetwork.ts';
@@ -28,6 +30,8 @@ import type { ConfirmDeadRequest as _gpumesh_v1_ConfirmDeadRequest, ConfirmDeadR
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
 import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from './gpumesh/v1/ControlOwnJobRequest.ts';
+import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from './gpumesh/v1/CopyLogsReply.ts';
+import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from './gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
 import type { CreateSweepRequest as _gpumesh_v1_CreateSweepRequest, CreateSweepRequest__Output as _gpumesh_v1_CreateSweepRequest__Output } from './gpumesh/v1/CreateSweepRequest.ts';
 import type { Directory as _gpumesh_v1_Directory, Directory__Output as _gpumesh_v1_Directory__Output } from './gpumesh/v1/Directory.ts';
@@ -38,6 +42,7 @@ import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Ou
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
 import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from './gpumesh/v1/EarlyStopping.ts';
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
+import type { ExpectedArtifact as _gpumesh_v1_ExpectedArtifact, ExpectedArtifact__Output as _gpumesh_v1_ExpectedArtifact__Output } from './gpumesh/v1/ExpectedArtifact.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from './gpumesh/v1/Fault.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
@@ -102,6 +107,8 @@ import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from './gpumesh/v1/LeftoversRequest.ts';
 import type { ListAuditReply as _gpumesh_v1_ListAuditReply, ListAuditReply__Output as _gpumesh_v1_ListAuditReply__Output } from './gpumesh/v1/ListAuditReply.ts';
 import type { ListAuditRequest as _gpumesh_v1_ListAuditRequest, ListAuditRequest__Output as _gpumesh_v1_ListAuditRequest__Output } from './gpumesh/v1/ListAuditRequest.ts';
+import type { ListExpectedReply as _gpumesh_v1_ListExpectedReply, ListExpectedReply__Output as _gpumesh_v1_ListExpectedReply__Output } from './gpumesh/v1/ListExpectedReply.ts';
+import type { ListExpectedRequest as _gpumesh_v1_ListExpectedRequest, ListExpectedRequest__Output as _gpumesh_v1_ListExpectedRequest__Output } from './gpumesh/v1/ListExpectedRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from './gpumesh/v1/ListJobFilesRequest.ts';
 import type { ListJobsReply as _gpumesh_v1_ListJobsReply, ListJobsReply__Output as _gpumesh_v1_ListJobsReply__Output } from './gpumesh/v1/ListJobsReply.ts';
 import type { ListJobsRequest as _gpumesh_v1_ListJobsRequest, ListJobsRequest__Output as _gpumesh_v1_ListJobsRequest__Output } from './gpumesh/v1/ListJobsRequest.ts';
@@ -117,6 +124,7 @@ import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesR
 import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from './gpumesh/v1/LogChunk.ts';
 import type { LogInReply as _gpumesh_v1_LogInReply, LogInReply__Output as _gpumesh_v1_LogInReply__Output } from './gpumesh/v1/LogInReply.ts';
 import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as _gpumesh_v1_LogInRequest__Output } from './gpumesh/v1/LogInRequest.ts';
+import type { LogRange as _gpumesh_v1_LogRange, LogRange__Output as _gpumesh_v1_LogRange__Output } from './gpumesh/v1/LogRange.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
@@ -132,6 +140,8 @@ import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpume
 import type { PeerClient as _gpumesh_v1_PeerClient, PeerDefinition as _gpumesh_v1_PeerDefinition } from './gpumesh/v1/Peer.ts';
 import type { PeopleOfMesh as _gpumesh_v1_PeopleOfMesh, PeopleOfMesh__Output as _gpumesh_v1_PeopleOfMesh__Output } from './gpumesh/v1/PeopleOfMesh.ts';
 import type { PersonOfMesh as _gpumesh_v1_PersonOfMesh, PersonOfMesh__Output as _gpumesh_v1_PersonOfMesh__Output } from './gpumesh/v1/PersonOfMesh.ts';
+import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from './gpumesh/v1/PlaceArtifactReply.ts';
+import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from './gpumesh/v1/PlaceArtifactRequest.ts';
 import type { PoolOrder as _gpumesh_v1_PoolOrder, PoolOrder__Output as _gpumesh_v1_PoolOrder__Output } from './gpumesh/v1/PoolOrder.ts';
 import type { PrepareOrder as _gpumesh_v1_PrepareOrder, PrepareOrder__Output as _gpumesh_v1_PrepareOrder__Output } from './gpumesh/v1/PrepareOrder.ts';
 import type { ProbeCall as _gpumesh_v1_ProbeCall, ProbeCall__Output as _gpumesh_v1_ProbeCall__Output } from './gpumesh/v1/ProbeCall.ts';
@@ -169,6 +179,8 @@ import type { Renewal as _gpumesh_v1_Renewal, Renewal__Output as _gpumesh_v1_Ren
 import type { RenewalAccepted as _gpumesh_v1_RenewalAccepted, RenewalAccepted__Output as _gpumesh_v1_RenewalAccepted__Output } from './gpumesh/v1/RenewalAccepted.ts';
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from './gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from './gpumesh/v1/ReportCheckpointRequest.ts';
+import type { ReportHoldingsReply as _gpumesh_v1_ReportHoldingsReply, ReportHoldingsReply__Output as _gpumesh_v1_ReportHoldingsReply__Output } from './gpumesh/v1/ReportHoldingsReply.ts';
+import type { ReportHoldingsRequest as _gpumesh_v1_ReportHoldingsRequest, ReportHoldingsRequest__Output as _gpumesh_v1_ReportHoldingsRequest__Output } from './gpumesh/v1/ReportHoldingsRequest.ts';
 import type { ReportSettled as _gpumesh_v1_ReportSettled, ReportSettled__Output as _gpumesh_v1_ReportSettled__Output } from './gpumesh/v1/ReportSettled.ts';
 import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from './gpumesh/v1/Reservation.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
@@ -239,6 +251,8 @@ export interface ProtoGrpcType {
   gpumesh: {
     v1: {
       Acquaintance: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_AcquaintanceClient> & { service: _gpumesh_v1_AcquaintanceDefinition }
+      AppendLogsReply: MessageTypeDefinition<_gpumesh_v1_AppendLogsReply, _gpumesh_v1_AppendLogsReply__Output>
+      AppendLogsRequest: MessageTypeDefinition<_gpumesh_v1_AppendLogsRequest, _gpumesh_v1_AppendLogsRequest__Output>
       ArrayMember: MessageTypeDefinition<_gpumesh_v1_ArrayMember, _gpumesh_v1_ArrayMember__Output>
       Attempt: MessageTypeDefinition<_gpumesh_v1_Attempt, _gpumesh_v1_Attempt__Output>
       AttemptNetwork: MessageTypeDefinition<_gpumesh_v1_AttemptNetwork, _gpumesh_v1_AttemptNetwork__Output>
@@ -268,6 +282,8 @@ export interface ProtoGrpcType {
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
       ControlOwnJobRequest: MessageTypeDefinition<_gpumesh_v1_ControlOwnJobRequest, _gpumesh_v1_ControlOwnJobRequest__Output>
+      CopyLogsReply: MessageTypeDefinition<_gpumesh_v1_CopyLogsReply, _gpumesh_v1_CopyLogsReply__Output>
+      CopyLogsRequest: MessageTypeDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsRequest__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
       CreateSweepRequest: MessageTypeDefinition<_gpumesh_v1_CreateSweepRequest, _gpumesh_v1_CreateSweepRequest__Output>
       Directory: MessageTypeDefinition<_gpumesh_v1_Directory, _gpumesh_v1_Directory__Output>
@@ -278,6 +294,7 @@ export interface ProtoGrpcType {
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
       EarlyStopping: MessageTypeDefinition<_gpumesh_v1_EarlyStopping, _gpumesh_v1_EarlyStopping__Output>
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
+      ExpectedArtifact: MessageTypeDefinition<_gpumesh_v1_ExpectedArtifact, _gpumesh_v1_ExpectedArtifact__Output>
       Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
       Fault: MessageTypeDefinition<_gpumesh_v1_Fault, _gpumesh_v1_Fault__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>
@@ -342,6 +359,8 @@ export interface ProtoGrpcType {
       LeftoversRequest: MessageTypeDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_LeftoversRequest__Output>
       ListAuditReply: MessageTypeDefinition<_gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditReply__Output>
       ListAuditRequest: MessageTypeDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditRequest__Output>
+      ListExpectedReply: MessageTypeDefinition<_gpumesh_v1_ListExpectedReply, _gpumesh_v1_ListExpectedReply__Output>
+      ListExpectedRequest: MessageTypeDefinition<_gpumesh_v1_ListExpectedRequest, _gpumesh_v1_ListExpectedRequest__Output>
       ListJobFilesRequest: MessageTypeDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_ListJobFilesRequest__Output>
       ListJobsReply: MessageTypeDefinition<_gpumesh_v1_ListJobsReply, _gpumesh_v1_ListJobsReply__Output>
       ListJobsRequest: MessageTypeDefinition<_gpumesh_v1_ListJobsRequest, _gpumesh_v1_ListJobsRequest__Output>
@@ -357,6 +376,7 @@ export interface ProtoGrpcType {
       LogChunk: MessageTypeDefinition<_gpumesh_v1_LogChunk, _gpumesh_v1_LogChunk__Output>
       LogInReply: MessageTypeDefinition<_gpumesh_v1_LogInReply, _gpumesh_v1_LogInReply__Output>
       LogInRequest: MessageTypeDefinition<_gpumesh_v1_LogInRequest, _gpumesh_v1_LogInRequest__Output>
+      LogRange: MessageTypeDefinition<_gpumesh_v1_LogRange, _gpumesh_v1_LogRange__Output>
       LogStream: EnumTypeDefinition
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
@@ -376,6 +396,8 @@ export interface ProtoGrpcType {
       Peer: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_PeerClient> & { service: _gpumesh_v1_PeerDefinition }
       PeopleOfMesh: MessageTypeDefinition<_gpumesh_v1_PeopleOfMesh, _gpumesh_v1_PeopleOfMesh__Output>
       PersonOfMesh: MessageTypeDefinition<_gpumesh_v1_PersonOfMesh, _gpumesh_v1_PersonOfMesh__Output>
+      PlaceArtifactReply: MessageTypeDefinition<_gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactReply__Output>
+      PlaceArtifactRequest: MessageTypeDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactRequest__Output>
       PoolOrder: MessageTypeDefinition<_gpumesh_v1_PoolOrder, _gpumesh_v1_PoolOrder__Output>
       PrepareOrder: MessageTypeDefinition<_gpumesh_v1_PrepareOrder, _gpumesh_v1_PrepareOrder__Output>
       ProbeCall: MessageTypeDefinition<_gpumesh_v1_ProbeCall, _gpumesh_v1_ProbeCall__Output>
@@ -420,6 +442,8 @@ export interface ProtoGrpcType {
       RenewalAccepted: MessageTypeDefinition<_gpumesh_v1_RenewalAccepted, _gpumesh_v1_RenewalAccepted__Output>
       ReportCheckpointReply: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointReply__Output>
       ReportCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointRequest__Output>
+      ReportHoldingsReply: MessageTypeDefinition<_gpumesh_v1_ReportHoldingsReply, _gpumesh_v1_ReportHoldingsReply__Output>
+      ReportHoldingsRequest: MessageTypeDefinition<_gpumesh_v1_ReportHoldingsRequest, _gpumesh_v1_ReportHoldingsRequest__Output>
       ReportSettled: MessageTypeDefinition<_gpumesh_v1_ReportSettled, _gpumesh_v1_ReportSettled__Output>
       Reservation: MessageTypeDefinition<_gpumesh_v1_Reservation, _gpumesh_v1_Reservation__Output>
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>

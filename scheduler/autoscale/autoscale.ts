@@ -171,7 +171,7 @@ function idleExpiry(
     : { reason: `it was ordered for job ${job}, which could not start there`, failed: true };
 }
 
-/** Results wait for a limited time. The last copy of anything else stays until it is moved. */
+/** A machine stays until its last copies have moved. Before format 4, only results move, and for a limited time. */
 function mustEvacuate(
   { committed: view }: PlanView,
   { name, pool, evacuatingSince }: Machine,
@@ -181,7 +181,8 @@ function mustEvacuate(
   const { files, nodes, cloud } = view;
   if (cloud.plans.get(pool)?.leaving?.atOnce === true || nodes.get(name)?.state.kind !== "ready")
     return false;
-  if (now - (evacuatingSince ?? now) < EVACUATION_MS_MAX && files.atRisk.has(name)) return true;
+  const mayWait = formatOf(view) >= 4 || now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
+  if (mayWait && files.atRisk.has(name)) return true;
   // Machines that go together must not count on each other.
   const isSafe = (artifact: Artifact): boolean => {
     const holders = holdersOf(view, artifact);

@@ -1,12 +1,12 @@
 import type { Finding } from "../model/node/finding.ts";
-import { catalogue, holdersOf, namedMembers, type Artifact } from "../state/artifacts/catalogue.ts";
-import { canHold } from "../state/artifacts/placement.ts";
-import { sourcesOf } from "../state/artifacts/plan.ts";
+import { EVACUATION_MS_MAX } from "../model/pool/machine.ts";
+import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
+import { canHold, isServing } from "../state/artifacts/placement.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
 
 const AT_RISK_MAX = 100;
-const STATES = ["lost", "unavailable", "degraded"] as const;
+const STATES = ["lost", "unavailable", "stuck", "degraded"] as const;
 
 interface Use {
   name: string;
@@ -27,6 +27,8 @@ export interface StorageReport {
   readonly nodes: Use[];
   readonly atRisk: AtRisk[];
   readonly atRiskCount: number;
+  /** The same by state. */
+  readonly counts: Readonly<Record<string, number>>;
 }
 
 export function reportStorage(view: StateView, visibility: Visibility, now: number): StorageReport {
@@ -37,8 +39,8 @@ export function reportStorage(view: StateView, visibility: Visibility, now: numb
     .toArray().length;
   const atRisk: AtRisk[] = [];
   for (const artifact of catalogue(view, now).values()) {
-    const { kind, title, workspace, bytes, copies } = artifact;
-    if (copies === 1 || !visibility.showsWorkspace(workspace)) continue;
+    const { kind, title, workspace, bytes } = artifact;
+    if (!(kind === "logs" ? visibility.showsAll : visibility.showsWorkspace(workspace))) continue;
     const holders = holdersOf(view, artifact).map((node) => visibility.maskNode(node));
     for (const node of holders)
       for (const [uses, name] of [
@@ -49,7 +51,7 @@ export function reportStorage(view: StateView, visibility: Visibility, now: numb
         const use = uses.get(name) ?? { name, copies: 0, bytes: 0 };
         uses.set(name, { name, copies: use.copies + 1, bytes: use.bytes + bytes });
       }
-    const state = stateOf(view, artifact, members);
+    const state = stateOf(view, artifact, members, now);
     if (state !== null) atRisk.push({ title, state, holders });
   }
   const sorted = (uses: ReadonlyMap<string, Use>): Use[] =>
@@ -60,15 +62,26 @@ export function reportStorage(view: StateView, visibility: Visibility, now: numb
     nodes: sorted(nodes),
     atRisk: STATES.flatMap((state) => atRisk.filter((one) => one.state === state)).slice(0, AT_RISK_MAX),
     atRiskCount: atRisk.length,
+    counts: Object.fromEntries(
+      STATES.map((state) => [state, atRisk.filter((one) => one.state === state).length]),
+    ),
   };
 }
 
-function stateOf(view: StateView, artifact: Artifact, members: number): (typeof STATES)[number] | null {
-  if (namedMembers(view, artifact).length === 0) return "lost";
+function stateOf(
+  view: StateView,
+  artifact: Artifact,
+  members: number,
+  now: number,
+): (typeof STATES)[number] | null {
+  const { encoding } = artifact;
   const holders = holdersOf(view, artifact);
-  // Retention has deleted these results.
-  if (artifact.kind === "results" && holders.length === 0) return null;
-  if (sourcesOf(view, artifact).length === 0) return "unavailable";
+  const waitsSince = holders.map((node) => view.cloud.machines.get(node)?.evacuatingSince ?? now);
+  if (holders.length === 0) return "lost";
+  if (!holders.some((node) => isServing(view.nodes.get(node)))) return "unavailable";
+  if (waitsSince.every((since) => now - since > EVACUATION_MS_MAX)) return "stuck";
+  if (encoding.kind === "folders" && (encoding.part.notCopied ?? encoding.part.atRisk === "eager"))
+    return "degraded";
   const safe = holders.filter((node) => canHold(view, node)).length;
   return safe < Math.min(artifact.copies, members) ? "degraded" : null;
 }
@@ -85,6 +98,12 @@ const FINDINGS = {
     is: "only on nodes that do not answer",
     why: "jobs that need it wait",
     cure: "start those nodes",
+  },
+  stuck: {
+    grade: "error",
+    is: "not moved off an idle machine",
+    why: "its pool does not delete that machine",
+    cure: "free disk space on a node that stays, or fetch the files and run gpumesh job remove",
   },
   degraded: {
     grade: "note",
@@ -103,4 +122,13 @@ export function storageFindings({ atRisk }: Pick<StorageReport, "atRisk">): read
     const what = `${is}: ${first.title}${others.length === 0 ? "" : ", and more"}`;
     return [{ grade, what, why, cure: `${cure}; for the list: gpumesh mesh storage` }];
   });
+}
+
+const LOST_NAMED_MAX = 20;
+
+/** The titles of the most important ones. */
+export function nameLosses(lost: readonly Artifact[]): string[] {
+  const titles = lost.toSorted((a, b) => b.copies - a.copies).map(({ title }) => title);
+  const rest = titles.splice(LOST_NAMED_MAX);
+  return rest.length === 0 ? titles : [...titles, `${rest.length} more`];
 }

@@ -140,6 +140,7 @@ const stopped = z.object({
   kind: z.literal("stopped"),
   exits,
   noRankBegan: z.literal(true).exactOptional(),
+  noResults: z.literal(true).exactOptional(),
 });
 
 const survey = z

@@ -88,6 +88,8 @@ export function afterFailedResume(
 export function withChange(job: JobRecord, change: CheckpointChange): JobRecord | null {
   const { state, steps = [] } = job;
   if ("endedAt" in state) return null;
+  if (change.kind === "adopted")
+    return isNewest(job, change.step) ? { ...job, steps: withCheckpoint(job, change.step) } : null;
   if (change.kind === "replicated") {
     const held = ({ parts, ...step }: CheckpointRecord): CheckpointRecord => ({
       ...step,
@@ -100,6 +102,14 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   // The last one stays, so that the job fails instead of beginning from scratch.
   const isDropped = change.kind === "damaged" && intact.some(isProgress);
   return { ...job, checkpointProblem: change.problem, ...(isDropped && { steps: intact }) };
+}
+
+/** Whether it was taken after all checkpoints of the job. The times of one attempt are by one clock. */
+export function isNewest(
+  { steps = [] }: Pick<JobRecord, "steps">,
+  { attempt, at }: CheckpointRecord,
+): boolean {
+  return steps.every((known) => (attempt - known.attempt || at - known.at) > 0);
 }
 
 function withVerdict(

@@ -82,7 +82,12 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     outcome,
   };
-  noteResultsAtRisk(state, job, past);
+  noteResultsAtRisk(
+    state,
+    job,
+    past,
+    next.attempt.parts.every(({ progress }) => "noResults" in progress),
+  );
   const items = tallyItems(state, job, next.attempt, past);
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);

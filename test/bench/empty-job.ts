@@ -8,10 +8,10 @@ import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 
-const RELEASE = "0.2.0";
+const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
 const JOBS_PER_ROUND = 30;
-const GOAL = 0.8;
+const GOAL = 1.1;
 
 /**
  * The CPU time of a job that runs `true`, in this checkout and in a release. Each has a mesh of three voters and one

@@ -15,8 +15,6 @@ import { say, sleep } from "./time.ts";
 /** The exit code of rank.sh with the trait `bug`. */
 const BUG_EXIT_CODE = 7;
 const THINK_SECONDS_MAX = 20;
-/** Longer than the fault "full disk" lasts. */
-const FULL_DISK_SECONDS_MAX = 30;
 const BALLAST_BYTES = 100_000;
 
 /** The users of the mesh. A user waits for a job before the next, so a slow machine gets less work. */
@@ -122,9 +120,7 @@ export class Workload {
     // Some setups find their result in the cache, and others do not.
     const files = { name, requirements: String(random.below(3)), ballast: randomBytes(BALLAST_BYTES) };
     if (has("data")) await this.#putData(mesh, name, files);
-    const options = has("code")
-      ? { code: await onceDiskHasSpace(() => mesh.putContent(() => packFiles(files))) }
-      : {};
+    const options = has("code") ? { code: await mesh.putContent(() => packFiles(files)) } : {};
     return mesh.submit(JSON.stringify({ name, ...job }), options);
   }
 
@@ -133,21 +129,8 @@ export class Workload {
     mkdirSync(folder, { recursive: true });
     for (const [path, content] of Object.entries(files)) writeFileSync(join(folder, path), content);
     const tree = Object.keys(files).map((path) => ({ type: "file" as const, path }));
-    await mesh.setDataSet(name, await onceDiskHasSpace(() => mesh.putTree(folder, tree)));
+    await mesh.setDataSet(name, await mesh.putTree(folder, tree));
   }
-}
-
-/** A node with a full disk rightly refuses an upload. */
-async function onceDiskHasSpace<T>(upload: () => Promise<T>): Promise<T> {
-  for (let waited = 0; ; waited++)
-    try {
-      return await upload();
-    } catch (error) {
-      if (waited === FULL_DISK_SECONDS_MAX || !/the disk (of this node )?is full/.test(errorMessage(error)))
-        throw error;
-      say(`an upload is repeated: ${errorMessage(error)}`);
-      await sleep(1);
-    }
 }
 
 type Files = Readonly<Record<string, string | Buffer>>;

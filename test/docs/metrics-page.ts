@@ -21,7 +21,10 @@ export function renderMetricsPage(): string {
 function sampleMetrics(): readonly Metric[] {
   const cluster = new TestCluster();
   const submit = (request: string) =>
-    cluster.submit({ shape: { kind: "share", gpus: 1, slots: 1 } }, request);
+    cluster.submit(
+      { shape: { kind: "share", gpus: 1, slots: 1 }, code: { id: "0".repeat(64), bytes: 1, nodes: ["one"] } },
+      request,
+    );
   cluster.register("one", { gpus: 1 });
   const ended = submit("ended");
   cluster.run(ended, "one");

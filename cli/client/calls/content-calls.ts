@@ -64,6 +64,7 @@ export function contentCalls(connection: Connection): ContentCalls {
     onProgress?: (progress: PutProgress) => void,
   ): Promise<T> => {
     const retrying = new Retrying(connection, connection.signalWith(undefined));
+    const full = new Set<string>();
     for (let furthest = 0; ;) {
       const { address } = connection;
       let bytes = 0;
@@ -73,6 +74,12 @@ export function contentCalls(connection: Connection): ContentCalls {
           onProgress?.(progress);
         });
       } catch (error) {
+        if (error instanceof ApiError && error.code === "RESOURCE_EXHAUSTED") {
+          connection.moveOnFrom(address);
+          if (full.has(address)) throw error;
+          full.add(address);
+          continue;
+        }
         if (!(error instanceof BrokenCall)) throw error;
         if (bytes > furthest) retrying.succeeded();
         else await retrying.after(address, error);

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { DeletePoolReply__Output } from "../../../proto/gen/gpumesh/v1/DeletePoolReply.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { ListPoolsReply__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
 import type { ListProvidersReply__Output } from "../../../proto/gen/gpumesh/v1/ListProvidersReply.ts";
@@ -27,8 +28,15 @@ export interface PoolCalls {
   createPool(pool: string, plan: PoolPlan, options?: { readonly requestId?: string }): Promise<void>;
   /** What is absent stays as it is. */
   changePool(pool: string, change: PoolPlan, options?: { readonly requestId?: string }): Promise<void>;
-  /** With `now`, jobs that run there are queued again; else they may finish. */
-  deletePool(pool: string, options?: { readonly now?: boolean; readonly requestId?: string }): Promise<void>;
+  /** With `now`, jobs that run there are queued again; else they may finish. `onLost` hears of each last copy that goes. */
+  deletePool(
+    pool: string,
+    options?: {
+      readonly onLost?: (title: string) => void;
+      readonly now?: boolean;
+      readonly requestId?: string;
+    },
+  ): Promise<void>;
   /** What the mesh would do now for a pool whose machines it makes: for the queue, or if this job were in it too. */
   planPool(
     pool: string,
@@ -73,9 +81,12 @@ export function poolCalls(connection: Connection): PoolCalls {
       const request = { requestId, pool, change };
       await connection.unary((api, call, done) => api.changePool(request, call, done));
     },
-    async deletePool(pool, { now = false, requestId = randomUUID() } = {}) {
+    async deletePool(pool, { now = false, onLost, requestId = randomUUID() } = {}) {
       const request = { requestId, pool, atOnce: now };
-      await connection.unary((api, call, done) => api.deletePool(request, call, done));
+      const { lost } = await connection.unary<DeletePoolReply__Output>((api, call, done) =>
+        api.deletePool(request, call, done),
+      );
+      for (const title of lost) onLost?.(title);
     },
     planPool: (pool, job) =>
       connection.unary<PlanPoolReply__Output>((api, call, done) =>

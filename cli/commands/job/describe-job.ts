@@ -28,7 +28,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
       ? []
       : [["removed", `${instant(job.removedAtMs)} by ${job.removedBy}, with its files`] as const]),
     ...factRows(checkpointFacts(job, Date.now())),
-    ...factRows({ lost: job.lostFiles ?? "" }),
+    ...factRows({ lost: job.lostFiles ?? "", "at risk": job.filesAtRisk ?? "" }),
     ...describeEvictions(job),
     ["workspace", `${job.workspace}/${job.experiment}`],
     ["submitted", `${instant(job.submittedAtMs)} by ${job.submittedBy}`],

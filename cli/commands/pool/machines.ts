@@ -7,6 +7,7 @@ import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from
 import { CliError, EXIT } from "../../exit-code.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
+import { visible } from "../../output/visible.ts";
 import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { addVmFlags, describeVm, parseVmFlags, type VmFlags } from "./vm-flags.ts";
@@ -88,7 +89,10 @@ export function addMachineCommands(group: Command, bind: Bind): void {
   );
   bind<{ readonly now?: boolean }>(remove, async (cli, options, [pool = ""]) =>
     withMesh(cli, options, async (mesh) => {
-      await mesh.deletePool(pool, { now: options.now === true });
+      await mesh.deletePool(pool, {
+        now: options.now === true,
+        onLost: (title) => note(cli, `Lost with its machines: ${visible(title)}.`),
+      });
       await present(cli, options, { name: pool }, () => "");
       note(
         cli,

@@ -6,6 +6,7 @@ const LABELS = [
   ["image", "image"],
   ["imagePlan", "image plan"],
   ["diskGib", "disk (GiB)"],
+  ["scratch", "scratch folder"],
   ["securityType", "security type"],
   ["scaleSet", "scale set"],
   ["acceleratedNetworking", "accelerated networking"],
@@ -19,6 +20,7 @@ export function addVmFlags(command: Command): Command {
   return command
     .option("--image <name>", "the VM image, as the provider names it (default: the provider's)")
     .option("--disk <GiB>", "the size of the boot disk (default: the provider's)")
+    .option("--scratch <dir>", "folder on the VM's large disk for jobs, checkpoints and data sets")
     .option("--image-plan <plan>", "Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms")
     .option("--security-type <type>", "Azure: Standard or TrustedLaunch (default: Standard)")
     .option("--scale-set <name>", "Azure: create the VMs in this flexible scale set, which InfiniBand needs")

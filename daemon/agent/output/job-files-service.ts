@@ -8,7 +8,7 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import { send } from "../../../runtime/streams.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { Agent } from "../agent.ts";
-import type { AssignedEntry } from "../ledger.ts";
+import { attemptKey, type AssignedEntry } from "../ledger.ts";
 import { listJobFiles, readJobFile, writtenFolders, type JobPlaces } from "./job-files.ts";
 
 /** Gives another daemon the files that an attempt has written on this node. */
@@ -36,6 +36,16 @@ export class JobFilesService {
     return written && existsSync(written.dir) ? written : null;
   }
 
+  /** Whether the attempt's folder may still change. */
+  isOpen(job: number, attempt: number): boolean {
+    return this.#agent.parts().some(({ name }) => name === attemptKey(jobId(job), attempt));
+  }
+
+  /** An attempt that was refused has had no folder. */
+  #isWiped(entry: AssignedEntry): boolean {
+    return entry.exits.length > 0 && this.written(entry.job, entry.attempt.number) === null;
+  }
+
   async *#list(request: ListJobFilesRequest__Output): AsyncGenerator<JobFiles, void> {
     yield* listJobFiles(this.#places, this.#entry(request));
   }
@@ -46,7 +56,8 @@ export class JobFilesService {
 
   #entry({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): AssignedEntry {
     const part = this.#agent.part(jobId(job), attempt);
-    if (part === undefined) throw new Error(`this node has nothing of attempt ${attempt} of job ${job}`);
+    if (part === undefined || (part.entry.kind === "stopped" && this.#isWiped(part.entry)))
+      throw new Error(`this node has nothing of attempt ${attempt} of job ${job}`);
     return part.entry;
   }
 }

@@ -18,6 +18,7 @@ import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
+import { hasNoResults } from "./hooks/results.ts";
 import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
@@ -315,6 +316,7 @@ export class PartRunner implements GpuHolder {
         kind: "stopped",
         exits,
         ...(noRankBegan && { noRankBegan }),
+        ...((await hasNoResults(this.#context, this.#entry)) && { noResults: true }),
         ...(reading && { reading }),
       });
       this.#move(stoppedReport(this.#entry));

@@ -39,9 +39,16 @@ export function statusesOf(
 export function stoppedReport({
   exits,
   noRankBegan,
+  noResults,
   reading,
 }: AssignedEntry): Extract<PartReport, { readonly kind: "stopped" }> {
-  return { kind: "stopped", exits, ...(noRankBegan && { noRankBegan }), ...(reading && { reading }) };
+  return {
+    kind: "stopped",
+    exits,
+    ...(noRankBegan && { noRankBegan }),
+    ...(noResults && { noResults }),
+    ...(reading && { reading }),
+  };
 }
 
 /** By name, what attempts do that take long to start here, or that have done nothing for long, and the metrics of trials. */

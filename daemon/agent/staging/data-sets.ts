@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
-import { chown, mkdir, readdir, rename, stat, utimes } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { chown, mkdir, rename, utimes } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
-import type { Logger } from "../../../runtime/logger.ts";
-import { every } from "../../../runtime/periodic.ts";
+import { ifExists } from "../../../runtime/if-exists.ts";
 import { PRIVATE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { CACHE_MS, type Cache } from "../../artifacts/collector.ts";
+import { readLastUses } from "../../artifacts/last-uses.ts";
 import type { WantedData } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import { runAs } from "../../executor/run-as.ts";
@@ -15,9 +16,6 @@ import { fetchAndUse, isDiskFull, type Transfers } from "../../artifacts/streams
 import { untar } from "../../artifacts/untar.ts";
 import { publishFolder } from "../../artifacts/publish-folder.ts";
 
-const CLEAN_EVERY_MS = 3_600_000;
-const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
-
 /** The files are read-only, so a job cannot change by mistake what others read too. */
 const UNPACK = `umask 022; tar -x --no-same-owner --no-same-permissions -f - && chmod -R a-w,a+rX .`;
 
@@ -27,7 +25,9 @@ interface Coming {
 }
 
 /** The data sets and environments that jobs of this node read. Each version is unpacked once, for all of them. */
-export class DataSets {
+export class DataSets implements Cache {
+  readonly unusedMsMax = CACHE_MS;
+  readonly isDerived = true;
   readonly #folder: string;
   readonly #contents: BlobStore;
   readonly #transfers: Transfers;
@@ -76,36 +76,23 @@ export class DataSets {
     return end.finally(() => this.#coming.delete(content.id));
   }
 
-  /** Removes from time to time what no job has used for a week, until the signal aborts. */
-  cleanUntil(signal: AbortSignal, log: Logger): void {
-    every(CLEAN_EVERY_MS, () => this.clean((ids) => this.#contents.usedByJobs(ids)), {
-      signal,
-      onError: (error) => log(`old data sets were not removed: ${String(error)}`, "warn"),
-    });
+  async lastUses(): Promise<ReadonlyMap<string, number>> {
+    const uses = await readLastUses(this.#folder);
+    uses.delete(PRIVATE_FOLDER_NAME);
+    for (const [name, at] of await readLastUses(join(this.#folder, PRIVATE_FOLDER_NAME)))
+      uses.set(name, Math.max(at, uses.get(name) ?? 0));
+    return new Map([...uses].filter(([name]) => !this.#coming.has(name.split(".", 1)[0] ?? "")));
   }
 
-  /** @param usedOf says which of these versions belong to a job that has not ended */
-  async clean(
-    usedOf: (ids: readonly string[]) => Promise<readonly string[]>,
-    now = Date.now(),
-  ): Promise<void> {
-    const old: string[] = [];
-    for (const folder of [this.#folder, join(this.#folder, PRIVATE_FOLDER_NAME)])
-      for (const name of await readdir(folder).catch(() => [])) {
-        const [id = ""] = name.split(".", 1);
-        const found = name === PRIVATE_FOLDER_NAME ? null : await stat(join(folder, name)).catch(() => null);
-        if (found !== null && found.mtimeMs < now - UNUSED_MS_MAX && !this.#coming.has(id))
-          old.push(join(folder, name));
+  async remove(names: readonly string[]): Promise<void> {
+    for (const below of ["", PRIVATE_FOLDER_NAME])
+      for (const name of names) {
+        const path = join(this.#folder, below, name);
+        const removed = `${path}.${Date.now()}`;
+        // No job may find it half removed.
+        await ifExists(rename(path, removed));
+        await removeFolder(removed);
       }
-    if (old.length === 0) return;
-    const used = new Set(
-      await usedOf(old.map((path) => basename(path)).filter((name) => !name.includes("."))),
-    );
-    for (const path of old.filter((one) => !used.has(basename(one)))) {
-      // No job may find it half removed.
-      await rename(path, `${path}.${now}`);
-      await removeFolder(`${path}.${now}`);
-    }
   }
 
   async #makeParents(place: string): Promise<void> {

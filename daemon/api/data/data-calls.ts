@@ -22,6 +22,7 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
 import { located } from "../../../scheduler/state/artifacts/holders.ts";
+import { authorizeUploads } from "./authorize-upload.ts";
 
 /** Voters of an older format do not know the command, and nodes would start jobs without their data. */
 const DATA_FORMAT = 2;
@@ -55,6 +56,7 @@ export async function setDataSet(
       "some nodes run an older gpumesh, which reads no trees: upgrade them first",
     );
   const workspace = chooseWorkspace(view, request, by);
+  await authorizeUploads(context, by, [code]);
   if (workspace !== undefined) needFormat(context, "keep a data set for one workspace", 3);
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && format >= TREE_FORMAT && { fileBytes };

@@ -99,6 +99,7 @@ export function endedLogs(neighbours: Neighbours): LogSource["endedLogs"] {
     await relayOwnOrCopy(neighbours, job, { attempt, node }, call, {
       own: (peer) => peer.readHeldLog(request),
       copy: (peer) => peer.readHeldLog({ ...request, copyOf: node, fileName }),
+      isLog: true,
     });
     call.end();
   };
@@ -116,6 +117,7 @@ async function relayOwnOrCopy<Request, Reply>(
   ask: NoInfer<
     Readonly<Record<"own" | "copy", (peer: PeerClient) => ClientReadableStream<Reply>>> & {
       readonly extra?: Partial<Reply>;
+      readonly isLog?: true;
     }
   >,
 ): Promise<{ readonly hasMessages: boolean; readonly loss: string }> {
@@ -123,15 +125,18 @@ async function relayOwnOrCopy<Request, Reply>(
   async function* sources(): AsyncGenerator<Source<Reply>, void> {
     yield sourceAt(neighbours.peers, node, ask.own);
     const job = toJobId(Number(id));
-    const { parts = [] } = (await locateFiles(neighbours, job))?.copied ?? {};
+    const locations = await locateFiles(neighbours, job);
+    const { parts = [] } = locations?.copied ?? {};
     const copied = parts.find((part) => part.node === node && part.attempt === attempt);
     const spec = parseJobSpec(specJson ?? "");
     const isKept = spec.kind === "value" && (spec.value.outputs?.keep ?? 1) > 1;
     const part: ResultPart = copied ?? { job, attempt, node: nodeId(node), holders: [] };
     loss = describeLostFiles(part);
     const holders = isKept ? resultSources(neighbours.directory, part) : part.holders;
-    for (const name of new Set([...holders, part.lost?.logsOn ?? node]))
-      if (name !== node) yield sourceAt(neighbours.peers, name, ask.copy);
+    const logs = (ask.isLog && locations?.logs?.[node]) ?? [];
+    // The node itself comes last. It has a copy only if its disk was wiped.
+    const names = new Set([...holders, ...logs, part.lost?.logsOn ?? node].filter((name) => name !== node));
+    for (const name of [...names, node]) yield sourceAt(neighbours.peers, name, ask.copy);
     if (loss !== "") throw new CallError(status.NOT_FOUND, loss);
   }
   const hasMessages = await relayFirst(sources(), call, ask.extra);

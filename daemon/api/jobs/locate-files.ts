@@ -5,8 +5,12 @@ import type {
   LocateFilesReply__Output,
 } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { jobResults } from "../../../scheduler/model/job/results.ts";
 import { checkpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { logsOnNodes, nodesWithLogs } from "../../../scheduler/state/artifacts/catalogue.ts";
+import { sourcesOf } from "../../../scheduler/state/artifacts/plan.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import { callErrorOf } from "../../mesh/call-error.ts";
@@ -16,6 +20,8 @@ const fileLocations = z.object({
   /** The newest comes last. */
   checkpoints: z.array(checkpointRecord).readonly(),
   copied: jobResults.optional(),
+  /** The holders of the logs of each node that is lost, or has lost them. A copy may lack the last seconds. */
+  logs: z.record(z.string(), z.array(z.string()).readonly()).optional(),
 });
 type FileLocations = z.infer<typeof fileLocations>;
 
@@ -44,6 +50,16 @@ export async function locateOnLeader(context: ApiContext, job: number): Promise<
   const locations: FileLocations = {
     checkpoints: (jobs.get(jobId(job))?.steps ?? []).map((step) => locatedCheckpoint(view, step)),
     copied: files.copied.get(jobId(job)),
+    logs: locateLogs(view, jobs.get(jobId(job))),
   };
   return { locationsJson: JSON.stringify(locations) };
+}
+
+function locateLogs(view: StateView, job: JobRecord | undefined): FileLocations["logs"] {
+  const origins = new Set(job && nodesWithLogs(job));
+  const entries = origins.values().map((origin) => {
+    const sources = [...logsOnNodes(view, [origin])].flatMap((logs) => sourcesOf(view, logs));
+    return [origin, sources.includes(origin) ? [origin] : sources] as const;
+  });
+  return Object.fromEntries(entries);
 }

@@ -86,11 +86,16 @@ function presentPause(view: StateView, record: JobRecord): Pick<Job, "pause"> {
 
 const LOSSES_SHOWN_MAX = 10;
 
-function presentLosses({ files, nodes }: StateView, { id }: JobRecord): Pick<Job, "lostFiles"> {
+function presentLosses(
+  { files, nodes }: StateView,
+  { id }: JobRecord,
+): Pick<Job, "lostFiles" | "filesAtRisk"> {
   const parts = files.copied.get(id)?.parts.filter(({ lost, node }) => lost && !nodes.has(node)) ?? [];
-  return parts.length === 0
-    ? {}
-    : { lostFiles: parts.slice(-LOSSES_SHOWN_MAX).map(describeLostFiles).join("\n") };
+  const single = files.copied.get(id)?.parts.find(({ notCopied }) => notCopied !== undefined);
+  return {
+    ...(parts.length > 0 && { lostFiles: parts.slice(-LOSSES_SHOWN_MAX).map(describeLostFiles).join("\n") }),
+    ...(single && { filesAtRisk: `the results on ${single.node} have no copy: ${single.notCopied}` }),
+  };
 }
 
 export function presentRemoval({

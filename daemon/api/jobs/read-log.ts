@@ -22,6 +22,9 @@ export interface LogSource {
   readonly endedLogs: (job: Job, node: string, request: ReadHeldLogRequest, call: LogCall) => Promise<void>;
 }
 
+/** The node has deleted the log, or lost it with its scratch disk. */
+export class LogIsGone extends CallError {}
+
 type LogCall = ServerWritableStream<ReadLogRequest__Output, LogChunk>;
 
 /** Streams a log to the caller from the node that has it on its disk. */
@@ -61,8 +64,13 @@ export async function readLog(source: LogSource, job: Job, call: LogCall): Promi
     follow: request.follow,
     isOver: Number(job.endedAtMs ?? 0) > 0,
   };
-  if (part.node === source.self) return copy(source.heldLogs, held, call);
-  if (attempt.outcome) return source.endedLogs(job, part.node, held, call);
+  const { node } = part;
+  const fromAnyHolder = (): Promise<void> => source.endedLogs(job, node, held, call);
+  if (node === source.self)
+    return copy(source.heldLogs, held, call).catch((error: unknown) =>
+      attempt.outcome && error instanceof LogIsGone ? fromAnyHolder() : Promise.reject(error),
+    );
+  if (attempt.outcome || (!request.follow && job.pause?.nodes?.includes(node))) return fromAnyHolder();
   const line = source.peers.connection(part.node);
   if (line === null)
     throw new CallError(status.UNAVAILABLE, `the address of node ${part.node} is not known here`);

@@ -39,6 +39,7 @@ import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { authorizeUploads } from "../data/authorize-upload.ts";
 import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
@@ -212,6 +213,7 @@ async function parse(
       needFormat(context, "give parts of slots");
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
     const map = requestedItems(context, request, spec);
+    await authorizeUploads(context, user, [code.code, map.items?.content]);
     const whole = { ...spec, ...map, ...code, ...submitterFacts(context, request, spec, user) };
     return {
       kind: "job",

@@ -23,6 +23,7 @@ import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { authorizeUploads } from "../data/authorize-upload.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 import { checkUploadsKept, sweepAttachments } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
@@ -47,6 +48,7 @@ export async function createSweep(
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
   const attached = defined({ attached: sweepAttachments(context, request, parsed, submittedBy) });
+  await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const faults = await faultsOfJobs(context, { requestId, submittedBy, ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;

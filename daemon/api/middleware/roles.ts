@@ -66,6 +66,12 @@ export function accountOfCaller(directory: Directory, call: IncomingCall): strin
   return directory.people().find(({ name }) => name === caller?.name)?.account;
 }
 
+/** The only workspace for which the caller has a role; undefined for all. */
+export function workspaceOfCaller(directory: Directory, call: IncomingCall): string | undefined {
+  const caller = callerOf(call);
+  return directory.people().find(({ name }) => name === caller?.name)?.workspace;
+}
+
 /** Null for a daemon, and for a caller without a certificate, who is refused where its name is read. */
 function callerOf(call: IncomingCall): Caller | null {
   const identity = peerIdentity(call);

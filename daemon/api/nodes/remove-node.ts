@@ -1,9 +1,11 @@
 import { status } from "@grpc/grpc-js";
+import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
 import type { RemoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
+import { isServing } from "../../../scheduler/state/artifacts/placement.ts";
 import { nextStep, type VotersAtHand } from "../../voters/next-step.ts";
 import { stageOfRemoval, whyNotRemoved } from "../../voters/removal.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
@@ -18,7 +20,6 @@ import { formatOf } from "../../../scheduler/state/format.ts";
 
 /** Voters of an older format do not know this command. */
 const REMOVES_FROM_FORMAT = 2;
-const LOST_NAMED_MAX = 20;
 
 /** Begins the removal of a node, or reports how far it has come. */
 export async function removeNode(
@@ -43,9 +44,9 @@ export async function removeNode(
       throw refused(`${id} cannot be removed before all nodes have this version of gpumesh`);
     const why = whyNotRemoved(at, known, context.now());
     if (why !== null) throw refused(why);
-    const isAway = known.state.kind !== "ready";
+    const isAway = !isServing(known);
     if (atOnce || isAway)
-      lost.push(...lastCopies(at.view, catalogue(at.view, context.now(), id).values(), id));
+      lost.push(...lastCopies(at.view, catalogue(at.view, context.now(), [id]).values(), id));
     const needed = mustMove(at.view, lost, known);
     if (!atOnce && needed.length > 0 && formatOf(at.view) >= 4)
       throw refused(
@@ -64,10 +65,7 @@ export async function removeNode(
       done || record === undefined
         ? ""
         : ((isMember ? null : whatMoves(at, record, artifacts)) ?? whatItWaitsFor(at, record, context.now())),
-    lost: lost
-      .toSorted((a, b) => b.copies - a.copies)
-      .slice(0, LOST_NAMED_MAX)
-      .map(({ title }) => title),
+    lost: nameLosses(lost),
     holdsKey: isMember || known.facts?.holdsKey === true,
   };
 }

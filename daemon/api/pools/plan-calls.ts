@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
+import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
@@ -16,6 +17,8 @@ import type { DeletePoolReply } from "../../../proto/gen/gpumesh/v1/DeletePoolRe
 import type { DeletePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/DeletePoolRequest.ts";
 import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
+import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -127,8 +130,11 @@ export async function deletePool(
   const store = await storeWithPlans(context);
   if (store.view().answerTo(requestId) !== null) return {};
   const { pool: id } = planNamed(store, pool);
+  const view = store.view();
+  const going = [...view.cloud.machines.values()].flatMap((one) => (one.pool === id ? one.name : []));
+  const lost = atOnce ? lastCopies(view, catalogue(view, context.now(), going).values(), ...going) : [];
   await resultOf(store.propose({ kind: "deletePool", at: context.now(), requestId, pool: id, atOnce }));
-  return {};
+  return { lost: nameLosses(lost) };
 }
 
 /** What the mesh makes for the pool, and why it may not. */
@@ -226,6 +232,7 @@ function mergeVmOptions(
   const vm = parse(vmOptions, withoutDefaults({ ...before.vm, ...given({ ...change }) }));
   if (Object.keys(vm).length === 0) return before.vm === undefined ? {} : { vm };
   needFormat(context, "give a pool its own image, disk or network", 3);
+  if (vm.scratch !== undefined) needFormat(context, "give a pool a scratch folder", 4);
   const record = store.view().cloud.providers.get(before.provider);
   const fault = record !== undefined && "azure" in record ? findImageFault({ ...record.azure, ...vm }) : null;
   if (fault !== null) throw invalid(fault);

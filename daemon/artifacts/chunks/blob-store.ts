@@ -1,31 +1,26 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ServiceError, status } from "@grpc/grpc-js";
-import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { status } from "@grpc/grpc-js";
 import type { Logger } from "../../../runtime/logger.ts";
-import { every } from "../../../runtime/periodic.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import type { Content } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
-import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { fetchFromAnyNode } from "../cached-copies.ts";
+import { Receipts } from "../receipts.ts";
+import { makeSecondCopy } from "../second-copy.ts";
 import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
 import { KeptResults } from "../results/kept-results.ts";
 import { fetchContent, type ContentSources } from "./fetch-content.ts";
 
-/** Nodes that are asked for a second copy before one is accepted. */
-const KEEPERS_TRIED_MAX = 8;
 /** A node of the same gang asks for a chunk that may still be on its way here. */
 const COMING_MS_MAX = 10_000;
 const LOOK_EVERY_MS = 50;
-const CLEAN_EVERY_MS = 3_600_000;
 const ASK_MS_MAX = 15_000;
 const DIGESTS_A_PIECE = 8_192;
-const UNUSED_MS_MAX = 7 * 24 * 3_600_000;
 
 export interface BlobStoreOptions {
   readonly self: string;
@@ -57,7 +52,10 @@ export class BlobStore {
   }
 
   /** Answers a sender's messages until its content is stored here and on a second node. */
-  async *take(messages: AsyncIterable<PutContentInput__Output>): AsyncGenerator<PutContentOutput, void> {
+  async *take(
+    messages: AsyncIterable<PutContentInput__Output>,
+    receipts = new Receipts(undefined),
+  ): AsyncGenerator<PutContentOutput, void> {
     const digests: Buffer[] = [];
     const asked: Buffer[] = [];
     const known = this.#store.begin();
@@ -68,16 +66,19 @@ export class BlobStore {
           digests.push(digest);
           const isNew = !known.has(nameOf(digest));
           known.add(nameOf(digest));
-          const wanted = isNew && !(await this.#store.has(digest));
+          const wanted = isNew && !(receipts.has(nameOf(digest)) && (await this.#store.has(digest)));
           if (wanted) asked.push(digest);
           yield { wanted };
         } else if (data) {
           const expected = asked.shift();
           if (expected === undefined) throw new WrongContent("a chunk came that was not asked for");
           await this.#store.put(expected, data);
+          receipts.add(nameOf(expected));
         } else if (complete === true) {
           if (asked.length > 0) throw new WrongContent(`${asked.length} chunks did not come`);
-          yield { stored: await this.#stored(digests) };
+          const stored = await this.#stored(digests);
+          receipts.add(stored.id);
+          yield { stored };
           return;
         }
       }
@@ -194,58 +195,8 @@ export class BlobStore {
     }
   }
 
-  /** Removes old contents from time to time, until the signal aborts. */
-  cleanUntil(signal: AbortSignal): void {
-    const clean = async (): Promise<void> => {
-      await this.clean((ids) => this.#usedOf(ids, this.#options.self));
-      await this.#cleanResults();
-    };
-    every(CLEAN_EVERY_MS, clean, {
-      signal,
-      onError: (error) => this.#options.log(`old folders of jobs were not removed: ${String(error)}`, "warn"),
-    });
-  }
-
-  /**
-   * Removes what no job needs and nobody has asked for in a week.
-   *
-   * @param usedOf says which of these contents belong to a job that has not ended
-   */
-  async clean(
-    usedOf: (ids: readonly string[]) => Promise<readonly string[]>,
-    now = Date.now(),
-  ): Promise<void> {
-    const old = now - UNUSED_MS_MAX;
-    await this.#store.removeStrays(old);
-    const unused = await this.#store.unusedSince(old);
-    if (unused.length === 0) return;
-    const used = new Set(await usedOf(unused));
-    await this.#store.remove(unused.filter((id) => !used.has(id)));
-  }
-
-  /** Removes the copies of what removed jobs have written on other nodes. */
-  async #cleanResults(): Promise<void> {
-    const jobIds = [...(await this.results.jobs())];
-    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
-    if (jobIds.length === 0 || leader.name() === null) return;
-    const { removed } = await leader.call<{ removed: number[] }>(ASK_MS_MAX, ({ api }, options, done) =>
-      api.settledJobs({ jobIds }, options, done),
-    );
-    await this.results.remove(new Set(removed));
-  }
-
-  /** Which of these contents belong to a job that has not ended. */
-  usedByJobs(ids: readonly string[]): Promise<readonly string[]> {
-    return this.#usedOf(ids, "");
-  }
-
-  /** @param keeper the data sets that this node keeps count too */
-  async #usedOf(ids: readonly string[], keeper: string): Promise<readonly string[]> {
-    const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
-    const used = await leader.call<{ ids: string[] }>(ASK_MS_MAX, ({ api }, options, done) =>
-      api.usedContents({ ids: [...ids], keeper }, options, done),
-    );
-    return used.ids;
+  get chunks(): ContentStore {
+    return this.#store;
   }
 
   async #stored(digests: readonly Buffer[]): Promise<StoredContent> {
@@ -255,36 +206,11 @@ export class BlobStore {
     if (bytes === null) throw new CallError(status.UNAVAILABLE, "an old chunk was removed meanwhile");
     await this.#store.flush(id);
     const request = { id, from: this.#options.self };
-    // Without a deadline: the other node gives up when nothing moves.
-    return { id, bytes, nodes: await this.replicate(id, (peer, done) => peer.keepContent(request, done)) };
-  }
-
-  /** Has a second node fetch an upload, if one can. Returns the nodes that keep it. The leader adds a missing copy later. */
-  async replicate(
-    id: string,
-    ask: (peer: PeerClient, done: (error: ServiceError | null) => void) => void,
-  ): Promise<string[]> {
-    const { self, directory, peers } = this.#options;
-    const others = directory.members().filter(({ name, address }) => name !== self && address !== "");
-    if (others.length === 0) return [self];
-    const faults: string[] = [];
-    // Starts somewhere else for each content, so that they are spread over the mesh.
-    const first = Number.parseInt(id.slice(0, 8), 16) % others.length;
-    for (let nth = 0; nth < Math.min(others.length, KEEPERS_TRIED_MAX); nth++) {
-      const name = others[(first + nth) % others.length]?.name ?? "";
-      const line = peers.connection(name);
-      if (line === null) continue;
-      const fault = await new Promise<string | null>((resolve) => {
-        ask(line.peer, (error) => resolve(error?.details ?? null));
-      });
-      if (fault === null) return [self, name];
-      faults.push(`${name}: ${fault}`);
-    }
-    this.#options.log(
-      `upload ${id} has one copy until another node can take one: ${faults.join("; ")}`,
-      "warn",
-    );
-    return [self];
+    return {
+      id,
+      bytes,
+      nodes: await makeSecondCopy(this.#options, id, (peer, done) => peer.keepContent(request, done)),
+    };
   }
 
   async #chunk(id: string, digest: Buffer, signal: AbortSignal): Promise<Buffer | null> {

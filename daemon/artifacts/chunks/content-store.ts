@@ -3,6 +3,10 @@ import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "n
 import { dirname, join } from "node:path";
 import { syncToDisk } from "../../../runtime/durable-file.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
+import type { CopyCheck } from "../audit.ts";
+import { CACHE_MS, type Cache } from "../collector.ts";
+import { readLastUses } from "../last-uses.ts";
+import { pauseAfterVerifying } from "../verify-rate.ts";
 
 export const DIGEST_BYTES = 32;
 const FLUSHED_AT_ONCE = 8;
@@ -12,7 +16,8 @@ const CHUNKS_MAX = 2_097_152;
 const SOUND_MAX = 100_000;
 
 /** Uploaded code, as chunks on this node's disk. A file appears under its final name only when it is complete. */
-export class ContentStore {
+export class ContentStore implements Cache {
+  readonly unusedMsMax = CACHE_MS;
   readonly #folder: string;
   /** The names of chunks that this process has written or checked. No crash of the machine can have come between. */
   readonly #sound = new Set<string>();
@@ -86,6 +91,7 @@ export class ContentStore {
       this.#list(id),
       ...((await this.digests(id)) ?? []).map((digest) => this.#chunk(digest)),
     ];
+    waiting.push(...new Set(waiting.map(dirname)));
     const flushNext = async (): Promise<void> => {
       for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) await syncToDisk(path);
     };
@@ -98,19 +104,24 @@ export class ContentStore {
     await ifExists(utimes(this.#list(id), now, now));
   }
 
-  /** The ids of the contents that nobody has asked for since this time (Unix ms). */
-  async unusedSince(time: number): Promise<readonly string[]> {
-    const ids = await namesIn(join(this.#folder, "lists"));
-    const unused: string[] = [];
-    for (const id of ids) {
-      const found = await ifExists(stat(join(this.#folder, "lists", id)));
-      if (found !== null && found.mtimeMs < time) unused.push(id);
-    }
-    return unused;
+  async lastUses(): Promise<ReadonlyMap<string, number>> {
+    return new Map(
+      [...(await readLastUses(join(this.#folder, "lists")))].filter(([name]) => !name.includes(".")),
+    );
   }
+
+  readonly check: CopyCheck = async (id, { verify, signal }) => {
+    const digests = await this.digests(id);
+    for (const digest of verify ? (digests ?? []) : []) {
+      this.#sound.delete(nameOf(digest));
+      await pauseAfterVerifying((await this.get(digest))?.length ?? 0, signal);
+    }
+    return digests !== null && (await this.bytes(digests)) !== null;
+  };
 
   /** Removes contents, and the chunks that no other content has. */
   async remove(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
     const gone: Buffer[] = [];
     for (const id of ids) {
       for (const digest of (await this.digests(id).catch(() => null)) ?? []) gone.push(digest);

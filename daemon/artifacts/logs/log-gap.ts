@@ -24,7 +24,7 @@ export async function gapIn(file: OpenFile, name: string): Promise<Gap | null> {
   return isOurs ? { notice: Buffer.from(`${line}\n`, "latin1"), end } : null;
 }
 
-function noticeOf(name: string, end: number): string {
+export function noticeOf(name: string, end: number): string {
   return `[gpumesh ${name}] the log limit was reached: ${end} bytes were dropped up to here\n`;
 }
 

@@ -17,7 +17,9 @@ const UNPACK = "umask 0; tar -x --ignore-zeros --no-same-owner --no-same-permiss
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
 /** The job's user cannot read the results, so another try would fail too. */
-export class UnreadableResults extends Error {}
+export class UnreadableResults extends Error {
+  override readonly name = "UnreadableResults";
+}
 
 /** Reads the job's own files in the folder as this user, and yields them as a tar archive. */
 export async function* packFolder(

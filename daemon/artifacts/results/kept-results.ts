@@ -60,7 +60,9 @@ export class KeptResults {
     try {
       await dropDraftOfEarlierBoot(draft);
       await copy({ names: missing, folder: draft, user: keeper() });
-      for (const name of missing) await publish(join(draft, name), this.#placeOf({ ...part, name }));
+      if (existsSync(this.#folderOf(part)))
+        for (const name of missing) await publish(join(draft, name), this.#placeOf({ ...part, name }));
+      else await publish(draft, this.#folderOf(part));
       await removeFolder(draft);
     } catch (error) {
       if (isDiskFull(error)) await removeFolder(draft);

@@ -19,7 +19,7 @@ const TRY_MS_MAX = 600_000;
 const TRY_EVERY_MS = 5_000;
 const FAULTS_NAMED_MAX = 3;
 /** Copies that no job has asked for leave this much of a disk free. */
-const DISK_RESERVE_BYTES = 2e9;
+export const DISK_RESERVE_BYTES = 2e9;
 
 interface Mesh {
   readonly self: string;
@@ -96,15 +96,15 @@ export async function sendPart(
   }
 }
 
-/** The free space that a node needs to take these results. Throws if they are over the limit, for which logs do not count. */
-export async function spaceNeeded(
+/** Their size without the logs. Throws if it is over the limit. */
+export async function measureResults(
   { folders, user }: Pick<MadeResults, "folders" | "user">,
   bytesMax: number,
 ): Promise<number> {
   let bytes = 0;
   for (const folder of folders.filter(({ name }) => name !== "logs"))
     for await (const files of findFiles(folder, user)) for (const { size } of files) bytes += size;
-  if (bytes <= bytesMax) return bytes + DISK_RESERVE_BYTES;
+  if (bytes <= bytesMax) return bytes;
   const sizes = `they had ${Math.ceil(bytes / 1e8) / 10} GB, and at most ${bytesMax / 1e9} GB are moved`;
   throw new CallError(
     status.OUT_OF_RANGE,

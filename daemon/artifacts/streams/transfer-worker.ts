@@ -4,7 +4,9 @@ import { createServer, type SecureContextOptions } from "node:tls";
 import { storedPath } from "../../../transfer/manifest.ts";
 import { STALL_MS_MAX, TransferStream, type Grant } from "../../../transfer/stream.ts";
 import { Throttle, type Throttles } from "../../../transfer/throttle.ts";
+import { Receipts } from "../receipts.ts";
 import { StoredTree } from "../trees/block-store.ts";
+import { checkTree } from "../trees/check-tree.ts";
 import { TreeFiles } from "../trees/tree-files.ts";
 import { unpackTree, type Unpack } from "../trees/unpack-tree.ts";
 import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
@@ -59,10 +61,11 @@ export const calls = {
   },
 
   offerUpload: async (
-    input: TreeName & GrantedTransfer & { readonly owner: string | undefined },
+    input: TreeName &
+      GrantedTransfer & { readonly owner: string | undefined; readonly receipts?: string | undefined },
     context: CallContext,
   ) => {
-    const upload = new Upload(input.store, input.name);
+    const upload = new Upload(input.store, input.name, new Receipts(input.receipts));
     await grants.offer(input, upload.service, context);
     return upload.complete(input.owner);
   },
@@ -108,6 +111,9 @@ export const calls = {
   /** Blocks its process. */
   unpack: (input: Unpack & { readonly store: string }, { onBytes }: CallContext) =>
     unpackTree(input.store, input, onBytes),
+
+  check: ({ store, name, verify }: TreeName & { readonly verify: boolean }, { signal }: CallContext) =>
+    checkTree(store, name, verify, signal),
 
   remove: async ({ store, name }: TreeName): Promise<void> => {
     const steps = new StoredTree(store, name).removeInSteps();

@@ -1,12 +1,16 @@
 import { randomBytes } from "node:crypto";
-import { readdir, stat, utimes } from "node:fs/promises";
+import { readdir, readFile, stat, utimes } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFilesRequest.ts";
+import { writeDurably } from "../../../runtime/durable-file.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { ifExists } from "../../../runtime/if-exists.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";
 import type { Grant } from "../../../transfer/stream.ts";
+import type { CopyCheck } from "../audit.ts";
+import { readLastUses } from "../last-uses.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
@@ -24,6 +28,7 @@ import type { Results } from "./serve-results.ts";
 import type { calls, Network } from "./transfer-worker.ts";
 
 const GRANT_MS_MAX = 15_000;
+const LABEL_FILE = "label.json";
 const UPLOAD_PREFIX = "upload.";
 /** The blocks of an interrupted upload wait this much longer for their sender. */
 const UPLOAD_KEPT_MS = 24 * 3_600_000;
@@ -86,7 +91,11 @@ export class Transfers {
 
   /** Lets the holder of the key upload a tree, and resolves once it is on the disk. */
   async receive(
-    sender: { readonly publicKey: Uint8Array; readonly owner: string | undefined },
+    sender: {
+      readonly publicKey: Uint8Array;
+      readonly owner: string | undefined;
+      readonly receipts?: string | undefined;
+    },
     onGrant: (grant: Grant) => void,
     signal: AbortSignal,
   ): ReturnType<typeof calls.offerUpload> {
@@ -173,15 +182,32 @@ export class Transfers {
     return root !== null && root.size > 0;
   }
 
-  /** The trees that no transfer has used since this time (Unix ms). */
-  async unusedSince(time: number): Promise<readonly string[]> {
-    const names: string[] = [];
-    for (const name of await this.trees()) {
-      const found = await stat(join(this.store, "trees", name)).catch(() => null);
-      const usedAt = (found?.mtimeMs ?? Infinity) + (name.startsWith(UPLOAD_PREFIX) ? UPLOAD_KEPT_MS : 0);
-      if (usedAt < time && !this.#inUse.values().some((tree) => tree.name === name)) names.push(name);
-    }
-    return names;
+  async hasBlock(digest: string): Promise<boolean> {
+    return (await ifExists(stat(join(this.store, "blocks", digest)))) !== null;
+  }
+
+  readonly check: CopyCheck = async (name, { verify, signal }) =>
+    (await this.hasRoot(name)) && this.#worker.call("check", { store: this.store, name, verify }, { signal });
+
+  /** Keeps a `CheckpointLabel` with a whole tree. */
+  label(id: string, json: string): Promise<void> {
+    return writeDurably(join(this.store, "trees", id, LABEL_FILE), json);
+  }
+
+  async labels(): Promise<readonly string[]> {
+    const labels = [];
+    for (const name of await this.trees())
+      if (!name.includes("."))
+        labels.push(await ifExists(readFile(join(this.store, "trees", name, LABEL_FILE), "utf8")));
+    return labels.filter((label) => label !== null);
+  }
+
+  /** As in `Cache`. */
+  async lastUses(): Promise<ReadonlyMap<string, number>> {
+    const uses = await readLastUses(join(this.store, "trees"));
+    for (const { name } of this.#inUse) uses.delete(name);
+    for (const [name, at] of uses) if (name.startsWith(UPLOAD_PREFIX)) uses.set(name, at + UPLOAD_KEPT_MS);
+    return uses;
   }
 
   async remove(names: readonly string[]): Promise<void> {

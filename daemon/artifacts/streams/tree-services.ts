@@ -3,6 +3,7 @@ import { NO_DATA } from "../../../transfer/frames.ts";
 import { digestBlock, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { STALL_MS_MAX } from "../../../transfer/stream.ts";
+import { Receipts } from "../receipts.ts";
 import { DamagedBlock, StoredTree } from "../trees/block-store.ts";
 import { shareThread } from "../../workers/worker-calls.ts";
 import type { Service } from "./grants.ts";
@@ -34,9 +35,11 @@ export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Servic
 export class Upload {
   readonly #store: string;
   readonly #tree: StoredTree;
+  readonly #receipts: Receipts;
   #manifest: readonly string[] | null = null;
 
-  constructor(store: string, name: string) {
+  constructor(store: string, name: string, receipts = new Receipts(undefined)) {
+    this.#receipts = receipts;
     this.#store = store;
     this.#tree = new StoredTree(store, name);
   }
@@ -51,10 +54,15 @@ export class Upload {
     const tree = this.#tree.create();
     // The id of a tree is no secret, and its root block would give away the digests of all its other blocks.
     if (verb === "has")
-      return !new StoredTree(this.#store, digest).has(digest) && tree.adopt(digest) ? Buffer.of(1) : NO_DATA;
+      return this.#receipts.has(digest) &&
+        !new StoredTree(this.#store, digest).has(digest) &&
+        tree.adopt(digest)
+        ? Buffer.of(1)
+        : NO_DATA;
     if (digestBlock(data) !== digest)
       throw new Interrupted(`block ${digest.slice(0, 12)} arrived with a wrong hash`);
     await tree.receive(data, digest);
+    this.#receipts.add(digest);
     return NO_DATA;
   };
 
@@ -77,6 +85,7 @@ export class Upload {
       await shareThread();
       if (!tree.has(digest)) throw new DamagedBlock(`block ${digest.slice(0, 12)} was not uploaded`);
     }
+    this.#receipts.add(id);
     return { id, bytes };
   }
 }

@@ -164,8 +164,7 @@ export class StoredTree {
 
   /** A new path, if the disk has space. */
   #draft(bytes: number): string {
-    const { bavail, blocks, bsize } = fs.statfsSync(this.#folder);
-    if (bavail * bsize - bytes < Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20))
+    if (!hasSpace(fs.statfsSync(this.#folder), bytes))
       throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
     return `${this.#folder}/${DRAFT}${randomUUID()}`;
   }
@@ -182,6 +181,11 @@ export class StoredTree {
     if (!/^[0-9a-f]{64}$/.test(digest)) throw new Error(`${JSON.stringify(digest)} is not a digest`);
     return `${this.#folder}/${digest}`;
   }
+}
+
+/** Whether copies may take so many more bytes of this disk. */
+export function hasSpace({ bavail, blocks, bsize }: fs.StatsFs, bytes: number): boolean {
+  return bavail * bsize - bytes >= Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20);
 }
 
 function hasBytes(path: string): boolean {

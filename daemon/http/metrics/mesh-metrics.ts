@@ -1,3 +1,4 @@
+import { reportStorage, type StorageReport } from "../../../scheduler/explain/storage.ts";
 import { isOffered } from "../../../scheduler/model/node/inventory.ts";
 import { activeAttempt, isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
@@ -33,6 +34,7 @@ export function meshMetrics(
     ...jobMetrics(view, isShown),
     ...holderMetrics(view, sources, isShown),
     ...queueMetrics(view, sources.now(), isShown),
+    ...storageMetrics(reportStorage(view, visibility, sources.now())),
     ...raftMetrics(view, consensus),
   ];
 }
@@ -141,6 +143,21 @@ function queueMetrics(view: StateView, now: number, isShown: JobFilter): readonl
       "The mean time from submission to first placement, of the jobs placed in the past hour.",
       seconds(means),
     ),
+  ];
+}
+
+function storageMetrics({ kinds, workspaces, nodes, counts }: StorageReport): readonly Metric[] {
+  const sizes = Object.entries({ kind: kinds, workspace: workspaces, node: nodes }).map(([label, uses]) =>
+    gauge(
+      `${label}_artifact_bytes`,
+      `The size of all copies of artifacts, by ${label}.`,
+      uses.map(({ name, bytes }) => one({ [label]: name }, bytes)),
+    ),
+  );
+  const atRisk = Object.entries(counts).map(([state, count]) => one({ state }, count));
+  return [
+    ...sizes,
+    gauge("artifacts_at_risk", "Artifacts that are degraded, stuck, unavailable or lost.", atRisk),
   ];
 }
 

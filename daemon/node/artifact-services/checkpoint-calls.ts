@@ -29,12 +29,13 @@ export function checkpointPeerCalls({
 > {
   return {
     GrantTransfer: unary((call) => transfers.grantBlocks(call.request.tree, peerKey(call))),
-    KeepTree: unary(async ({ request: { id, from } }, signal) => {
+    KeepTree: unary(async ({ request: { id, from, labelJson } }, signal) => {
       await transfers.fetch({ id, from }, { signal }).catch(async (error: unknown) => {
         // After any other failure the blocks stay for the next try.
         if (isDiskFull(error)) await checkpoints.release([id]).catch(() => undefined);
         throw error;
       });
+      if (labelJson !== "") await transfers.label(id, labelJson);
       return {};
     }),
     ReleaseTree: unary(({ request }) => checkpoints.release([request.id]).then(() => ({}))),

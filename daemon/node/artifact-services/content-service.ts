@@ -4,18 +4,20 @@ import type { LookForFolderRequest } from "../../../proto/gen/gpumesh/v1/LookFor
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
+import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
+import { makeSecondCopy } from "../../artifacts/second-copy.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { userOfJob } from "../../executor/run-as.ts";
 import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { WrongContent, type BlobStore } from "../../artifacts/chunks/blob-store.ts";
+import { WrongContent } from "../../artifacts/chunks/blob-store.ts";
 import { digestsIn } from "../../artifacts/chunks/content-store.ts";
+import type { NodeStorage } from "./open-storage.ts";
 import { resultCalls, type ResultCall } from "./result-calls.ts";
 import { mayEnter } from "../../executor/may-enter.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
-import type { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
-import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
+import { isDiskFull } from "../../artifacts/streams/transfers.ts";
 
 /** A node that takes longer counts as one without the folder. */
 const LOOK_MS_MAX = 5_000;
@@ -24,29 +26,31 @@ const NODES_ASKED_MAX = 64;
 
 /** The users' calls about uploaded code. Any daemon carries them out. */
 export function contentCalls(
-  {
-    blobStore,
-    transfers,
-    self,
-  }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly self: string },
+  { blobStore, transfers, receiptsRoot, mesh }: NodeStorage,
   peers: Peers,
-  confinementOf: (call: Parameters<ApiHandlers["FindFolder"]>[0]) => {
+  confinementOf: (call: Parameters<ApiHandlers["FindFolder" | "PutTree" | "PutContent"]>[0]) => {
     readonly confined: boolean;
     readonly account: string | undefined;
+    /** The only one for which the caller has a role. */
+    readonly workspace: string | undefined;
   },
 ): Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder"> {
   return {
     PutTree: (call) => {
       answer(call, async () => {
         const owner = call.request.isPrivate ? peerIdentity(call)?.name : undefined;
-        const sender = { publicKey: peerKey(call), owner };
+        const sender = {
+          publicKey: peerKey(call),
+          owner,
+          receipts: receiptsFolder(receiptsRoot, confinementOf(call).workspace),
+        };
         const { id, bytes } = await transfers.receive(
           sender,
           (grant) => call.write({ grant }),
           abortedBy(call),
         );
-        const nodes = await blobStore.replicate(id, (peer, done) =>
-          peer.keepTree({ id, from: [self] }, done),
+        const nodes = await makeSecondCopy(mesh, id, (peer, done) =>
+          peer.keepTree({ id, from: [mesh.self] }, done),
         );
         call.write({ stored: { id, bytes, nodes } });
         call.end();
@@ -54,7 +58,8 @@ export function contentCalls(
     },
     PutContent: (call) => {
       answer(call, async () => {
-        for await (const message of blobStore.take(call.iterator({ destroyOnReturn: false })))
+        const receipts = new Receipts(receiptsFolder(receiptsRoot, confinementOf(call).workspace));
+        for await (const message of blobStore.take(call.iterator({ destroyOnReturn: false }), receipts))
           call.write(message);
         call.end();
       });
@@ -78,15 +83,18 @@ export function contentCalls(
 
 /** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
 export function contentPeerCalls(
-  {
-    blobStore,
-    transfers,
-    steps,
-  }: { readonly blobStore: BlobStore; readonly transfers: Transfers; readonly steps: LegacyCheckpoints },
+  { blobStore, transfers, steps, receiptsRoot, logCopies, logShipper }: NodeStorage,
   runAs: string | undefined,
 ): Pick<
   PeerHandlers,
-  "ReadContent" | "KeepContent" | "HasContent" | "ShareStep" | "LookForFolder" | ResultCall
+  | "ReadContent"
+  | "KeepContent"
+  | "HasContent"
+  | "ShareStep"
+  | "LookForFolder"
+  | "AppendLogs"
+  | "CopyLogs"
+  | ResultCall
 > {
   return {
     ...resultCalls(blobStore.results),
@@ -109,9 +117,16 @@ export function contentPeerCalls(
         (error: unknown) => callback(faultOf(error)),
       );
     },
-    HasContent: unary(async ({ request: { id } }) => ({
-      found: (await blobStore.has(id)) || (await transfers.hasRoot(id)),
+    HasContent: unary(async ({ request: { id, workspace } }) => ({
+      found:
+        workspace === ""
+          ? (await blobStore.has(id)) || (await transfers.hasRoot(id))
+          : new Receipts(receiptsFolder(receiptsRoot, workspace)).has(id),
     })),
+    AppendLogs: unary(async ({ request }) => ({
+      sizes: await logCopies.append(request.origin, request.ranges),
+    })),
+    CopyLogs: unary(({ request }) => logShipper.copy(request.origin, request.to).then(() => ({}))),
     ShareStep: (call, callback) => callback(null, steps.answer(call.request)),
     LookForFolder: (call, callback) => {
       const { path, runAs: named, confined } = call.request;

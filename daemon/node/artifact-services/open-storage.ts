@@ -1,11 +1,14 @@
 import { join } from "node:path";
+import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
-import { cleanSetupsUntil } from "../../agent/part/code-setup/clean-setups.ts";
 import { bringCode } from "../../agent/staging/bring-code.ts";
 import { BlobStore, type BlobStoreOptions } from "../../artifacts/chunks/blob-store.ts";
 import { bringInput } from "../../agent/staging/bring-input.ts";
+import { LogCopies } from "../../artifacts/logs/log-copies.ts";
+import { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
 import { DataSets } from "../../agent/staging/data-sets.ts";
+import { DataFolder } from "../../setup/data-folder.ts";
 import { openVolumes } from "../../volumes/open-volumes.ts";
 import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
 import { Checkpoints } from "../../checkpoints/checkpoints.ts";
@@ -14,35 +17,36 @@ import { ItemBatches } from "../../agent/staging/item-batches.ts";
 
 interface StorageOptions
   extends Omit<BlobStoreOptions, "folder">, Pick<TransfersOptions, "credentials" | "transferLimit"> {
-  readonly folders: {
-    /** The whole data folder. */
-    readonly path: string;
-    readonly contents: string;
-    /** For the data sets that jobs of this node read. */
-    readonly dataSets: string;
-  };
+  readonly folders: Pick<DataFolder, "path" | "scratch" | "jobs" | "contents" | "dataSets">;
+  /** The attempts that have not stopped on this node. */
+  readonly running: () => ReadonlySet<string>;
   /** Names the control groups of this daemon. */
   readonly cgroupBaseName: string;
   /** Aborted when the daemon shuts down. */
   readonly ending: AbortSignal;
 }
 
-/** Opens this node's storage for jobs, and keeps deleting old files until the daemon shuts down. */
-export function openStorage({ folders, cgroupBaseName, ending, ...options }: StorageOptions): {
+export interface NodeStorage {
+  readonly mesh: Omit<BlobStoreOptions, "folder">;
   readonly blobStore: BlobStore;
   readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
+  readonly dataSets: DataSets;
+  readonly logCopies: LogCopies;
+  readonly logShipper: LogShipper;
+  readonly receiptsRoot: string;
   readonly storage: JobStorage;
-} {
+}
+
+/** Opens this node's storage for jobs. `maintainStorage` starts its loops. */
+export function openStorage({ folders, cgroupBaseName, ending, ...options }: StorageOptions): NodeStorage {
   const blobStore = new BlobStore({ ...options, folder: folders.contents });
-  blobStore.cleanUntil(ending);
-  cleanSetupsUntil(ending, folders.path, options.log);
+  const logCopies = new LogCopies(join(folders.scratch, "log-copies"));
   const steps = new LegacyCheckpoints({ blobStore, ...options });
-  const transfers = new Transfers({ ...options, store: join(folders.path, "block-store") });
+  const transfers = new Transfers({ ...options, store: join(folders.scratch, "block-store") });
   ending.addEventListener("abort", () => transfers.stop());
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
-  dataSets.cleanUntil(ending, options.log);
   const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree);
   const checkpoints = new Checkpoints({ ...options, isUnpacked, transfers, steps, ending });
@@ -51,6 +55,11 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     steps,
     transfers,
     checkpoints,
+    mesh: options,
+    dataSets,
+    logCopies,
+    logShipper: new LogShipper({ ...options, copies: logCopies, folders: watchLogFolders(folders.jobs) }),
+    receiptsRoot: join(folders.scratch, "receipts"),
     storage: {
       bringCode: (wanted, signal) => bringCode(blobStore, wanted, signal),
       bringInput: (wanted, signal) =>
@@ -58,7 +67,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       bringBatch: (wanted, signal) => batches.bring(wanted, signal),
       keepResults: (made) => sendResults(options, made),
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
-      volumes: openVolumes(folders.path, cgroupBaseName, options.log),
+      volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
     },
   };

@@ -13,7 +13,7 @@ import type { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { unary, storageCallError } from "../../mesh/peer-handlers.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { KeptResults, PartOfJob } from "../../artifacts/results/kept-results.ts";
-import { sendPart, spaceNeeded } from "../../artifacts/results/send-results.ts";
+import { DISK_RESERVE_BYTES, measureResults, sendPart } from "../../artifacts/results/send-results.ts";
 
 export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
 
@@ -99,12 +99,15 @@ export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, t
       }),
     CopyResults: unary(async (call) => {
       const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
+      if (node === self && jobFiles.isOpen(job, attempt))
+        throw new CallError(status.UNAVAILABLE, "the attempt is being cleaned up");
       const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
       if (to === self) return {};
       const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
-      const freeBytesMin = maxBytes === 0 ? 0 : await spaceNeeded(made, maxBytes);
+      const bytes = await measureResults(made, maxBytes || Infinity);
+      const freeBytesMin = maxBytes === 0 ? 0 : bytes + DISK_RESERVE_BYTES;
       await sendPart(context.peers.connection(to), node, { ...made, folders }, freeBytesMin);
-      return {};
+      return { bytes };
     }),
   } satisfies Partial<PeerHandlers>;
 }

@@ -1,3 +1,4 @@
+import { formatBytes } from "../../../runtime/byte-size.ts";
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
 
 /** What the set-up has found out about this machine. */
@@ -6,6 +7,8 @@ export interface MachineFacts {
   readonly kernel: string;
   /** The disk of the data folder. */
   readonly data: { readonly path: string; readonly freeMiB: number };
+  /** A local disk with several times the free space of the one that holds the jobs. */
+  readonly largerDisk?: { readonly path: string; readonly freeMiB: number; readonly ownFreeMiB: number };
   readonly nowMs: number;
   /** Whether a time service keeps the clock right; null if this machine does not say. */
   readonly isClockKept: boolean | null;
@@ -80,6 +83,15 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
       why: "jobs have no limits of memory",
       cure: "mount -t cgroup2 cgroup2 /sys/fs/cgroup",
     });
+  if (facts.largerDisk !== undefined) {
+    const { path, freeMiB, ownFreeMiB } = facts.largerDisk;
+    findings.push({
+      grade: "note",
+      what: `the disk for jobs has ${formatBytes(ownFreeMiB * 2 ** 20)} free, and ${path} has ${formatBytes(freeMiB * 2 ** 20)}`,
+      why: "a node needs space for three copies of a checkpoint",
+      cure: `set the node up with --scratch ${path}`,
+    });
+  }
   if (!facts.hasContainerEngine)
     findings.push({
       grade: "note",

@@ -39,7 +39,9 @@ export interface CheckpointRecord {
 /** Format 3. With `damaged`, no holder has all of the checkpoint from which the attempt should resume. */
 export type CheckpointChange =
   | { readonly kind: "problem" | "damaged"; readonly attempt: number; readonly problem: string }
-  | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] };
+  | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] }
+  /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. */
+  | { readonly kind: "adopted"; readonly step: CheckpointRecord };
 
 /** As a daemon reports it, and as an attempt's order has it. */
 export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
@@ -57,6 +59,10 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     .max(GANG_NODES_MAX),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
 });
+
+/** Each holder of a checkpoint keeps this beside it, for a mesh that has lost its state. */
+export const checkpointLabel = z.object({ job: z.int().min(1), step: checkpointRecord });
+export type CheckpointLabel = z.infer<typeof checkpointLabel>;
 
 /** How many nodes of the gang save a part of each step. */
 export function savingNodes({ savedBy }: Checkpoint, nodeCount: number): number {

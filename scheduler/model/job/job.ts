@@ -147,6 +147,8 @@ export type PartProgress =
       readonly exits: readonly ReportedExit[];
       /** mpirun has started no rank there; absent if that is unknown, or if the job has no mpirun. */
       readonly noRankBegan?: true;
+      /** It has written nothing but logs. From format 4 on. */
+      readonly noResults?: true;
     }
   /** The node is lost, and proven to run nothing of this attempt. */
   | { readonly kind: "lost"; readonly reason: string };

@@ -27,6 +27,7 @@ export type PartReport =
       readonly kind: "stopped";
       readonly exits: readonly ReportedExit[];
       readonly noRankBegan?: true;
+      readonly noResults?: true;
       /** From the first node of a trial that has a metric. */
       readonly reading?: MetricReading;
     };

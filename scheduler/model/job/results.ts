@@ -11,9 +11,14 @@ export interface ResultPart {
   readonly holders: readonly NodeId[];
   /**
    * Only machines that the mesh may delete are known to have the files. `keep`: the job has `outputs.keep`, so no size limit
-   * applies; from format 4 on, such results are at risk on any node until their copy is recorded.
+   * applies; from format 4 on, such results are at risk on any node until their copy is recorded. `eager`: the job has ended on
+   * a spot or autoscaled node, so they are copied at once.
    */
-  readonly atRisk?: "limited" | "keep";
+  readonly atRisk?: "limited" | "keep" | "eager";
+  /** Their size when they were copied. From format 4 on, as the next. */
+  readonly bytes?: number;
+  /** Why they were not copied when the job ended. */
+  readonly notCopied?: string;
   /** Why the files were not moved off their machine, and the node that got at least the logs. */
   readonly lost?: { readonly reason: string; readonly logsOn?: NodeId };
 }
@@ -23,8 +28,14 @@ export function resultsKey(job: number, attempt: number, node: string): string {
   return `${job}.${attempt}/${node}`;
 }
 
-/** Larger results of one part are deleted with their machine. Logs do not count. */
-export const EVACUATED_BYTES_MAX = 10e9;
+/** The reverse of `resultsKey`. */
+export function parseResultsKey(id: string): { jobId: number; attempt: number; node: string } {
+  const [, number, attempt, name = ""] = /^(\d+)\.(\d+)\/(.*)$/.exec(id) ?? [];
+  return { jobId: Number(number), attempt: Number(attempt), node: name };
+}
+
+/** Larger results of one part are not copied when their job ends. Logs do not count. */
+export const RESULT_BYTES_MAX = 10e9;
 
 /** Empty if nothing is lost. */
 export function describeLostFiles({ attempt, node, lost }: ResultPart): string {

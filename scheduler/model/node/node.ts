@@ -51,6 +51,9 @@ export interface VolumeSupport {
 /** The most faults that one machine reports at the same time. */
 export const NODE_FAULTS_MAX = 20;
 
+/** The kind of the fault of a node whose scratch disk is not mounted. Its artifacts count as out of reach. */
+export const SCRATCH_FAULT = "scratch";
+
 export interface NodeFault {
   /** Identifies the fault, so that its daemon recognises it later. */
   readonly kind: string;

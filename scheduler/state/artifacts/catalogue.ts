@@ -1,5 +1,6 @@
+import { logsKey } from "../../model/copies.ts";
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
-import type { Code, JobRecord, JobSpec } from "../../model/job/job.ts";
+import { activeAttempt, type Code, type JobRecord, type JobSpec } from "../../model/job/job.ts";
 import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 import { retainedUntil } from "../../model/job/retention.ts";
 import { hasTrialsLeft } from "../../model/job/sweep.ts";
@@ -7,23 +8,24 @@ import type { JobArray } from "../../model/job/job-array.ts";
 import { neededInputs, resultParts } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
 
-export type ArtifactKind = "code" | "environment" | "data set" | "items" | "checkpoint" | "results";
+export type ArtifactKind = "code" | "environment" | "data set" | "items" | "checkpoint" | "results" | "logs";
 
 /** Something that the nodes store, and that the mesh still needs. */
 export interface Artifact {
-  /** A digest, or `resultsKey`. */
+  /** As in `Copies`. */
   readonly id: string;
   readonly kind: ArtifactKind;
   /** For messages, such as `the code of job 12`. */
   readonly title: string;
   /** Undefined if all share it. */
   readonly workspace: string | undefined;
-  /** A job that needs it; undefined for the present version of a data set. */
+  /** A job that needs it; undefined for logs, and for the present version of a data set. */
   readonly job: JobId | undefined;
-  /** 0 for results, whose size the mesh does not know. */
+  /** 0 if the mesh does not know it. */
   readonly bytes: number;
   readonly encoding:
     | { readonly kind: "chunks" | "tree" }
+    | { readonly kind: "logs"; readonly origin: NodeId }
     | { readonly kind: "folders"; readonly part: ResultPart; readonly isInput: boolean };
   /** The holders that its owners name; see `holdersOf` for the present ones. */
   readonly named: readonly string[];
@@ -34,24 +36,31 @@ export interface Artifact {
 const COPIES = 2;
 
 /**
- * All artifacts, by id. This reads every job. Results with one copy are listed only where a leaving node or a pool's
- * machine holds them.
+ * All artifacts, by id. This reads every job. Results with one copy are listed only if they were copied, or where a leaving
+ * node or a pool's machine holds them.
  *
- * @param mayLeave counts as leaving too
+ * @param mayLeave these count as leaving too
  */
-export function catalogue(view: StateView, now: number, mayLeave?: NodeId): ReadonlyMap<string, Artifact> {
+export function catalogue(
+  view: StateView,
+  now: number,
+  mayLeave: readonly NodeId[] = [],
+): ReadonlyMap<string, Artifact> {
   return merged(function* () {
     yield* ofMesh(view);
     for (const array of view.arrays()) yield* ofArray(array);
     const leaving = new Set<string>(
       view.nodes
         .values()
-        .flatMap(({ id, leaving: is }) => (is?.holdsArtifacts === true || id === mayLeave ? [id] : [])),
+        .flatMap(({ id, leaving: is }) => (is?.holdsArtifacts === true || mayLeave.includes(id) ? [id] : [])),
     );
+    const origins = new Set<NodeId>();
     for (const job of view.jobs.values()) {
       yield* ofJob(job, now);
       yield* resultsOf(view, job, leaving);
+      for (const node of nodesWithLogs(job)) origins.add(node);
     }
+    yield* logsOnNodes(view, origins);
   });
 }
 
@@ -64,12 +73,40 @@ export function recentArtifacts(
   return merged(function* () {
     yield* ofMesh(view);
     for (const job of view.files.readers.values()) yield* ofJob(job, now);
+    yield* logsOnNodes(view, view.nodes.keys());
     for (const id of submitted) {
       const [job, array] = [view.jobs.get(id), view.array(id)];
       if (job !== undefined) yield* ofJob(job, now);
       if (array !== undefined) yield* ofArray(array);
     }
   });
+}
+
+/** The nodes of all its attempts; none once it is removed. */
+export function nodesWithLogs(job: JobRecord): readonly NodeId[] {
+  if (job.removed !== undefined) return [];
+  const past = [...(job.earlier ?? []), ...job.history].flatMap(({ nodes }) => nodes);
+  return [...past, ...(activeAttempt(job)?.parts.map(({ node }) => node) ?? [])];
+}
+
+/** The logs of those of these nodes that have announced any. */
+export function* logsOnNodes(
+  { files }: Pick<StateView, "files">,
+  origins: Iterable<NodeId>,
+): Generator<Artifact> {
+  for (const origin of origins)
+    if (files.copies.has(logsKey(origin)))
+      yield {
+        id: logsKey(origin),
+        kind: "logs",
+        title: `the logs of the jobs on ${origin}`,
+        workspace: undefined,
+        job: undefined,
+        bytes: 0,
+        encoding: { kind: "logs", origin },
+        named: [],
+        copies: COPIES,
+      };
 }
 
 /** The members that have a copy, as far as the mesh knows. */
@@ -155,14 +192,19 @@ export function* ofSpec(job: JobId, spec: Partial<JobSpec>): Generator<Artifact>
 
 function* resultsOf(view: StateView, job: JobRecord, leaving: ReadonlySet<string>): Generator<Artifact> {
   const isKept = (job.spec.outputs?.keep ?? 1) > 1;
-  if (job.removed !== undefined || (!isKept && leaving.size === 0)) return;
   const recorded = view.files.copied.get(job.id)?.parts ?? [];
+  if (job.removed !== undefined || (!isKept && leaving.size === 0 && recorded.length === 0)) return;
   for (const { number: attempt, nodes, startedAt } of [...(job.earlier ?? []), ...job.history])
     for (const node of nodes) {
       const known = recorded.find((part) => part.attempt === attempt && part.node === node);
       const part = known ?? { job: job.id, attempt, node, holders: [node] };
       // An attempt that never started has only the log of its preparation, and copies none by itself.
-      if ((isKept && startedAt !== null) || part.holders.some((holder) => leaving.has(holder)))
+      if (
+        (isKept && startedAt !== null) ||
+        part.holders.length > 1 ||
+        part.notCopied !== undefined ||
+        part.holders.some((holder) => leaving.has(holder))
+      )
         yield { ...results(view, part, false), ...(startedAt === null && { copies: 1 }) };
     }
 }
@@ -194,7 +236,7 @@ function results({ jobs }: StateView, part: ResultPart, isInput: boolean): Artif
     title: `the logs and results of job ${job} (attempt ${attempt} on ${node})`,
     workspace: spec?.workspace,
     job,
-    bytes: 0,
+    bytes: part.bytes ?? 0,
     encoding: { kind: "folders", part, isInput },
     named: holders,
     copies: Math.max(spec?.outputs?.keep ?? 1, isInput ? COPIES : 1),

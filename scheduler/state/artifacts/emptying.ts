@@ -1,4 +1,4 @@
-import type { NoteCopies } from "../../model/copies.ts";
+import { parseLogsKey, type NoteCopies } from "../../model/copies.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, type Artifact } from "./catalogue.ts";
@@ -33,7 +33,10 @@ export function nextEmptying(
     return { kind: "noteCopies", at, changes, ...(held.length <= CHANGES_MAX && { emptied: node.id }) };
   }
   const isNeeded = (id: string): boolean => {
-    const job = id.includes("/") ? view.jobs.get(jobId(Number.parseInt(id, 10))) : undefined;
+    const job = /^\d+\./.test(id) ? view.jobs.get(jobId(Number.parseInt(id, 10))) : undefined;
+    const origin = parseLogsKey(id);
+    // A member announces its logs again.
+    if (origin !== null && view.nodes.has(origin)) return true;
     return all.has(id) || (job !== undefined && job.removed === undefined);
   };
   const forget = view.files.copies

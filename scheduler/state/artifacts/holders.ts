@@ -9,7 +9,11 @@ import { nodeId } from "../../model/ids.ts";
 
 type View = Pick<StateView, "files" | "nodes">;
 
-export function noteCopies(state: State, { changes, forget = [], emptied }: NoteCopies): ApplyResult {
+export function noteCopies(
+  state: State,
+  { changes, forget = [], emptied, isAudit }: NoteCopies,
+): ApplyResult {
+  if (isAudit) state.files.audits += 1;
   for (const id of forget) state.files.removeCopies(id);
   for (const { id, node, isThere } of changes) {
     const known = state.files.copies.get(id) ?? { added: [], lacking: [] };

@@ -1,6 +1,6 @@
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
-import { isReady, type NodeRecord } from "../../model/node/node.ts";
+import { isReady, SCRATCH_FAULT, type NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 
 type View = Pick<StateView, "nodes" | "cloud">;
@@ -15,9 +15,18 @@ export function durability({ nodes, cloud }: View, name: NodeId): number {
   const isRetired = machine?.state.kind === "unwanted" || machine?.evacuatingSince !== undefined;
   if (node === undefined || node.leaving !== undefined || node.leftBehindAt !== null || isRetired)
     return DURABILITY.going;
-  if (node.state.kind !== "ready") return DURABILITY.away;
+  if (!isServing(node)) return DURABILITY.away;
   if (node.facts?.spot === true) return DURABILITY.spot;
   return machine === undefined ? DURABILITY.permanent : DURABILITY.scaled;
+}
+
+/** Whether the node's artifacts can be read now. */
+export function isServing(node: NodeRecord | undefined): boolean {
+  return node?.state.kind === "ready" && unmountedSince(node) === undefined;
+}
+
+export function unmountedSince({ facts }: NodeRecord): number | undefined {
+  return facts?.faults?.find(({ kind }) => kind === SCRATCH_FAULT)?.since;
 }
 
 export function canHold(view: View, name: NodeId): boolean {
@@ -53,8 +62,9 @@ export function replicaCandidates(
   const nodes = [...view.nodes.values()].filter(
     ({ id }) => canHold(view, id) && !holders.includes(id) && fits(id),
   );
+  const spread = job?.id ?? view.nodes.get(nodeId(holders[0] ?? "-"))?.number ?? 0;
   return nodes
-    .map((node, index) => ({ id: node.id, cost: cost(node), turn: (index + (job?.id ?? 0)) % nodes.length }))
+    .map((node, index) => ({ id: node.id, cost: cost(node), turn: (index + spread) % nodes.length }))
     .toSorted((a, b) => a.cost - b.cost || a.turn - b.turn)
     .slice(0, CANDIDATES_MAX)
     .map(({ id }) => id);

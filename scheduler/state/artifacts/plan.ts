@@ -4,7 +4,14 @@ import { stays } from "../files/results.ts";
 import { formatOf } from "../format.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
-import { canHold, durability, DURABILITY, replicaCandidates } from "./placement.ts";
+import {
+  canHold,
+  durability,
+  DURABILITY,
+  isServing,
+  replicaCandidates,
+  unmountedSince,
+} from "./placement.ts";
 import type { ResultPart } from "../../model/job/results.ts";
 
 /** A reboot should move no terabytes. So repair waits for a lost holder as long as the copy would take at this rate. */
@@ -12,8 +19,8 @@ const WAIT_BYTES_PER_MS = 10_000;
 
 export interface DueCopy {
   readonly artifact: Artifact;
-  /** `evacuation`: the machine that made these results waits to be deleted. `orphan`: it is gone already. */
-  readonly why: "repair" | "evacuation" | "orphan";
+  /** `eager`: as in `ResultPart`. `evacuation`: the machine that made these results waits to be deleted. `orphan`: it is gone. */
+  readonly why: "repair" | "eager" | "evacuation" | "orphan";
   /** Unix ms; 0 for at once. */
   readonly notBefore: number;
   /** The copies on ready nodes that stay. */
@@ -40,25 +47,28 @@ export function targetsOf(view: StateView, { artifact, why, safe }: DueCopy): re
   const floor = safe < artifact.copies ? DURABILITY.away : bestOf(view, holders);
   const isMove = why !== "repair" || artifact.copies === 1;
   const fits = (node: NodeId): boolean => (isMove ? stays(view, node) : durability(view, node) > floor);
-  return replicaCandidates(view, job, why === "repair" ? holders : [], fits);
+  return replicaCandidates(view, job, why === "repair" || why === "eager" ? holders : [], fits);
 }
 
 /** The ready nodes from which it can be copied. */
 export function sourcesOf(view: StateView, artifact: Artifact): readonly NodeId[] {
+  const { kind } = artifact.encoding;
+  // Digests prove each block, so a damaged copy is still a source of its other blocks.
   const named =
-    artifact.encoding.kind === "folders" ? holdersOf(view, artifact) : namedMembers(view, artifact);
-  return named.filter((node) => view.nodes.get(node)?.state.kind === "ready");
+    kind === "tree" || kind === "chunks" ? namedMembers(view, artifact) : holdersOf(view, artifact);
+  return named.filter((node) => isServing(view.nodes.get(node)));
 }
 
-/** The artifacts that would have no copy on a ready node that stays, if this one went now. */
+/** The artifacts that would have no copy on a ready node that stays, if these went now. */
 export function lastCopies(
   view: StateView,
   artifacts: Iterable<Artifact>,
-  node: NodeId,
+  ...going: readonly NodeId[]
 ): readonly Artifact[] {
   return [...artifacts].filter((artifact) => {
     const holders = holdersOf(view, artifact);
-    return holders.includes(node) && !holders.some((other) => other !== node && canHold(view, other));
+    const others = holders.filter((node) => !going.includes(node));
+    return others.length < holders.length && !others.some((other) => canHold(view, other));
   });
 }
 
@@ -89,12 +99,13 @@ function dueCopy(view: StateView, offer: Offer, artifact: Artifact): DueCopy | n
   return { artifact, why: "repair", notBefore: waitsUntil(view, artifact, holders), safe };
 }
 
-/** Null unless these results are at risk on a pool's machine that goes, or has gone. */
-function whyMoved({ nodes, cloud }: StateView, { node, atRisk }: ResultPart): "evacuation" | "orphan" | null {
+/** Null unless these results are at risk, and should be moved now. */
+function whyMoved({ nodes, cloud }: StateView, { node, atRisk }: ResultPart): DueCopy["why"] | null {
   const machine = cloud.machines.get(node);
   if (atRisk === undefined) return null;
   if (!nodes.has(node) || machine?.state.kind === "unwanted") return "orphan";
-  return machine?.evacuatingSince === undefined ? null : "evacuation";
+  if (machine?.evacuatingSince !== undefined) return "evacuation";
+  return atRisk === "eager" && isServing(nodes.get(node)) ? "eager" : null;
 }
 
 function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId[]): boolean {
@@ -116,7 +127,8 @@ function waitsUntil({ nodes, mesh }: StateView, { bytes }: Artifact, holders: re
     .flatMap((name) => nodes.get(name) ?? [])
     .map((node) => {
       const waitMs = Math.min(bytes / WAIT_BYTES_PER_MS, nodeTimeoutMs({}, mesh?.nodeTimeoutMs, node));
-      return node.state.kind === "lost" && !node.state.dead ? node.state.since + waitMs : 0;
+      const since = node.state.kind === "lost" && !node.state.dead ? node.state.since : unmountedSince(node);
+      return since === undefined ? 0 : since + waitMs;
     });
   return Math.max(0, ...ends);
 }

@@ -8,6 +8,8 @@ export interface FileView {
   readonly copied: ReadonlyMap<JobId, JobResults>;
   /** By the id of the artifact. */
   readonly copies: ReadonlyMap<string, Copies>;
+  /** Rises when a node has reported a lost or found copy. It is no part of the replicated state. */
+  readonly audits: number;
   /** The jobs with results at risk, by the machine that made them. No set is empty. */
   readonly atRisk: ReadonlyMap<NodeId, ReadonlySet<JobId>>;
   /** The jobs that have not ended, and have inputs or a checkpoint. */
@@ -20,6 +22,7 @@ export class FileRecords implements FileView {
   readonly copies = new Map<string, Copies>();
   readonly atRisk = new Map<NodeId, Set<JobId>>();
   readonly readers = new Map<JobId, JobRecord>();
+  audits = 0;
   readonly #onChange: (key: `${"results" | "copies"}/${string}`) => void;
 
   constructor(onChange: (key: `${"results" | "copies"}/${string}`) => void) {

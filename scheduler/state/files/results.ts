@@ -61,15 +61,23 @@ export function stays({ nodes, cloud }: Pick<PlanView, "nodes" | "cloud">, name:
   );
 }
 
-/** Records the files that an attempt, which ends now, leaves on machines of a pool, or has copied by itself. */
+/** Records the files that an attempt, which ends now, leaves on spot or autoscaled nodes, or has copied by itself. */
 export function noteResultsAtRisk(
   state: State,
   { id: job, spec, history }: JobRecord,
   past: PastAttempt,
+  hasOnlyLogs: boolean,
 ): void {
-  const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : "limited";
+  const isEager =
+    formatOf(state) >= 4 && past.outcome.kind !== "retry" && !hasOnlyLogs && state.nodes.size > 1;
+  const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : isEager ? "eager" : "limited";
   const hasUnknownCopy = atRisk === "keep" && formatOf(state) >= 4;
-  const machines = past.nodes.filter((node) => hasUnknownCopy || state.cloud.machines.has(node));
+  const machines = past.nodes.filter(
+    (node) =>
+      hasUnknownCopy ||
+      state.cloud.machines.has(node) ||
+      (isEager && state.nodes.get(node)?.facts?.spot === true),
+  );
   const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
   if (formatOf(state) < 3 || machines.length === 0 || !hasOutput) return;
   const remembered = new Set(history.map(({ number }) => number));
@@ -85,7 +93,7 @@ export function noteResultsAtRisk(
 }
 
 export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyResult {
-  const { job, attempt, node, lost } = part;
+  const { job, attempt, node, lost, bytes, notCopied } = part;
   const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
   const { parts = [] } = state.files.copied.get(job) ?? {};
   const isKnownJob =
@@ -94,8 +102,11 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
   const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
   if (known === undefined) return stale(`job ${job} has no results`);
   const holders = [...new Set([...known.holders, ...part.holders])];
-  const safe = { job, attempt, node, holders };
-  const unsafe = lost === undefined ? { ...known, holders } : { ...safe, lost };
+  const safe = { job, attempt, node, holders, ...(bytes && { bytes }), ...(notCopied && { notCopied }) };
+  const unsafe =
+    lost === undefined
+      ? { ...known, ...safe, ...(notCopied && { atRisk: "limited" as const }) }
+      : { ...safe, lost };
   const noted = holders.some((holder) => stays(state, holder)) ? safe : unsafe;
   state.files.put({ job, parts: [...parts.filter((other) => !isSame(other)), noted] });
   const copies = state.files.copies.get(resultsKey(job, attempt, node));

@@ -230,7 +230,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "leaves-with-last-copy",
     what: "a node leaves before its last copies have moved",
-    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    unitTests: "scheduler/explain/copies.test.ts",
     edits: [
       { file: "scheduler/state/artifacts/emptying.ts", find: "node).length === 0", put: "node).length >= 0" },
     ],
@@ -238,7 +238,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "name-counts-as-copy",
     what: "a new machine counts as a holder of what a removed node of its name had",
-    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    unitTests: "scheduler/explain/copies.test.ts",
     edits: [
       {
         file: "scheduler/state/artifacts/catalogue.ts",
@@ -250,15 +250,35 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "copies-only-on-spot",
     what: "two copies on spot nodes count as enough",
-    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    unitTests: "scheduler/explain/copies.test.ts",
     edits: [
       { file: "scheduler/state/artifacts/plan.ts", find: "(lacksCopy || isExposed)", put: "lacksCopy" },
     ],
   },
   {
+    bug: "wiped-copy-counts",
+    what: "a node is not asked for the copies that the catalogue counts on",
+    unitTests: "scheduler/explain/copies.test.ts",
+    edits: [{ file: "scheduler/state/artifacts/audit.ts", find: "isCounted: true", put: "isCounted: false" }],
+  },
+  {
+    bug: "repaired-copy-collected",
+    what: "a node deletes a copy that it got by repair",
+    unitTests: "scheduler/explain/copies.test.ts",
+    edits: [{ file: "scheduler/explain/data-sets.ts", find: "node === keeper", put: "node === id" }],
+  },
+  {
+    bug: "results-stay-on-spot",
+    what: "the results of an ended job stay only on its spot node",
+    unitTests: "scheduler/explain/copies.test.ts",
+    edits: [
+      { file: "scheduler/state/artifacts/plan.ts", find: 'atRisk === "eager"', put: 'atRisk === "keep"' },
+    ],
+  },
+  {
     bug: "copies-kept-for-ever",
     what: "the record of an artifact outlives all that needed it",
-    unitTests: "scheduler/state/artifacts/plan.test.ts",
+    unitTests: "scheduler/explain/copies.test.ts",
     edits: [
       { file: "scheduler/state/artifacts/emptying.ts", find: " && job.removed === undefined", put: "" },
     ],

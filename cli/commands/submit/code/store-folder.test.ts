@@ -23,7 +23,11 @@ it.each([0, 11])("counts the %i bytes of the files, and not tar's headers", asyn
     return { id: "a", bytes: 2_048, nodes: [] };
   };
   const files = [{ type: "file", path: "a", size, mode: 0o644 }] as const;
-  const stored = await storeFolder(cli, { putContent }, "/p", { files, bytes: size, warnings: new Set() });
+  const stored = await storeFolder(cli, { putContent, nodes: async () => [] }, "/p", {
+    files,
+    bytes: size,
+    warnings: new Set(),
+  });
   expect(String(stderr.read())).toContain(` ${size} bytes of ${size} bytes`);
   expect(stored).toMatchObject({ amount: `1 file, ${size} bytes`, sent: `sent ${size} bytes` });
 });

@@ -19,7 +19,7 @@ interface StoredFolder {
 /** Stores the listed files in the mesh as a tar file. */
 export function storeFolder(
   cli: Cli,
-  mesh: Pick<Mesh, "putContent">,
+  mesh: Pick<Mesh, "putContent" | "nodes">,
   folder: string,
   listing: Listing,
   options: PackOptions = {},
@@ -28,7 +28,7 @@ export function storeFolder(
   const packedBytes = estimatePackedBytes(files);
   // All sizes that users see are those of their files, without tar's headers.
   const unpacked = (packed: number): number => Math.ceil(bytes * Math.min(1, packed / packedBytes));
-  return upload(cli, folder, listing, unpacked, (onProgress) =>
+  return upload(cli, mesh, folder, listing, unpacked, (onProgress) =>
     mesh.putContent(() => packFolder(folder, files, options), onProgress),
   );
 }
@@ -36,7 +36,7 @@ export function storeFolder(
 /** Stores the listed files in the mesh as a tree. */
 export async function storeTree(
   cli: Cli,
-  mesh: Pick<Mesh, "putTree">,
+  mesh: Pick<Mesh, "putTree" | "nodes">,
   folder: string,
   listing: Listing,
   { isPrivate = false } = {},
@@ -44,6 +44,7 @@ export async function storeTree(
   try {
     return await upload(
       cli,
+      mesh,
       folder,
       listing,
       (bytes) => bytes,
@@ -58,6 +59,7 @@ export async function storeTree(
 
 async function upload(
   cli: Cli,
+  mesh: Pick<Mesh, "nodes">,
   folder: string,
   { files, bytes, warnings }: Listing,
   toFileBytes: (uploaded: number) => number,
@@ -72,6 +74,11 @@ async function upload(
     else progress.skip(step);
     before = now;
   }).finally(() => progress.end());
+  if (content.nodes.length === 1 && (await mesh.nodes()).length > 1)
+    note(
+      cli,
+      `warning: only ${content.nodes[0]} has this upload; it is copied as soon as another node can take it`,
+    );
   const fileCount = files.filter(({ type }) => type !== "directory").length;
   return {
     content,

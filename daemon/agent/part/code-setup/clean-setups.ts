@@ -3,12 +3,10 @@ import { lstatSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Logger } from "../../../../runtime/logger.ts";
 import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 
-const CLEAN_EVERY_MS = 3_600_000;
 const CLEAN_MS_MAX = 600_000;
 const UNUSED_DAYS_MAX = 14;
 
@@ -30,16 +28,6 @@ for lock in */lock; do
   done
 done
 :`;
-
-/** Removes old results from time to time, until the signal aborts. */
-export function cleanSetupsUntil(signal: AbortSignal, dataDir: string, log: Logger): void {
-  const clean = (): void =>
-    void cleanSetups(dataDir).catch((error: unknown) =>
-      log(`old set-ups of jobs were not removed: ${String(error)}`, "warn"),
-    );
-  const timer = setInterval(clean, CLEAN_EVERY_MS).unref();
-  signal.addEventListener("abort", () => clearInterval(timer), { once: true });
-}
 
 export async function cleanSetups(dataDir: string): Promise<void> {
   const users = await readdir(join(dataDir, "setups")).catch(() => []);

@@ -7,7 +7,8 @@ export interface ArtifactAtRisk {
    */
   'title'?: (string);
   /**
-   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: all have left the mesh.
+   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: no member has it.
+   * `stuck`: it keeps a pool from deleting a machine, because no other node takes it.
    */
   'state'?: (string);
   'holders'?: (string)[];
@@ -19,7 +20,8 @@ export interface ArtifactAtRisk__Output {
    */
   'title': (string);
   /**
-   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: all have left the mesh.
+   * `degraded`: it has too few copies. `unavailable`: none of its holders answers. `lost`: no member has it.
+   * `stuck`: it keeps a pool from deleting a machine, because no other node takes it.
    */
   'state': (string);
   'holders': (string)[];

@@ -2,7 +2,15 @@
 
 
 export interface DeletePoolReply {
+  /**
+   * With at_once: the artifacts whose last copies go with the machines.
+   */
+  'lost'?: (string)[];
 }
 
 export interface DeletePoolReply__Output {
+  /**
+   * With at_once: the artifacts whose last copies go with the machines.
+   */
+  'lost': (string)[];
 }

@@ -6,6 +6,10 @@
  */
 export interface HasContentRequest {
   'id'?: (string);
+  /**
+   * If set, it counts only if a user of this workspace has uploaded it to the node.
+   */
+  'workspace'?: (string);
 }
 
 /**
@@ -13,4 +17,8 @@ export interface HasContentRequest {
  */
 export interface HasContentRequest__Output {
   'id': (string);
+  /**
+   * If set, it counts only if a user of this workspace has uploaded it to the node.
+   */
+  'workspace': (string);
 }

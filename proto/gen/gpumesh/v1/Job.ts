@@ -125,10 +125,15 @@ export interface Job {
    * Absent unless the job is paused. Its state stays `running`, or `terminating` while it copies its outputs.
    */
   'pause'?: (_gpumesh_v1_JobPause | null);
+  /**
+   * Why results on a spot or autoscaled node have no copy.
+   */
+  'filesAtRisk'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
+  '_filesAtRisk'?: "filesAtRisk";
 }
 
 export interface Job__Output {
@@ -246,8 +251,13 @@ export interface Job__Output {
    * Absent unless the job is paused. Its state stays `running`, or `terminating` while it copies its outputs.
    */
   'pause'?: (_gpumesh_v1_JobPause__Output | null);
+  /**
+   * Why results on a spot or autoscaled node have no copy.
+   */
+  'filesAtRisk'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
+  '_filesAtRisk'?: "filesAtRisk";
 }

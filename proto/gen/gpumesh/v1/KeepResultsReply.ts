@@ -1,8 +1,17 @@
 // Original file: proto/gpumesh/v1/results.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface KeepResultsReply {
+  /**
+   * For CopyResults: their size, without the logs.
+   */
+  'bytes'?: (number | string | Long);
 }
 
 export interface KeepResultsReply__Output {
+  /**
+   * For CopyResults: their size, without the logs.
+   */
+  'bytes': (number);
 }

@@ -2,12 +2,16 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { AppendLogsReply as _gpumesh_v1_AppendLogsReply, AppendLogsReply__Output as _gpumesh_v1_AppendLogsReply__Output } from '../../gpumesh/v1/AppendLogsReply.ts';
+import type { AppendLogsRequest as _gpumesh_v1_AppendLogsRequest, AppendLogsRequest__Output as _gpumesh_v1_AppendLogsRequest__Output } from '../../gpumesh/v1/AppendLogsRequest.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from '../../gpumesh/v1/CaptureDirectoryReply.ts';
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from '../../gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from '../../gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from '../../gpumesh/v1/CertifyPortRequest.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from '../../gpumesh/v1/ContentPiece.ts';
 import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from '../../gpumesh/v1/ControlOwnJobRequest.ts';
+import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from '../../gpumesh/v1/CopyLogsReply.ts';
+import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from '../../gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
@@ -40,12 +44,16 @@ import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from '../../gpumesh/v1/LeftoversRequest.ts';
 import type { ListAuditReply as _gpumesh_v1_ListAuditReply, ListAuditReply__Output as _gpumesh_v1_ListAuditReply__Output } from '../../gpumesh/v1/ListAuditReply.ts';
 import type { ListAuditRequest as _gpumesh_v1_ListAuditRequest, ListAuditRequest__Output as _gpumesh_v1_ListAuditRequest__Output } from '../../gpumesh/v1/ListAuditRequest.ts';
+import type { ListExpectedReply as _gpumesh_v1_ListExpectedReply, ListExpectedReply__Output as _gpumesh_v1_ListExpectedReply__Output } from '../../gpumesh/v1/ListExpectedReply.ts';
+import type { ListExpectedRequest as _gpumesh_v1_ListExpectedRequest, ListExpectedRequest__Output as _gpumesh_v1_ListExpectedRequest__Output } from '../../gpumesh/v1/ListExpectedRequest.ts';
 import type { ListJobFilesRequest as _gpumesh_v1_ListJobFilesRequest, ListJobFilesRequest__Output as _gpumesh_v1_ListJobFilesRequest__Output } from '../../gpumesh/v1/ListJobFilesRequest.ts';
 import type { ListKeptFilesRequest as _gpumesh_v1_ListKeptFilesRequest, ListKeptFilesRequest__Output as _gpumesh_v1_ListKeptFilesRequest__Output } from '../../gpumesh/v1/ListKeptFilesRequest.ts';
 import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply__Output as _gpumesh_v1_LocateFilesReply__Output } from '../../gpumesh/v1/LocateFilesReply.ts';
 import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from '../../gpumesh/v1/LocateFilesRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from '../../gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from '../../gpumesh/v1/LookForFolderRequest.ts';
+import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from '../../gpumesh/v1/PlaceArtifactReply.ts';
+import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from '../../gpumesh/v1/PlaceArtifactRequest.ts';
 import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpumesh_v1_ProbeReply__Output } from '../../gpumesh/v1/ProbeReply.ts';
 import type { ProbeRequest as _gpumesh_v1_ProbeRequest, ProbeRequest__Output as _gpumesh_v1_ProbeRequest__Output } from '../../gpumesh/v1/ProbeRequest.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from '../../gpumesh/v1/ReadContentRequest.ts';
@@ -54,6 +62,8 @@ import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileR
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from '../../gpumesh/v1/RelayBytes.ts';
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from '../../gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from '../../gpumesh/v1/ReportCheckpointRequest.ts';
+import type { ReportHoldingsReply as _gpumesh_v1_ReportHoldingsReply, ReportHoldingsReply__Output as _gpumesh_v1_ReportHoldingsReply__Output } from '../../gpumesh/v1/ReportHoldingsReply.ts';
+import type { ReportHoldingsRequest as _gpumesh_v1_ReportHoldingsRequest, ReportHoldingsRequest__Output as _gpumesh_v1_ReportHoldingsRequest__Output } from '../../gpumesh/v1/ReportHoldingsRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from '../../gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from '../../gpumesh/v1/ResetGpusRequest.ts';
 import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from '../../gpumesh/v1/ShareStepReply.ts';
@@ -96,6 +106,15 @@ export interface PeerClient extends grpc.Client {
    */
   answerHttp(argument: _gpumesh_v1_HttpRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HttpPiece__Output>;
   answerHttp(argument: _gpumesh_v1_HttpRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HttpPiece__Output>;
+  
+  AppendLogs(argument: _gpumesh_v1_AppendLogsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  AppendLogs(argument: _gpumesh_v1_AppendLogsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  AppendLogs(argument: _gpumesh_v1_AppendLogsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  AppendLogs(argument: _gpumesh_v1_AppendLogsRequest, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  appendLogs(argument: _gpumesh_v1_AppendLogsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  appendLogs(argument: _gpumesh_v1_AppendLogsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  appendLogs(argument: _gpumesh_v1_AppendLogsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
+  appendLogs(argument: _gpumesh_v1_AppendLogsRequest, callback: grpc.requestCallback<_gpumesh_v1_AppendLogsReply__Output>): grpc.ClientUnaryCall;
   
   CaptureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
   CaptureDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CaptureDirectoryReply__Output>): grpc.ClientUnaryCall;
@@ -150,6 +169,21 @@ export interface PeerClient extends grpc.Client {
   controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The same for all logs of one node, with AppendLogs.
+   */
+  CopyLogs(argument: _gpumesh_v1_CopyLogsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  CopyLogs(argument: _gpumesh_v1_CopyLogsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  CopyLogs(argument: _gpumesh_v1_CopyLogsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  CopyLogs(argument: _gpumesh_v1_CopyLogsRequest, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The same for all logs of one node, with AppendLogs.
+   */
+  copyLogs(argument: _gpumesh_v1_CopyLogsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  copyLogs(argument: _gpumesh_v1_CopyLogsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  copyLogs(argument: _gpumesh_v1_CopyLogsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
+  copyLogs(argument: _gpumesh_v1_CopyLogsRequest, callback: grpc.requestCallback<_gpumesh_v1_CopyLogsReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * The leader has such a node send all folders to another one, with FetchResults.
@@ -281,6 +315,21 @@ export interface PeerClient extends grpc.Client {
   keepTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * A node asks the leader what it should have, looks at its disk, and reports the differences.
+   */
+  ListExpected(argument: _gpumesh_v1_ListExpectedRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  ListExpected(argument: _gpumesh_v1_ListExpectedRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  ListExpected(argument: _gpumesh_v1_ListExpectedRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  ListExpected(argument: _gpumesh_v1_ListExpectedRequest, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * A node asks the leader what it should have, looks at its disk, and reports the differences.
+   */
+  listExpected(argument: _gpumesh_v1_ListExpectedRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  listExpected(argument: _gpumesh_v1_ListExpectedRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  listExpected(argument: _gpumesh_v1_ListExpectedRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  listExpected(argument: _gpumesh_v1_ListExpectedRequest, callback: grpc.requestCallback<_gpumesh_v1_ListExpectedReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * As in Api, of the called daemon alone.
    */
   ListHeldAudit(argument: _gpumesh_v1_ListAuditRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListAuditReply__Output>): grpc.ClientUnaryCall;
@@ -374,6 +423,21 @@ export interface PeerClient extends grpc.Client {
   observeDirectory(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Asks the leader where a copy should go.
+   */
+  PlaceArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  PlaceArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  PlaceArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  PlaceArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Asks the leader where a copy should go.
+   */
+  placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
    * the addresses in the requests.
    */
@@ -465,6 +529,15 @@ export interface PeerClient extends grpc.Client {
   reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
   reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
   reportCheckpoint(argument: _gpumesh_v1_ReportCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_ReportCheckpointReply__Output>): grpc.ClientUnaryCall;
+  
+  ReportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  ReportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  ReportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  ReportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  reportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  reportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  reportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
+  reportHoldings(argument: _gpumesh_v1_ReportHoldingsRequest, callback: grpc.requestCallback<_gpumesh_v1_ReportHoldingsReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * ResetGpus of the API, on the node that it names.
@@ -562,6 +635,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   AnswerHttp: grpc.handleServerStreamingCall<_gpumesh_v1_HttpRequest__Output, _gpumesh_v1_HttpPiece>;
   
+  AppendLogs: grpc.handleUnaryCall<_gpumesh_v1_AppendLogsRequest__Output, _gpumesh_v1_AppendLogsReply>;
+  
   CaptureDirectory: grpc.handleUnaryCall<_gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_CaptureDirectoryReply>;
   
   /**
@@ -578,6 +653,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    * To the leader, from a node of the job's present attempt. It acts as the job's submitter. Safe to repeat.
    */
   ControlOwnJob: grpc.handleUnaryCall<_gpumesh_v1_ControlOwnJobRequest__Output, _gpumesh_v1_Job>;
+  
+  /**
+   * The same for all logs of one node, with AppendLogs.
+   */
+  CopyLogs: grpc.handleUnaryCall<_gpumesh_v1_CopyLogsRequest__Output, _gpumesh_v1_CopyLogsReply>;
   
   /**
    * The leader has such a node send all folders to another one, with FetchResults.
@@ -623,6 +703,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   KeepTree: grpc.handleUnaryCall<_gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply>;
   
   /**
+   * A node asks the leader what it should have, looks at its disk, and reports the differences.
+   */
+  ListExpected: grpc.handleUnaryCall<_gpumesh_v1_ListExpectedRequest__Output, _gpumesh_v1_ListExpectedReply>;
+  
+  /**
    * As in Api, of the called daemon alone.
    */
   ListHeldAudit: grpc.handleUnaryCall<_gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply>;
@@ -656,6 +741,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    * The first node of a gang makes these two calls to the others.
    */
   ObserveDirectory: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation>;
+  
+  /**
+   * Asks the leader where a copy should go.
+   */
+  PlaceArtifact: grpc.handleUnaryCall<_gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply>;
   
   /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
@@ -695,6 +785,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   ReportCheckpoint: grpc.handleUnaryCall<_gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply>;
   
+  ReportHoldings: grpc.handleUnaryCall<_gpumesh_v1_ReportHoldingsRequest__Output, _gpumesh_v1_ReportHoldingsReply>;
+  
   /**
    * ResetGpus of the API, on the node that it names.
    */
@@ -732,10 +824,12 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
 export interface PeerDefinition extends grpc.ServiceDefinition {
   Admit: MethodDefinition<_gpumesh_v1_JoinRequest, _gpumesh_v1_JoinReply, _gpumesh_v1_JoinRequest__Output, _gpumesh_v1_JoinReply__Output>
   AnswerHttp: MethodDefinition<_gpumesh_v1_HttpRequest, _gpumesh_v1_HttpPiece, _gpumesh_v1_HttpRequest__Output, _gpumesh_v1_HttpPiece__Output>
+  AppendLogs: MethodDefinition<_gpumesh_v1_AppendLogsRequest, _gpumesh_v1_AppendLogsReply, _gpumesh_v1_AppendLogsRequest__Output, _gpumesh_v1_AppendLogsReply__Output>
   CaptureDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_CaptureDirectoryReply__Output>
   CertifyPort: MethodDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortRequest__Output, _gpumesh_v1_CertifyPortReply__Output>
   ClearJobs: MethodDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply__Output>
   ControlOwnJob: MethodDefinition<_gpumesh_v1_ControlOwnJobRequest, _gpumesh_v1_Job, _gpumesh_v1_ControlOwnJobRequest__Output, _gpumesh_v1_Job__Output>
+  CopyLogs: MethodDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsReply, _gpumesh_v1_CopyLogsRequest__Output, _gpumesh_v1_CopyLogsReply__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
@@ -747,6 +841,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   KeepContent: MethodDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply__Output>
   KeepResults: MethodDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply__Output>
   KeepTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
+  ListExpected: MethodDefinition<_gpumesh_v1_ListExpectedRequest, _gpumesh_v1_ListExpectedReply, _gpumesh_v1_ListExpectedRequest__Output, _gpumesh_v1_ListExpectedReply__Output>
   ListHeldAudit: MethodDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply__Output>
   ListHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListHeldFiles: MethodDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
@@ -754,6 +849,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
   LookForFolder: MethodDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply__Output>
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
+  PlaceArtifact: MethodDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
   ReadHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece__Output>
@@ -763,6 +859,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>
   ReleaseTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ReportCheckpoint: MethodDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply__Output>
+  ReportHoldings: MethodDefinition<_gpumesh_v1_ReportHoldingsRequest, _gpumesh_v1_ReportHoldingsReply, _gpumesh_v1_ReportHoldingsRequest__Output, _gpumesh_v1_ReportHoldingsReply__Output>
   ResetOwnGpus: MethodDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply__Output>
   Session: MethodDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromLeader, _gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader__Output>
   ShareFolder: MethodDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output, _gpumesh_v1_FolderBytes__Output>

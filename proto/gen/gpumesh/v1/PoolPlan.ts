@@ -57,6 +57,10 @@ export interface PoolPlan {
    * Azure: use SR-IOV for Ethernet.
    */
   'acceleratedNetworking'?: (boolean);
+  /**
+   * The folder on each VM for jobs and artifacts.
+   */
+  'scratch'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -76,6 +80,7 @@ export interface PoolPlan {
   '_securityType'?: "securityType";
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
+  '_scratch'?: "scratch";
 }
 
 export interface PoolPlan__Output {
@@ -134,6 +139,10 @@ export interface PoolPlan__Output {
    * Azure: use SR-IOV for Ethernet.
    */
   'acceleratedNetworking'?: (boolean);
+  /**
+   * The folder on each VM for jobs and artifacts.
+   */
+  'scratch'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -153,4 +162,5 @@ export interface PoolPlan__Output {
   '_securityType'?: "securityType";
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
+  '_scratch'?: "scratch";
 }

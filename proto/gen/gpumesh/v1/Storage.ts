@@ -5,7 +5,7 @@ import type { ArtifactAtRisk as _gpumesh_v1_ArtifactAtRisk, ArtifactAtRisk__Outp
 
 export interface Storage {
   /**
-   * Each copy counts. The size of logs and results is not known, and those with a single copy are left out.
+   * Each copy counts. Logs have no size here, and results that were never copied are left out.
    */
   'kinds'?: (_gpumesh_v1_StorageUse)[];
   /**
@@ -25,7 +25,7 @@ export interface Storage {
 
 export interface Storage__Output {
   /**
-   * Each copy counts. The size of logs and results is not known, and those with a single copy are left out.
+   * Each copy counts. Logs have no size here, and results that were never copied are left out.
    */
   'kinds': (_gpumesh_v1_StorageUse__Output)[];
   /**

@@ -7,6 +7,10 @@ export interface TreeRequest {
    * For KeepTree: the nodes that have it.
    */
   'from'?: (string)[];
+  /**
+   * For KeepTree: the job and the record, if the tree is a checkpoint.
+   */
+  'labelJson'?: (string);
 }
 
 export interface TreeRequest__Output {
@@ -15,4 +19,8 @@ export interface TreeRequest__Output {
    * For KeepTree: the nodes that have it.
    */
   'from': (string)[];
+  /**
+   * For KeepTree: the job and the record, if the tree is a checkpoint.
+   */
+  'labelJson': (string);
 }

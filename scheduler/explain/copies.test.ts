@@ -1,13 +1,16 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
-import { resultsKey } from "../../model/job/results.ts";
-import { RETENTION_MS } from "../../model/job/retention.ts";
-import { TestCluster } from "../testing/cluster.fixture.ts";
-import { catalogue } from "./catalogue.ts";
-import { nextEmptying } from "./emptying.ts";
-import { located } from "./holders.ts";
-import { dueCopies, sourcesOf, targetsOf } from "./plan.ts";
+import { logsKey } from "../model/copies.ts";
+import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
+import { resultsKey } from "../model/job/results.ts";
+import { RETENTION_MS } from "../model/job/retention.ts";
+import { indexExpected } from "../state/artifacts/audit.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { catalogue, recentArtifacts } from "../state/artifacts/catalogue.ts";
+import { nextEmptying } from "../state/artifacts/emptying.ts";
+import { located } from "../state/artifacts/holders.ts";
+import { dueCopies, sourcesOf, targetsOf } from "../state/artifacts/plan.ts";
+import { contentsInUse } from "./data-sets.ts";
 
 /** A mesh whose leader follows the plan, with the truth about what is on each disk. */
 class World {
@@ -79,6 +82,35 @@ class World {
     this.disks.get(node)?.add(resultsKey(job, 1, node));
     this.needed.set(resultsKey(job, 1, node), 1);
     this.jobs.push(job);
+    const id = logsKey(node);
+    if (this.needed.has(id)) return;
+    cluster.must({ kind: "noteCopies", at: cluster.now, changes: [{ id, node, isThere: true }] });
+    this.disks.get(node)?.add(id);
+    this.needed.set(id, 2);
+  }
+
+  /** The node returns without the copies that another node has too, and reports what it lacks. */
+  wipe(node: NodeId): void {
+    const { state, now: at } = this.cluster;
+    const disk = this.disks.get(node);
+    for (const [id, copies] of this.needed)
+      if (copies > 1 && this.holders(id).some((other) => other !== node && this.staying.includes(other)))
+        disk?.delete(id);
+    const changes = indexExpected(
+      state,
+      at,
+    )(node).flatMap(({ id, isCounted }) =>
+      disk?.has(id) === isCounted ? [] : { id, node, isThere: !isCounted },
+    );
+    this.cluster.must({ kind: "noteCopies", at, changes, isAudit: true });
+  }
+
+  /** Each node deletes the uploads and checkpoints that the leader does not need there. */
+  collect(): void {
+    for (const [node, disk] of this.disks) {
+      const used = contentsInUse(this.cluster.state, disk, node, this.cluster.now);
+      for (const id of disk) if (!id.includes("/") && !used.has(id)) disk.delete(id);
+    }
   }
 
   remove(node: NodeId, atOnce?: true): void {
@@ -129,7 +161,19 @@ class World {
 
 const actions = fc.array(
   fc.record({
-    kind: fc.constantFrom("join", "join", "data", "job", "remove", "remove", "step", "step", "settle"),
+    kind: fc.constantFrom(
+      "join",
+      "join",
+      "data",
+      "job",
+      "remove",
+      "remove",
+      "step",
+      "step",
+      "settle",
+      "wipe",
+      "collect",
+    ),
     one: fc.nat(4),
     other: fc.nat(4),
   }),
@@ -153,6 +197,8 @@ it("loses no last copy while machines are replaced, restores the number of copie
         if (kind === "job") world.runJob(first, [second]);
         if (kind === "remove" && first !== "founder") world.remove(first);
         if (kind === "step") world.step();
+        if (kind === "wipe") world.wipe(first);
+        if (kind === "collect") world.collect();
         if (kind === "settle") world.settle();
         for (const id of world.needed.keys()) expect(world.holders(id), id).not.toEqual([]);
       }
@@ -162,12 +208,17 @@ it("loses no last copy while machines are replaced, restores the number of copie
       for (const [id, copies] of world.needed) {
         const holders = world.holders(id);
         expect(holders.length).toBeGreaterThanOrEqual(Math.min(copies, state.nodes.size));
-        if (copies > 1) expect(holders.map((node) => state.nodes.get(node)?.facts?.spot)).toContain(false);
+        if (copies > 1 || id.includes("/"))
+          expect(holders.map((node) => state.nodes.get(node)?.facts?.spot)).toContain(false);
       }
       world.cluster.must({ kind: "removeJobs", at: now, requestId: "all", jobs: world.jobs, by: "ann" });
       world.settle();
       const dataSets = new Set(state.mesh?.dataSets?.map(({ id }) => id));
-      expect(new Set(state.files.copies.keys()).difference(dataSets)).toEqual(new Set());
+      const records = new Set([...dataSets, ...state.nodes.keys().map(logsKey)]);
+      expect(new Set(state.files.copies.keys()).difference(records)).toEqual(new Set());
+      world.collect();
+      const left = [...world.disks.values()].flatMap((disk) => [...disk].filter((id) => !id.includes("/")));
+      expect(new Set(left)).toEqual(dataSets);
     }),
     { numRuns: 200 },
   );
@@ -201,7 +252,14 @@ it("keeps the code and checkpoint of an ended job for the retention period", () 
   world.runJob(nodeId("a"), [nodeId("a")]);
   const kindsAfter = (ms: number) =>
     [...catalogue(world.cluster.state, world.cluster.now + ms).values()].map(({ kind }) => kind);
-  expect([kindsAfter(0), kindsAfter(RETENTION_MS)]).toEqual([["code", "checkpoint"], []]);
+  expect([kindsAfter(0), kindsAfter(RETENTION_MS)]).toEqual([["code", "checkpoint", "logs"], ["logs"]]);
+});
+
+it("looks at no artifact of an ended job while the nodes stay the same", () => {
+  const world = meshOfThree();
+  for (let count = 0; count < 100; count++) world.runJob(nodeId("a"), [nodeId("a"), nodeId("b")]);
+  world.settle();
+  expect([...recentArtifacts(world.cluster.state, [], world.cluster.now).keys()]).toEqual(["logs/a"]);
 });
 
 it("fails a job whose code went with its nodes, with the cause", () => {

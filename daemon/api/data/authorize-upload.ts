@@ -1,0 +1,56 @@
+import { status } from "@grpc/grpc-js";
+import type { HasContentReply__Output } from "../../../proto/gen/gpumesh/v1/HasContentReply.ts";
+import type { Code } from "../../../scheduler/model/job/job.ts";
+import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { formatOf } from "../../../scheduler/state/format.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { callPeer } from "../../mesh/call-peer.ts";
+import { storeOf, type ApiContext } from "../api-context.ts";
+
+const ASK_MS_MAX = 3_000;
+
+/**
+ * Throws a CallError unless the user may use these uploads. A digest is no secret. So under user isolation, a user of one
+ * workspace may name only what that workspace has uploaded, or already uses.
+ */
+export async function authorizeUploads(
+  context: ApiContext,
+  user: string,
+  uploads: readonly (Code | undefined)[],
+): Promise<void> {
+  const view = storeOf(context).view();
+  const workspace = workspaceOf(view.mesh, user);
+  if (workspace === null || view.mesh?.userIsolation !== true || formatOf(view) < 4) return;
+  for (const {
+    id,
+    nodes: [node = ""],
+  } of uploads.filter((upload) => upload !== undefined)) {
+    const receipt = await callPeer<HasContentReply__Output>(
+      context.peers,
+      node,
+      AbortSignal.timeout(ASK_MS_MAX),
+      ({ peer }, done) => peer.hasContent({ id, workspace }, done),
+    ).catch(() => null);
+    if (receipt?.found === true || isUsedIn(view, workspace, id)) continue;
+    throw receipt === null
+      ? new CallError(
+          status.UNAVAILABLE,
+          `node ${node} took the upload and does not answer: upload the files again`,
+        )
+      : new CallError(
+          status.PERMISSION_DENIED,
+          `no user of workspace ${workspace} has uploaded ${id}: upload the files first`,
+        );
+  }
+}
+
+function isUsedIn({ jobs, mesh }: StateView, workspace: string, id: string): boolean {
+  if (mesh?.dataSets?.some((set) => set.id === id && (set.workspace ?? workspace) === workspace)) return true;
+  // An environment proves nothing: its nodes check its owner, and not this function.
+  return jobs
+    .values()
+    .some(
+      ({ spec }) => spec.workspace === workspace && (spec.code?.id === id || spec.items?.content.id === id),
+    );
+}

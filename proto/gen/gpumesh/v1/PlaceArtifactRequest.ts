@@ -1,0 +1,24 @@
+// Original file: proto/gpumesh/v1/artifacts.proto
+
+
+export interface PlaceArtifactRequest {
+  /**
+   * The digest of an upload; empty for the caller's logs.
+   */
+  'id'?: (string);
+  /**
+   * Holders that take no more of those logs, and should be replaced.
+   */
+  'failing'?: (string)[];
+}
+
+export interface PlaceArtifactRequest__Output {
+  /**
+   * The digest of an upload; empty for the caller's logs.
+   */
+  'id': (string);
+  /**
+   * Holders that take no more of those logs, and should be replaced.
+   */
+  'failing': (string)[];
+}

@@ -1,0 +1,108 @@
+import * as fs from "node:fs";
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { connectMesh } from "../../../cli/client/client.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
+
+let mesh: TestMesh;
+let folder: string;
+beforeAll(async () => {
+  mesh = await TestMesh.start({
+    daemons: 3,
+    slots: 2,
+    pool: (number) => `n${number}`,
+    spot: (number) => number === 3,
+    beforeStart: (daemon) => daemon.configure({ scratch: `${daemon.folder}/nvme` }),
+  });
+  folder = join(mesh.dir, "project");
+  fs.mkdirSync(folder);
+  fs.writeFileSync(join(folder, "word"), "a word\n");
+});
+afterAll(() => mesh?.stop());
+
+async function gpumesh(...words: readonly string[]): Promise<string> {
+  const line = [cliProgram, "--context", mesh.contextDir, ...words];
+  return (await promisify(execFile)(process.execPath, line, { cwd: folder })).stdout;
+}
+
+/** The files of these nodes that hold exactly this text. */
+function find(nodes: string, store: string, text: string): string[] {
+  const paths = fs.globSync(`${mesh.dir}/${nodes}/nvme/*/${store}/**/*`);
+  return paths.filter(
+    (path) =>
+      fs.statSync(path, { throwIfNoEntry: false })?.size === text.length &&
+      fs.readFileSync(path, "utf8") === text,
+  );
+}
+
+it("replaces a damaged block, and all that was on a wiped scratch disk", async () => {
+  await gpumesh("data", "put", "words", ".");
+  await gpumesh("run", "--pool", "n2", "--no-upload", "--", "echo logged");
+  const blocks = (): string[] => find("n2", "block-store/trees", "a word\n");
+  const node = mesh.daemon("n2");
+  await node.stop();
+  fs.writeFileSync(blocks()[0] ?? "", "a worm\n");
+  await node.start();
+  await mesh.until(() => blocks().length > 0, "the repair of the block");
+
+  await mesh.until(() => find("n1", "log-copies", "logged\n").length > 0, "the copy of the log");
+  await node.stop();
+  fs.rmSync(`${node.folder}/nvme`, { recursive: true });
+  await node.start();
+  await mesh.until(
+    () => blocks().length > 0 && find("n2", "log-copies", "logged\n").length > 0,
+    "new copies",
+  );
+  expect(await mesh.log(1)).toBe("logged\n");
+  expect(await gpumesh("run", "--pool", "n2", "--data", "words", "--", "cat $GPUMESH_DATA_words/word")).toBe(
+    "a word\n",
+  );
+});
+
+it("gives a user of one workspace nothing for the digest of another's upload", async () => {
+  const context = join(mesh.dir, "ann");
+  const invitation = await gpumesh("user", "create", "ann", "--role", "contributor", "--workspace", "vision");
+  await mesh
+    .daemon("n1")
+    .run("login", /gpumesh login (\S+)/.exec(invitation)?.[1] ?? "", "--context", context);
+  const ann = await connectMesh({ context });
+  try {
+    fs.writeFileSync(join(folder, "secret"), "secret\n");
+    const files = [{ type: "file", path: "secret" }] as const;
+    const tree = await mesh.client.putTree(folder, files);
+    await expect(ann.setDataSet("taken", tree)).rejects.toThrow("no user of workspace vision has uploaded");
+    const code = await mesh.client.putContent(() => Readable.from([Buffer.from("code")]));
+    await expect(ann.submit('{ "name": "taken", "pool": "n1", "command": "ls" }', { code })).rejects.toThrow(
+      "no user of workspace vision",
+    );
+    const sent: number[] = [];
+    for (const name of ["own", "again"])
+      await ann.setDataSet(
+        name,
+        await ann.putTree(folder, files, { onProgress: ({ sentBytes }) => void sent.push(sentBytes) }),
+      );
+    expect(sent).toEqual(["secret\n".length, 0]);
+  } finally {
+    ann.close();
+  }
+});
+
+it("keeps the log of a running job and the results of an ended one when their spot node dies", async () => {
+  const run = (command: string) =>
+    mesh.submit({ pool: "n3", slotsPerNode: 1, customToolkitSettings: { commandLine: command } });
+  const [ended, running] = [await run("echo weights >model"), await run("echo step 1; sleep 600")];
+  await mesh.until(() => find("n[12]", "log-copies", "step 1\n").length > 0, "the copy of the log");
+  await mesh.until(
+    async () =>
+      (await mesh.client.storage()).kinds.some(({ name, bytes }) => name === "results" && bytes > 0),
+    "the copy of the results",
+  );
+  await mesh.daemon("n3").killNode();
+  await mesh.until(async () => Boolean((await mesh.client.job(running)).pause), "the pause");
+  expect(await gpumesh("logs", String(running))).toBe("step 1\n");
+  expect(await gpumesh("job", "files", "cat", String(ended), "model")).toBe("weights\n");
+});
