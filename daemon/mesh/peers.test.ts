@@ -68,8 +68,9 @@ describe("peers", () => {
     directory.replace([member("two", `127.0.0.1:${(overloaded.address() as AddressInfo).port}`)]);
     vi.useFakeTimers({ toFake: ["performance"] });
     const keptSeconds = [];
-    for (let nth = 0; nth < 5; nth += 1) {
+    for (let nth = 0; nth < 6; nth += 1) {
       const line = peers.connection("two");
+      if (nth === 5) vi.advanceTimersByTime(1_000);
       peers.drop("two");
       expect(peers.connection("two")).not.toBe(line);
       const channel = opened.at(-1)?.channel as Channel;
@@ -81,7 +82,7 @@ describe("peers", () => {
     vi.useRealTimers();
     for (const socket of sockets) socket.destroy();
     overloaded.close();
-    expect(keptSeconds).toEqual([2, 4, 8, 16, 16]);
+    expect(keptSeconds).toEqual([2, 4, 8, 16, 16, 2]);
   });
 
   it("close all connections when they stop", () => {

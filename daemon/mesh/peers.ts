@@ -15,6 +15,8 @@ import { backoffMs } from "../../runtime/backoff.ts";
 const CONNECT_TIMEOUT_MS = 2_000;
 /** How long a connection to a machine that accepts it is kept at least, by the number of those dropped before it. */
 const DROP_BACKOFF = { firstMs: CONNECT_TIMEOUT_MS, maxMs: 16_000 };
+/** Even an overloaded machine's kernel accepts a connection sooner. */
+const UNREACHABLE_AFTER_MS = 500;
 
 /** Opens a mutual TLS channel to the daemon with this name at this address. */
 export type OpenPeerChannel = (peer: { readonly name: string; readonly address: string }) => grpc.Channel;
@@ -36,6 +38,7 @@ export interface OwnedConnection extends PeerConnection {
 interface OpenConnection extends OwnedConnection {
   readonly address: string;
   readonly channel: grpc.Channel;
+  readonly openedAtMs: number;
   /** Its channel would connect again with a certificate that has been replaced. */
   isSpent: boolean;
 }
@@ -103,16 +106,18 @@ export class Peers {
    * this backs off. It does not for a machine that cannot be reached, which must be found soon after its return.
    */
   drop(name: string): void {
-    const channel = this.#connections.get(name)?.channel;
-    const ageMs = channel === undefined ? null : reachedForMs(channel);
+    const connection = this.#connections.get(name);
+    if (connection === undefined) return;
+    const ageMs = reachedForMs(connection.channel);
     // So the earlier connections were silent for lack of a network.
-    if (channel !== undefined && ageMs === null) this.#drops.delete(name);
+    if (ageMs === null && performance.now() - connection.openedAtMs > UNREACHABLE_AFTER_MS)
+      this.#drops.delete(name);
     if (ageMs !== null) {
       const drops = ageMs > 2 * DROP_BACKOFF.maxMs ? 1 : (this.#drops.get(name) ?? 0) + 1;
       if (ageMs < backoffMs(DROP_BACKOFF, drops)) return;
       this.#drops.set(name, drops);
     }
-    this.#connections.get(name)?.close();
+    connection.close();
     this.#connections.delete(name);
   }
 
@@ -136,7 +141,14 @@ export class Peers {
       channel.close();
     };
     const watch = watchConnecting(channel, CONNECT_TIMEOUT_MS, () => this.drop(name));
-    return { address, channel, isSpent: false, close, ...this.#clients(address, channel) };
+    return {
+      address,
+      channel,
+      openedAtMs: performance.now(),
+      isSpent: false,
+      close,
+      ...this.#clients(address, channel),
+    };
   }
 
   #clients(address: string, channel: grpc.Channel): PeerConnection {
