@@ -2,6 +2,7 @@ import { h, type ComponentChild } from "preact";
 import type { CheckpointStatus__Output as Checkpoint } from "../proto/gen/gpumesh/v1/CheckpointStatus.ts";
 import type { Invocation__Output as Invocation } from "../proto/gen/gpumesh/v1/Invocation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import { describeGoodput } from "../scheduler/model/metrics/goodput.ts";
 import { ago } from "./amounts.ts";
 import { linksTo, linkTo, userLink } from "./links.ts";
 import { facts } from "./table.ts";
@@ -33,6 +34,7 @@ export function jobFacts(job: Job): ComponentChild {
     ["Ended", ago(job.endedAtMs) || null],
     ["Exit code", state === "failed" && array === null ? job.exitCode : ""],
     ["Evictions", job.evictions === 0 ? "" : `${job.evictions}, ${span(job.lostMs)} of work lost`],
+    ["Goodput", job.goodput ? describeGoodput(job.goodput, span) : ""],
     ["Task of", member && linkTo("job", member.arrayId, `array ${member.arrayId}`)],
     ["Trial of", trial && linkTo("sweep", trial.sweepId, `sweep ${trial.sweepId}`)],
     ["Parameters", trial && parametersOf(trial)],

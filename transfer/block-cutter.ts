@@ -19,9 +19,18 @@ type FileContent = Pick<FileEntry, "size" | "blocks" | "offset">;
 export class BlockCutter {
   #shared: { readonly buffer: Buffer; readonly blocks: string[]; used: number } | null = null;
 
-  /** Reads up to `bytes` of an open file. The `blocks` of a small one are known only after `flush`. */
-  *add(path: string, file: number, bytes: number): Generator<Block, FileContent> {
-    if (bytes > SHARED_BYTES_MAX) return yield* cutLarge(file, bytes);
+  /**
+   * Reads up to `bytes` of an open file. The `blocks` of a small one are known only after `flush`.
+   *
+   * @param known the whole blocks with which it begins, which are not read
+   */
+  *add(
+    path: string,
+    file: number,
+    bytes: number,
+    known: readonly string[] = [],
+  ): Generator<Block, FileContent> {
+    if (bytes > SHARED_BYTES_MAX) return yield* cutLarge(file, bytes, [...known]);
     // Names decide where a block ends, so one new file does not shift all later blocks.
     const isBoundary = crc32(path) % SHARED_BLOCK_BYTES_MEAN < bytes;
     if (isBoundary || (this.#shared?.used ?? 0) + bytes > BLOCK_BYTES) yield* this.flush();
@@ -45,9 +54,8 @@ export function toBlock(data: Buffer): Block {
   return { digest: digestBlock(data), data };
 }
 
-function* cutLarge(file: number, bytes: number): Generator<Block, FileContent> {
-  const blocks: string[] = [];
-  let size = 0;
+function* cutLarge(file: number, bytes: number, blocks: string[]): Generator<Block, FileContent> {
+  let size = blocks.length * BLOCK_BYTES;
   for (let read = BLOCK_BYTES; size < bytes && read === BLOCK_BYTES; size += read) {
     const buffer = takeBuffer();
     read = readSync(file, buffer, 0, Math.min(BLOCK_BYTES, bytes - size), size);

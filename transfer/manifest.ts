@@ -25,6 +25,8 @@ export function digestBlock(data: Uint8Array): string {
 interface EntryBase {
   /** Relative, with one character for each byte (latin1), because a file's name need not be UTF-8. */
   readonly path: string;
+  /** In a checkpoint, from format 4 on: the times of birth, status change and access (Unix ms). */
+  readonly times?: readonly [birth: number, change: number, access: number];
 }
 
 export interface FileEntry extends EntryBase {
@@ -41,7 +43,7 @@ export interface FileEntry extends EntryBase {
 export type Entry =
   | FileEntry
   | (EntryBase & { readonly kind: "folder"; readonly mode: number; readonly mtimeMs: number })
-  | (EntryBase & { readonly kind: "link"; readonly target: string });
+  | (EntryBase & { readonly kind: "link"; readonly target: string; readonly mtimeMs?: number });
 
 /** The blocks of a manifest: deflated JSON lines, of which none spans two blocks unless it is longer than one. */
 export function* encodeManifest(entries: Iterable<EntryBase>): Generator<Buffer, void> {

@@ -1,4 +1,6 @@
 import type { Command } from "commander";
+import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
+import { usefulShare } from "../../scheduler/model/metrics/goodput.ts";
 import { present, print, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
 import { csv } from "../output/csv.ts";
@@ -10,6 +12,16 @@ interface UsageFlags {
   readonly since: string;
   readonly csv?: true;
 }
+
+const percent = (share: number): string => `${Math.round(share * 100)}%`;
+
+/** Each is shown if some line has a value. */
+const OPTIONAL_COLUMNS: Readonly<Record<string, (line: UsageLine__Output) => string>> = {
+  IDLE: ({ idleShare }) => (idleShare === undefined ? "" : percent(idleShare)),
+  GOODPUT: ({ goodput }) => (goodput ? percent(usefulShare(goodput)) : ""),
+  COST: ({ goodput }) => (goodput?.cost ? goodput.cost.toFixed(2) : ""),
+  WASTED: ({ goodput }) => (goodput?.cost ? (goodput.cost - goodput.usefulCost).toFixed(2) : ""),
+};
 
 /** `gpumesh usage` */
 export function addUsageCommand(program: Command, bind: Bind): void {
@@ -33,12 +45,10 @@ export function addUsageCommand(program: Command, bind: Bind): void {
       if (options.csv === true) await print(cli, csv([titles, ...rows]));
       else
         await present(cli, options, { by, lines }, () => {
-          const idle = lines.map(({ idleShare }) =>
-            idleShare === undefined ? [] : [`${Math.round(idleShare * 100)}%`],
-          );
+          const known = Object.entries(OPTIONAL_COLUMNS).filter(([, cell]) => lines.some(cell));
           return table(
-            [...titles.map((title) => title.toUpperCase()), ...(idle.flat().length > 0 ? ["IDLE"] : [])],
-            rows.map((row, index) => [...row, ...(idle[index] ?? [])]),
+            [...titles.map((title) => title.toUpperCase()), ...known.map(([title]) => title)],
+            lines.map((line, index) => [...(rows[index] ?? []), ...known.map(([, cell]) => cell(line))]),
           );
         });
       return EXIT.ok;

@@ -5,7 +5,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
-import { Directory } from "../mesh/members/directory.ts";
+import type { Directory } from "../mesh/members/directory.ts";
 import { preferred } from "../mesh/members/preferred.ts";
 
 const ASK_MS_MAX = 3_000;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { BLOCK_BYTES, pathOnDisk } from "../../transfer/manifest.ts";
 import { TestGang } from "./gang.fixture.ts";
@@ -78,14 +78,83 @@ describe("between saves", () => {
     expect(fs.statSync(gang.path(0, "train.py")).ctimeMs).toBe(shippedAt);
   });
 
-  it("outlasts a delete during the copy, but not a rewrite, and keeps the previous checkpoint", () => {
+  it("takes the code of a job that resumes with new code, and only the saves of the old one", () => {
+    using gang = new TestGang(1, (first) =>
+      ["train.py", "gone.py"].forEach((name) => first.write(0, name, "old")),
+    );
+    gang.write(0, "run/model", "1");
+    gang.pass(3_000);
+    gang.restart(() => ["train.py", "lib/new.py"].forEach((name) => gang.write(0, name, "fixed")), true);
+    expect(gang.files(0)).toEqual({ "train.py": "fixed", "lib/new.py": "fixed", "run/model": "1" });
+  });
+
+  it("leaves out what is excluded, and leaves it alone at a restore", () => {
+    using gang = new TestGang(1);
+    gang.exclude = ["cache/", "*.tmp"];
+    gang.restartDaemons();
+    for (const name of ["model", "a/b.tmp", "cache/x"]) gang.write(0, name, "1");
+    gang.pass(3_000);
+    gang.restart(() => gang.write(0, "shipped.tmp", "2"));
+    expect(gang.files(0)).toEqual({ model: "1", "shipped.tmp": "2" });
+  });
+
+  it("restores the order of each time stamp, also twice", () => {
+    using gang = new TestGang(1);
+    for (const name of ["b", "d", "a", "c", "d"]) gang.write(0, name, "1");
+    gang.awaitTick();
+    fs.utimesSync(gang.path(0, "a"), 1_000, 1_000);
+    const orders = () =>
+      (["birthtimeMs", "mtimeMs", "ctimeMs"] as const).map((time) => {
+        const times = ["a", "b", "c", "d"].map((name) => fs.statSync(gang.path(0, name))[time]);
+        return times.map((one) => times.filter((other) => other < one).length);
+      });
+    const before = orders();
+    for (const text of ["1", "2"]) {
+      gang.write(0, "other", text);
+      gang.pass(3_000);
+      gang.restart();
+      expect(orders()).toEqual(before);
+    }
+  });
+
+  it.each([
+    [false, "replaced"],
+    [true, ""],
+  ])("notices whether the program has read a save before replacing it: %s", (reads, use) => {
+    using gang = new TestGang(1);
+    gang.write(0, "model", "1");
+    gang.pass(3_000);
+    gang.restart();
+    expect(gang.observe(0).restored).toBe("unread");
+    gang.write(0, "next", reads ? fs.readFileSync(gang.path(0, "model")) : "2");
+    fs.renameSync(gang.path(0, "next"), gang.path(0, "model"));
+    expect(gang.observe(0).restored).toBe(use);
+  });
+
+  it("reads only the new end of a large file that grows, up to its length at the instant", () => {
+    using gang = new TestGang(1);
+    gang.write(0, "results", Buffer.alloc(20 * BLOCK_BYTES, "x"));
+    gang.pass(3_000);
+    const append = vi.fn(() => fs.appendFileSync(gang.path(0, "results"), "line\n"));
+    append();
+    expect(gang.pass(60_000, append)).toBe(true);
+    expect(append).toHaveBeenCalledTimes(2);
+    gang.restart();
+    expect(fs.readFileSync(gang.path(0, "results")).toString("utf8", 20 * BLOCK_BYTES - 1)).toBe("xline\n");
+  });
+
+  it("outlasts a delete during the copy, and a rewrite at the second try", ({ onTestFinished }) => {
+    // So no file counts as just written.
+    vi.setSystemTime(Date.now() + 3_600_000);
+    onTestFinished(() => void vi.useRealTimers());
     using gang = new TestGang(1);
     for (const name of ["a", "b"]) gang.write(0, name, name.repeat(300_000));
     expect(gang.pass(3_000, () => fs.rmSync(gang.path(0, "b"), { force: true }))).toBe(true);
     gang.write(0, "a", "x".repeat(300_000));
     expect(() => gang.pass(3_000, () => gang.write(0, "a", "y".repeat(300_000)))).toThrow(/^a was rewritten/);
+    expect(gang.pass(3_000, () => gang.write(0, "a", "z".repeat(300_000)))).toBe(true);
     gang.restart();
-    expect(Object.values(gang.files(0)).map((text) => text.at(-1))).toEqual(["a", "b"]);
+    expect(Object.values(gang.files(0)).map((text) => text.at(-1))).toEqual(["y"]);
   });
 
   it("never restores through a link that leads out of the attempt's folder", () => {

@@ -1,23 +1,33 @@
 import { hash } from "node:crypto";
-import { closeSync, existsSync, mkdirSync, readSync, realpathSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import { closeSync, existsSync, fdatasyncSync, mkdirSync, readSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { byPath, shownPath, type Entry } from "../../transfer/manifest.ts";
-import { scanFolder, signature, type Listing, type Scanned } from "../artifacts/trees/scan-folder.ts";
-import { openScanned, storeFiles } from "../artifacts/trees/store-files.ts";
-import { writeTree } from "../artifacts/trees/write-tree.ts";
-import { finishedAtMark } from "./marks.ts";
+import { BLOCK_BYTES, shownPath } from "../../transfer/manifest.ts";
 import {
-  COMMON,
-  entriesForNode,
-  RESTORED,
-  type LiveEntry,
-  type MergedEntry,
-  type NodeEntry,
-} from "./merge.ts";
+  scanFolder,
+  signature,
+  type Exclusion,
+  type Listing,
+  type Scanned,
+} from "../artifacts/trees/scan-folder.ts";
+import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
+import { finishedAtMark } from "./marks.ts";
+import { COMMON, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
+import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
+import { ReadWatch, type RestoredUse } from "./read-watch.ts";
+import { restoreDirectory, withoutBlocks, type Restore } from "./restore-directory.ts";
 import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
+import { findMapped, findOpenForWriting } from "./writers.ts";
+
+import ignore from "ignore";
 
 const SAMPLE_BYTES = 4_096;
+/** A larger file is set aside only if nothing cheaper will do. */
+const SMALL_BYTES_MAX = 64e6;
+/** Files that have changed within this time are likely to change again before they are stored. */
+const RECENT_MS = 1_000;
+/** Two writes within this time may leave the same time stamp. */
+const TICK_MS = 20;
 /** Scans take at most this share of a CPU. */
 const SCAN_SHARE = 0.1;
 
@@ -31,11 +41,18 @@ export interface DirectoryOptions {
   readonly attemptDir: string;
   readonly folder: string;
   readonly mark: string;
+  /** Patterns as in .gitignore. */
+  readonly exclude?: readonly string[] | undefined;
 }
 
 export interface Observation {
   /** Changes with each scan that finds a save in progress. */
   readonly version: number;
+  /** Changes with each scan that finds any change. */
+  readonly revision: number;
+  /** The job may change files through memory maps, which no scan sees. */
+  readonly hasMaps: boolean;
+  readonly restored: RestoredUse;
   /** For how long no save is known to have been in progress. */
   readonly quietMs: number;
   /** The entry that a save has changed last. */
@@ -47,20 +64,20 @@ export interface Observation {
 
 export interface CaptureRequest {
   readonly generation: number;
-  readonly at: "mark" | "quiet" | "exit";
+  readonly at: "mark" | "quiet" | "forced" | "exit";
   /** As observed. A quiet point is over if it has changed. */
   readonly version: number;
 }
 
-/** One node's snapshot. */
-export interface Capture {
-  readonly id: string;
-  /** It differs from the previous generation in more than logs. */
-  readonly isNew: boolean;
-  readonly newBytes: number;
-  /** The next save has begun. */
-  readonly isSaving: boolean;
+export interface PinRequest extends CaptureRequest {
+  /** As observed on all nodes before any of them pins. */
+  readonly revision: number;
+  /** `frozen, last`: take the instant also if a file is half written. */
+  readonly ranks: "running" | "frozen" | "frozen, last";
 }
+
+/** `busy`: try again with frozen ranks. `saving`: the quiet point is over. */
+export type PinOutcome = "pinned" | "busy" | "saving";
 
 /** One node's copy of a job's checkpoint directory. Its calls block their thread. */
 export class CheckpointDirectory {
@@ -68,10 +85,23 @@ export class CheckpointDirectory {
   readonly #now: () => number;
   readonly #detector: SaveDetector;
   #scan = { at: 0, nextAt: 0, markedAt: 0 };
+  readonly #isExcluded: Exclusion | undefined;
+  #reads: { readonly watch: ReadWatch; readonly savedBytes: number } | null = null;
+  #snapshot: DirectorySnapshot | null = null;
+  #pin: Pin | null = null;
+  /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
+  #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
+  #hasMaps = false;
+  #listing: Listing = new Map();
+  /** These have changed during a copy since the last snapshot. */
+  readonly #unsteady = new Set<string>();
 
   constructor(options: DirectoryOptions, now = (): number => performance.now()) {
     this.#options = options;
     this.#now = now;
+    const rules =
+      options.exclude && ignore({ ignorecase: false, allowRelativePaths: true }).add(options.exclude);
+    this.#isExcluded = rules && ((path) => rules.ignores(shownPath(path)));
     this.#detector = new SaveDetector(this.#sample, now());
   }
 
@@ -81,26 +111,26 @@ export class CheckpointDirectory {
    *
    * @param from the id of the checkpoint; null for none; `present` if the caller has put one there
    */
-  prepare(from: { readonly id: string } | "present" | null, onBytes: (bytes: number) => void): void {
-    const { store, node } = this.#options;
+  prepare(from: Restore | "present" | null, onBytes: (bytes: number) => void): void {
+    const { store, node, attemptDir } = this.#options;
     const base = this.#tree(RESTORED);
     if (base.id !== null) return;
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
-    const restored = new Map<string, MergedEntry>();
-    if (from !== null && from !== "present") {
-      const tree = new StoredTree(store, from.id);
-      for (const entry of entriesForNode(tree.entries(from.id), node)) restored.set(entry.path, entry);
-      writeTree(folder, [...restored.values()], {
-        read: (digest, buffer) => tree.read(digest, buffer),
-        // The job's code stays untouched, so that it does not count as its output.
-        isThere: (entry, { size }) =>
-          entry.shipped === true && (entry.kind !== "file" || entry.size === size),
-        onBytes,
-      });
+    const place = { store, folder, node, isExcluded: this.#isExcluded };
+    const restored = from === null || from === "present" ? null : restoreDirectory(place, from, onBytes);
+    const listing = [...this.#rescan().values()];
+    if (restored !== null) {
+      const saves = listing.filter(
+        ({ path, size }) => size > 0 && !restored.get(path)?.shipped && !isKnownLog(path),
+      );
+      this.#reads = {
+        watch: new ReadWatch(folder, attemptDir, saves),
+        savedBytes: this.#detector.savedBytes,
+      };
     }
-    const entries = [...this.#rescan().values()].map((scanned): NodeEntry => {
-      const { node: owner, ...entry }: MergedEntry = restored.get(scanned.path) ?? unread(scanned);
+    const entries = listing.map((scanned): NodeEntry => {
+      const { node: owner, ...entry }: MergedEntry = restored?.get(scanned.path) ?? withoutBlocks(scanned);
       const history = { generation: owner === node ? RESTORED : COMMON, signature: signature(scanned) };
       return { ...entry, ...history, ...(from === null && { shipped: true }) };
     });
@@ -110,86 +140,157 @@ export class CheckpointDirectory {
   /** @param isFresh scans now, however long that takes */
   observe(isFresh: boolean): Observation {
     if (isFresh || this.#now() >= this.#scan.nextAt) this.#rescan();
-    const { activity, savedBytes } = this.#detector;
+    const { activity, savedBytes, changedAt: revision } = this.#detector;
     const { at, markedAt } = this.#scan;
     const busyPath = shownPath(activity.path);
-    return { version: activity.at, quietMs: at - activity.at, busyPath, savedBytes, markedAt };
+    return {
+      version: activity.at,
+      quietMs: at - activity.at,
+      busyPath,
+      savedBytes,
+      markedAt,
+      revision,
+      hasMaps: this.#hasMaps,
+      restored: this.#reads?.watch.use ?? "",
+    };
   }
 
   /**
-   * Stores the directory as a tree. Files that the previous generation has are not read again. Null if a save has come between.
+   * Holds the directory as it is at this instant, for `capture`. A snapshot's first call is made while the ranks run. It succeeds
+   * if nothing has changed since the observation, so all nodes that succeed have an instant in common.
+   *
+   * @param pids the job's processes
+   * @throws FileChanged
+   */
+  pin(request: PinRequest, pids: readonly number[]): PinOutcome {
+    const runs = request.ranks === "running";
+    this.unpin();
+    const snapshot = (runs ? null : this.#snapshot) ?? this.#begin(request.generation, pids);
+    const chosen = this.#choose(request, snapshot);
+    if (chosen === null) return "saving";
+    const { changedAt } = this.#detector;
+    const changed = chosen.entries.filter((one) => one.kind === "file" && !snapshot.unchanged(one));
+    const open = changed.length === 0 ? new Map<string, never>() : findOpenForWriting(pids);
+    const isOpen = ({ path }: Scanned): boolean => open.has(basename(path));
+    const isHalfWritten = (one: Scanned): boolean =>
+      open.get(basename(one.path)) === "write" &&
+      one.size < SMALL_BYTES_MAX &&
+      isNewerThan(one, RECENT_MS) &&
+      !this.#hasGrown(one);
+    const mayChangeUnseen = (one: Scanned): boolean =>
+      isNewerThan(one, TICK_MS) || (isOpen(one) && one.size > SMALL_BYTES_MAX);
+    this.#hasMaps = chosen.entries.some(this.#isMapped);
+    if (runs && (changedAt !== request.revision || this.#hasMaps || changed.some(mayChangeUnseen)))
+      return "busy";
+    if (request.ranks !== "frozen, last" && changed.some(isHalfWritten)) return "busy";
+    this.#hold(snapshot, chosen.entries, open);
+    this.#rescan();
+    return this.#detector.changedAt === changedAt ? "pinned" : "busy";
+  }
+
+  unpin(): void {
+    this.#pin?.files[Symbol.dispose]();
+    this.#pin = null;
+  }
+
+  /**
+   * Stores the directory as a tree: as it was pinned, or else with its logs as they are meanwhile. Files that the previous
+   * generation has are not read again. Null if a save has come between.
    *
    * @throws FileChanged
    */
-  capture(request: CaptureRequest, onBytes: (bytes: number) => void): Capture | null {
+  capture(
+    request: CaptureRequest & { readonly isPinned: boolean },
+    pids: readonly number[],
+    onBytes: (bytes: number) => void,
+  ): Capture | null {
     try {
-      return this.#capture(request, onBytes);
+      let isSaving = false;
+      if (!request.isPinned) {
+        this.unpin();
+        const snapshot = this.#begin(request.generation, pids);
+        const chosen = this.#choose(request, snapshot);
+        if (chosen === null) return null;
+        ({ isSaving } = chosen);
+        this.#hold(snapshot, chosen.entries, null);
+      }
+      if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
+      const capture = this.#snapshot.store(this.#pin, this.#detector.isLog, request.at === "mark", onBytes);
+      this.#unsteady.clear();
+      return { ...capture, isSaving };
     } catch (error) {
-      // The job may need the space for its next save.
-      this.#tree(request.generation).remove();
+      if (error instanceof FileChanged) this.#unsteady.add(error.path);
+      this.#snapshot?.discard();
       throw error;
+    } finally {
+      this.unpin();
+      this.#snapshot = null;
     }
   }
 
-  #capture(request: CaptureRequest, onBytes: (bytes: number) => void): Capture | null {
-    const { generation } = request;
-    const previous = this.#entries(generation - 1);
-    const chosen = this.#choose(request, previous);
-    if (chosen === null) return null;
-    const tree = this.#tree(generation);
-    for (const old of [tree, this.#tree(generation - 2)]) old.remove();
-    tree.create();
-
-    const { isLog } = this.#detector;
-    const unchanged = (scanned: Scanned): LiveEntry | undefined => {
-      const old = previous.get(scanned.path);
-      return old?.kind === scanned.kind && old.signature === signature(scanned) ? old : undefined;
-    };
-    const adopted = new Set<string>();
-    const adopt = (digest: string): boolean =>
-      adopted.has(digest) || (tree.adopt(digest) && !!adopted.add(digest));
-    const isStored = (old: LiveEntry | undefined): boolean =>
-      old?.kind === "file" && (old.size === 0 || old.blocks.length > 0) && old.blocks.every(adopt);
-    const toRead = new Set(chosen.entries.filter((one) => one.kind === "file" && !isStored(unchanged(one))));
-    const write = (block: Buffer, digest: string): string => (
-      onBytes(block.length),
-      tree.write(block, digest)
-    );
-    const files = storeFiles(this.#ownFolder(), [...toRead], { write, mayChange: isLog });
-    const read = new Map(files.map((file) => [file.path, file]));
-
-    const entries = new Map<string, NodeEntry>();
-    for (const scanned of chosen.entries) {
-      const { path } = scanned;
-      const old = unchanged(scanned);
-      const content = toRead.has(scanned) ? read.get(path) : old?.kind === "file" ? old : unread(scanned);
-      if (content === undefined) continue;
-      const history = { generation: old?.generation ?? generation, signature: signature(scanned) };
-      const flags = {
-        ...(old?.shipped && { shipped: true as const }),
-        ...(isLog(path) && { log: true as const }),
-      };
-      entries.set(path, { ...content, ...history, ...flags });
+  /** Does all that need not be done while the ranks are frozen. */
+  #begin(generation: number, pids: readonly number[]): DirectorySnapshot {
+    const snapshot = new DirectorySnapshot((number) => this.#tree(number), generation);
+    this.#maps = { names: findMapped(pids), flushed: new Set() };
+    for (const scanned of this.#listing.values()) {
+      snapshot.adopt(snapshot.unchanged(scanned));
+      if (scanned.size <= SMALL_BYTES_MAX || !this.#isMapped(scanned)) continue;
+      // The first write to a clean page sets the file's times (page_mkwrite in the kernel's filesystems/locking.rst).
+      this.#withFile(scanned.path, fdatasyncSync);
+      this.#maps.flushed.add(signature(scanned));
     }
-    for (const [path, old] of previous)
-      if (!entries.has(path))
-        entries.set(path, old.kind === "deleted" ? old : { kind: "deleted", path, generation });
+    return (this.#snapshot = snapshot);
+  }
 
-    const all = [...entries.values()].toSorted(byPath);
-    const newEntries = all.filter(({ generation: changedIn, kind, path }) => {
-      if (changedIn < generation || kind === "folder") return false;
-      return !isKnownLog(path) && (kind !== "deleted" || request.at !== "mark");
-    });
-    const newBytes = newEntries.reduce(
-      (sum, entry) => sum + (entry.kind === "file" && !entry.log ? entry.size : 0),
-      0,
+  readonly #isMapped = (scanned: Scanned): boolean =>
+    this.#maps.names.size > 0 &&
+    scanned.kind === "file" &&
+    this.#maps.names.has(basename(scanned.path)) &&
+    !this.#maps.flushed.has(signature(scanned));
+
+  #hasGrown({ path, ctimeMs }: Scanned): boolean {
+    return this.#detector.hasOnlyGrown(path, ctimeMs - 1);
+  }
+
+  /** @param open the files that the job can write; null if the snapshot is of no exact instant */
+  #hold(
+    snapshot: DirectorySnapshot,
+    listing: readonly Scanned[],
+    open: ReturnType<typeof findOpenForWriting> | null,
+  ): void {
+    const { store, attempt } = this.#options;
+    const mapped = new Set(listing.filter(this.#isMapped));
+    const toRead = new Set(
+      listing.filter(
+        (one) => one.kind === "file" && (mapped.has(one) || !snapshot.adopt(snapshot.unchanged(one))),
+      ),
     );
-    return { id: tree.writeManifest(all), isNew: newEntries.length > 0, newBytes, isSaving: chosen.isSaving };
+    const files = new PinnedFiles(this.#ownFolder(), join(store, "trees", `${attempt}.pinned`), [...toRead]);
+    this.#pin = { listing, toRead, files, mapped, isExact: open !== null };
+    if (open === null) return;
+    for (const scanned of [...toRead].toSorted((a, b) => a.size - b.size)) {
+      const { path, size } = scanned;
+      const access = open.get(basename(path));
+      const isUnsteady = mapped.has(scanned) || this.#unsteady.has(path) || access === "update";
+      if (!(isUnsteady || access || this.#detector.isLog(path) || isNewerThan(scanned, RECENT_MS))) continue;
+      if (size > SMALL_BYTES_MAX && !isUnsteady && this.#hasGrown(scanned))
+        files.prefixes.set(scanned, this.#prefix(snapshot, scanned));
+      else if (!files.setAside(scanned) && mapped.has(scanned)) throw new FileChanged(path);
+    }
+  }
+
+  #prefix(snapshot: DirectorySnapshot, { path, size }: Scanned): Prefix {
+    const [old, ends] = [snapshot.before(path), this.#sample(path, size)?.digest];
+    const isKnown = this.#detector.hasOnlyGrown(path, old?.times?.[1] ?? 0) && snapshot.adopt(old);
+    return {
+      known: isKnown ? old.blocks.slice(0, Math.floor(old.size / BLOCK_BYTES)) : [],
+      isIntact: (file) => sampleEnds(file, size).digest === ends,
+    };
   }
 
   #choose(
     { at, version }: CaptureRequest,
-    previous: ReadonlyMap<string, NodeEntry>,
+    snapshot: DirectorySnapshot,
   ): { readonly entries: readonly Scanned[]; readonly isSaving: boolean } | null {
     const listing = this.#rescan();
     if (at !== "mark") {
@@ -198,7 +299,7 @@ export class CheckpointDirectory {
     }
     const { isLog } = this.#detector;
     const { markedAt } = this.#scan;
-    const wasThere = (path: string): boolean => (previous.get(path)?.kind ?? "deleted") !== "deleted";
+    const wasThere = (path: string): boolean => snapshot.before(path) !== undefined;
     const entries = finishedAtMark(listing, markedAt, isLog, wasThere);
     // A scan is no instant: the job may just be deleting an old checkpoint.
     const again = this.#rescan();
@@ -211,10 +312,12 @@ export class CheckpointDirectory {
     // The mark comes first, because the job may touch it again meanwhile.
     const markedAt = statSync(this.#options.mark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
     const cpu = process.cpuUsage();
-    const listing = scanFolder(this.#ownFolder());
+    const listing = scanFolder(this.#ownFolder(), this.#isExcluded);
     const { user, system } = process.cpuUsage(cpu);
     const at = this.#now();
     this.#detector.take(listing, at, markedAt);
+    this.#listing = listing;
+    this.#reads?.watch.take(listing, this.#detector.savedBytes - this.#reads.savedBytes);
     this.#scan = { at, nextAt: begunAt + (user + system) / 1_000 / SCAN_SHARE, markedAt };
     return listing;
   }
@@ -230,24 +333,16 @@ export class CheckpointDirectory {
     throw new Error(`the checkpoint directory leads to ${resolved}, which gpumesh has not created: ${cure}`);
   }
 
-  readonly #sample: Sampler = (path, size) => {
+  readonly #sample: Sampler = (path, size) => this.#withFile(path, (file) => sampleEnds(file, size));
+
+  #withFile<T>(path: string, use: (file: number) => T): T | null {
     const file = openScanned(this.#options.folder, path);
     if (file === null) return null;
     try {
-      const length = Math.min(size, SAMPLE_BYTES);
-      const ends = Buffer.alloc(2 * length);
-      readSync(file, ends, 0, length, 0);
-      readSync(file, ends, length, length, size - length);
-      return { digest: hash("sha256", ends), isText: !ends.includes(0) };
+      return use(file);
     } finally {
       closeSync(file);
     }
-  };
-
-  #entries(generation: number): ReadonlyMap<string, NodeEntry> {
-    const tree = this.#tree(generation);
-    const { id } = tree;
-    return new Map(id === null ? [] : tree.entries<NodeEntry>(id).map((entry) => [entry.path, entry]));
   }
 
   #tree(generation: number): StoredTree {
@@ -255,8 +350,14 @@ export class CheckpointDirectory {
   }
 }
 
-/** A file has no blocks until a snapshot has read it. */
-function unread({ path, kind, mode, mtimeMs, size, target }: Scanned): Entry {
-  if (kind === "file") return { path, kind, mode, mtimeMs, size, blocks: [] };
-  return kind === "folder" ? { path, kind, mode, mtimeMs } : { path, kind, target };
+function sampleEnds(file: number, size: number): NonNullable<ReturnType<Sampler>> {
+  const length = Math.min(size, SAMPLE_BYTES);
+  const ends = Buffer.alloc(2 * length);
+  readSync(file, ends, 0, length, 0);
+  readSync(file, ends, length, length, size - length);
+  return { digest: hash("sha256", ends), isText: !ends.includes(0) };
+}
+
+function isNewerThan({ ctimeMs }: Scanned, ms: number): boolean {
+  return Math.abs(Date.now() - ctimeMs) < ms;
 }

@@ -2,7 +2,12 @@ import type { User } from "../executor/run-as.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { actAs } from "../artifacts/trees/rights.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
-import { CheckpointDirectory, type CaptureRequest, type DirectoryOptions } from "./checkpoint-directory.ts";
+import {
+  CheckpointDirectory,
+  type CaptureRequest,
+  type DirectoryOptions,
+  type PinRequest,
+} from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, type NodeEntry } from "./merge.ts";
 
@@ -10,6 +15,10 @@ import { mergeNodes, type NodeEntry } from "./merge.ts";
 export interface WorkerDirectory extends DirectoryOptions {
   /** Null for the daemon's own. */
   readonly user: User | null;
+}
+
+interface Writers {
+  readonly pids: readonly number[];
 }
 
 interface Merge {
@@ -33,8 +42,14 @@ export const calls = {
 
   observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
 
-  capture: (input: WorkerDirectory & CaptureRequest, { onBytes }: CallContext) =>
-    open(input).capture(input, onBytes),
+  pin: (input: WorkerDirectory & PinRequest & Writers) => open(input).pin(input, input.pids),
+
+  unpin: (input: WorkerDirectory) => open(input).unpin(),
+
+  capture: (
+    input: WorkerDirectory & CaptureRequest & Writers & { readonly isPinned: boolean },
+    { onBytes }: CallContext,
+  ) => open(input).capture(input, input.pids, onBytes),
 
   /** Null if the nodes are at different saves. */
   merge: ({ store, name, ids, marks }: Merge): { readonly id: string; readonly bytes: number } | null => {

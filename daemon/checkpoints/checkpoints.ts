@@ -91,7 +91,11 @@ export class Checkpoints implements JobCheckpoints {
     const gang = place.entry.attempt.parts.map(({ node }) => node);
     const fault = await fetchAndUse(
       () => this.#options.transfers.fetch({ id, from, gang }, { signal, onBytes: onFetched }),
-      () => this.#watch(place).directory.prepare({ id }, { signal, onBytes: onWritten }),
+      () =>
+        this.#watch(place).directory.prepare(
+          { id, hasNewCode: step.attempt === 0 && place.entry.spec.resumes?.hasNewCode === true },
+          { signal, onBytes: onWritten },
+        ),
     );
     signal.throwIfAborted();
     return fault === null ? READY : this.#refuseRestore(place.entry, fault);

@@ -1,21 +1,27 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import type { CaptureRequest } from "./checkpoint-directory.ts";
-import { decideSnapshot, type NodeObservation } from "./snapshot-policy.ts";
+import { decideSnapshot, hasChanged, type Decision, type NodeObservation } from "./snapshot-policy.ts";
 
 const RETRY_MS_MAX = 30_000;
 /** One failure may be bad luck, such as a save that began during the copy. */
 const FAILURES_UNREPORTED = 1;
+/** A snapshot that could not be pinned is tried again after so many times as long as the try took. */
+const RETRY_FACTOR = 10;
+const OVERDUE_MS = 120_000;
+const OVERDUE =
+  "the checkpoint directory changes too much for a snapshot each minute: save less often, or leave out large, busy files with --checkpoint-exclude";
 
 export interface CoordinatorOptions {
   readonly automatic: boolean;
+  /** The attempt has format 4 or later. */
+  readonly canForce: boolean;
   /** Looks at the directory on each node that saves. */
   readonly observe: () => Promise<readonly NodeObservation[]>;
   /** Takes, replicates and commits a snapshot. False if the moment has passed. */
   readonly snapshot: (
     nodes: readonly NodeObservation[],
-    at: readonly CaptureRequest["at"][],
+    decision: Extract<Decision, { readonly kind: "snapshot" }>,
   ) => Promise<boolean>;
   readonly reportProblem: (problem: string) => Promise<unknown>;
   /** Until when (`performance.now`) the ranks of other nodes may still save; null while those of this node run. */
@@ -26,12 +32,12 @@ export interface CoordinatorOptions {
 }
 
 /**
- * Runs on the first node of a gang, and takes a snapshot between each two saves. Returns after the last one. It keeps nothing
+ * Runs on the first node of a gang, and takes the snapshots that `decideSnapshot` asks for. Returns after the last one. It keeps nothing
  * that a restarted daemon would need.
  */
 export async function coordinateSnapshots(options: CoordinatorOptions, signal: AbortSignal): Promise<void> {
   let taken: readonly NodeObservation[] = [];
-  let idleAt = performance.now();
+  let [idleAt, sameAt] = [performance.now(), performance.now()];
   let [failures, retryAt, isReported] = [0, 0, false];
   const report = async (problem: string): Promise<void> => {
     isReported ||= await options.reportProblem(problem).then(
@@ -43,13 +49,25 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
   /** Returns whether a later look could find a save. */
   const look = async (): Promise<boolean> => {
     const nodes = await options.observe();
-    const pendingMs = Math.min(performance.now() - idleAt, options.runningMs?.() ?? Infinity);
-    const decision = decideSnapshot({ automatic: options.automatic, nodes, taken, pendingMs });
-    if (decision.kind === "idle") [idleAt, failures] = [performance.now(), 0];
+    const [now, runningMs] = [performance.now(), options.runningMs?.() ?? Infinity];
+    if (!hasChanged({ nodes, taken })) sameAt = now;
+    const staleMs = options.canForce ? (runningMs === 0 ? 0 : now - sameAt) : null;
+    const decision = decideSnapshot({
+      automatic: options.automatic,
+      nodes,
+      taken,
+      pendingMs: Math.min(now - idleAt, runningMs),
+      staleMs,
+    });
+    if (decision.kind === "idle") [idleAt, failures] = [now, 0];
     else if (decision.kind === "wait") {
       if (decision.problem !== null) await report(decision.problem);
-    } else if (await options.snapshot(nodes, decision.at))
-      [taken, idleAt, failures, isReported] = [nodes, performance.now(), 0, false];
+    } else if (await options.snapshot(nodes, decision))
+      [taken, idleAt, sameAt, failures, isReported] = [nodes, performance.now(), now, 0, false];
+    else if (decision.isForced) {
+      retryAt = now + Math.min(RETRY_MS_MAX, RETRY_FACTOR * (performance.now() - now));
+      if (Math.min(now - sameAt, runningMs) > OVERDUE_MS) await report(OVERDUE);
+    }
     return nodes.some(({ ranks }) => ranks === "running");
   };
 

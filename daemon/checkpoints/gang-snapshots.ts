@@ -1,22 +1,35 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CaptureDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/CaptureDirectoryReply.ts";
 import type { DirectoryObservation__Output } from "../../proto/gen/gpumesh/v1/DirectoryObservation.ts";
+import type { PinDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/PinDirectoryReply.ts";
+import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { savingNodes, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
-import type { Transfers } from "../artifacts/streams/transfers.ts";
+import { prefetchName, type Transfers } from "../artifacts/streams/transfers.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
-import type { Capture, CaptureRequest } from "./checkpoint-directory.ts";
+import type { CaptureRequest, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
+import type { Capture } from "./directory-snapshot.ts";
 import { RESTORED } from "./merge.ts";
+import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
-import type { NodeObservation } from "./snapshot-policy.ts";
-import type { WatchedDirectory } from "./watched-directory.ts";
+import { classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
+import { findStraySave } from "./stray-saves.ts";
+import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
 
 const LOOK_EVERY_MS = 300;
 /** So the first node of a large gang makes at most a hundred calls a second. */
 const LOOK_EVERY_MS_PER_NODE = 10;
 const RELEASE_MS_MAX = 60_000;
+const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
+const INEXACT =
+  "the directory is too large to freeze, so files that change all the time may be a moment newer than the save: leave them out with --checkpoint-exclude";
+
+const PREFETCH_BYTES_MIN = 64e6;
+
+type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
 /** A tree on a node. */
 interface Copy {
@@ -36,6 +49,14 @@ export class GangSnapshots {
   readonly #nodes: readonly string[];
   /** Copies that the leader does not know of. Those of a failed try stay until the next has used their blocks. */
   #uncommitted: readonly Copy[] = [];
+  readonly #pin = new GangPin();
+  /** Of the last snapshot. After a restore from a backup, the leader knows only an older one. */
+  #generation = RESTORED;
+  #hasSaved = false;
+  #savedBytes = 0;
+  #isUnreadReported = false;
+  /** As from `findStraySave`. */
+  #straySave = "";
   #isCopying = false;
 
   constructor(
@@ -61,11 +82,14 @@ export class GangSnapshots {
 
   async run(): Promise<void> {
     const { entry } = this.#own;
+    if (this.#canForce && entry.attempt.from === undefined) this.#watchForStraySaves().catch(() => undefined);
     await coordinateSnapshots(
       {
         automatic: entry.spec.checkpoint?.automatic === true,
-        observe: () => Promise.all(this.#nodes.map((node) => this.#observe(node))),
-        snapshot: (nodes, at) => this.#snapshot(nodes, at).finally(() => (this.#isCopying = false)),
+        canForce: this.#canForce,
+        observe: () => this.#observeAll(),
+        snapshot: (nodes, decision) =>
+          this.#snapshot(nodes, decision).finally(() => (this.#isCopying = false)),
         reportProblem: (problem) => reportCheckpoint(this.#mesh, entry, { problem }),
         endsAt: () => this.#own.endsAt,
         runningMs: this.#own.runningMs,
@@ -75,32 +99,86 @@ export class GangSnapshots {
     );
   }
 
-  async #snapshot(seen: readonly NodeObservation[], at: readonly CaptureRequest["at"][]): Promise<boolean> {
+  get #canForce(): boolean {
+    return (this.#own.entry.attempt.format ?? 0) >= 4;
+  }
+
+  async #observeAll(): Promise<readonly NodeObservation[]> {
+    const nodes = await Promise.all(this.#nodes.map((node) => this.#observe(node)));
+    const uses = new Set(nodes.map(({ restored }) => restored));
+    // This comes before the snapshots that would push that checkpoint out.
+    if (this.#canForce && uses.has("replaced") && !uses.has("") && !this.#isUnreadReported) {
+      await reportCheckpoint(this.#mesh, this.#own.entry, { isUnread: true });
+      this.#isUnreadReported = true;
+    }
+    return nodes;
+  }
+
+  async #watchForStraySaves(): Promise<void> {
+    const sinceMs = Date.now();
+    for (let looks = 1; this.#straySave === ""; looks++) {
+      await sleep(backoffMs(STRAY_SAVES, looks), undefined, { signal: this.#signal });
+      if (this.#hasSaved) return;
+      this.#straySave = await findStraySave(this.#own.place, sinceMs);
+    }
+    if (!this.#hasSaved) await reportCheckpoint(this.#mesh, this.#own.entry, { problem: this.#straySave });
+  }
+
+  /** Has each node store its directory. Null if the moment has passed. */
+  async #captureAll(
+    seen: readonly NodeObservation[],
+    { at, isForced }: Snapshot,
+    generation: number,
+    holder: string | undefined,
+  ): Promise<{ readonly captures: readonly Capture[]; readonly problem: string } | null> {
+    const requests = this.#nodes.map((node, index) => {
+      const { version = 0, revision = 0 } = seen[index] ?? {};
+      return { node, generation, at: at[index] ?? "quiet", version, revision };
+    });
+    const needsPin = this.#canForce && !at.includes("mark") && !at.includes("exit");
+    const outcome = needsPin ? await this.#pin.pin(requests.map((request) => this.#pinnable(request))) : null;
+    // A finished save does not wait for an instant at which the logs stand still.
+    if (
+      outcome === "saving" ||
+      (outcome === "busy" && (isForced || (await this.#observeAll()).some(({ hasMaps }) => hasMaps)))
+    )
+      return null;
+    using _ = this.#prefetch(holder, seen, generation);
+    const captures = await Promise.all(
+      requests.map((request) => this.#capture(request.node, { ...request, isPinned: outcome === "pinned" })),
+    );
+    return captures.every((capture) => capture !== null)
+      ? { captures, problem: outcome === "busy" ? INEXACT : "" }
+      : null;
+  }
+
+  async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     const { entry } = this.#own;
     const { number: attempt, from } = entry.attempt;
     this.#isCopying = true;
     const savedAt = Date.now();
     const before = await reportCheckpoint(this.#mesh, entry, {});
     const last = before.steps.findLast((step) => step.attempt === attempt);
-    const generation = (last?.snapshot?.generation ?? RESTORED) + 1;
-    const captures = await Promise.all(
-      this.#nodes.map((node, index) =>
-        this.#capture(node, { generation, at: at[index] ?? "quiet", version: seen[index]?.version ?? 0 }),
-      ),
-    );
-    if (!captures.every((capture) => capture !== null)) return false;
+    const generation = Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1;
+    this.#hasSaved ||= before.steps.some(({ snapshot }) => snapshot?.kind !== "minor");
+    const captured = await this.#captureAll(seen, decision, generation, before.candidates[0]);
+    if (captured === null) return false;
+    const { captures } = captured;
     if (!captures.some(({ isNew }) => isNew)) return true;
 
-    const isMarked = at.includes("mark");
+    const isMarked = decision.at.includes("mark");
     const earlier = this.#uncommitted;
     this.#uncommitted = [];
     try {
       const tree = await this.#gather(captures, generation, isMarked);
       if (tree === null) return false;
-      const newBytes = captures.reduce((sum, capture) => sum + capture.newBytes, 0);
-      const isStartUp =
-        from !== undefined && last === undefined && newBytes < Math.min(1e6, tree.bytes / 100);
-      const kind = isMarked ? "marked" : newBytes === 0 || isStartUp ? "minor" : "quiet";
+      const kind = isMarked
+        ? "marked"
+        : classifySnapshot(captures, tree.bytes, {
+            isForced: decision.isForced === true,
+            isFirstAfterRestore: from !== undefined && last === undefined,
+          });
+      this.#hasSaved ||= kind !== "minor";
       const name = `${entryKey(entry)}.${generation}`;
       const heldBy = (holders: readonly string[]): CheckpointRecord => ({
         name,
@@ -113,7 +191,11 @@ export class GangSnapshots {
       await this.#mesh.transfers.label(tree.id, labelJson);
       const nodes = [this.#mesh.self, ...(await this.#replicate(tree.id, labelJson, before.candidates))];
       const step = heldBy(nodes);
-      const after = await reportCheckpoint(this.#mesh, entry, { step });
+      const after = await reportCheckpoint(this.#mesh, entry, {
+        step,
+        problem: this.#hasSaved ? captured.problem : this.#straySave,
+      });
+      this.#generation = generation;
       const dropped = before.steps.filter((old) => !after.steps.some((kept) => kept.name === old.name));
       this.#release(this.#uncommitted.filter(({ node }) => !nodes.includes(node)));
       this.#release(dropped.flatMap(copiesOfStep));
@@ -197,7 +279,40 @@ export class GangSnapshots {
     return seen as NodeObservation;
   }
 
-  async #capture(node: string, request: CaptureRequest): Promise<Capture | null> {
+  #pinnable({ node, ...request }: Omit<PinRequest, "ranks"> & { readonly node: string }): Pinnable {
+    const act = async (action: PinAction): Promise<PinOutcome> => {
+      if (node === this.#mesh.self) return this.#own.pin(action, request);
+      const asked = { attempt: entryKey(this.#own.entry), ...request, action };
+      const reply = await callPeer<PinDirectoryReply__Output>(
+        this.#mesh.peers,
+        node,
+        this.#signal,
+        ({ peer }, done) => peer.pinDirectory(asked, done),
+      );
+      return reply.outcome as PinOutcome;
+    };
+    return { pin: act, freeze: () => act("freeze"), unpin: () => act("unpin") };
+  }
+
+  /** Until it is disposed of, the second holder fetches the blocks of a large save while this node still reads the rest. */
+  #prefetch(holder: string | undefined, [own]: readonly NodeObservation[], generation: number): Disposable {
+    const over = new AbortController();
+    const savedBytes = own?.savedBytes ?? 0;
+    if (holder !== undefined && savedBytes - this.#savedBytes > PREFETCH_BYTES_MIN) {
+      const request = { id: `${entryKey(this.#own.entry)}.${generation}`, from: [this.#mesh.self] };
+      this.#uncommitted = [...this.#uncommitted, { id: prefetchName(request.id), node: holder }];
+      callPeer(this.#mesh.peers, holder, over.signal, ({ peer }, done) =>
+        peer.prefetchTree(request, done),
+      ).catch(() => undefined);
+    }
+    this.#savedBytes = savedBytes;
+    return { [Symbol.dispose]: () => over.abort() };
+  }
+
+  async #capture(
+    node: string,
+    request: CaptureRequest & { readonly isPinned: boolean },
+  ): Promise<Capture | null> {
     if (node === this.#mesh.self)
       return this.#own
         .capture(request, { signal: this.#signal })

@@ -4,10 +4,10 @@ import { dirname, join } from "node:path";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { pathOnDisk } from "../../transfer/manifest.ts";
 import { scanFolder } from "../artifacts/trees/scan-folder.ts";
-import { CheckpointDirectory } from "./checkpoint-directory.ts";
+import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
-import { decideSnapshot, type NodeObservation } from "./snapshot-policy.ts";
+import { decideSnapshot, hasChanged, type NodeObservation } from "./snapshot-policy.ts";
 
 const ignore = (): void => undefined;
 
@@ -18,7 +18,11 @@ export class TestGang implements Disposable {
   /** The id of the newest checkpoint. */
   newest: string | null = null;
   readonly #size: number;
+  /** The processes that write on any node. */
+  pids: readonly number[] = [];
+  exclude: readonly string[] | undefined;
   #now = 0;
+  #sameAt = 0;
   #attempt = 0;
   #generation = RESTORED;
   #nodes: CheckpointDirectory[] = [];
@@ -30,14 +34,16 @@ export class TestGang implements Disposable {
   }
 
   /** Begins the next attempt. `ship` writes the files that come with the job. */
-  restart(ship: (gang: TestGang) => void = ignore): void {
+  restart(ship: (gang: TestGang) => void = ignore, hasNewCode = false): void {
     [this.#attempt, this.#generation] = [this.#attempt + 1, RESTORED];
     ship(this);
     this.restartDaemons();
-    for (const node of this.#nodes) node.prepare(this.newest === null ? null : { id: this.newest }, ignore);
+    for (const node of this.#nodes)
+      node.prepare(this.newest === null ? null : { id: this.newest, hasNewCode }, ignore);
   }
 
   restartDaemons(): void {
+    this.#sameAt = this.#now;
     this.#taken = [];
     this.#nodes = Array.from({ length: this.#size }, (_, node) => {
       const [folder, attemptDir, mark] = [
@@ -53,6 +59,7 @@ export class TestGang implements Disposable {
         attemptDir,
         folder,
         mark,
+        exclude: this.exclude,
       };
       return new CheckpointDirectory(options, () => this.#now);
     });
@@ -81,6 +88,10 @@ export class TestGang implements Disposable {
     for (const before = touch(); touch() === before;);
   }
 
+  observe(node: number): Observation {
+    return this.#nodes[node]!.observe(true);
+  }
+
   /** Scans now and after this time, and takes a snapshot if one is due. Returns whether there is a new checkpoint. */
   pass(ms: number, duringCopy: () => void = ignore): boolean {
     this.#now += 1;
@@ -91,12 +102,23 @@ export class TestGang implements Disposable {
       ranks: "running" as const,
       cutOffMs: 0,
     }));
-    const decision = decideSnapshot({ automatic: true, nodes, taken: this.#taken, pendingMs: 0 });
+    if (!hasChanged({ nodes, taken: this.#taken })) this.#sameAt = this.#now;
+    const decision = decideSnapshot({
+      automatic: true,
+      nodes,
+      taken: this.#taken,
+      pendingMs: 0,
+      staleMs: this.#now - this.#sameAt,
+    });
     if (decision.kind !== "snapshot") return false;
     const generation = this.#generation + 1;
-    const captures = this.#nodes.map((node, index) =>
-      node.capture({ generation, at: decision.at[index]!, version: nodes[index]!.version }, duringCopy)!,
-    );
+    const isPinned = !decision.at.includes("mark");
+    const requests = nodes.map((seen, index) => ({ ...seen, generation, at: decision.at[index]!, isPinned }));
+    // The writers stand still during this call.
+    for (const [index, node] of isPinned ? this.#nodes.entries() : [])
+      if (node.pin({ ...requests[index]!, ranks: "running" }, this.pids) !== "pinned")
+        node.pin({ ...requests[index]!, ranks: "frozen, last" }, this.pids);
+    const captures = this.#nodes.map((node, index) => node.capture(requests[index]!, this.pids, duringCopy)!);
     const all = captures.map(({ id }, node) => [
       ...new StoredTree(this.store, `${node}.${this.#attempt}.${generation}`).entries<NodeEntry>(id),
     ]);
@@ -107,7 +129,7 @@ export class TestGang implements Disposable {
         )
       : all;
     if (level === null) return false;
-    this.#taken = nodes;
+    [this.#taken, this.#sameAt] = [nodes, this.#now];
     if (!captures.some(({ isNew }) => isNew)) return false;
     const merged = mergeNodes(level);
     const id = new StoredTree(this.store, "merge").create().writeManifest(merged);

@@ -1,6 +1,6 @@
 import type { Listing, Scanned } from "../artifacts/trees/scan-folder.ts";
-import { FileChanged } from "../artifacts/trees/store-files.ts";
 import { RESTORED, withParents, type LiveEntry, type NodeEntry } from "./merge.ts";
+import { FileChanged } from "./pinned-files.ts";
 
 /**
  * The entries that were finished when the job touched its mark, and the logs. The next save may have begun since.

@@ -1,4 +1,6 @@
-import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname } from "node:path";
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -87,7 +89,7 @@ it("restores the model's merge at the last quiet point, after any history", () =
         if (text !== undefined) files[target] = text;
         model.touched[step.node]!.add(target);
       } else if (step.kind === "quiet") {
-        gang.pass(3_000);
+        gang.pass(60_000);
         model.quiet();
       } else if (step.kind === "pause") expect(gang.pass(50)).toBe(false);
       else if (step.kind === "new daemon") gang.restartDaemons();
@@ -101,4 +103,60 @@ it("restores the model's merge at the last quiet point, after any history", () =
   });
   fc.assert(property, { numRuns: 60 });
   expect(restoredFiles).toBeGreaterThan(60);
+});
+
+/** Writes each line `PATH TEXT` of its input through a memory map that it never flushes, and answers in a file. */
+const MAPPER = `
+import mmap, os, sys
+maps = {}
+for line in sys.stdin:
+    path, text = line.split()
+    if path not in maps:
+        with open(path, "a+b") as file:
+            file.truncate(8)
+            maps[path] = mmap.mmap(file.fileno(), 0)
+    maps[path][:] = text.encode()
+    os.write(1, b".")
+`;
+
+it("restores what a shared disk held at one instant of the last minute, however the ranks write", async ({
+  onTestFinished,
+}) => {
+  const mapper = spawn("python3", ["-c", MAPPER]);
+  onTestFinished(() => void mapper.kill());
+  const writers = fc.subarray(["progress", "append", "map", "transaction", "rotate", "tool"] as const, {
+    minLength: 1,
+  });
+  const pauses = fc.array(fc.constantFrom(900, 900, 2_500, 2_500, 2_500), { minLength: 40, maxLength: 70 });
+  const property = fc.asyncProperty(writers, pauses, async (kinds, pausesMs) => {
+    using gang = new TestGang(2);
+    gang.pids = [mapper.pid!];
+    let count = 0;
+    const write = (): void => {
+      const text = String(++count).padStart(8, "0");
+      if (kinds.includes("progress")) gang.write(0, "progress.json", text);
+      if (kinds.includes("tool")) gang.write(1, "wandb/state.log", text);
+      if (kinds.includes("append")) appendFileSync(gang.path(1, "results.jsonl"), `${text}\n`);
+      if (kinds.includes("transaction")) gang.write(count % 2, `account-${count % 2}`, text);
+      if (kinds.includes("rotate")) gang.write(0, `step-${count}`, text);
+      rmSync(gang.path(0, `step-${count - 2}`), { force: true });
+    };
+    /** Each state of the shared disk, with the time until which it held. */
+    const history = [{ files: {}, untilMs: 0 }];
+    let nowMs = 0;
+    for (const ms of pausesMs) {
+      write();
+      if (kinds.includes("map")) {
+        mapper.stdin.write(`${gang.path(0, "table")} ${String(count).padStart(8, "0")}\n`);
+        await once(mapper.stdout, "data");
+      }
+      history.push({ files: { ...gang.files(0), ...gang.files(1) }, untilMs: (nowMs += ms) });
+      // The ranks go on while the snapshot is copied.
+      gang.pass(ms, write);
+    }
+    gang.restart();
+    const recent = history.filter(({ untilMs }) => untilMs >= nowMs - 60_000).map(({ files }) => files);
+    for (const index of [0, 1]) expect(recent).toContainEqual(gang.files(index));
+  });
+  await fc.assert(property, { numRuns: 12 });
 });

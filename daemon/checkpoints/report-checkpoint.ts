@@ -12,7 +12,12 @@ export async function reportCheckpoint(
   {
     step,
     ...rest
-  }: { readonly step?: CheckpointRecord; readonly problem?: string; readonly isDamaged?: boolean },
+  }: {
+    readonly step?: CheckpointRecord;
+    readonly problem?: string;
+    readonly isDamaged?: boolean;
+    readonly isUnread?: boolean;
+  },
 ): Promise<{ readonly steps: readonly CheckpointRecord[]; readonly candidates: readonly string[] }> {
   const request = {
     jobId: job,

@@ -6,16 +6,18 @@ const LOG_GROWTH = { bytes: 1e6, ms: 3_000 };
 const SLOW_SAVE_MS_MAX = 20_000;
 /** A small file that is rewritten so often without a new mark only shows progress. */
 const STATUS_REWRITES = 3;
+/** So does one that is rewritten for so long, without a longer gap. */
+const BUSY = { forMs: 5_000, gapMs: 1_500 };
 const SAMPLES_PER_SCAN_MAX = 10_000;
 
 /**
- * Files that are never part of a save, however they are written: those of TensorBoard, Weights & Biases, MLflow and Hydra,
+ * Files that never delay a snapshot, however they are written: those of TensorBoard, Weights & Biases, MLflow and Hydra,
  * of Lightning's loggers (lightning/fabric/loggers/csv_logs.py rewrites metrics.csv), and Python's bytecode.
  */
 const KNOWN_LOG =
   /(?:^|\/)(?:(?:__pycache__|wandb|mlruns|\.hydra)(?:\/|$)|(?:events\.out\.tfevents[^/]*|[^/]*\.log|hparams\.yaml|metrics\.csv)$)/;
 /** Programs may save below the folders of those tools too. */
-const WEIGHTS = /\.(?:ckpt|pth?|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
+export const WEIGHTS = /\.(?:ckpt|pth?|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
 
 export function isKnownLog(path: string): boolean {
   return KNOWN_LOG.test(path) && !WEIGHTS.test(path);
@@ -36,22 +38,39 @@ interface Tracked {
   readonly period: { readonly at: number; readonly size: number };
   /** How often it was rewritten while the mark had this time. */
   readonly rewrites: { readonly markedAt: number; readonly count: number };
+  /** Since when it has been rewritten again and again. */
+  readonly busySince: number;
+  /** Its ctime when it was last seen to be created or rewritten. Since then it has only grown. */
+  readonly rewrittenAtMs: number;
   readonly isLog: boolean;
 }
 
 /**
  * Tells saves from logging in successive scans of a checkpoint directory. A save is a burst of creates, renames, deletes,
- * rewrites and fast growth. A log only grows slowly.
+ * rewrites and fast growth. A log grows slowly, or is small and rewritten all the time. These guesses only choose the moment
+ * of a snapshot.
  */
 export class SaveDetector {
   readonly #sample: Sampler;
   readonly #tracked = new Map<string, Tracked>();
   #activity: { readonly at: number; readonly path: string };
   #savedBytes = 0;
+  #changedAt: number;
 
   constructor(sample: Sampler, now: number) {
     this.#sample = sample;
     this.#activity = { at: now, path: "" };
+    this.#changedAt = now;
+  }
+
+  /** The time of the newest scan that has found any change. */
+  get changedAt(): number {
+    return this.#changedAt;
+  }
+
+  /** Whether all changes since the file had this ctime have only appended to it. */
+  hasOnlyGrown(path: string, ctimeMs: number): boolean {
+    return (this.#tracked.get(path)?.rewrittenAtMs ?? Infinity) <= ctimeMs;
   }
 
   /** The time of the newest scan that has found a save in progress, and an entry that showed it. */
@@ -71,12 +90,14 @@ export class SaveDetector {
     for (const path of this.#tracked.keys())
       if (!listing.has(path)) {
         this.#tracked.delete(path);
-        this.#activity = { at: now, path };
+        this.#changedAt = now;
+        if (!isKnownLog(path)) this.#activity = { at: now, path };
       }
     let samples = 0;
     for (const [path, scanned] of listing) {
       const before = this.#tracked.get(path);
-      if ((before && signature(before.scanned) === signature(scanned)) || isKnownLog(path)) continue;
+      if (before && signature(before.scanned) === signature(scanned)) continue;
+      this.#changedAt = now;
       const maySample = scanned.kind === "file" && samples++ < SAMPLES_PER_SCAN_MAX;
       const sample = maySample ? this.#sample(path, scanned.size) : null;
       const hasGrown = before !== undefined && this.#isAppended(before, scanned);
@@ -84,7 +105,7 @@ export class SaveDetector {
         ? grown(before, scanned, now, sample?.isText === true)
         : rewritten(before, scanned, now, markedAt);
       this.#tracked.set(path, { ...change, scanned, digest: sample?.digest });
-      if (change.isLog) continue;
+      if (this.isLog(path)) continue;
       this.#activity = { at: now, path };
       this.#savedBytes += scanned.size - (hasGrown ? before.scanned.size : 0);
     }
@@ -106,8 +127,22 @@ function grown(before: Tracked, { size }: Scanned, now: number, isText: boolean)
   return { ...before, period, isLog: isText || now - before.begunAt > SLOW_SAVE_MS_MAX };
 }
 
-function rewritten(before: Tracked | undefined, { size }: Scanned, now: number, markedAt: number): Change {
+function rewritten(
+  before: Tracked | undefined,
+  { size, ctimeMs }: Scanned,
+  now: number,
+  markedAt: number,
+): Change {
   const count = before?.rewrites.markedAt === markedAt ? before.rewrites.count + 1 : 0;
-  const isLog = markedAt > 0 && count >= STATUS_REWRITES && size < LOG_GROWTH.bytes;
-  return { begunAt: now, period: { at: now, size: 0 }, rewrites: { markedAt, count }, isLog };
+  const busySince = before !== undefined && now - before.begunAt <= BUSY.gapMs ? before.busySince : now;
+  const isLog =
+    size < LOG_GROWTH.bytes && (markedAt > 0 ? count >= STATUS_REWRITES : now - busySince >= BUSY.forMs);
+  return {
+    begunAt: now,
+    period: { at: now, size: 0 },
+    rewrites: { markedAt, count },
+    busySince,
+    rewrittenAtMs: ctimeMs,
+    isLog,
+  };
 }

@@ -6,11 +6,21 @@ import {
   type PolicyInput,
 } from "./snapshot-policy.ts";
 
-const quiet = { version: 1, quietMs: 5_000, busyPath: "db", savedBytes: 1, markedAt: 0, cutOffMs: 0 };
+const quiet = {
+  version: 1,
+  quietMs: 5_000,
+  busyPath: "db",
+  savedBytes: 1,
+  markedAt: 0,
+  cutOffMs: 0,
+  revision: 1,
+  hasMaps: false,
+  restored: "",
+} as const;
 
 function decide(nodes: Partial<NodeObservation>[], more: Partial<PolicyInput> = {}) {
   const all = nodes.map((node) => ({ ...quiet, ranks: "running" as const, ...node }));
-  return decideSnapshot({ automatic: true, nodes: all, taken: [], pendingMs: 5_000, ...more });
+  return decideSnapshot({ automatic: true, nodes: all, taken: [], pendingMs: 5_000, staleMs: null, ...more });
 }
 
 it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
@@ -29,6 +39,23 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["each node should mark, and one has not", "wait", [{ markedAt: 1 }, {}], { automatic: false }],
   ["a job that goes by marks exits without one", "idle", [{ ranks: "exited" }], { automatic: false }],
 ])("%s: %s", (_, kind, nodes, more) => expect(decide(nodes, more).kind).toBe(kind));
+
+const taken = [{ ...quiet, ranks: "running" }] as const;
+it.each<[string, object, Partial<NodeObservation>, Partial<PolicyInput>]>([
+  ["a directory is busy", { kind: "wait" }, { quietMs: 0 }, { staleMs: 50_000 }],
+  ["it stays so", { at: ["forced"], isForced: true }, { quietMs: 0 }, { staleMs: 55_000 }],
+  ["only logs have changed", { kind: "idle" }, { revision: 2 }, { staleMs: 30_000, taken }],
+  ["they did so a while ago", { at: ["quiet"] }, { revision: 2 }, { staleMs: 40_000, taken }],
+  [
+    "a rank was killed in a save",
+    { at: ["exit"], isForced: true },
+    { ranks: "killed", quietMs: 0 },
+    { staleMs: 0 },
+  ],
+  ["the machine has crashed", { kind: "idle" }, { ranks: "lost" }, { staleMs: 99_000 }],
+])("from format 4 on, %s: %j", (_, decision, node, more) =>
+  expect(decide([node], more)).toMatchObject(decision),
+);
 
 it("names the file that keeps a directory busy, and the cure", () => {
   expect(decide([{ busyPath: "other" }, { quietMs: 0 }], { pendingMs: 61_000 })).toEqual({

@@ -1,5 +1,6 @@
 import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
+import type { Capture } from "./directory-snapshot.ts";
 
 const QUIET_MS = 3_000;
 /** Large saves pause for longer, for example between shards. */
@@ -9,10 +10,12 @@ const QUIET_MS_MAX = 15_000;
 export const SHORT_QUIET_MS = 1_000;
 const BUSY_MS = 10_000;
 const NEVER_QUIET_MS = 60_000;
+/** Any change is in a snapshot after `between`, if no save is in progress then, and else after `forced`. */
+const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
 
 export interface NodeObservation extends Observation {
-  /** `exited`: all of its ranks ended by their own will. `killed`: one crashed or was killed. */
-  readonly ranks: "running" | "exited" | "killed";
+  /** `exited`: all of its ranks ended by their own will. `killed`: one crashed or was killed. `lost`: the machine may have crashed. */
+  readonly ranks: "running" | "exited" | "killed" | "lost";
   /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
   readonly cutOffMs: number;
 }
@@ -21,8 +24,8 @@ export type Decision =
   /** Nothing has been saved since the last snapshot. */
   | { readonly kind: "idle" }
   | { readonly kind: "wait"; readonly problem: string | null }
-  /** `at` is for each node. */
-  | { readonly kind: "snapshot"; readonly at: readonly CaptureRequest["at"][] };
+  /** `at` is for each node. A forced snapshot may hold half a save. */
+  | { readonly kind: "snapshot"; readonly at: readonly CaptureRequest["at"][]; readonly isForced?: boolean };
 
 export interface PolicyInput {
   /** Quiet points count until the job touches its mark. */
@@ -32,17 +35,37 @@ export interface PolicyInput {
   readonly taken: readonly NodeObservation[];
   /** For how long the answer has not been `idle`. */
   readonly pendingMs: number;
+  /** The age of the oldest change that no snapshot has. Null for an attempt before format 4, whose nodes cannot force one. */
+  readonly staleMs: number | null;
 }
 
-/** Decides whether a gang is between two saves. */
+/** Whether anything may differ from the last snapshot. */
+export function hasChanged({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken">): boolean {
+  return nodes.some(({ revision, hasMaps }, node) => hasMaps || revision !== taken[node]?.revision);
+}
+
+/** Decides when a gang's directories are snapshotted: between two saves if possible, and after any change in any case. */
 export function decideSnapshot(input: PolicyInput): Decision {
-  const { automatic, nodes, taken, pendingMs } = input;
+  const { automatic, nodes, taken, pendingMs, staleMs } = input;
   if (!automatic || nodes.some(({ markedAt }) => markedAt > 0)) return decideByMarks(input);
-  const haveExited = (some: typeof nodes): boolean =>
-    some.length > 0 && some.every(({ ranks }) => ranks === "exited");
-  if (haveExited(nodes) && !haveExited(taken)) return { kind: "snapshot", at: nodes.map(() => "exit") };
-  if (nodes.every(({ version }, node) => version === taken[node]?.version)) return { kind: "idle" };
-  if (provenQuietMs(nodes) >= quietMsNeeded(input)) return { kind: "snapshot", at: nodes.map(() => "quiet") };
+  const snapshot = (at: CaptureRequest["at"], isForced = false): Decision => ({
+    kind: "snapshot",
+    at: nodes.map(() => at),
+    isForced,
+  });
+  // After a crash of its machine, a directory may have truncated files.
+  if (nodes.some(({ ranks }) => ranks === "lost")) return { kind: "idle" };
+  const haveEnded = (some: typeof nodes): boolean =>
+    some.length > 0 &&
+    some.every(({ ranks }) => ranks === "exited" || (ranks === "killed" && staleMs !== null));
+  const isQuiet = provenQuietMs(nodes) >= quietMsNeeded(input);
+  if (haveEnded(nodes) && !haveEnded(taken))
+    return snapshot("exit", !isQuiet && nodes.some(({ ranks }) => ranks === "killed"));
+  if (nodes.every(({ version }, node) => version === taken[node]?.version))
+    return (staleMs ?? 0) >= STALE_MS_MAX.between ? snapshot("quiet", true) : { kind: "idle" };
+  if (isQuiet) return snapshot("quiet");
+  if (staleMs !== null)
+    return staleMs >= STALE_MS_MAX.forced ? snapshot("forced", true) : { kind: "wait", problem: null };
   const [busiest] = nodes.toSorted((a, b) => a.quietMs - b.quietMs);
   const problem =
     `the checkpoint directory has not been quiet for a minute (last change: ${busiest?.busyPath}): ` +
@@ -96,4 +119,16 @@ export function haveRanksExited(
     if (endedBy !== "stopped") return code === 0 && endedBy === "itself";
     return code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (hasLauncher && code === 1)));
   });
+}
+
+/** The kind of a snapshot without a mark, which decides how long it is kept, and whether the job has advanced. */
+export function classifySnapshot(
+  captures: readonly Capture[],
+  bytes: number,
+  { isForced, isFirstAfterRestore }: { readonly isForced: boolean; readonly isFirstAfterRestore: boolean },
+): "quiet" | "forced" | "minor" {
+  const newBytes = captures.reduce((sum, capture) => sum + capture.newBytes, 0);
+  if (isFirstAfterRestore && newBytes < Math.min(1e6, bytes / 100)) return "minor";
+  if (newBytes === 0 && captures[0]?.hasOnlyLogs !== true) return "minor";
+  return isForced ? "forced" : "quiet";
 }

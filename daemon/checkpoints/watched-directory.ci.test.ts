@@ -18,6 +18,8 @@ it("a directory whose ranks are frozen is not quiet, because they may be in the 
     attemptDir,
     user: undefined,
     isShared: false,
+    pids: () => [],
+    freeze: async () => undefined,
   };
   mkdirSync(folder);
   const directory = new WatchedDirectory({ ...place, runningMs: () => runningMs }, temporaryFolder());

@@ -6,12 +6,16 @@ import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { runAs } from "../executor/run-as.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
 import { WorkerProcess } from "../workers/worker-process.ts";
-import type { Capture, CaptureRequest, Observation } from "./checkpoint-directory.ts";
+import type { CaptureRequest, Observation, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
+import type { Capture } from "./directory-snapshot.ts";
+import { FREEZE_MS_MAX } from "./pin-gang.ts";
 import { haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
 const STOP_SPREAD_MS = 5_000;
+
+export type PinAction = PinRequest["ranks"] | "freeze" | "unpin";
 
 /** One attempt's checkpoint directory on this node, and the state of the ranks that write into it. */
 export class WatchedDirectory {
@@ -24,7 +28,14 @@ export class WatchedDirectory {
   #cutOffAt: number | null = null;
   #endsAt: number | null = null;
 
-  constructor({ entry, folder, mark, attemptDir, user, runningMs }: CheckpointLocation, store: string) {
+  readonly place: CheckpointLocation;
+  /** When the present freeze ends by itself; null for none. */
+  #thawsAt: number | null = null;
+  #hasEndedByItself = false;
+
+  constructor(place: CheckpointLocation, store: string) {
+    const { entry, folder, mark, attemptDir, user, runningMs } = place;
+    this.place = place;
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;
@@ -34,7 +45,7 @@ export class WatchedDirectory {
       node: entry.partIndex,
       user: as.kind === "user" ? as.user : null,
     };
-    this.#directory = { store, attemptDir, folder, mark, ...own };
+    this.#directory = { store, attemptDir, folder, mark, exclude: entry.spec.checkpointExclude, ...own };
   }
 
   /** As in `CoordinatorOptions`. */
@@ -49,11 +60,43 @@ export class WatchedDirectory {
   async observe(): Promise<NodeObservation> {
     const ranks = this.#ranks;
     const seen = await this.#look(ranks !== "running");
-    return { ...seen, ranks, cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt };
+    const isIgnored = seen.restored === "unread" && ranks !== "running" && this.#hasEndedByItself;
+    const restored = this.place.isStandIn ? "none" : isIgnored ? "replaced" : seen.restored;
+    return {
+      ...seen,
+      ranks,
+      restored,
+      cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt,
+    };
   }
 
-  capture(request: CaptureRequest, context: Partial<CallContext>): Promise<Capture | null> {
-    return this.#worker.call("capture", { ...this.#directory, ...request }, context);
+  /** One step of `GangPin`. */
+  async pin(action: PinAction, request: Omit<PinRequest, "ranks">): Promise<PinOutcome> {
+    if (action === "freeze") {
+      this.#thawsAt = performance.now() + FREEZE_MS_MAX;
+      await this.place.freeze(FREEZE_MS_MAX);
+      return "busy";
+    }
+    try {
+      if (action === "unpin") return await this.#worker.call("unpin", this.#directory).then(() => "busy");
+      const outcome = await this.#worker.call("pin", {
+        ...this.#directory,
+        ...request,
+        ranks: action,
+        pids: this.place.pids(),
+      });
+      return action === "running" || performance.now() < (this.#thawsAt ?? 0) ? outcome : "busy";
+    } finally {
+      if (this.#thawsAt !== null) await this.place.freeze(0);
+      this.#thawsAt = null;
+    }
+  }
+
+  capture(
+    request: CaptureRequest & { readonly isPinned: boolean },
+    context: Partial<CallContext>,
+  ): Promise<Capture | null> {
+    return this.#worker.call("capture", { ...this.#directory, ...request, pids: this.place.pids() }, context);
   }
 
   merge(input: Parameters<typeof calls.merge>[0]): Promise<ReturnType<typeof calls.merge>> {
@@ -83,10 +126,11 @@ export class WatchedDirectory {
     const hasLauncher = spec.toolkit.kind !== "customToolkit" && spec.toolkit.kind !== "everyNode";
     const haveExited = haveRanksExited(exits, { wasQuietAtStop: stop?.wasQuiet === true, hasLauncher });
     const now = performance.now();
-    this.#ranks = haveExited ? "exited" : "killed";
+    this.#hasEndedByItself = exits.some(({ endedBy }) => endedBy === "itself");
     this.#cutOffAt = haveExited ? null : (this.#cutOffAt ?? now);
     // Without an order of the leader, the other nodes go on until this one has reported.
     const isAlone = exits.some(({ endedBy }) => endedBy === "shim-lost");
+    this.#ranks = haveExited ? "exited" : isAlone ? "lost" : "killed";
     this.#endsAt = isAlone ? now : (stop?.at ?? now) + stopGraceMs(spec) + STOP_SPREAD_MS;
   }
 

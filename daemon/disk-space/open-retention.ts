@@ -3,7 +3,8 @@ import type { Agent } from "../agent/agent.ts";
 import { fetchSettledJobs } from "./settled-jobs.ts";
 import { Retention } from "./retention.ts";
 import { retentionPolicyOf } from "./retention-policy.ts";
-import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
+import type { DataFolder } from "../setup/data-folder.ts";
+import { type DaemonConfig } from "../setup/data-folder.ts";
 
 type Asking = Parameters<typeof fetchSettledJobs>[0] & { readonly log: Logger };
 

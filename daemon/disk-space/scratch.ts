@@ -3,7 +3,8 @@ import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage } from "../../runtime/errors.ts";
 import { findMountLocation, readMounts } from "../guarded-fs/mount-location.ts";
-import { DataFolder, SetupError, type DaemonConfig } from "../setup/data-folder.ts";
+import type { DataFolder } from "../setup/data-folder.ts";
+import { SetupError, type DaemonConfig } from "../setup/data-folder.ts";
 
 /**
  * The folder of a node's jobs and artifacts, if it is apart from the data folder. A cloud's local disk may be empty after a

@@ -52,6 +52,15 @@ export interface Executor {
    */
   cpuMs(part: PartHandle, name: string): Promise<number>;
 
+  /** The live processes of the part's commands. */
+  pids(part: PartHandle): readonly number[];
+
+  /**
+   * Freezes the part for at most this time, also if the daemon dies meanwhile; 0 thaws it. This never lets a paused part run.
+   * Resolves once its processes stand still, or after a second: one that waits in the kernel freezes when it returns.
+   */
+  freeze(part: PartHandle, forMs: number): Promise<void>;
+
   /** Sends TERM to the command's whole group and KILL after `graceMs`. Of several calls the earliest KILL counts. */
   stop(part: PartHandle, name: string, graceMs: number): Promise<CommandExit>;
 

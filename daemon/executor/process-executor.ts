@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync } from "node:fs";
-import { lchown, mkdir, rm } from "node:fs/promises";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { lchown, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bootClockMs, readBootId } from "./boot-clock.ts";
@@ -7,6 +7,7 @@ import { makeGroupOutsideService, openCgroups, removeCgroup, shimsCgroup } from 
 import { commandGroup, type CommandGroup } from "./processes/command-group.ts";
 import { commandState, guardOf, requestStop } from "./command-state.ts";
 import { Containers } from "./containers/containers.ts";
+import { sendSignal } from "./processes/processes.ts";
 import { findTmpfs, makeDeadlineFolder, readDeadline, writeDeadline } from "./shim/deadline-file.ts";
 import {
   checkCommand,
@@ -59,6 +60,7 @@ export interface ProcessExecutorOptions {
 /** Interval for changes that no watch reported, and for shims that died. */
 const LOOK_INTERVAL_MS = 1_000;
 const START_LOOK_INTERVAL_MS = 100;
+const FREEZE_WAIT_MS_MAX = 1_000;
 /** How long a shim that another daemon spawned may take to appear. */
 const SHIM_APPEAR_MS_MAX = 10_000;
 
@@ -172,6 +174,28 @@ export class ProcessExecutor implements Executor {
     return this.#group(part, existingCommand(this.#folder(part), name)).cpuMs();
   }
 
+  pids(part: PartHandle): readonly number[] {
+    return this.#running(part).flatMap((command) => this.#group(part, command).members());
+  }
+
+  async freeze(part: PartHandle, forMs: number): Promise<void> {
+    if (this.#folder(part).gone) return;
+    const [commands, beganMs] = [this.#running(part), bootClockMs()];
+    writeDeadline(`${this.#openRecord(part).deadlineFile}.snapshot`, forMs && beganMs + forMs);
+    for (const guard of commands.flatMap((command) => guardOf(command, this.#bootId) ?? []))
+      sendSignal(guard, "SIGUSR1");
+    if (forMs === 0) return;
+    const groups = commands.map((command) => this.#group(part, command));
+    while (!groups.every((group) => group.isFrozen()) && bootClockMs() - beganMs < FREEZE_WAIT_MS_MAX)
+      await sleep(5);
+  }
+
+  #running(part: PartHandle): readonly CommandFolder[] {
+    return this.#folder(part)
+      .commands()
+      .filter((command) => this.#state(command).kind === "running");
+  }
+
   async stop(part: PartHandle, name: string, graceMs: number): Promise<CommandExit> {
     requestStop(existingCommand(this.#folder(part), name), bootClockMs() + graceMs, this.#bootId);
     return this.wait(part, name);
@@ -255,7 +279,8 @@ export class ProcessExecutor implements Executor {
     if (record !== undefined) {
       // In this order, because a deadline that is moved meanwhile would leave its file behind.
       folder.markGone();
-      await rm(record.deadlineFile, { force: true });
+      for (const path of [record.deadlineFile, `${record.deadlineFile}.snapshot`])
+        rmSync(path, { force: true });
     }
     return { kind: "gone" };
   }

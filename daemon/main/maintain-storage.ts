@@ -9,7 +9,7 @@ import { CACHE_MS, Collector } from "../artifacts/collector.ts";
 import { collectReceipts } from "../artifacts/receipts.ts";
 import { selectForDeletion, type RetentionPolicy } from "../disk-space/retention-policy.ts";
 import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
-import { DataFolder } from "../setup/data-folder.ts";
+import type { DataFolder } from "../setup/data-folder.ts";
 
 interface Maintenance {
   readonly folder: DataFolder;

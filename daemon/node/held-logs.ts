@@ -5,7 +5,7 @@ import { jobId } from "../../scheduler/model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import { readHeldLog } from "../agent/output/held-log.ts";
 import { LogIsGone } from "../api/jobs/read-log.ts";
-import { LogCopies } from "../artifacts/logs/log-copies.ts";
+import type { LogCopies } from "../artifacts/logs/log-copies.ts";
 import { CallError } from "../mesh/call-error.ts";
 import { FileSystemHangs } from "../guarded-fs/file-child.ts";
 import type { BlobStore } from "../artifacts/chunks/blob-store.ts";

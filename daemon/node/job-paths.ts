@@ -39,6 +39,7 @@ export function jobPaths(
     // The short path may be in /run too, so the names differ.
     ...(isWritable("/run") && { viewRoot: join("/run", `${name}-jobs`) }),
     home: homedir(),
+    meshId,
     dataSets: folder.dataSets,
     ...(canMount() && { dataMounts: join(folder.scratch, "data-mounts") }),
     topologyFile,

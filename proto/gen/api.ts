@@ -24,6 +24,7 @@ import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from './gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from './gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
+import type { CheckpointProblem as _gpumesh_v1_CheckpointProblem, CheckpointProblem__Output as _gpumesh_v1_CheckpointProblem__Output } from './gpumesh/v1/CheckpointProblem.ts';
 import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from './gpumesh/v1/CheckpointStatus.ts';
 import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from './gpumesh/v1/ClearNodesRequest.ts';
 import type { Clearing as _gpumesh_v1_Clearing, Clearing__Output as _gpumesh_v1_Clearing__Output } from './gpumesh/v1/Clearing.ts';
@@ -79,6 +80,7 @@ import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__O
 import type { GetUsageReply as _gpumesh_v1_GetUsageReply, GetUsageReply__Output as _gpumesh_v1_GetUsageReply__Output } from './gpumesh/v1/GetUsageReply.ts';
 import type { GetUsageRequest as _gpumesh_v1_GetUsageRequest, GetUsageRequest__Output as _gpumesh_v1_GetUsageRequest__Output } from './gpumesh/v1/GetUsageRequest.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
+import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from './gpumesh/v1/Goodput.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
 import type { GpuActivity as _gpumesh_v1_GpuActivity, GpuActivity__Output as _gpumesh_v1_GpuActivity__Output } from './gpumesh/v1/GpuActivity.ts';
 import type { GpuAllocation as _gpumesh_v1_GpuAllocation, GpuAllocation__Output as _gpumesh_v1_GpuAllocation__Output } from './gpumesh/v1/GpuAllocation.ts';
@@ -170,6 +172,7 @@ import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output 
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from './gpumesh/v1/OpenLinkRequest.ts';
 import type { PendingInRotation as _gpumesh_v1_PendingInRotation, PendingInRotation__Output as _gpumesh_v1_PendingInRotation__Output } from './gpumesh/v1/PendingInRotation.ts';
 import type { Person as _gpumesh_v1_Person, Person__Output as _gpumesh_v1_Person__Output } from './gpumesh/v1/Person.ts';
+import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from './gpumesh/v1/PinDirectoryReply.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from './gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from './gpumesh/v1/PlanPoolRequest.ts';
 import type { PlannedMachine as _gpumesh_v1_PlannedMachine, PlannedMachine__Output as _gpumesh_v1_PlannedMachine__Output } from './gpumesh/v1/PlannedMachine.ts';
@@ -305,6 +308,7 @@ export interface ProtoGrpcType {
       ChangePoolReply: MessageTypeDefinition<_gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolReply__Output>
       ChangePoolRequest: MessageTypeDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolRequest__Output>
       ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
+      CheckpointProblem: MessageTypeDefinition<_gpumesh_v1_CheckpointProblem, _gpumesh_v1_CheckpointProblem__Output>
       CheckpointStatus: MessageTypeDefinition<_gpumesh_v1_CheckpointStatus, _gpumesh_v1_CheckpointStatus__Output>
       ClearNodesRequest: MessageTypeDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ClearNodesRequest__Output>
       Clearing: MessageTypeDefinition<_gpumesh_v1_Clearing, _gpumesh_v1_Clearing__Output>
@@ -360,6 +364,7 @@ export interface ProtoGrpcType {
       GetUsageReply: MessageTypeDefinition<_gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageReply__Output>
       GetUsageRequest: MessageTypeDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageRequest__Output>
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
+      Goodput: MessageTypeDefinition<_gpumesh_v1_Goodput, _gpumesh_v1_Goodput__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
       GpuActivity: MessageTypeDefinition<_gpumesh_v1_GpuActivity, _gpumesh_v1_GpuActivity__Output>
       GpuAllocation: MessageTypeDefinition<_gpumesh_v1_GpuAllocation, _gpumesh_v1_GpuAllocation__Output>
@@ -452,6 +457,7 @@ export interface ProtoGrpcType {
       OpenLinkRequest: MessageTypeDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkRequest__Output>
       PendingInRotation: MessageTypeDefinition<_gpumesh_v1_PendingInRotation, _gpumesh_v1_PendingInRotation__Output>
       Person: MessageTypeDefinition<_gpumesh_v1_Person, _gpumesh_v1_Person__Output>
+      PinDirectoryReply: MessageTypeDefinition<_gpumesh_v1_PinDirectoryReply, _gpumesh_v1_PinDirectoryReply__Output>
       PlanPoolReply: MessageTypeDefinition<_gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolReply__Output>
       PlanPoolRequest: MessageTypeDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolRequest__Output>
       PlannedMachine: MessageTypeDefinition<_gpumesh_v1_PlannedMachine, _gpumesh_v1_PlannedMachine__Output>

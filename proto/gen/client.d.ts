@@ -457,6 +457,31 @@ interface JobPause__Output {
    */
   'nodes': (string)[];
 }
+/**
+ * An estimate of where the time of jobs went.
+ */
+interface Goodput__Output {
+  'queueMs': (number);
+  /**
+   * From placement to start, without the restore of a checkpoint.
+   */
+  'preparationMs': (number);
+  'restoreMs': (number);
+  'pausedMs': (number);
+  /**
+   * Work after the last checkpoint of attempts that were interrupted.
+   */
+  'repeatedMs': (number);
+  /**
+   * The rest, including the program's own starts and saves.
+   */
+  'usefulMs': (number);
+  /**
+   * For the held shares of machines, by their pool's price; 0 without one.
+   */
+  'cost': (number);
+  'usefulCost': (number);
+}
 interface Job__Output {
   'id': (number);
   'name': (string);
@@ -576,11 +601,16 @@ interface Job__Output {
    * Why results on a spot or autoscaled node have no copy.
    */
   'filesAtRisk'?: (string);
+  /**
+   * Absent for a job that has not run, or ran before 0.3.0.
+   */
+  'goodput'?: (Goodput__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
   '_filesAtRisk'?: "filesAtRisk";
+  '_goodput'?: "goodput";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -1148,7 +1178,9 @@ interface UsageLine__Output {
    * The share of the sampled GPU time in which the GPUs computed nothing, from 0 to 1; absent without samples.
    */
   'idleShare'?: (number);
+  'goodput'?: (Goodput__Output | null);
   '_idleShare'?: "idleShare";
+  '_goodput'?: "goodput";
 }
 /** One fault of an input: its place, what was found there, and what is allowed. */
 interface Fault {
@@ -1886,6 +1918,10 @@ interface ArtifactAtRisk__Output {
   'state': (string);
   'holders': (string)[];
 }
+interface CheckpointProblem__Output {
+  'jobId': (number);
+  'problem': (string);
+}
 interface Storage__Output {
   /**
    * Each copy counts. Logs have no size here, and results that were never copied are left out.
@@ -1904,6 +1940,10 @@ interface Storage__Output {
    * How many there are in all.
    */
   'atRiskCount': (number);
+  /**
+   * The running jobs that a restart may set back; 100 at most.
+   */
+  'checkpointProblems': (CheckpointProblem__Output)[];
 }
 interface CommandEnd__Output {
   /**
@@ -2372,8 +2412,9 @@ interface PoolCalls {
   changePool(pool: string, change: PoolPlan, options?: {
     readonly requestId?: string;
   }): Promise<void>;
-  /** With `now`, jobs that run there are queued again; else they may finish. */
+  /** With `now`, jobs that run there are queued again; else they may finish. `onLost` hears of each last copy that goes. */
   deletePool(pool: string, options?: {
+    readonly onLost?: (title: string) => void;
     readonly now?: boolean;
     readonly requestId?: string;
   }): Promise<void>;

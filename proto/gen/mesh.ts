@@ -59,6 +59,7 @@ import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output 
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
+import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from './gpumesh/v1/Goodput.ts';
 import type { Gpu as _gpumesh_v1_Gpu, Gpu__Output as _gpumesh_v1_Gpu__Output } from './gpumesh/v1/Gpu.ts';
 import type { GpuReading as _gpumesh_v1_GpuReading, GpuReading__Output as _gpumesh_v1_GpuReading__Output } from './gpumesh/v1/GpuReading.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from './gpumesh/v1/GrantFilesRequest.ts';
@@ -140,6 +141,7 @@ import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpume
 import type { PeerClient as _gpumesh_v1_PeerClient, PeerDefinition as _gpumesh_v1_PeerDefinition } from './gpumesh/v1/Peer.ts';
 import type { PeopleOfMesh as _gpumesh_v1_PeopleOfMesh, PeopleOfMesh__Output as _gpumesh_v1_PeopleOfMesh__Output } from './gpumesh/v1/PeopleOfMesh.ts';
 import type { PersonOfMesh as _gpumesh_v1_PersonOfMesh, PersonOfMesh__Output as _gpumesh_v1_PersonOfMesh__Output } from './gpumesh/v1/PersonOfMesh.ts';
+import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from './gpumesh/v1/PinDirectoryReply.ts';
 import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from './gpumesh/v1/PlaceArtifactReply.ts';
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from './gpumesh/v1/PlaceArtifactRequest.ts';
 import type { PoolOrder as _gpumesh_v1_PoolOrder, PoolOrder__Output as _gpumesh_v1_PoolOrder__Output } from './gpumesh/v1/PoolOrder.ts';
@@ -311,6 +313,7 @@ export interface ProtoGrpcType {
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
+      Goodput: MessageTypeDefinition<_gpumesh_v1_Goodput, _gpumesh_v1_Goodput__Output>
       Gpu: MessageTypeDefinition<_gpumesh_v1_Gpu, _gpumesh_v1_Gpu__Output>
       GpuReading: MessageTypeDefinition<_gpumesh_v1_GpuReading, _gpumesh_v1_GpuReading__Output>
       GrantFilesRequest: MessageTypeDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_GrantFilesRequest__Output>
@@ -396,6 +399,7 @@ export interface ProtoGrpcType {
       Peer: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_PeerClient> & { service: _gpumesh_v1_PeerDefinition }
       PeopleOfMesh: MessageTypeDefinition<_gpumesh_v1_PeopleOfMesh, _gpumesh_v1_PeopleOfMesh__Output>
       PersonOfMesh: MessageTypeDefinition<_gpumesh_v1_PersonOfMesh, _gpumesh_v1_PersonOfMesh__Output>
+      PinDirectoryReply: MessageTypeDefinition<_gpumesh_v1_PinDirectoryReply, _gpumesh_v1_PinDirectoryReply__Output>
       PlaceArtifactReply: MessageTypeDefinition<_gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactReply__Output>
       PlaceArtifactRequest: MessageTypeDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactRequest__Output>
       PoolOrder: MessageTypeDefinition<_gpumesh_v1_PoolOrder, _gpumesh_v1_PoolOrder__Output>

@@ -28,7 +28,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const common = {
     directory: spec.checkpoint?.path ?? "",
     shared: isShared(spec),
-    problem: job.checkpointProblem ?? "",
+    problem: describeProblem(job),
     resumesJobId: spec.resumes?.job ?? 0,
   };
   const newest = job.steps?.at(-1);
@@ -45,6 +45,19 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     lostNodes: nodes.filter((name) => view.nodes.get(nodeId(name))?.state.kind !== "ready"),
     resumableUntilMs: isSingle && isTerminal(job.state) && formatOf(view) >= 3 ? until : 0,
   };
+}
+
+/** Why a restart of the job would lose work, or has lost some; empty if nothing is known. */
+export function describeProblem(job: JobRecord): string {
+  const { id, spec, attempts, steps, checkpointProblem = "" } = job;
+  const unused = steps?.find(({ unusedBy }) => unusedBy?.includes(attempts));
+  if (unused === undefined || unused.verdict === "noSave") return checkpointProblem;
+  const cure =
+    spec.resumeArgs === undefined
+      ? "if it must be told to resume, give --resume-args"
+      : "check --resume-args";
+  const warning = `the program has not read the restored checkpoint: ${cure}. To go back to it: gpumesh run --resume-from ${id}@${attempts} -- COMMAND`;
+  return [warning, checkpointProblem].filter(Boolean).join("\n");
 }
 
 function whyNone({ spec, state, checkpointProblem }: JobRecord): string {

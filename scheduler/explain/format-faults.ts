@@ -18,7 +18,11 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["onPreempt", spec.onPreempt, "a command for preemption"],
     ["sharedWorkingDirectory", spec.sharedWorkingDirectory, "a shared working directory"],
   ] as const;
-  const ofFormat4 = [["nodeTimeout", spec.nodeTimeout, "a node timeout"]] as const;
+  const ofFormat4 = [
+    ["nodeTimeout", spec.nodeTimeout, "a node timeout"],
+    ["checkpointExclude", spec.checkpointExclude, "patterns to leave out"],
+    ["resumeFrom", spec.resumes?.hasNewCode, "a resume with new code"],
+  ] as const;
   return [...(formatOf(view) < 3 ? ofFormat3 : []), ...(formatOf(view) < 4 ? ofFormat4 : [])]
     .filter(([, value]) => value !== undefined)
     .map(([path, , feature]) => ({

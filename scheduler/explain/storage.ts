@@ -4,6 +4,7 @@ import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogu
 import { canHold, isServing } from "../state/artifacts/placement.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
+import { describeProblem } from "./checkpoint-status.ts";
 
 const AT_RISK_MAX = 100;
 const STATES = ["lost", "unavailable", "stuck", "degraded"] as const;
@@ -27,6 +28,7 @@ export interface StorageReport {
   readonly nodes: Use[];
   readonly atRisk: AtRisk[];
   readonly atRiskCount: number;
+  readonly checkpointProblems: { readonly jobId: number; readonly problem: string }[];
   /** The same by state. */
   readonly counts: Readonly<Record<string, number>>;
 }
@@ -62,6 +64,11 @@ export function reportStorage(view: StateView, visibility: Visibility, now: numb
     nodes: sorted(nodes),
     atRisk: STATES.flatMap((state) => atRisk.filter((one) => one.state === state)).slice(0, AT_RISK_MAX),
     atRiskCount: atRisk.length,
+    checkpointProblems: [...view.activeJobs()]
+      .filter(({ spec }) => visibility.showsWorkspace(spec.workspace))
+      .map((job) => ({ jobId: job.id, problem: describeProblem(job) }))
+      .filter(({ problem }) => problem !== "")
+      .slice(0, AT_RISK_MAX),
     counts: Object.fromEntries(
       STATES.map((state) => [state, atRisk.filter((one) => one.state === state).length]),
     ),
@@ -113,8 +120,21 @@ const FINDINGS = {
   },
 } as const;
 
-/** One finding for each state. */
-export function storageFindings({ atRisk }: Pick<StorageReport, "atRisk">): readonly Finding[] {
+/** One finding for each job whose checkpoints have a problem, and for each state of artifacts. */
+export function storageFindings({
+  atRisk,
+  checkpointProblems = [],
+}: Pick<StorageReport, "atRisk"> & Partial<StorageReport>): readonly Finding[] {
+  const ofJobs = checkpointProblems.map(({ jobId, problem }): Finding => ({
+    grade: "warning",
+    what: `job ${jobId}: ${problem}`,
+    why: "a restart may lose its work",
+    cure: `tell its user; for details: gpumesh job show ${jobId}`,
+  }));
+  return [...artifactFindings(atRisk), ...ofJobs];
+}
+
+function artifactFindings(atRisk: StorageReport["atRisk"]): readonly Finding[] {
   return STATES.flatMap((state) => {
     const [first, ...others] = atRisk.filter((one) => one.state === state);
     if (first === undefined) return [];

@@ -1,7 +1,9 @@
 import { dayOf, sumOf, type JobSum } from "../model/job/day-sums.ts";
+import { sumGoodput } from "../model/metrics/goodput.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { spentInAttempt } from "../state/fair-share.ts";
+import { goodputUntil } from "../state/goodput.ts";
 import type { StateView } from "../state/state-view.ts";
 import { sumGpuTimes, type GpuTime } from "../model/job/gpu-time.ts";
 
@@ -11,7 +13,7 @@ export type UsageWord = (typeof USAGE_WORDS)[number];
 
 export interface UsageLine extends Pick<
   JobSum,
-  "jobs" | "succeeded" | "gpuSeconds" | "slotSeconds" | "gpuTime"
+  "jobs" | "succeeded" | "gpuSeconds" | "slotSeconds" | "gpuTime" | "goodput"
 > {
   /** In the order in which they were asked for. Empty where the sums of removed jobs do not tell. */
   readonly by: readonly string[];
@@ -54,6 +56,7 @@ export function usageBy(
       gpuSeconds: known.gpuSeconds + sum.gpuSeconds,
       slotSeconds: known.slotSeconds + sum.slotSeconds,
       ...sumGpuTimes(known.gpuTime, sum.gpuTime),
+      ...sumGoodput(known.goodput, sum.goodput),
     });
   };
   for (const { day, sums } of view.days.values()) for (const sum of sums) add(day, sum);
@@ -61,7 +64,11 @@ export function usageBy(
     if (job.removed !== undefined) continue;
     if ("endedAt" in job.state) add(dayOf(job.state.endedAt), sumOf(job));
     else if (job.attempts > 0)
-      add(dayOf(now), { ...usedSoFar(job, now), ...sumGpuTimes(job.gpuTime, ...sampled(job)) });
+      add(dayOf(now), {
+        ...usedSoFar(job, now),
+        ...goodputUntil(view, job, now),
+        ...sumGpuTimes(job.gpuTime, ...sampled(job)),
+      });
   }
   return [...lines].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, line]) => line);
 }

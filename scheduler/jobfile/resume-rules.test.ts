@@ -23,6 +23,13 @@ it.each([
   expect(admit(properties)).toMatchObject({ checkpoint: { savedBy: "everyNode", automatic: true } });
 });
 
+it.each([
+  ["12", { job: 12 }],
+  ["12@3", { job: 12, attempt: 3 }],
+])("resumes from %s without quotes", (text, resumes) => {
+  expect(admit(`checkpoint: out, resumeFrom: ${text}`)).toMatchObject({ resumes });
+});
+
 it("goes by marks in the form {path}", () => {
   expect(admit("checkpoint: {path: out}")).toHaveProperty("checkpoint", {
     path: "out",

@@ -5,10 +5,13 @@ import { shownText } from "./text/odd-character.ts";
 
 /** Reports properties that have no effect without a checkpoint. */
 export function resumeRules(job: DocumentView, report: Report): void {
+  if (job.has("resumeFrom") && job.has("array")) report("resumeFrom", "an array", "a single job");
   if (job.has("checkpoint")) return;
   const allowed = "only with a checkpoint directory: --checkpoint out, or checkpoint: out in a job file";
   const resumeArgs = job.text("resumeArgs");
   if (resumeArgs !== undefined) report("resumeArgs", shownText(resumeArgs), allowed);
+  for (const name of ["resumeFrom", "checkpointExclude"])
+    if (job.has(name)) report(name, "a job without checkpoint", allowed);
   if (job.text("onTimeLimit") === "requeue") report("onTimeLimit", '"requeue"', allowed);
 }
 

@@ -3,7 +3,7 @@ import type { ContainerImage } from "../model/job/container-image.ts";
 import { defined, given } from "../model/defined.ts";
 import { durationSeconds } from "../model/text/duration.ts";
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
-import { poolId } from "../model/ids.ts";
+import { jobId, poolId } from "../model/ids.ts";
 import { parseInstant } from "../model/text/instant.ts";
 import type { ExitCodeRule, JobSpec, NodeLimits, NodeShape } from "../model/job/job.ts";
 import { jobSpec } from "../model/job/job-spec.ts";
@@ -49,6 +49,7 @@ function specOf(job: NormalisedJob): JobSpec {
     container: given(job.containerSettings, containerOf),
     preparation: job.jobPreparation?.commandLine,
     checkpoint: given(job.checkpoint, checkpointOf),
+    resumes: given(job.resumeFrom, parseResumeFrom),
     onTimeLimit: job.onTimeLimit === "requeue" ? job.onTimeLimit : undefined,
     inputsFrom: job.inputsFrom?.map((source) => dependencyOf(source).job),
     toolkit: toolkitOf(job),
@@ -90,6 +91,12 @@ function checkpointOf(checkpoint: NonNullable<NormalisedJob["checkpoint"]>): Job
   const { path, savedBy = "everyNode", shared = false } = checkpoint;
   // A node takes an automatic checkpoint outside the attempt's own folder to be shared.
   return { path, savedBy, ...(shared && { automatic: true }) };
+}
+
+/** The leader corrects `first` if that job continues another one. */
+function parseResumeFrom(written: string | number): JobSpec["resumes"] {
+  const [number = 0, attempt] = String(written).split("@").map(Number);
+  return { job: jobId(number), first: jobId(number), hasNewCode: true, ...(attempt && { attempt }) };
 }
 
 function dependenciesOf({ after, inputsFrom }: NormalisedJob): JobSpec["after"] {

@@ -57,6 +57,7 @@ function sourcesOf(input: LaunchInput): Sources {
   const settings: Record<string, string> = {
     ...(input.spec.container === undefined ? { HOME: input.paths.home, PATH: input.paths.path } : {}),
     TMPDIR: layout.tmp,
+    ...compileCaches(input.spec, layout),
     ...ncclEnvironment(input),
     ...threadSettings(input, ranksOfPart(input.spec, input.partIndex).count),
     ...mpiEnvironment(input),
@@ -175,6 +176,9 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
     [ATTEMPT_TOKEN_VARIABLE]: attempt.launch.token,
     GPUMESH_JOB_ID: String(input.job),
     GPUMESH_JOB_NAME: spec.name,
+    ...(input.paths.meshId && {
+      GPUMESH_RUN_ID: `${input.paths.meshId}-${spec.resumes?.first ?? input.job}`,
+    }),
     ...arrayFacts(spec),
     ...(spec.git && { GPUMESH_GIT_COMMIT: `${spec.git.commit}${spec.git.dirty ? "-dirty" : ""}` }),
     ...dataFacts(input),
@@ -214,6 +218,17 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
     AZ_BATCHAI_JOB_MOUNT_ROOT: mounts,
     AZ_BATCHAI_MPI_HOST_FILE: layout.hostFile,
   };
+}
+
+/** The node links this name in TMPDIR to a folder that outlasts the attempt. */
+export const COMPILE_CACHE_NAME = "compile-cache";
+
+/** The variables are those of torch/_inductor/runtime/cache_dir_utils.py. */
+function compileCaches({ checkpoint }: JobSpec, { tmp }: Layout): Readonly<Record<string, string>> {
+  const cache = `${tmp}/${COMPILE_CACHE_NAME}`;
+  return checkpoint
+    ? { TORCHINDUCTOR_CACHE_DIR: `${cache}/inductor`, TRITON_CACHE_DIR: `${cache}/triton` }
+    : {};
 }
 
 function arrayFacts({ member }: JobSpec): Readonly<Record<string, string>> {

@@ -13,6 +13,8 @@ export interface LaunchInput {
 
 /** All paths are absolute. */
 export interface NodePaths {
+  /** Names the runs of this mesh. */
+  readonly meshId?: string;
   /** This attempt's own folder on this node. */
   readonly attemptDir: string;
   /**

@@ -26,6 +26,7 @@ export function planResumption(
   const { toolkit, resumes } = spec;
   const words = spec.resumeArgs?.trim() ?? "";
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
+  if (attempt.startsOver) return { toolkit, prelude: "", check: null };
   if (attempt.format !== undefined && attempt.from !== undefined)
     return { toolkit: told(words), prelude: `export ${RESUMED}=1; `, check: null };
   if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))

@@ -159,7 +159,12 @@ const survey = z
   .exactOptional();
 
 const partReport = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("prepared"), survey, interfaces: interfaces.exactOptional() }),
+  z.object({
+    kind: z.literal("prepared"),
+    survey,
+    restoreMs: count.exactOptional(),
+    interfaces: interfaces.exactOptional(),
+  }),
   z.object({
     kind: z.literal("refused"),
     reason: text,
@@ -206,6 +211,7 @@ const attempt = z.object({
   format: count.exactOptional(),
   pool: jobSettings.extend({ version: count }).exactOptional(),
   from: checkpointRecord.exactOptional(),
+  startsOver: z.literal(true).exactOptional(),
   inputs: z.array(jobResults).exactOptional(),
   survey,
   interfaces: interfaces.exactOptional(),

@@ -7,22 +7,34 @@ import { locatedCheckpoint } from "./artifacts/holders.ts";
 
 /** The newest may hold half a save, or all of its holders may be lost. */
 const NEWEST_KEPT = 2;
+const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */
 const LOAD_MS_MAX = 5 * 60_000;
+/** A program's settings and logs alone are smaller. */
+const NO_SAVE_BYTES_MAX = 1e6;
 
 /**
- * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last one from which
- * the job has resumed well, and the last one that it has passed over.
+ * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last one that was not
+ * forced, the last one from which the job has resumed well, the last one that it has passed over, and some that it has not used.
  */
 export function withCheckpoint(
   job: Pick<JobRecord, "state" | "steps">,
   step: CheckpointRecord,
 ): readonly CheckpointRecord[] {
-  const from = "attempt" in job.state && isProgress(step) ? job.state.attempt.from : undefined;
+  const attempt = "attempt" in job.state ? job.state.attempt : undefined;
+  const from = isProgress(step) ? attempt?.from : undefined;
   const others = (job.steps ?? []).filter(({ name }) => name !== step.name);
   const all = [...(from?.snapshot === undefined ? others : withVerdict(others, from, "resumed")), step];
+  const unused = all.filter(({ unusedBy }) => unusedBy !== undefined);
   const kept = [
     step,
+    // The attempt may yet turn out not to use it.
+    all.find(
+      ({ name }) => attempt !== undefined && (attempt.format ?? 0) >= 4 && name === attempt.from?.name,
+    ),
+    unused[0],
+    ...unused.slice(-NEWEST_KEPT),
+    all.findLast((one) => isWhole(one) && one.verdict !== "skipped"),
     ...all.filter((one) => isProgress(one) && one.verdict !== "skipped").slice(-NEWEST_KEPT),
     all.findLast(({ verdict }) => verdict === "resumed"),
     all.findLast(({ verdict }) => verdict === "skipped"),
@@ -41,8 +53,9 @@ export function nextCheckpoint(
   const { nodes } = view;
   const steps = (job.steps ?? []).map((step) => locatedCheckpoint(view, step));
   const isThere = (name: string): boolean => nodes.get(nodeId(name))?.state.kind === "ready";
-  const isWhole = ({ parts }: CheckpointRecord): boolean => parts.every((part) => part.nodes.some(isThere));
-  return steps.findLast((step) => step.verdict !== "skipped" && isWhole(step)) ?? steps.at(-1);
+  const isReachable = ({ parts }: CheckpointRecord): boolean =>
+    parts.every((part) => part.nodes.some(isThere));
+  return steps.findLast((step) => step.verdict !== "skipped" && isReachable(step)) ?? steps.at(-1);
 }
 
 /** Whether the running attempt has brought the job forward. */
@@ -54,34 +67,91 @@ export function isProgress({ snapshot }: CheckpointRecord): boolean {
   return snapshot?.kind !== "minor";
 }
 
+function isWhole(step: CheckpointRecord): boolean {
+  return isProgress(step) && step.snapshot?.kind !== "forced";
+}
+
+interface Fallback {
+  readonly steps: readonly CheckpointRecord[];
+  readonly outcome: Outcome;
+}
+
 /**
- * A snapshot without a mark holds half a save if that save stalled for longer than the quiet time. So a job that fails soon
- * after it has resumed from one is tried once from the checkpoint before, and says so. If that fails too, the cause is in the
- * program, and the newer checkpoint counts again. Null if the failure changes nothing.
+ * A snapshot without a mark may hold half a save, or none. So a job that fails soon after it has resumed from one is tried once
+ * from the checkpoint before, or else without its resume arguments, and says so. If that fails too, the cause is in the program,
+ * and the newer checkpoint counts again. Null if the failure changes nothing.
  *
  * @param outcome of an attempt in which a command has failed by itself
  */
 export function afterFailedResume(
   job: JobRecord,
-  { from, parts }: Attempt,
+  attempt: Attempt,
   ranMs: number,
   outcome: Outcome,
-): { readonly steps: readonly CheckpointRecord[]; readonly outcome: Outcome } | null {
-  if (from === undefined || hasAdvanced(job) || !("reason" in outcome)) return null;
-  if (parts.some(({ progress }) => progress.kind === "lost")) return null;
-  const saves = (job.steps ?? []).filter(isProgress);
-  const [older, newest] = [saves.at(-2), saves.at(-1)];
-  if (newest?.verdict === "skipped") return { steps: withVerdict(saves, newest, "cleared"), outcome };
-  const isSuspect =
-    newest?.snapshot?.kind === "quiet" && newest.verdict === undefined && from.at >= newest.at;
+): Fallback | null {
+  const { from, parts } = attempt;
+  if (from === undefined || !("reason" in outcome) || parts.some(({ progress }) => progress.kind === "lost"))
+    return null;
+  const retry = (why: string): Outcome => ({
+    kind: "retry",
+    cause: { kind: "move" },
+    reason: `${outcome.reason}; ${why}`,
+  });
+  const earlier = (job.steps ?? []).filter((step) => step.attempt !== attempt.number);
+  if (ranMs <= LOAD_MS_MAX && mayHoldNoSave(job, attempt, earlier))
+    return {
+      steps: withUnused(withVerdict(earlier, from, "noSave"), attempt),
+      outcome: retry(
+        `the checkpoint may hold no save yet, so the job is tried once without its resume arguments; the checkpoint is kept as ${job.id}@${attempt.number}`,
+      ),
+    };
+  if (hasAdvanced(job)) return null;
+  if (from.verdict === "noSave") return { steps: withVerdict(earlier, from, "cleared"), outcome };
+  const all = (job.steps ?? []).filter(isProgress);
+  // Two forced snapshots may hold the same half of a save, so the job goes on back to the last whole one.
+  const goesFurther =
+    from.snapshot?.kind === "forced" && all.some((step) => isWhole(step) && step.at < from.at);
+  const saves = goesFurther ? all.filter(({ at }) => at <= from.at) : all;
+  const newest = saves.at(-1);
+  if (newest?.verdict === "skipped") return { steps: withVerdict(all, newest, "cleared"), outcome };
+  const older = saves.at(-2);
+  const isUnmarked = newest?.snapshot?.kind === "quiet" || newest?.snapshot?.kind === "forced";
+  const isSuspect = isUnmarked && newest.verdict === undefined && from.at >= newest.at;
   if (!isSuspect || older === undefined || older.verdict === "skipped" || ranMs > LOAD_MS_MAX) return null;
-  const reason =
-    `${outcome.reason}; the checkpoint of ${formatInstant(newest.at)} may hold half a save, so the job is tried ` +
-    `once from that of ${formatInstant(older.at)}; the newer one is kept`;
   return {
-    steps: withVerdict(saves, newest, "skipped"),
-    outcome: { kind: "retry", cause: { kind: "move" }, reason },
+    steps: withVerdict(all, newest, "skipped"),
+    outcome: retry(
+      `the checkpoint of ${formatInstant(newest.at)} may hold half a save, so the job is tried ` +
+        `once from that of ${formatInstant(older.at)}; the newer one is kept`,
+    ),
   };
+}
+
+/** @param earlier the checkpoints from before the attempt */
+function mayHoldNoSave(
+  job: JobRecord,
+  { from, format = 0, number }: Attempt,
+  earlier: readonly CheckpointRecord[],
+): boolean {
+  const { resumeArgs, toolkit } = job.spec;
+  const wasTold = resumeArgs !== undefined || JSON.stringify(toolkit).includes("GPUMESH_RESUMED");
+  // A user who has asked for another job's checkpoint does not want a start from scratch.
+  if (format < 4 || !wasTold || from === undefined || from.verdict !== undefined || from.attempt === 0)
+    return false;
+  const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
+  const isSmall = earlier.every(({ parts }) => (parts[0]?.bytes ?? 0) < NO_SAVE_BYTES_MAX);
+  return (isUnread && isSmall) || (earlier.filter(isProgress).length < 2 && (isUnread || !hasAdvanced(job)));
+}
+
+function withUnused(
+  steps: readonly CheckpointRecord[],
+  { from, number }: Attempt,
+): readonly CheckpointRecord[] {
+  return steps.map((step) =>
+    step.name === from?.name
+      ? { ...step, unusedBy: [...new Set(step.unusedBy).add(number)].slice(-UNUSED_BY_MAX) }
+      : step,
+  );
 }
 
 /** The job after a change to its checkpoints; null if the change has come too late. */
@@ -98,6 +168,7 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
     return { ...job, steps: steps.map(held) };
   }
   if (!("attempt" in state) || state.attempt.number !== change.attempt) return null;
+  if (change.kind === "unread") return { ...job, steps: withUnused(steps, state.attempt) };
   const intact = steps.filter(({ name }) => name !== state.attempt.from?.name);
   // The last one stays, so that the job fails instead of beginning from scratch.
   const isDropped = change.kind === "damaged" && intact.some(isProgress);

@@ -12,9 +12,10 @@ import type {
 } from "../model/job/job.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { formatOf } from "./format.ts";
+import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
-import { afterFailedResume } from "./checkpoints.ts";
+import { afterFailedResume, isProgress } from "./checkpoints.ts";
 import type { State } from "./state.ts";
 import { learnFrom } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
@@ -91,16 +92,30 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const items = tallyItems(state, job, next.attempt, past);
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);
+  const used = usedAfter(job, past);
+  const spent = spentBy(job, used, outcome);
+  const goodput = goodputUntil(state, { ...job, state: next }, at, unsavedFrom(job, past, spent));
   moveJob(state, {
     ...job,
     ...tally(job, outcome),
     ...items,
     ...(fallback && { steps: fallback.steps }),
-    ...(formatOf(state) >= 2 ? spentBy(job, usedAfter(job, past), outcome) : {}),
+    ...(formatOf(state) >= 2 ? { ...spent, used: { ...used, ...goodput } } : {}),
     spec: outcome.kind === "retry" ? specBy(job.spec) : job.spec,
     state: afterwards(outcome, at),
     history: remembered([...job.history, past]),
   });
+}
+
+/** From when on (Unix ms) the next attempt repeats the work of this one. */
+function unsavedFrom(
+  job: JobRecord,
+  { number, endedAt, outcome }: PastAttempt,
+  { lostRunMs = 0 }: Partial<JobRecord>,
+): number {
+  if (outcome.kind !== "retry") return Infinity;
+  if (job.spec.checkpoint === undefined) return endedAt - Math.max(0, lostRunMs - (job.lostRunMs ?? 0));
+  return job.steps?.findLast((step) => step.attempt === number && isProgress(step))?.at ?? 0;
 }
 
 /** What all attempts have used, and how much of it was for nothing. */

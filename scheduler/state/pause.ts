@@ -116,5 +116,8 @@ function withPauseEnded(attempt: Attempt, at: number): Attempt {
   const { pausedAt, ...absences } = attempt.absences ?? NO_ABSENCES;
   if (pausedAt === undefined || pausedParts(attempt).length > 0) return attempt;
   const pausedMs = absences.pausedMs + Math.max(0, at - pausedAt);
-  return { ...attempt, absences: { ...absences, pausedMs, resumedAt: at } };
+  return {
+    ...attempt,
+    absences: { ...absences, pausedMs, resumedAt: at, lastMs: pausedMs - absences.pausedMs },
+  };
 }

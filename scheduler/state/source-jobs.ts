@@ -1,5 +1,6 @@
 // A new job may start from the files of earlier ones. An ended job may be in memory only in short (see `inShort`), so
 // these checks read none of its details.
+import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { retainedUntil } from "../model/job/retention.ts";
 import { formatInstant } from "../model/text/instant.ts";
@@ -15,12 +16,23 @@ export function missingSource(view: StateView, spec: JobSpec, at: number): strin
 /** The checkpoints with which a new job enters the queue. None of its own attempts made them, so they have attempt 0. */
 export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pick<JobRecord, "steps"> {
   const steps = resumes && view.job(resumes.job)?.steps;
-  return steps === undefined ? {} : { steps: steps.map((step) => ({ ...step, attempt: 0 })) };
+  if (steps === undefined) return {};
+  const chosen = steps.filter((step) => isChosen(step, resumes?.attempt));
+  return { steps: chosen.map(inherit) };
+}
+
+function inherit(checkpoint: CheckpointRecord): CheckpointRecord {
+  const { unusedBy: _, verdict, ...step } = checkpoint;
+  return { ...step, attempt: 0, ...(verdict && verdict !== "noSave" && { verdict }) };
+}
+
+function isChosen({ unusedBy = [] }: CheckpointRecord, attempt: number | undefined): boolean {
+  return attempt === undefined || unusedBy.includes(attempt);
 }
 
 function whyNotResumable(
   view: StateView,
-  { job: id, first }: NonNullable<JobSpec["resumes"]>,
+  { job: id, first, attempt }: NonNullable<JobSpec["resumes"]>,
   at: number,
 ): string | null {
   const job = view.job(id);
@@ -30,6 +42,8 @@ function whyNotResumable(
     return `job ${id} is still ${job.state.kind}: wait for its end (gpumesh job wait ${id}), or cancel it first`;
   const fromScratch = `to start from scratch: gpumesh job rerun ${id}`;
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
+  if (!job.steps.some((step) => isChosen(step, attempt)))
+    return `job ${id} keeps no checkpoint for attempt ${attempt}; for its newest: --resume-from ${id}`;
   if (at >= retainedUntil(job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(job))}; ${fromScratch}`;
   return whyRunIsTaken(view, first);

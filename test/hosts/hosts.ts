@@ -144,9 +144,22 @@ export class Hosts {
     }
   }
 
-  /** All processes on the hosts. */
-  processes(): readonly number[] {
-    return this.#names.flatMap((name) =>
+  /** Takes the host's port off the switch, or puts it back. Its link stays up. */
+  plug(number: number, isPlugged: boolean): void {
+    run(
+      "ip",
+      "-n",
+      `${this.#prefix}-br`,
+      "link",
+      "set",
+      `br0-${number}`,
+      ...(isPlugged ? ["master", "br0"] : ["nomaster"]),
+    );
+  }
+
+  /** The processes on one host, or on all. */
+  processes(number?: number): readonly number[] {
+    return (number === undefined ? this.#names : [this.#host(number)]).flatMap((name) =>
       run("ip", "netns", "pids", name).split("\n").filter(Boolean).map(Number),
     );
   }

@@ -1,7 +1,8 @@
 import { rmSync } from "node:fs";
 import { expect, it } from "vitest";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
-import { CleanMachine, CleanMachines } from "../install/clean-machines.ts";
+import type { CleanMachine } from "../install/clean-machines.ts";
+import { CleanMachines } from "../install/clean-machines.ts";
 
 it("loses no byte while every machine of a mesh is replaced", async ({ onTestFinished }) => {
   const all = await CleanMachines.boot(5, "systemd");

@@ -23,6 +23,8 @@ interface SlurmOptions {
   readonly settings: readonly string[];
   /** In seconds. A requeued job waits so long before it starts again. */
   readonly credentialLifetime?: number;
+  /** By default loopback. */
+  readonly address?: (host: string) => string;
   /** Words to put before a command that runs on this host. */
   readonly wrap?: (host: string) => readonly string[];
 }
@@ -95,12 +97,20 @@ export async function startSlurmDaemons(options: SlurmOptions): Promise<SlurmDae
 }
 
 function configuration(options: SlurmOptions): string {
-  const { folder, controllerHost, nodes, resources, settings, credentialLifetime = 120 } = options;
+  const {
+    folder,
+    controllerHost,
+    nodes,
+    resources,
+    settings,
+    credentialLifetime = 120,
+    address = () => "127.0.0.1",
+  } = options;
   const machines = nodes.map(
-    (node, nth) => `NodeName=${node} NodeAddr=127.0.0.1 Port=${17_001 + nth} ${resources}`,
+    (node, nth) => `NodeName=${node} NodeAddr=${address(node)} Port=${17_001 + nth} ${resources}`,
   );
   return `ClusterName=test
-SlurmctldHost=${controllerHost}(127.0.0.1)
+SlurmctldHost=${controllerHost}(${address(controllerHost)})
 AuthInfo=socket=${folder}/socket,cred_expire=${credentialLifetime}
 StateSaveLocation=${folder}/state
 SlurmdSpoolDir=${folder}/%n

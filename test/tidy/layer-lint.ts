@@ -31,7 +31,7 @@ export function importPatterns(layer: Layer, table: readonly Layer[]): readonly 
 
 /** The files of `layer`, as globs for an override. */
 export function filesOf({ name }: Layer): string[] {
-  return [`${name}/**`, `${name}.ts`, `${name}.*.ts`];
+  return [`${name}/**`, `${name}.{js,ts}`, `${name}.*.ts`];
 }
 
 /** A layer that is a single file belongs to its parent folder. */
@@ -43,6 +43,7 @@ const FILE_LAYERS = new Set([
   "scheduler/cycle",
   "daemon/main",
   "daemon/http/http-service",
+  "daemon/workers/worker-main",
   ...PURE_RUNTIME,
   "oxlint.config",
   "vitest.config",

@@ -124,6 +124,7 @@ const daemonLayers: readonly Layer[] = [
     ...VIEW_OF_THE_SCHEDULER,
   ]),
   layer("daemon/http/metrics", [
+    "scheduler/explain",
     "daemon/mesh",
     "daemon/http",
     "daemon/api",

@@ -42,7 +42,7 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   const { number, resumedFromMs, startedAtMs, endedAtMs } = newest;
   if (resumedFromMs > 0) {
     const age = `${span(startedAtMs - resumedFromMs)} before its start`;
-    return `attempt ${number} resumes from the checkpoint of ${instant(resumedFromMs)}, ${age}`;
+    return `attempt ${number} restored the checkpoint of ${instant(resumedFromMs)}, ${age}`;
   }
   if (started.length === 1) return "";
   const { directory, shared, savedAtMs } = checkpoint;

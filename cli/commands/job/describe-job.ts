@@ -1,3 +1,4 @@
+import { describeGoodput } from "../../../scheduler/model/metrics/goodput.ts";
 import type { Attempt, Job } from "../../client/client.ts";
 import { bestSaveIntervalMs } from "../../../scheduler/model/job/save-interval.ts";
 import { facts, table } from "../../output/table.ts";
@@ -29,6 +30,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
       : [["removed", `${instant(job.removedAtMs)} by ${job.removedBy}, with its files`] as const]),
     ...factRows(checkpointFacts(job, Date.now())),
     ...factRows({ lost: job.lostFiles ?? "", "at risk": job.filesAtRisk ?? "" }),
+    ...factRows({ goodput: job.goodput ? describeGoodput(job.goodput, span) : "" }),
     ...describeEvictions(job),
     ["workspace", `${job.workspace}/${job.experiment}`],
     ["submitted", `${instant(job.submittedAtMs)} by ${job.submittedBy}`],

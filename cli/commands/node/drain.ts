@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import type { DrainOptions, Node } from "../../client/client.ts";
-import { present, withMesh, type Bind } from "../../cli.ts";
+import type { DrainOptions, Mesh, Node } from "../../client/client.ts";
+import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { instant } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
@@ -24,6 +24,7 @@ export function addDrainCommands(group: Command, bind: Bind): void {
       const nodes = await mesh.drain(names, asked);
       const undo = `node resume ${names.join(" ")}`;
       await present(cli, options, { nodes }, () => describeDrained(nodes, options, undo));
+      await warnOfCheckpoints(cli, mesh, nodes);
       return EXIT.ok;
     });
   });
@@ -54,6 +55,14 @@ export function addDrainCommands(group: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
+}
+
+/** Names the jobs on these nodes that may lose work when they move. The drain has succeeded, also if this fails. */
+export async function warnOfCheckpoints(cli: Cli, mesh: Mesh, nodes: readonly Node[]): Promise<void> {
+  const jobs = new Set(nodes.flatMap((node) => node.jobs));
+  const storage = jobs.size === 0 ? null : await mesh.storage().catch(() => null);
+  for (const { jobId, problem } of storage?.checkpointProblems ?? [])
+    if (jobs.has(jobId)) note(cli, `warning: job ${jobId}: ${visible(problem)}`);
 }
 
 export function addDrainFlags(command: Command): Command {

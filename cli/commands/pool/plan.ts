@@ -5,7 +5,13 @@ import { EXIT } from "../../exit-code.ts";
 import { table } from "../../output/table.ts";
 import { instant } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
-import { addDrainFlags, describeDrained, drainOptions, type DrainFlags } from "../node/drain.ts";
+import {
+  addDrainFlags,
+  describeDrained,
+  drainOptions,
+  warnOfCheckpoints,
+  type DrainFlags,
+} from "../node/drain.ts";
 import { ARRAY_HELP, FILE_HELP, printFaults, readJobFile } from "../submit/job-file.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 
@@ -38,6 +44,7 @@ export function addPlanCommands(group: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const nodes = await mesh.drainPool(pool, asked);
       await present(cli, options, { nodes }, () => describeDrained(nodes, options, `pool resume ${pool}`));
+      await warnOfCheckpoints(cli, mesh, nodes);
       return EXIT.ok;
     });
   });

@@ -24,6 +24,8 @@ export interface CommonFlags {
 export interface ResumeFlags {
   readonly checkpoint?: string;
   readonly resumeArgs?: string;
+  readonly checkpointExclude?: readonly string[];
+  readonly resumeFrom?: string;
   readonly onTimeLimit?: "fail" | "requeue";
   readonly onHang?: "report" | "restart" | "fail";
   readonly hangAfter?: string;
@@ -34,10 +36,13 @@ export const FOLLOW_LINKS_HELP = "upload the targets of links that lead out of t
 
 export function addResumeOptions(command: Command): Command {
   return command
+    .option("--checkpoint <directory>", "replicate this directory, and restore it when the job restarts")
     .option(
-      "--checkpoint <directory>",
-      "replicate this directory between saves, and restore it when the job restarts",
+      "--checkpoint-exclude <pattern>",
+      "leave such files out of checkpoints, as in .gitignore; may be repeated",
+      another,
     )
+    .option("--resume-from <job>", "start from the checkpoint of this ended job, with its paths")
     .option(
       "--resume-args <arguments>",
       "append these to the command when a checkpoint was restored: '--ckpt last'",
@@ -107,6 +112,8 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     checkpoint,
     resumeArgs,
     onTimeLimit,
+    checkpointExclude: flags.checkpointExclude,
+    resumeFrom: flags.resumeFrom,
     begin: flags.begin,
     onHang: flags.onHang,
     hangAfter: flags.hangAfter,

@@ -48,6 +48,7 @@ import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
+import { resolveResumeFlags } from "./resume-from.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 
@@ -88,7 +89,11 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .option("--array <indexes>", ARRAY_HELP)
     .option("--upload-env", UPLOAD_ENV_HELP)
     .option("-d, --detach", "print the job's number, and leave it running");
-  bind<RunFlags>(addSweepOptions(addResumeOptions(addJobOptions(command))), async (cli, options, words) => {
+  bind<RunFlags>(addSweepOptions(addResumeOptions(addJobOptions(command))), async (cli, typed, words) => {
+    const implied =
+      typed.resumeFrom !== undefined &&
+      (await withMesh(cli, typed, (mesh) => resolveResumeFlags(mesh, typed)));
+    const options = { ...typed, ...implied };
     const { workdir: _, ...others } = withCallerValues(cli, options);
     const sweep = parseSweepOptions(options);
     const job = jobDocument(others, words);

@@ -30,6 +30,8 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["launch", COMMAND],
   ["checkpoint", "--checkpoint"],
   ["resumeArgs", "--resume-args"],
+  ["resumeFrom", "--resume-from"],
+  ["checkpointExclude", "--checkpoint-exclude"],
   ["onTimeLimit", "--on-time-limit"],
   ["onHang", "--on-hang"],
   ["hangAfter", "--hang-after"],

@@ -83,6 +83,9 @@ export interface CheckpointLocation extends LegacyCheckpointFolder {
   readonly isStandIn?: true;
   /** For how long the ranks have not been paused; 0 while they are. */
   readonly runningMs: () => number;
+  /** As those of `Executor`. */
+  readonly pids: () => readonly number[];
+  readonly freeze: (forMs: number) => Promise<void>;
 }
 
 export interface RestoreProgress {

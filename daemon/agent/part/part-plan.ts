@@ -112,7 +112,7 @@ export function planPart(
       folders: [
         dir,
         shortAttemptDir,
-        ...(spec.setup === undefined ? [] : [setups]),
+        ...((spec.setup ?? spec.checkpoint) === undefined ? [] : [setups]),
         ...(launch.kind === "launch" ? launch.folders.filter((path) => !isInVolume(path)) : []),
       ],
       ...(volumes.length > 0 && { mountRoot }),

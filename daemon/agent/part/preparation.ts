@@ -2,6 +2,7 @@ import { dirname } from "node:path";
 import { restoreShortPath } from "../../executor/short-path.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
+import { linkCompileCache } from "./hooks/compile-cache.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
@@ -58,7 +59,7 @@ export class Preparation {
       [linkCode(plan, this.#volumes)],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan)],
-      [checkpointOf(context, plan)],
+      [checkpointOf(context, plan), linkCompileCache(plan)],
       [commands],
       // The cache of a setup must not take up the files that other nodes write.
       [offerCode(plan)],

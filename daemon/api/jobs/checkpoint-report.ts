@@ -16,6 +16,10 @@ export async function takeCheckpointReport(
   const store = await freshStore(context);
   const { job, attempt } = findOwnAttempt(store.view(), request, caller);
   if (request.stepJson !== "") await noteCheckpoint(context, request);
+  if (request.isUnread) {
+    const change = { kind: "unread", attempt: attempt.number } as const;
+    await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
+  }
   if (request.problem !== "") {
     const change = {
       kind: request.isDamaged ? "damaged" : "problem",

@@ -9,6 +9,7 @@ import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
+import { goodputUntil } from "../../../scheduler/state/goodput.ts";
 import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
 import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
@@ -62,6 +63,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     ...presentPause(view, record),
     ...presentLosses(view, record),
     ...pastOf(record, now),
+    ...goodputUntil(view, record, now),
     lostMs: record.lostRunMs ?? 0,
     saveGapMs: record.saveGapMs ?? 0,
     saveMs: record.saveMs ?? 0,

@@ -48,7 +48,11 @@ export function resumeJob(
     return {
       ...same,
       ...due,
-      resumes: { job: id, first: spec.resumes?.first ?? id },
+      resumes: {
+        job: id,
+        first: spec.resumes?.first ?? id,
+        ...defined({ hasNewCode: spec.resumes?.hasNewCode }),
+      },
       ...parseResumeArgs(request),
     };
   });

@@ -43,6 +43,7 @@ import { authorizeUploads } from "../data/authorize-upload.ts";
 import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
+import { resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
 import { requestedArray, requestedItems } from "./map-items.ts";
@@ -214,7 +215,8 @@ async function parse(
     if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
     const map = requestedItems(context, request, spec);
     await authorizeUploads(context, user, [code.code, map.items?.content]);
-    const whole = { ...spec, ...map, ...code, ...submitterFacts(context, request, spec, user) };
+    const resumes = await resolveResumeFrom(context, spec, user, array !== null);
+    const whole = { ...spec, ...resumes, ...map, ...code, ...submitterFacts(context, request, spec, user) };
     return {
       kind: "job",
       requestId,

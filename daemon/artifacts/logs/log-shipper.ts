@@ -7,7 +7,7 @@ import type { Logger } from "../../../runtime/logger.ts";
 import { every } from "../../../runtime/periodic.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
-import { LogCopies } from "./log-copies.ts";
+import type { LogCopies } from "./log-copies.ts";
 import { sendLogs, type AppendLogs, type LogFolder } from "./send-logs.ts";
 
 const SHIP_EVERY_MS = 5_000;

@@ -13,11 +13,15 @@ export interface Scanned {
   readonly ino: number;
   readonly mtimeMs: number;
   readonly ctimeMs: number;
+  readonly atimeMs: number;
   /** 0 on a file system that does not record it. */
   readonly birthtimeMs: number;
   /** Of a link; else empty. */
   readonly target: string;
 }
+
+/** Takes a path as in a manifest, with a slash at the end for a folder. */
+export type Exclusion = (path: string) => boolean;
 
 /** By path; parents come before their children. */
 export type Listing = ReadonlyMap<string, Scanned>;
@@ -26,7 +30,7 @@ export type Listing = ReadonlyMap<string, Scanned>;
  * Lists all that is below a folder, which may change meanwhile. Follows no link, enters no other file system, and leaves out
  * devices, pipes and sockets.
  */
-export function scanFolder(folder: string): Listing {
+export function scanFolder(folder: string, isExcluded?: Exclusion): Listing {
   const listing = new Map<string, Scanned>();
   const top = lstatSync(folder, { throwIfNoEntry: false });
   const waiting = top?.isDirectory() === true ? [""] : [];
@@ -36,7 +40,7 @@ export function scanFolder(folder: string): Listing {
       const path = parent + name;
       const onDisk = pathOnDisk(folder, path);
       const found = unlessGone(() => lstatSync(onDisk));
-      if (found === null) continue;
+      if (found === null || isExcluded?.(found.isDirectory() ? `${path}/` : path)) continue;
       const target = found.isSymbolicLink() ? unlessGone(() => readlinkSync(onDisk, "latin1")) : "";
       const kind = found.isFile() ? "file" : found.isDirectory() ? "folder" : target ? "link" : null;
       if (kind === null || target === null || (kind === "folder" && found.dev !== top?.dev)) continue;
@@ -44,9 +48,9 @@ export function scanFolder(folder: string): Listing {
       else files += 1;
       if (Math.max(files, waiting.length) > TREE_FILES_MAX)
         throw new Error(`it has more than ${TREE_FILES_MAX} files: keep fewer there`);
-      const { ino, mtimeMs, ctimeMs, birthtimeMs } = found;
+      const { ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs } = found;
       const [mode, size] = [found.mode & 0o777, kind === "file" ? found.size : 0];
-      listing.set(path, { path, kind, mode, size, ino, mtimeMs, ctimeMs, birthtimeMs, target });
+      listing.set(path, { path, kind, mode, size, ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs, target });
     }
   return listing;
 }

@@ -2,7 +2,8 @@ import * as fs from "node:fs";
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { isWholeBlock, writeAll, writeAtSync } from "../../../transfer/direct-io.ts";
 import { parentPath, pathOnDisk, shownPath, type Entry, type FileEntry } from "../../../transfer/manifest.ts";
-import { scanFolder, type Scanned } from "./scan-folder.ts";
+import { replayInOrder } from "./replay-in-order.ts";
+import { scanFolder, type Exclusion, type Scanned } from "./scan-folder.ts";
 
 export interface WriteOptions<E> {
   /** A checked block, which may be in the buffer. */
@@ -10,6 +11,8 @@ export interface WriteOptions<E> {
   /** Whether the file or link that the folder has at this entry's path is already the right one. */
   readonly isThere: (entry: E, found: Scanned) => boolean;
   readonly onBytes: (bytes: number) => void;
+  /** Such entries of the folder stay. */
+  readonly isExcluded?: Exclusion | undefined;
 }
 
 /**
@@ -23,25 +26,37 @@ export function writeTree<E extends Entry>(
   options: WriteOptions<E>,
 ): void {
   const kept = deleteOthers(folder, entries, options);
-  const folders = new Set([""]);
-  const files: FileEntry[] = [];
-  for (const entry of entries as readonly Entry[]) {
+  const folders = new Map<string, Entry | null>([["", null]]);
+  for (const entry of entries) {
     // So no link of the tree is ever followed.
     if (!folders.has(parentPath(entry.path)))
       throw new Error(`the manifest names ${shownPath(entry.path)}, whose parent is not a folder`);
-    if (entry.kind === "folder") folders.add(entry.path);
-    if (kept.delete(entry.path)) continue;
+    if (entry.kind === "folder") folders.set(entry.path, entry);
+  }
+  const changed: readonly Entry[] = entries.filter(({ kind, path }) => kind === "folder" || !kept.has(path));
+  const created = new Set<Entry>();
+  const create = (entry: Entry | null | undefined): void => {
+    if (!entry || created.has(entry)) return;
+    created.add(entry);
+    create(folders.get(parentPath(entry.path)));
+    if (kept.delete(entry.path)) return;
     const path = pathOnDisk(folder, entry.path);
     if (entry.kind === "folder") fs.mkdirSync(path, { mode: 0o700 });
     else if (entry.kind === "link") fs.symlinkSync(Buffer.from(entry.target, "latin1"), path);
-    else files.push(entry);
-  }
-  writeFiles(folder, files, options);
-  for (const entry of entries.toReversed()) {
-    if (entry.kind !== "folder") continue;
+    else if (entry.times) fs.closeSync(fs.openSync(path, "wx", 0o600));
+  };
+  for (const entry of replayInOrder(folder, changed, ({ times }) => times?.[0] ?? 0)) create(entry);
+  writeFiles(
+    folder,
+    changed.filter((entry) => entry.kind === "file"),
+    options,
+  );
+  const timed = changed.filter(({ kind, times }) => kind === "folder" || times).toReversed();
+  for (const entry of replayInOrder(folder, timed, ({ times }) => times?.[1] ?? 0)) {
+    const { mtimeMs = 0, times } = entry;
     // Hugging Face's Trainer finds its oldest checkpoint by the times of the folders (transformers/trainer_utils.py).
-    fs.utimesSync(pathOnDisk(folder, entry.path), entry.mtimeMs / 1_000, entry.mtimeMs / 1_000);
-    fs.chmodSync(pathOnDisk(folder, entry.path), entry.mode & 0o777);
+    fs.lutimesSync(pathOnDisk(folder, entry.path), (times?.[2] ?? mtimeMs) / 1_000, mtimeMs / 1_000);
+    if (entry.kind === "folder") fs.chmodSync(pathOnDisk(folder, entry.path), entry.mode & 0o777);
   }
 }
 
@@ -49,10 +64,10 @@ export function writeTree<E extends Entry>(
 function deleteOthers<E extends Entry>(
   folder: string,
   entries: readonly E[],
-  { isThere }: WriteOptions<E>,
+  { isThere, isExcluded }: WriteOptions<E>,
 ): Set<string> {
   const wanted = new Map(entries.map((entry) => [entry.path, entry]));
-  const present = [...scanFolder(folder).values()];
+  const present = [...scanFolder(folder, isExcluded).values()];
   for (const { kind, path, mode } of present)
     if (kind === "folder") fs.chmodSync(pathOnDisk(folder, path), mode | 0o700);
   const kept = new Set<string>();
@@ -60,7 +75,7 @@ function deleteOthers<E extends Entry>(
     const entry = wanted.get(found.path);
     if (entry?.kind === found.kind && (found.kind === "folder" || isThere(entry, found)))
       kept.add(found.path);
-    else if (found.kind === "folder") fs.rmdirSync(pathOnDisk(folder, found.path));
+    else if (found.kind === "folder") fs.rmSync(pathOnDisk(folder, found.path), { recursive: true });
     else fs.unlinkSync(pathOnDisk(folder, found.path));
   }
   return kept;
@@ -75,8 +90,12 @@ function writeFiles(
   const buffer = takeBuffer();
   let last: { readonly digest: string; readonly data: Buffer } | null = null;
   const inOrder = [...Map.groupBy(files, ({ blocks }) => blocks[0]).values()].flat();
-  for (const { path, mode, mtimeMs, size, blocks, offset = 0 } of inOrder) {
-    const file = fs.openSync(pathOnDisk(folder, path), "wx", 0o600);
+  for (const { path, mode, mtimeMs, size, blocks, offset = 0, times } of inOrder) {
+    const file = fs.openSync(
+      pathOnDisk(folder, path),
+      times ? fs.constants.O_WRONLY | fs.constants.O_NOFOLLOW : "wx",
+      0o600,
+    );
     try {
       let written = 0;
       for (const digest of blocks) {

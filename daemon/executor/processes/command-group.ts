@@ -1,12 +1,14 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { cgroupCpuMs, cgroupIsEmpty, cgroupMembers, killCgroup } from "./cgroup.ts";
-import type { CommandFolder } from "../part-folder.ts";
-import { cpuMsOf, killAll, sessionMembers } from "./processes.ts";
+import { readIfThere, type CommandFolder } from "../part-folder.ts";
+import { cpuMsOf, killAll, liveProcess, sessionMembers } from "./processes.ts";
 
 /** The processes of one command, as far as they can be told from others: by its cgroup, or else by its session. */
 export interface CommandGroup {
   members(): readonly number[];
   isEmpty(): boolean;
+  isFrozen(): boolean;
   cpuMs(): number;
   kill(): Promise<void>;
 }
@@ -20,6 +22,9 @@ export function commandGroup(folder: CommandFolder, cgroup: string | null, bootI
     return {
       members: () => cgroupMembers(cgroup),
       isEmpty: () => cgroupIsEmpty(cgroup),
+      isFrozen: () =>
+        /^frozen 1$/m.test(readIfThere(join(cgroup, "cgroup.events")) ?? "") ||
+        cgroupMembers(cgroup).every(isStopped),
       cpuMs: () => cgroupCpuMs(cgroup) ?? cpuMsOf(cgroupMembers(cgroup)),
       kill: () => killCgroup(cgroup),
     };
@@ -32,7 +37,12 @@ export function commandGroup(folder: CommandFolder, cgroup: string | null, bootI
   return {
     members,
     isEmpty: () => members().length === 0,
+    isFrozen: () => members().every(isStopped),
     cpuMs: () => cpuMsOf(members()),
     kill: () => killAll(members),
   };
+}
+
+function isStopped(pid: number): boolean {
+  return /t/i.test(liveProcess(pid)?.state ?? "T");
 }

@@ -14,6 +14,7 @@ function slowGroup(looks: number): CommandGroup {
   let looksLeft = Infinity;
   return {
     members: () => [],
+    isFrozen: () => false,
     isEmpty: () => {
       const endMs = bootClockMs() + KILL_MS;
       while (bootClockMs() <= endMs);

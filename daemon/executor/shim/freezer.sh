@@ -2,6 +2,8 @@
 # How a shim pauses its command. The group is frozen while the deadline has passed, and runs while it is ahead. So the
 # daemon resumes a command by moving its deadline, and a daemon that stalls cannot thaw anything too late.
 #
+# The daemon also freezes a group for a snapshot, until the instant in DEADLINE_FILE.snapshot. That only adds to the above.
+#
 # Programs do not notice the freezer of cgroup v2 (Linux 5.2), and none of them returns to user code after the write to
 # cgroup.freeze (the kernel's cgroup-v2.rst; kernel/cgroup/freezer.c). All other processes of the part get SIGSTOP, which
 # has the same effect once it is pending. Unlike the freezer of cgroup v1, neither of the two holds up SIGKILL.
@@ -10,7 +12,10 @@
 keep_deadline() {
   read_deadline
   read_clock
-  if [ "$deadline" -gt "$now" ]; then
+  thaw_at=0
+  # shellcheck disable=SC3067 # dash, bash and busybox have -O.
+  [ -O "$deadline_file.snapshot" ] && read -r thaw_at <"$deadline_file.snapshot"
+  if [ "$deadline" -gt "$now" ] && [ "$thaw_at" -le "$now" ]; then
     [ -z "$frozen" ] || thaw
   elif [ -z "$frozen" ] && [ -s "$dir/started" ]; then
     # Until that record is written, the command waits for a deadline by itself.
@@ -25,7 +30,7 @@ is_abandoned() {
 }
 
 # A process may fork before its signal arrives, so this goes on until a scan finds nothing new. A job that forks faster
-# than that is killed.
+# than that is killed, unless only a snapshot waits for it.
 freeze() {
   frozen=signals
   [ -n "$cgroup" ] && [ -e "$cgroup/cgroup.freeze" ] && echo 1 >"$cgroup/cgroup.freeze" && frozen=cgroup
@@ -37,6 +42,11 @@ freeze() {
     [ "$found" != "$stopped" ] || return 0
     stopped=$found
   done
+  read_clock
+  if [ "$deadline" -gt "$now" ]; then
+    thaw
+    return
+  fi
   [ -e "$dir/returned" ] || end_by deadline "$now"
   kill_tagged_processes
 }

@@ -84,9 +84,14 @@ signal_group() {
 # processes that catch TERM, because they may have work to save. The other processes would only die of TERM, and the
 # work would be lost with them: one may read what a saver prints, or wait for it under mpirun. So they are asked when
 # the savers have ended.
+#
+# A saver's own children may be its helpers, also if they catch TERM. Or they may be workers for which it waits. So those
+# are asked when half of the grace period is over.
 ask_group() {
   members=" $(echo $(group_pids)) "
-  if are_left "$savers"; then return; fi
+  if are_left "$savers" && [ "$now" -lt "$helpers_at" ]; then return; fi
+  ask "$helpers"
+  if are_left "$savers $helpers"; then return; fi
   savers=
   if [ -n "$spared" ]; then
     ask "$spared"
@@ -96,6 +101,7 @@ ask_group() {
     rank_launchers=
     [ -n "$asked" ] || find_rank_launchers
     sort_group
+    helpers_at=$(((now + kill_at) / 2))
     ask "$savers $shells"
     [ -n "$savers" ] || ask "$spared"
   fi
@@ -151,7 +157,33 @@ sort_group() {
       *) spared="$spared $pid" ;;
     esac
   done
+  catchers=$savers
+  savers=
+  helpers=
+  for pid in $catchers; do
+    if is_helper "$pid"; then helpers="$helpers $pid"; else savers="$savers $pid"; fi
+  done
   for pid in $savers; do add_waiting_shells "$pid"; done
+}
+
+# Whether process $1 descends from another catcher of the same rank. Lightning's first rank starts the others with their own
+# LOCAL_RANK (lightning/fabric/strategies/launchers/subprocess_script.py).
+is_helper() {
+  read_status "$1"
+  while are_left "$parent"; do
+    case "$catchers " in *" $parent "*)
+      [ "$(local_rank "$1")" = "$(local_rank "$parent")" ]
+      return
+      ;;
+    esac
+    read_status "$parent"
+    [ "$kind" != launcher ] || break
+  done
+  return 1
+}
+
+local_rank() {
+  grep -sz '^LOCAL_RANK=' "/proc/$1/environ" | tr -d '\0'
 }
 
 # Adds the shells that wait for process $1 to shells, because they would go on with their next command. Shells under a
@@ -196,6 +228,8 @@ read_kind() {
     # PyTorch's DataLoader makes the program that saves fail if a signal ends one of these
     # (torch/utils/data/_utils/worker.py, _worker_loop; signal_handling.py).
     pt_data_worker) kind=helper ;;
+    # Weights & Biases makes the program fail at its next log if this has ended (wandb/wandb#9963).
+    wandb-*) kind=helper ;;
     # These catch TERM only to pass it on to their command (uv, crates/uv/src/child.rs; timeout(1); sudo(8)).
     uv | timeout | sudo | micromamba | mamba) kind=helper ;;
   esac

@@ -176,6 +176,8 @@ guard() {
   asked=
   savers=
   spared=
+  helpers=
+  helpers_at=0
   while is_alive "$$" "$shim_start" && ! [ -e "$dir/returned" ]; do
     woken=
     keep_deadline
@@ -189,7 +191,7 @@ guard() {
     if [ -n "$ending" ] && [ "$kill_at" -le "$now" ]; then
       kill_group
       true >"$dir/killed"
-    elif [ -n "$ending" ] && [ "$deadline" -gt "$now" ]; then
+    elif [ -n "$ending" ] && [ -z "$frozen" ] && [ "$deadline" -gt "$now" ]; then
       ask_group
     fi
     rest

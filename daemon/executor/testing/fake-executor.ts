@@ -157,6 +157,13 @@ export class FakeExecutor implements Executor {
     }
   }
 
+  pids(): readonly number[] {
+    return [];
+  }
+
+  /** Its commands write no files. */
+  async freeze(): Promise<void> {}
+
   async cpuMs(part: PartHandle, name: string): Promise<number> {
     const command = this.#command(part, name);
     return command.program.computes === true ? this.#ranMs(command) : 0;

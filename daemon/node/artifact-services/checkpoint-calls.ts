@@ -2,6 +2,7 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
+import type { PinAction } from "../../checkpoints/watched-directory.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
@@ -22,6 +23,8 @@ export function checkpointPeerCalls({
   | "GrantTransfer"
   | "KeepTree"
   | "ReleaseTree"
+  | "PrefetchTree"
+  | "PinDirectory"
   | "ObserveDirectory"
   | "CaptureDirectory"
   | "GetSnapshotStatus"
@@ -45,8 +48,16 @@ export function checkpointPeerCalls({
         .observe()
         .catch((error: unknown) => ({ fault: errorMessage(error) })),
     ),
-    CaptureDirectory: unary(async ({ request: { attempt, generation, at, version } }, signal) => {
-      const request = { generation, version, at: at as CaptureRequest["at"] };
+    PrefetchTree: unary(({ request: { id, from } }, signal) =>
+      transfers.prefetch(id, from[0] ?? "", signal).then(() => ({})),
+    ),
+    PinDirectory: unary(async ({ request: { attempt, action, generation, at, version, revision } }) => ({
+      outcome: await checkpoints
+        .directory(attempt)
+        .pin(action as PinAction, { generation, version, revision, at: at as CaptureRequest["at"] }),
+    })),
+    CaptureDirectory: unary(async ({ request: { attempt, generation, at, version, isPinned } }, signal) => {
+      const request = { generation, isPinned, version, at: at as CaptureRequest["at"] };
       return (await checkpoints.directory(attempt).capture(request, { signal })) ?? {};
     }),
     GetSnapshotStatus: unary(async ({ request }) => checkpoints.status(request.attempt)),

@@ -8,7 +8,7 @@ import { LogCopies } from "../../artifacts/logs/log-copies.ts";
 import { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
 import { DataSets } from "../../agent/staging/data-sets.ts";
-import { DataFolder } from "../../setup/data-folder.ts";
+import type { DataFolder } from "../../setup/data-folder.ts";
 import { openVolumes } from "../../volumes/open-volumes.ts";
 import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
 import { Checkpoints } from "../../checkpoints/checkpoints.ts";

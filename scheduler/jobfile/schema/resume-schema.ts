@@ -3,6 +3,8 @@ import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
 import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
 import { anyPath, filledText, list, record } from "./schema-parts.ts";
 
+const RESUME_ALLOWED = "a job's number, or JOB@ATTEMPT as gpumesh job show gives it";
+
 const checkpointSettings = record({
   path: filledText("the checkpoint directory"),
   savedBy: z
@@ -25,6 +27,21 @@ export const resumeShape = {
     .describe(
       "The directory in which the job saves checkpoints, such as `out` or `.`. It is replicated, and restored for the next attempt. See docs/jobs/checkpoints.md.",
     )
+    .optional(),
+  checkpointExclude: list(filledText("a pattern such as *.tmp"))
+    .describe(
+      "Patterns as in .gitignore, relative to the checkpoint directory, for files that are left out of checkpoints.",
+    )
+    .optional(),
+  resumeFrom: z
+    .union(
+      [
+        z.int().min(1, RESUME_ALLOWED),
+        z.string().regex(/^[1-9]\d{0,14}(?:@[1-9]\d{0,14})?$/, RESUME_ALLOWED),
+      ],
+      RESUME_ALLOWED,
+    )
+    .describe("The number of an ended job from whose checkpoint this one starts. See docs/jobs/rerun.md.")
     .optional(),
   resumeArgs: filledText("arguments such as --resume last")
     .describe(

@@ -360,6 +360,8 @@ function faultsOfSweep({
   for (const name of ["after", "inputsFrom"])
     if (name in job)
       report(`job.${name}`, "jobs to wait for", "nothing: create the sweep when they have ended");
+  if ("resumeFrom" in job)
+    report("job.resumeFrom", "a job to resume", "nothing: only one job at a time can continue a run");
   if ("array" in job) report("job.array", "an array", "nothing: each trial is one job");
   if (search === "random" && trials === undefined)
     report("trials", "nothing", "how many trials to draw at random");

@@ -12,8 +12,11 @@ export interface Checkpoint {
   readonly savedBy: (typeof CHECKPOINT_SAVERS)[number];
 }
 
-/** `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. */
-const SNAPSHOT_KINDS = ["quiet", "marked", "minor"] as const;
+/**
+ * `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. `forced`, from format 4 on:
+ * it was not taken after a finished save.
+ */
+const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
 
 /** A checkpoint that is complete and replicated. */
 export interface CheckpointRecord {
@@ -31,15 +34,19 @@ export interface CheckpointRecord {
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
   /**
    * `resumed`: an attempt has gone on from it. `skipped`: one has failed on it, so the job uses an older one. `cleared`: it has
-   * failed on that too.
+   * failed on that too. `noSave`: one has failed on it and there is no older one, so the job goes without its resume arguments.
    */
-  readonly verdict?: "resumed" | "skipped" | "cleared";
+  readonly verdict?: "resumed" | "skipped" | "cleared" | "noSave";
+  /** The attempts that have restored it and not used it. It is kept, so that the user can go back to it. Format 4. */
+  readonly unusedBy?: readonly number[];
 }
 
 /** Format 3. With `damaged`, no holder has all of the checkpoint from which the attempt should resume. */
 export type CheckpointChange =
   | { readonly kind: "problem" | "damaged"; readonly attempt: number; readonly problem: string }
   | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] }
+  /** Format 4. The attempt has not read the checkpoint that was restored for it. */
+  | { readonly kind: "unread"; readonly attempt: number }
   /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. */
   | { readonly kind: "adopted"; readonly step: CheckpointRecord };
 

@@ -1,4 +1,5 @@
 import { secondsOf, type Spent } from "../queueing/account.ts";
+import { sumGoodput, type Goodput } from "../metrics/goodput.ts";
 import type { JobRecord, NodeShape } from "./job.ts";
 import { sumGpuTimes, type GpuTime } from "./gpu-time.ts";
 
@@ -8,6 +9,8 @@ export interface Used extends Spent {
   readonly runSeconds: number;
   /** How often the job lost its nodes before it was done: it was preempted, moved, or interrupted. */
   readonly evictions: number;
+  /** From format 4 on. */
+  readonly goodput?: Goodput;
 }
 
 /** Sums over removed jobs that are alike and ended on the same day. */
@@ -105,5 +108,6 @@ function added(a: JobSum, b: JobSum): JobSum {
     slotSeconds: a.slotSeconds + b.slotSeconds,
     evictions: a.evictions + b.evictions,
     ...sumGpuTimes(a.gpuTime, b.gpuTime),
+    ...sumGoodput(a.goodput, b.goodput),
   };
 }

@@ -298,7 +298,18 @@ export const jobSpec = z.object({
   /** Shell words that are appended to the command of an attempt that restores a checkpoint. Format 3. */
   resumeArgs: text.exactOptional(),
   /** The job from whose checkpoint this one starts, and the first job of that chain, whose paths it has. Format 3. */
-  resumes: z.object({ job: jobNumber, first: jobNumber }).exactOptional(),
+  resumes: z
+    .object({
+      job: jobNumber,
+      first: jobNumber,
+      /** It was submitted anew, with `resumeFrom`. Format 4, as the next. */
+      hasNewCode: z.literal(true).exactOptional(),
+      /** It starts from the checkpoint that this attempt has not used; absent for the newest. */
+      attempt: count.exactOptional(),
+    })
+    .exactOptional(),
+  /** Patterns as in .gitignore, for entries of the checkpoint directory that no snapshot has. Format 4. */
+  checkpointExclude: listOf(text).exactOptional(),
   /** At its time limit the job is requeued if the attempt has made a checkpoint; absent if it fails. Format 3. */
   onTimeLimit: z.literal("requeue").exactOptional(),
   /** The jobs whose output files are laid over the working directory, in this order. `after` has them too. Format 3. */

@@ -198,6 +198,10 @@ export interface Attempt {
   readonly previous: number | null;
   /** The checkpoint with which it begins; absent for none. */
   readonly from?: CheckpointRecord;
+  /** Its program is not told of that checkpoint. From format 4 on, as the next. */
+  readonly startsOver?: true;
+  /** The longest time that one of its nodes took to restore it. */
+  readonly restoreMs?: number;
   /** The results of the jobs in `inputsFrom`; absent for none. */
   readonly inputs?: readonly JobResults[];
   /** Absent if its nodes have not looked for a network. */
@@ -216,6 +220,8 @@ export interface Absences {
   readonly pausedMs: number;
   /** When the newest of those pauses ended; absent for none. */
   readonly resumedAt?: number;
+  /** How long it lasted. */
+  readonly lastMs?: number;
   /** Until then a rank may fail because a node was away, so a failure uses no retry. */
   readonly excusedUntil: number;
 }

@@ -7,6 +7,7 @@ export type PartReport =
   /** The part is prepared. The first node of a gang also reports over which network the ranks communicate. */
   | {
       readonly kind: "prepared";
+      readonly restoreMs?: number;
       readonly survey?: NetworkSurvey;
       /** As in the attempt. */
       readonly interfaces?: readonly GangInterface[];

@@ -88,6 +88,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         ...locateInputs(state, job.spec),
         previous: job.history.findLast(hadRanks)?.number ?? null,
         ...(from === undefined ? {} : { from }),
+        ...(from?.verdict === "noSave" && { startsOver: true }),
       },
     },
   });

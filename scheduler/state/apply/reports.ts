@@ -78,10 +78,14 @@ function take(context: Context, report: PartReport): ApplyResult {
 
 function takePrepared(
   { state, job, current, part, at }: Context,
-  { kind, ...network }: Report<"prepared">,
+  { kind, restoreMs = 0, ...network }: Report<"prepared">,
 ): ApplyResult {
   if (part.progress.kind !== "assigned") return APPLIED;
-  const attempt = { ...withProgress(current.attempt, part, { kind }), ...network };
+  const attempt = {
+    ...withProgress(current.attempt, part, { kind }),
+    ...network,
+    ...(restoreMs > (current.attempt.restoreMs ?? 0) && { restoreMs }),
+  };
   settle(state, job, withAttempt(current, attempt), at);
   return APPLIED;
 }

@@ -167,8 +167,13 @@ function* ofJob(job: JobRecord, now: number): Generator<Artifact> {
   const { id, spec, steps = [] } = job;
   if (retainedUntil(job) <= now) return;
   yield* ofSpec(id, spec);
-  // The newest, and the one with which the job would go on if it has passed that over.
-  for (const step of new Set([steps.at(-1), steps.findLast(({ verdict }) => verdict !== "skipped")]))
+  // The newest, the one with which the job would go on if it has passed that over, and those that are kept for the user.
+  const unused = steps.filter(({ unusedBy }) => unusedBy !== undefined);
+  for (const step of new Set([
+    steps.at(-1),
+    steps.findLast(({ verdict }) => verdict !== "skipped"),
+    ...unused,
+  ]))
     for (const part of step?.parts ?? []) {
       const content = { ...part, ...(step?.snapshot !== undefined && { tree: true as const }) };
       yield stored(content, "checkpoint", `the checkpoint of job ${id}`, {

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { globSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -48,14 +48,14 @@ describe("a development mesh", () => {
     const command = {
       customToolkitSettings: { commandLine: "echo trained | tee score; chmod 750 score; sleep 1" },
     };
-    const tooLarge = {
-      launch: { everyNode: { commandLine: "echo begun; echo saved; truncate -s 11GB model.pt" } },
+    const onEveryNode = {
+      launch: { everyNode: { commandLine: "echo begun; echo saved; truncate -s 50MB model.pt" } },
     };
     const file = join(dir, "job.json");
     writeFileSync(file, JSON.stringify({ pool: "cloud", nodeCount: 3, ...command }));
     expect(await gpumesh("pool", "plan", "cloud", "-f", file)).toContain("and would have 3");
     for (const nodeCount of [2, 1, 3]) {
-      const job = { pool: "cloud", nodeCount, ...(nodeCount === 2 ? tooLarge : command) };
+      const job = { pool: "cloud", nodeCount, ...(nodeCount === 2 ? onEveryNode : command) };
       const submitted = await mesh.submit(JSON.stringify(job));
       if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
       jobs.push(submitted.jobId);
@@ -78,10 +78,9 @@ describe("a development mesh", () => {
     expect(await gpumesh("job", "logs", small)).toBe("trained\n");
     await gpumesh("job", "files", "get", small, "--to", join(dir, "small"));
     expect(statSync(join(dir, "small/score")).mode & 0o777).toBe(0o750);
-    const loss = /the results of attempt 1 were lost with machine .* at most 10 GB/;
     expect(await gpumesh("job", "logs", large, "--tail", "1")).toContain("[task-1] saved\n");
-    expect(await gpumesh("job", "show", large)).toMatch(loss);
-    await expect(gpumesh("job", "files", "get", large, "--to", join(dir, "large"))).rejects.toThrow(loss);
+    await gpumesh("job", "files", "get", large, "--to", join(dir, "large"));
+    expect(globSync(join(dir, "large/**/model.pt")).map((path) => statSync(path).size)).toEqual([50e6, 50e6]);
     expect(await gpumesh("pool", "show", "cloud")).toMatch(/dedicated +0 to 3/);
     expect((await mesh.status()).voters).toHaveLength(1);
     await gpumesh("pool", "drain", "cloud", "--reason", "budget");

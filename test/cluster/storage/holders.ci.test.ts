@@ -42,19 +42,20 @@ function find(nodes: string, store: string, text: string): string[] {
 it("replaces a damaged block, and all that was on a wiped scratch disk", async () => {
   await gpumesh("data", "put", "words", ".");
   await gpumesh("run", "--pool", "n2", "--no-upload", "--", "echo logged");
-  const blocks = (): string[] => find("n2", "block-store/trees", "a word\n");
+  // If its restart is slow, the node is lost meanwhile, and the new copies go to another.
+  const blocks = (nodes = "n?"): string[] => find(nodes, "block-store/trees", "a word\n");
   const node = mesh.daemon("n2");
   await node.stop();
-  fs.writeFileSync(blocks()[0] ?? "", "a worm\n");
+  fs.writeFileSync(blocks("n2")[0] ?? "", "a worm\n");
   await node.start();
-  await mesh.until(() => blocks().length > 0, "the repair of the block");
+  await mesh.until(() => blocks().length > 1, "the repair of the block");
 
   await mesh.until(() => find("n1", "log-copies", "logged\n").length > 0, "the copy of the log");
   await node.stop();
   fs.rmSync(`${node.folder}/nvme`, { recursive: true });
   await node.start();
   await mesh.until(
-    () => blocks().length > 0 && find("n2", "log-copies", "logged\n").length > 0,
+    () => blocks().length > 1 && find("n?", "log-copies", "logged\n").length > 1,
     "new copies",
   );
   expect(await mesh.log(1)).toBe("logged\n");

@@ -1,7 +1,10 @@
-import { chmodSync, globSync, statSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { chmodSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
@@ -124,3 +127,82 @@ it("tries the older checkpoint once if the newest holds half a save, and says so
   expect(attempts).toHaveLength(3);
   expect(JSON.stringify(attempts[1])).toContain("may hold half a save");
 });
+
+it("freezes a gang whose memory maps never rest, and finds both nodes at one instant", async () => {
+  const program = `
+import mmap, os, socket, time
+rank, address = int(os.environ["GPUMESH_NODE_INDEX"]), (os.environ["MASTER_ADDR"], int(os.environ["MASTER_PORT"]))
+peer = socket.socket() if rank else socket.create_server(address).accept()[0]
+while rank and peer.connect_ex(address): time.sleep(0.1)
+file = open(f"out/{rank}", "w+b"); file.truncate(8); table = mmap.mmap(file.fileno(), 0)
+for step in range(1, 10**7):
+    table[:] = b"%8d" % step; peer.send(b"."); peer.recv(1); time.sleep(0.0002)`;
+  const id = await submit(`python3 -c '${program}'`, { nodeCount: 2 });
+  await untilBytes(id, 16);
+  await gpumesh("job", "files", "get", String(id), "--checkpoint", "--to", "maps");
+  const [one = 0, other = 0] = [0, 1].map((rank) => Number(readFileSync(`${mesh.dir}/maps/${rank}`, "utf8")));
+  expect(one).toBeGreaterThan(1);
+  expect(Math.abs(one - other)).toBeLessThanOrEqual(1);
+  await mesh.client.cancel(id);
+  await mesh.inState(id, "cancelled");
+});
+
+it("warns of a checkpoint that was not read, and lets new code go back to it as the same run", async () => {
+  const id = await submit(
+    "echo $GPUMESH_RUN_ID $PWD $GPUMESH_ATTEMPT | tee out/model; [ $GPUMESH_ATTEMPT = 2 ]",
+    { maxRetries: 1 },
+  );
+  await mesh.succeeded(id);
+  expect((await checkpoint(id)).problem).toContain(
+    `--resume-args. To go back to it: gpumesh run --resume-from ${id}@2`,
+  );
+  mkdirSync(`${mesh.dir}/fixed`);
+  writeFileSync(`${mesh.dir}/fixed/run.sh`, "cut -d ' ' -f 1,3 out/model; echo $GPUMESH_RUN_ID 1");
+  const [run] = (await mesh.log(id)).split(" ");
+  expect(await gpumesh("run", "--resume-from", `${id}@2`, "--workdir", "fixed", "--", "sh run.sh")).toBe(
+    `${run} 1\n`.repeat(2),
+  );
+});
+
+it("starts without its resume arguments if only the settings were saved, and keeps its compile cache", async () => {
+  const script =
+    'echo lr >out/args; mkdir -p $TRITON_CACHE_DIR; echo >>$TRITON_CACHE_DIR/n; [ $GPUMESH_ATTEMPT != 1 ] && [ -z "$GPUMESH_RESUMED" ]';
+  const { attempts } = await mesh.succeeded(await submit(script, { maxRetries: 1 }));
+  expect(attempts.map(({ reason }) => reason.includes("without its resume arguments"))).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  expect(
+    globSync(`${mesh.dir}/*/setups/*/compile-cache/triton/n`)
+      .map((path) => readFileSync(path, "utf8"))
+      .join(""),
+  ).toBe("\n\n\n");
+});
+
+it("warns of saves beside the directory, and spares a saver's helper at SIGTERM", async () => {
+  const program = `
+import os, signal, time
+stops = []
+signal.signal(signal.SIGTERM, lambda *_: stops.append(1))
+helper = os.fork()
+time.sleep(0.1); open("model.pt", "w").write("w")
+while not stops: time.sleep(0.01)
+if helper:
+    time.sleep(0.5)
+    if os.waitpid(helper, os.WNOHANG) == (0, 0): open("out/model", "w").write("saved")`;
+  const id = await submit(`python3 -c '${program}'`);
+  await mesh.until(
+    async () => (await checkpoint(id)).problem.includes("has written model.pt"),
+    "the warning",
+  );
+  expect((await mesh.client.storage()).checkpointProblems).toMatchObject([{ jobId: id }]);
+  await mesh.client.cancel(id);
+  await mesh.inState(id, "cancelled");
+  expect(await checkpoint(id)).toMatchObject({ bytes: 5, problem: "" });
+});
+
+async function gpumesh(...words: readonly string[]): Promise<string> {
+  const line = [cliProgram, "--context", mesh.contextDir, ...words];
+  return (await promisify(execFile)(process.execPath, line, { cwd: mesh.dir })).stdout;
+}

@@ -93,6 +93,8 @@ export class Kernel {
       openPart: (part) => order(() => executor.openPart(part)),
       openContainer: (part) => order(() => executor.openContainer(part)),
       pullOf: () => null,
+      pids: () => [],
+      freeze: async () => undefined,
       start: (part, command) =>
         order(() => this.#start(part, canPause ? command : { ...command, pauseMsMax: 0 })),
       wait: (part, name, signal) => order(() => executor.wait(part, name, signal)),

@@ -3,20 +3,27 @@ import { lstatSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
+import { COMPILE_CACHE_NAME } from "../../../../scheduler/launch/environment.ts";
+import { SETUP_LINK_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 
 const CLEAN_MS_MAX = 600_000;
 const UNUSED_DAYS_MAX = 14;
+const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
 
 /**
- * Removes results that no job has used for days, and environments that were replaced or never finished. The other words
+ * Removes results that no job has used for days, an unused compile cache that is old or too large,
+ * and environments that were replaced or never finished. The other words
  * are the links of attempts that are not over: they use theirs now.
  */
 const SCRIPT = `cd "$1" || exit
 shift
 for link; do touch -c "$link/" "$link/../done" "$link/../lock"; done
+cache=${COMPILE_CACHE_NAME}
+if [ -n "$(find $cache -prune -mmin +5)" ]; then
+  [ -z "$(find $cache -prune -mtime +${UNUSED_DAYS_MAX - 1})" ] && [ "$(du -sk $cache | cut -f 1)" -le ${COMPILE_CACHE_KIB_MAX} ] || rm -rf $cache
+fi
 for lock in */lock; do
   folder=\${lock%/lock}
   newest=$folder/done
@@ -33,7 +40,13 @@ export async function cleanSetups(dataDir: string): Promise<void> {
   const users = await readdir(join(dataDir, "setups")).catch(() => []);
   const attempts = await readdir(join(dataDir, "jobs")).catch(() => []);
   // An attempt that is over has no link.
-  const links = attempts.map((name) => join(dataDir, "jobs", name, SETUP_LINK_NAME)).filter(isThere);
+  const links = attempts
+    .flatMap((name) =>
+      [SETUP_LINK_NAME, join(TMP_FOLDER_NAME, COMPILE_CACHE_NAME)].map((link) =>
+        join(dataDir, "jobs", name, link),
+      ),
+    )
+    .filter(isThere);
   for (const uid of users) {
     const as = runAs(uid);
     if (as.kind === "refused") continue;

@@ -17,7 +17,7 @@ import { formatBytes } from "../../../../runtime/byte-size.ts";
 export function checkpointLocation(
   entry: AssignedEntry,
   plan: PartPlan,
-  { runningMs }: Pick<PartContext, "runningMs">,
+  { runningMs, executor }: Pick<PartContext, "runningMs" | "executor">,
 ): CheckpointLocation | null {
   const { handle, setup, launch, checkpointDir } = plan;
   if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
@@ -34,12 +34,14 @@ export function checkpointLocation(
     mark: join(handle.dir, CHECKPOINT_MARK_NAME),
     user: setup.user,
     runningMs,
+    pids: () => executor.pids(handle),
+    freeze: (forMs) => executor.freeze(handle, forMs),
   };
 }
 
 /** Restores the checkpoint with which the attempt begins, and replicates the last one when it ends. */
 export function checkpointOf(
-  context: Pick<PartContext, "storage" | "runningMs">,
+  context: Pick<PartContext, "storage" | "runningMs" | "executor">,
   plan: PartPlan,
 ): PreparationHook {
   const { checkpoints } = context.storage;
@@ -57,7 +59,10 @@ export function checkpointOf(
         };
       };
       const progress = { signal, onFetched: counter("fetches"), onWritten: counter("restores") };
-      return checkpoints.restore(place, progress).finally(() => (activity = null));
+      const beganMs = performance.now();
+      const readiness = await checkpoints.restore(place, progress).finally(() => (activity = null));
+      const isTimed = readiness.kind === "prepared" && all > 0 && (entry.attempt.format ?? 0) >= 4;
+      return isTimed ? { ...readiness, restoreMs: Math.round(performance.now() - beganMs) } : readiness;
     },
     activity: () => activity,
     save: async (entry) => {

@@ -37,7 +37,8 @@ export function filesOf(
         if (unusable !== null) return readyUnless(unusable);
         await executor.openPart(handle, setup);
         if (jobFolder !== undefined) moveToJobFolder(handle.dir, jobFolder);
-        if (launch.setup !== null) await makeSetupsFolder(dirname(dirname(handle.dir)), owner);
+        if (launch.setup !== null || spec.checkpoint !== undefined)
+          await makeSetupsFolder(dirname(dirname(handle.dir)), owner);
         const home = as.kind === "user" ? [as.user.home] : [];
         // A command that starts on a file system that hangs could be neither watched nor ended.
         for (const path of [launch.workingDirectory, ...home, ...launch.directories])

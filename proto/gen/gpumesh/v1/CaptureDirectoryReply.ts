@@ -8,7 +8,7 @@ export interface CaptureDirectoryReply {
    */
   'id'?: (string);
   /**
-   * It differs from the previous generation in more than logs.
+   * It differs from the previous generation.
    */
   'isNew'?: (boolean);
   'newBytes'?: (number | string | Long);
@@ -16,6 +16,10 @@ export interface CaptureDirectoryReply {
    * The save after the mark has begun.
    */
   'isSaving'?: (boolean);
+  /**
+   * Files that are written like logs are most of the job's work.
+   */
+  'hasOnlyLogs'?: (boolean);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -24,7 +28,7 @@ export interface CaptureDirectoryReply__Output {
    */
   'id': (string);
   /**
-   * It differs from the previous generation in more than logs.
+   * It differs from the previous generation.
    */
   'isNew': (boolean);
   'newBytes': (number);
@@ -32,4 +36,8 @@ export interface CaptureDirectoryReply__Output {
    * The save after the mark has begun.
    */
   'isSaving': (boolean);
+  /**
+   * Files that are written like logs are most of the job's work.
+   */
+  'hasOnlyLogs': (boolean);
 }

@@ -8,13 +8,22 @@ export interface CaptureDirectoryRequest {
    */
   'generation'?: (number);
   /**
-   * mark, quiet or exit.
+   * mark, quiet, forced or exit.
    */
   'at'?: (string);
   /**
    * As observed.
    */
   'version'?: (number | string);
+  'revision'?: (number | string);
+  /**
+   * For PinDirectory: freeze, unpin, or the state of the ranks in which to pin.
+   */
+  'action'?: (string);
+  /**
+   * For CaptureDirectory: store what was pinned.
+   */
+  'isPinned'?: (boolean);
 }
 
 export interface CaptureDirectoryRequest__Output {
@@ -24,11 +33,20 @@ export interface CaptureDirectoryRequest__Output {
    */
   'generation': (number);
   /**
-   * mark, quiet or exit.
+   * mark, quiet, forced or exit.
    */
   'at': (string);
   /**
    * As observed.
    */
   'version': (number);
+  'revision': (number);
+  /**
+   * For PinDirectory: freeze, unpin, or the state of the ranks in which to pin.
+   */
+  'action': (string);
+  /**
+   * For CaptureDirectory: store what was pinned.
+   */
+  'isPinned': (boolean);
 }

@@ -20,7 +20,7 @@ export interface DirectoryObservation {
    */
   'markedAt'?: (number | string);
   /**
-   * running, exited or killed.
+   * running, exited, killed or lost.
    */
   'ranks'?: (string);
   /**
@@ -31,6 +31,18 @@ export interface DirectoryObservation {
    * Instead of all else: why the directory cannot be scanned.
    */
   'fault'?: (string);
+  /**
+   * Changes with each scan that finds any change.
+   */
+  'revision'?: (number | string);
+  /**
+   * The job may change files through memory maps.
+   */
+  'hasMaps'?: (boolean);
+  /**
+   * The use of the restored files: unread, replaced or none; empty if they were read, or if that is not known.
+   */
+  'restored'?: (string);
 }
 
 /**
@@ -52,7 +64,7 @@ export interface DirectoryObservation__Output {
    */
   'markedAt': (number);
   /**
-   * running, exited or killed.
+   * running, exited, killed or lost.
    */
   'ranks': (string);
   /**
@@ -63,4 +75,16 @@ export interface DirectoryObservation__Output {
    * Instead of all else: why the directory cannot be scanned.
    */
   'fault': (string);
+  /**
+   * Changes with each scan that finds any change.
+   */
+  'revision': (number);
+  /**
+   * The job may change files through memory maps.
+   */
+  'hasMaps': (boolean);
+  /**
+   * The use of the restored files: unread, replaced or none; empty if they were read, or if that is not known.
+   */
+  'restored': (string);
 }

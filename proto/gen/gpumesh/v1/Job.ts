@@ -8,6 +8,7 @@ import type { Trial as _gpumesh_v1_Trial, Trial__Output as _gpumesh_v1_Trial__Ou
 import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpumesh_v1_Invocation__Output } from '../../gpumesh/v1/Invocation.ts';
 import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from '../../gpumesh/v1/CheckpointStatus.ts';
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from '../../gpumesh/v1/JobPause.ts';
+import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from '../../gpumesh/v1/Goodput.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -129,11 +130,16 @@ export interface Job {
    * Why results on a spot or autoscaled node have no copy.
    */
   'filesAtRisk'?: (string);
+  /**
+   * Absent for a job that has not run, or ran before 0.3.0.
+   */
+  'goodput'?: (_gpumesh_v1_Goodput | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
   '_filesAtRisk'?: "filesAtRisk";
+  '_goodput'?: "goodput";
 }
 
 export interface Job__Output {
@@ -255,9 +261,14 @@ export interface Job__Output {
    * Why results on a spot or autoscaled node have no copy.
    */
   'filesAtRisk'?: (string);
+  /**
+   * Absent for a job that has not run, or ran before 0.3.0.
+   */
+  'goodput'?: (_gpumesh_v1_Goodput__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
   '_filesAtRisk'?: "filesAtRisk";
+  '_goodput'?: "goodput";
 }

@@ -52,6 +52,7 @@ import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply
 import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from '../../gpumesh/v1/LocateFilesRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from '../../gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from '../../gpumesh/v1/LookForFolderRequest.ts';
+import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from '../../gpumesh/v1/PinDirectoryReply.ts';
 import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from '../../gpumesh/v1/PlaceArtifactReply.ts';
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from '../../gpumesh/v1/PlaceArtifactRequest.ts';
 import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpumesh_v1_ProbeReply__Output } from '../../gpumesh/v1/ProbeReply.ts';
@@ -407,20 +408,29 @@ export interface PeerClient extends grpc.Client {
   lookForFolder(argument: _gpumesh_v1_LookForFolderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
   lookForFolder(argument: _gpumesh_v1_LookForFolderRequest, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
   
-  /**
-   * The first node of a gang makes these two calls to the others.
-   */
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
-  /**
-   * The first node of a gang makes these two calls to the others.
-   */
   observeDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   observeDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   observeDirectory(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   observeDirectory(argument: _gpumesh_v1_DirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The first node of a gang makes these three calls to the others.
+   */
+  PinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  PinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  PinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  PinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The first node of a gang makes these three calls to the others.
+   */
+  pinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  pinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  pinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
+  pinDirectory(argument: _gpumesh_v1_CaptureDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_PinDirectoryReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Asks the leader where a copy should go.
@@ -436,6 +446,21 @@ export interface PeerClient extends grpc.Client {
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The called node fetches the blocks of a tree that is still being written, until the call is cancelled.
+   */
+  PrefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  PrefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  PrefetchTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  PrefetchTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * The called node fetches the blocks of a tree that is still being written, until the call is cancelled.
+   */
+  prefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  prefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  prefetchTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  prefetchTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
@@ -737,15 +762,22 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   LookForFolder: grpc.handleUnaryCall<_gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply>;
   
-  /**
-   * The first node of a gang makes these two calls to the others.
-   */
   ObserveDirectory: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation>;
+  
+  /**
+   * The first node of a gang makes these three calls to the others.
+   */
+  PinDirectory: grpc.handleUnaryCall<_gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply>;
   
   /**
    * Asks the leader where a copy should go.
    */
   PlaceArtifact: grpc.handleUnaryCall<_gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply>;
+  
+  /**
+   * The called node fetches the blocks of a tree that is still being written, until the call is cancelled.
+   */
+  PrefetchTree: grpc.handleUnaryCall<_gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply>;
   
   /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
@@ -849,7 +881,9 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
   LookForFolder: MethodDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply__Output>
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
+  PinDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_PinDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply__Output>
   PlaceArtifact: MethodDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply__Output>
+  PrefetchTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
   ReadHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece__Output>

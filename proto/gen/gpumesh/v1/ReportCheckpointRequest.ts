@@ -17,6 +17,10 @@ export interface ReportCheckpointRequest {
    * The problem is that no holder has all of the checkpoint with which the attempt should begin.
    */
   'isDamaged'?: (boolean);
+  /**
+   * The program has not read the checkpoint that was restored.
+   */
+  'isUnread'?: (boolean);
 }
 
 export interface ReportCheckpointRequest__Output {
@@ -34,4 +38,8 @@ export interface ReportCheckpointRequest__Output {
    * The problem is that no holder has all of the checkpoint with which the attempt should begin.
    */
   'isDamaged': (boolean);
+  /**
+   * The program has not read the checkpoint that was restored.
+   */
+  'isUnread': (boolean);
 }

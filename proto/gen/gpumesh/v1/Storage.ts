@@ -2,6 +2,7 @@
 
 import type { StorageUse as _gpumesh_v1_StorageUse, StorageUse__Output as _gpumesh_v1_StorageUse__Output } from '../../gpumesh/v1/StorageUse.ts';
 import type { ArtifactAtRisk as _gpumesh_v1_ArtifactAtRisk, ArtifactAtRisk__Output as _gpumesh_v1_ArtifactAtRisk__Output } from '../../gpumesh/v1/ArtifactAtRisk.ts';
+import type { CheckpointProblem as _gpumesh_v1_CheckpointProblem, CheckpointProblem__Output as _gpumesh_v1_CheckpointProblem__Output } from '../../gpumesh/v1/CheckpointProblem.ts';
 
 export interface Storage {
   /**
@@ -21,6 +22,10 @@ export interface Storage {
    * How many there are in all.
    */
   'atRiskCount'?: (number);
+  /**
+   * The running jobs that a restart may set back; 100 at most.
+   */
+  'checkpointProblems'?: (_gpumesh_v1_CheckpointProblem)[];
 }
 
 export interface Storage__Output {
@@ -41,4 +46,8 @@ export interface Storage__Output {
    * How many there are in all.
    */
   'atRiskCount': (number);
+  /**
+   * The running jobs that a restart may set back; 100 at most.
+   */
+  'checkpointProblems': (_gpumesh_v1_CheckpointProblem__Output)[];
 }

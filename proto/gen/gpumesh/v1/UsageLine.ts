@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/usage.proto
 
+import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from '../../gpumesh/v1/Goodput.ts';
 
 /**
  * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
@@ -18,7 +19,9 @@ export interface UsageLine {
    * The share of the sampled GPU time in which the GPUs computed nothing, from 0 to 1; absent without samples.
    */
   'idleShare'?: (number | string);
+  'goodput'?: (_gpumesh_v1_Goodput | null);
   '_idleShare'?: "idleShare";
+  '_goodput'?: "goodput";
 }
 
 /**
@@ -38,5 +41,7 @@ export interface UsageLine__Output {
    * The share of the sampled GPU time in which the GPUs computed nothing, from 0 to 1; absent without samples.
    */
   'idleShare'?: (number);
+  'goodput'?: (_gpumesh_v1_Goodput__Output | null);
   '_idleShare'?: "idleShare";
+  '_goodput'?: "goodput";
 }

@@ -1,0 +1,27 @@
+import { defined } from "../../../scheduler/model/defined.ts";
+import type { Mesh } from "../../client/client.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import { jobNamed } from "../job/choice/job-words.ts";
+import type { ResumeFlags } from "./common-options.ts";
+
+/** The options that `--resume-from` implies: the job's number, and its checkpoint directory unless another is given. */
+export async function resolveResumeFlags(
+  mesh: Mesh,
+  { resumeFrom = "", checkpoint, resumeArgs }: ResumeFlags,
+): Promise<ResumeFlags & { readonly upload?: true }> {
+  const [word = "", ...attempt] = resumeFrom.split("@");
+  const job = await mesh.job(await jobNamed(mesh, word));
+  const { directory = "", shared = false } = job.checkpoint ?? {};
+  if (directory === "")
+    throw new CliError(
+      `job ${job.id} has no checkpoint: ${job.checkpoint?.whyNone ?? "name a single job that is not removed"}`,
+      EXIT.failed,
+    );
+  return {
+    resumeFrom: [job.id, ...attempt].join("@"),
+    checkpoint: checkpoint ?? directory,
+    ...defined({ resumeArgs: (resumeArgs ?? job.invocation?.resumeArgs) || undefined }),
+    // A job that runs in place gets no restore.
+    ...(!shared && { upload: true }),
+  };
+}

@@ -1,0 +1,19 @@
+import { join } from "node:path";
+import { COMPILE_CACHE_NAME } from "../../../../scheduler/launch/environment.ts";
+import { TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { READY, type PreparationHook } from "./hook.ts";
+import { runScript } from "./run-script.ts";
+
+const LINK = `mkdir -p -m 700 "$1" && touch "$1" && ln -sfnT "$1" "$2"`;
+
+/** Gives a job that can restart its user's compile cache on this node. If that fails, the attempt has an empty one. */
+export function linkCompileCache({ handle: { dir }, setups, setup }: PartPlan): PreparationHook {
+  return {
+    begin: async ({ spec }) => {
+      const paths = [setups, join(dir, TMP_FOLDER_NAME)].map((folder) => join(folder, COMPILE_CACHE_NAME));
+      if (spec.checkpoint !== undefined) await runScript(LINK, paths, setup.user);
+      return READY;
+    },
+  };
+}

@@ -1,0 +1,160 @@
+import { join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
+import { BlockCutter, SHARED_BYTES_MAX, type Block } from "../../transfer/block-cutter.ts";
+import { releaseBuffer } from "../../transfer/buffers.ts";
+import { byPath, pathOnDisk, shownPath, type FileEntry } from "../../transfer/manifest.ts";
+import { withDaemonRights } from "../artifacts/trees/rights.ts";
+import { unlessGone, type Scanned } from "../artifacts/trees/scan-folder.ts";
+import * as fs from "node:fs";
+
+const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_NOATIME, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } =
+  fs.constants;
+/** Half of the lowest usual hard limit, to which Node raises its soft one. */
+const OPEN_FILES_MAX = 2_048;
+/** Without reflinks, a snapshot sets aside no more. That takes about a second. */
+const COPIED_BYTES_MAX = 1e9;
+
+export class FileChanged extends Error {
+  override readonly name = "FileChanged";
+  readonly path: string;
+
+  constructor(path: string) {
+    super(
+      `${shownPath(path)} was rewritten or deleted before it was copied: save less often or under a new name, or use --checkpoint-exclude`,
+    );
+    this.path = path;
+  }
+}
+
+/** Opens a file without following a link, waiting for a pipe, or counting as a read. Null if it has gone. */
+export function openScanned(folder: string, path: string, flags = O_NOATIME): number | null {
+  try {
+    return unlessGone(() =>
+      fs.openSync(pathOnDisk(folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | flags),
+    );
+  } catch (error) {
+    // The file has another owner.
+    if (flags !== 0 && hasErrorCode(error, "EPERM")) return openScanned(folder, path, 0);
+    throw error;
+  }
+}
+
+/** A file of which only the scanned length counts. */
+export interface Prefix {
+  /** The whole blocks with which it begins, and which are stored already. */
+  readonly known: readonly string[];
+  readonly isIntact: (file: number) => boolean;
+}
+
+/** Holds files as they were at one scan, until they are stored. Nothing protects one that is rewritten and was not set aside. */
+export class PinnedFiles implements Disposable {
+  readonly #folder: string;
+  readonly #staging: string;
+  readonly #files: readonly Scanned[];
+  readonly #opened = new Map<Scanned, number | null>();
+  readonly #copies = new Map<Scanned, string>();
+  readonly prefixes = new Map<Scanned, Prefix>();
+  #copiedBytes = 0;
+
+  /** Opens the largest files, so that renaming or deleting them does no harm. */
+  constructor(folder: string, staging: string, files: readonly Scanned[]) {
+    this.#folder = folder;
+    this.#staging = staging;
+    this.#files = files;
+    try {
+      for (const scanned of files.toSorted((a, b) => b.size - a.size).slice(0, OPEN_FILES_MAX))
+        this.#opened.set(scanned, openScanned(folder, scanned.path));
+    } catch (error) {
+      this[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  /** Makes a reflink or a copy. False if the file has changed, or is too large. */
+  setAside(scanned: Scanned): boolean {
+    const file = openScanned(this.#folder, scanned.path);
+    if (file === null) return false;
+    const fits = this.#copiedBytes + scanned.size <= COPIED_BYTES_MAX;
+    const copy = join(this.#staging, String(this.#copies.size));
+    try {
+      if (hasChanged(file, scanned)) return false;
+      withDaemonRights(() => {
+        fs.mkdirSync(this.#staging, { recursive: true, mode: 0o700 });
+        fs.rmSync(copy, { force: true });
+        fs.copyFileSync(`/proc/self/fd/${file}`, copy, fits ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE);
+      });
+      if (fits) this.#copiedBytes += scanned.size;
+      if (!hasChanged(file, scanned)) this.#copies.set(scanned, copy);
+    } catch (error) {
+      if (fits) throw error;
+    } finally {
+      fs.closeSync(file);
+    }
+    return this.#copies.has(scanned);
+  }
+
+  /**
+   * Cuts the files into blocks.
+   *
+   * @param write keeps a block, whose bytes are valid only during the call
+   * @param mayChange such a file is stored as it is then, or left out if it has gone
+   * @throws FileChanged
+   */
+  store(write: (block: Block) => void, mayChange: (path: string) => boolean): FileEntry[] {
+    const cutter = new BlockCutter();
+    const writeAll = <T>(blocks: Generator<Block, T>): T => {
+      for (;;) {
+        const next = blocks.next();
+        if (next.done === true) return next.value;
+        write(next.value);
+        releaseBuffer(next.value.data);
+      }
+    };
+    const storeOne = (scanned: Scanned): FileEntry[] => {
+      const { path, mode, mtimeMs, size } = scanned;
+      const [file, prefix] = [this.#take(scanned), this.prefixes.get(scanned)];
+      try {
+        const content = file === null ? null : writeAll(cutter.add(path, file, size, prefix?.known));
+        const isIntact =
+          file !== null &&
+          (this.#copies.has(scanned) ||
+            !hasChanged(file, scanned) ||
+            (content?.size === size && prefix?.isIntact(file)));
+        if (!isIntact && !mayChange(path)) throw new FileChanged(path);
+        return content === null ? [] : [{ path, kind: "file", mode, mtimeMs, ...content }];
+      } finally {
+        if (file !== null) fs.closeSync(file);
+      }
+    };
+    // Small files first: most of them are not open yet.
+    const isLarge = ({ size }: Scanned): number => Number(size > SHARED_BYTES_MAX);
+    const entries = this.#files.toSorted((a, b) => isLarge(a) - isLarge(b) || byPath(a, b)).flatMap(storeOne);
+    writeAll(cutter.flush());
+    return entries;
+  }
+
+  [Symbol.dispose](): void {
+    for (const file of this.#opened.values()) if (file !== null) fs.closeSync(file);
+    this.#opened.clear();
+    withDaemonRights(() => fs.rmSync(this.#staging, { recursive: true, force: true }));
+  }
+
+  #take(scanned: Scanned): number | null {
+    const copy = this.#copies.get(scanned);
+    if (copy !== undefined) return withDaemonRights(() => fs.openSync(copy, "r"));
+    const file = this.#opened.get(scanned) ?? openScanned(this.#folder, scanned.path);
+    this.#opened.delete(scanned);
+    return file;
+  }
+}
+
+/** Not by its ctime, which a rename or a delete changes too. */
+function hasChanged(file: number, scanned: Scanned): boolean {
+  const found = fs.fstatSync(file);
+  return (
+    !found.isFile() ||
+    found.ino !== scanned.ino ||
+    found.size !== scanned.size ||
+    found.mtimeMs !== scanned.mtimeMs
+  );
+}
