@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes, randomFillSync } from "node:crypto";
 import * as fs from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,10 +13,13 @@ import { saveFiles } from "../../cli/commands/job/save-files.ts";
 import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts";
 import { table } from "../../cli/output/table.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
+import { repositoryRoot } from "../machine.ts";
+import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
 
+const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
 const LARGE_FILES = 4;
 const SMALL_BYTES = 20_000;
@@ -40,18 +44,38 @@ interface Cost {
  *
  *   --gb N      the size of the large files together (2); they are moved seven times
  *   --files N   the number of files of 20 kB (50000)
+ *   --release   also measures the daemons of the last release, and compares with them
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const options = {
     gb: { type: "string", default: "2" },
     files: { type: "string", default: "50000" },
+    release: { type: "boolean", default: false },
   } as const;
   const { values } = parseArgs({ args: [...flags], options });
   const [gb, count] = [Number(values.gb), Number(values.files)];
   if (!(gb > 0 && Number.isInteger(count) && count >= 100))
     throw new Error("--gb wants a number above 0, and --files a whole number from 100 on");
+  const present = await measure(repositoryRoot, gb, count);
+  if (!values.release) return present;
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), "gm-release-"));
+  installRelease(join(folder.path, RELEASE), RELEASE);
+  const { result: released } = await measure(join(folder.path, RELEASE), gb, count);
+  const rows = released.large.map(({ transfer }, nth) => {
+    const ratio = (files: "large" | "small", key: "ms" | "cpuMs"): string =>
+      ((present.result[files][nth]?.[key] ?? NaN) / (released[files][nth]?.[key] ?? NaN)).toFixed(2);
+    return [transfer, ratio("large", "cpuMs"), ratio("large", "ms"), ratio("small", "cpuMs")];
+  });
+  return {
+    table: `${present.table}\n${table(["to the release (goal 1.1)", "CPU", "time", "CPU/small file"], rows, 120)}`,
+    result: { ...present.result, released },
+  };
+}
+
+async function measure(root: string, gb: number, count: number) {
   const mesh = await TestMesh.start({
     daemons: 5,
+    program: () => join(root, "daemon/main.js"),
     spot: (number) => number > VOTERS,
     pool: (number) => `n${number}`,
     environment: () => ({ NODE_OPTIONS: `--import=${import.meta.resolve("./transfer/loop-delay.ts")}` }),

@@ -1,0 +1,106 @@
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs, promisify } from "node:util";
+import { table } from "../../cli/output/table.ts";
+import { whyNot } from "../machine.ts";
+import type { BenchArguments, BenchResult } from "./bench.ts";
+import {
+  FAULT_KINDS,
+  SAVE_EVERY_STEPS,
+  scheduleFaults,
+  STEPS,
+  type ScheduledFault,
+} from "./goodput/schedule.ts";
+import type { TrainingRecord } from "./goodput/training-run.ts";
+
+/** So the runs do not start and save at the same time. */
+const STAGGER_MS = 36_000;
+const COMPARED = ["gpumesh", "release", "slurm"] as const;
+
+type Records = readonly TrainingRecord[];
+
+/**
+ * One two-node torch training under a seeded schedule of faults: in this checkout, in the last release and in Debian's Slurm. Two
+ * undisturbed runs give the cost of snapshots, since Slurm takes none. The five runs go side by side, and mostly sleep.
+ *
+ *   --seed N   of the schedule (1)
+ */
+export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResult> {
+  const { values } = parseArgs({ args: [...flags], options: { seed: { type: "string", default: "1" } } });
+  const lack = (["root", "network namespaces", "frameworks", "slurm", "release"] as const)
+    .map(whyNot)
+    .find(Boolean);
+  if (lack !== undefined) throw new Error(lack);
+  const faults = scheduleFaults(Number(values.seed));
+  const runs = [
+    ["slurm", faults],
+    ["release", faults],
+    ["gpumesh", faults],
+    ["gpumesh", []],
+    ["slurm", []],
+  ] as const;
+  const all = await Promise.all(
+    runs.map(async ([system, some], nth) => (await sleep(nth * STAGGER_MS), train(system, some))),
+  );
+  writeFileSync(rawFile, JSON.stringify(all));
+  const [slurm = [], release = [], gpumesh = [], undisturbed = [], plain = []] = all;
+
+  const useful = between(plain, 1, STEPS);
+  const losses = [gpumesh, release, slurm].map((records) => measureLosses(records, plain, faults));
+  const cells = (kind?: string): string[] =>
+    losses.map((each) => {
+      const some = each.filter((loss) => loss.kind === (kind ?? loss.kind));
+      const total = (key: "lost" | "least"): string =>
+        (some.reduce((sum, loss) => sum + loss[key], 0) / (kind ? some.length : 1)).toFixed(1);
+      return `${total("lost")} (${total("least")})`;
+    });
+  const goodput = [gpumesh, release, slurm].map((records) => useful / between(records, 1, STEPS));
+  const heldUpPercent = 100 * (between(undisturbed, 1, STEPS) / useful - 1);
+  const areEqual = new Set(all.map((records) => records.at(-1)?.value)).size === 1;
+  const rows = [
+    ...FAULT_KINDS.map((kind) => [`each ${kind}`, ...cells(kind)]),
+    ["all faults", ...cells()],
+    ["goodput", ...goodput.map((share) => `${(100 * share).toFixed(0)} %`)],
+  ];
+  return {
+    table: [
+      table(["seconds lost (least possible)", ...COMPARED], rows, 120),
+      `an undisturbed run takes ${useful.toFixed(0)} s, and ${heldUpPercent.toFixed(2)} % longer with snapshots`,
+      `the final weights are ${areEqual ? "equal" : "NOT equal"}`,
+    ].join("\n"),
+    result: { faults, systems: COMPARED, losses, goodput, heldUpPercent, areEqual },
+    failed: !areEqual,
+  };
+}
+
+async function train(system: string, faults: readonly ScheduledFault[]): Promise<Records> {
+  const words = [join(import.meta.dirname, "goodput/training-run.ts"), system, JSON.stringify(faults)];
+  return JSON.parse((await promisify(execFile)(process.execPath, words)).stdout) as Records;
+}
+
+/** The index of the record with which the training first reached a step. */
+function reached(records: Records, step: number): number {
+  return records.findIndex(({ kind, value }) => kind === "step" && value >= step);
+}
+
+function between(records: Records, from: number, to: number): number {
+  return (records[reached(records, to)]?.seconds ?? NaN) - (records[reached(records, from)]?.seconds ?? NaN);
+}
+
+/** The least possible is the outage itself, or else the work since the last save and the program's own start. */
+function measureLosses(records: Records, plain: Records, faults: readonly ScheduledFault[]) {
+  return faults.map(({ kind, step, seconds }, nth) => {
+    const end = faults[nth + 1]?.step ?? STEPS;
+    const lost = between(records, step, end) - between(plain, step, end);
+    if (kind === "outage") return { kind, lost, least: seconds };
+    const window = records.slice(reached(records, step), reached(records, end) + 1);
+    const restart = window.findIndex((record) => record.kind !== "step");
+    const last = window[restart - 1]?.value ?? NaN;
+    const start =
+      (window.slice(restart).find((record) => record.kind === "step")?.seconds ?? NaN) -
+      (window[restart]?.seconds ?? NaN);
+    return { kind, lost, least: between(plain, last - (last % SAVE_EVERY_STEPS), last) + start };
+  });
+}
