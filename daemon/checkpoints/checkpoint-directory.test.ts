@@ -131,8 +131,22 @@ describe("between saves", () => {
     expect(gang.observe(0).restored).toBe(use);
   });
 
-  it("reads only the new end of a large file that grows, up to its length at the instant", () => {
+  it("sees a change in the middle of a large file that also grows", () => {
     using gang = new TestGang(1);
+    gang.write(0, "table", Buffer.alloc(20 * BLOCK_BYTES, "x"));
+    gang.pass(3_000);
+    const file = fs.openSync(gang.path(0, "table"), "r+");
+    for (const block of [10, 20]) fs.writeSync(file, "y", block * BLOCK_BYTES);
+    fs.closeSync(file);
+    expect(gang.pass(60_000)).toBe(true);
+    gang.restart();
+    expect(fs.readFileSync(gang.path(0, "table")).indexOf("y")).toBe(10 * BLOCK_BYTES);
+  });
+
+  it("reads only the new end of a large file that is open for appending, up to its length at the instant", async () => {
+    using gang = new TestGang(1);
+    gang.pids = [process.pid];
+    await using _ = await fs.promises.open(gang.path(0, "results"), "a");
     gang.write(0, "results", Buffer.alloc(20 * BLOCK_BYTES, "x"));
     gang.pass(3_000);
     const append = vi.fn(() => fs.appendFileSync(gang.path(0, "results"), "line\n"));

@@ -273,15 +273,18 @@ export class CheckpointDirectory {
       const access = open.get(basename(path));
       const isUnsteady = mapped.has(scanned) || this.#unsteady.has(path) || access === "update";
       if (!(isUnsteady || access || this.#detector.isLog(path) || isNewerThan(scanned, RECENT_MS))) continue;
-      if (size > SMALL_BYTES_MAX && !isUnsteady && this.#hasGrown(scanned))
-        files.prefixes.set(scanned, this.#prefix(snapshot, scanned));
-      else if (!files.setAside(scanned) && mapped.has(scanned)) throw new FileChanged(path);
+      const seemsToGrow = size > SMALL_BYTES_MAX && !isUnsteady && this.#hasGrown(scanned);
+      const isAppendOnly = seemsToGrow && access === "append";
+      if (!isAppendOnly && files.setAside(scanned)) continue;
+      if (mapped.has(scanned)) throw new FileChanged(path);
+      if (seemsToGrow) files.prefixes.set(scanned, this.#prefix(snapshot, scanned, isAppendOnly));
     }
   }
 
-  #prefix(snapshot: DirectorySnapshot, { path, size }: Scanned): Prefix {
+  #prefix(snapshot: DirectorySnapshot, { path, size }: Scanned, isAppendOnly: boolean): Prefix {
     const [old, ends] = [snapshot.before(path), this.#sample(path, size)?.digest];
-    const isKnown = this.#detector.hasOnlyGrown(path, old?.times?.[1] ?? 0) && snapshot.adopt(old);
+    const isKnown =
+      isAppendOnly && this.#detector.hasOnlyGrown(path, old?.times?.[1] ?? 0) && snapshot.adopt(old);
     return {
       known: isKnown ? old.blocks.slice(0, Math.floor(old.size / BLOCK_BYTES)) : [],
       isIntact: (file) => sampleEnds(file, size).digest === ends,

@@ -16,20 +16,31 @@ export function findMapped(pids: readonly number[]): ReadonlySet<string> {
   );
 }
 
-/** `update`: it is open for reading too, as a database is. The mode of a link in fd says so (proc_pid_fd(5)). */
-export function findOpenForWriting(pids: readonly number[]): ReadonlyMap<string, "write" | "update"> {
-  const open = new Map<string, "write" | "update">();
+/** From the least that a process can do to a file to the most. `update`: it reads the file too, as a database does. */
+const ACCESSES = ["append", "write", "update"] as const;
+type Access = (typeof ACCESSES)[number];
+
+/** See proc_pid_fd(5) and proc_pid_fdinfo(5). */
+export function findOpenForWriting(pids: readonly number[]): ReadonlyMap<string, Access> {
+  const open = new Map<string, Access>();
   for (const pid of pids)
-    askProc(() => {
-      for (const file of readdirSync(`/proc/${pid}/fd`)) {
+    for (const file of askProc(() => readdirSync(`/proc/${pid}/fd`)) ?? [])
+      askProc(() => {
         const link = `/proc/${pid}/fd/${file}`;
-        const mode = lstatSync(link, { throwIfNoEntry: false })?.mode ?? 0;
-        const name = mode & constants.S_IWUSR && askProc(() => basename(readlinkSync(link, "latin1")));
-        if (name && open.get(name) !== "update")
-          open.set(name, mode & constants.S_IRUSR ? "update" : "write");
-      }
-    });
+        const path = lstatSync(link).mode & constants.S_IWUSR ? readlinkSync(link, "latin1") : "";
+        if (!path.startsWith("/")) return;
+        const [name, access] = [
+          basename(path),
+          parseAccess(readFileSync(`/proc/${pid}/fdinfo/${file}`, "latin1")),
+        ];
+        if (ACCESSES.indexOf(access) >= ACCESSES.indexOf(open.get(name) ?? access)) open.set(name, access);
+      });
   return open;
+}
+
+function parseAccess(fdinfo: string): Access {
+  const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(fdinfo)?.[1] ?? "", 8);
+  return flags & constants.O_APPEND ? "append" : flags & constants.O_RDWR ? "update" : "write";
 }
 
 /** Null if the process has ended, or hides from this user. */
