@@ -55,5 +55,7 @@ function foundSettings(
 function rdmaSettings(ports: GangInterface["rdma"]): Readonly<Record<string, string>> {
   if (ports === undefined) return {};
   const names = ports.join(",");
-  return names === "" ? { NCCL_IB_DISABLE: "1" } : { NCCL_IB_HCA: `=${names}`, UCX_NET_DEVICES: names };
+  // The plugin in NVIDIA's images reads only the second variable (nccl-rdma-sharp-plugins, src/ib_plugin.c).
+  if (names === "") return { NCCL_IB_DISABLE: "1", NCCL_IBEXT_DISABLE: "1" };
+  return { NCCL_IB_HCA: `=${names}`, UCX_NET_DEVICES: names };
 }

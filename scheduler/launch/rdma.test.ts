@@ -34,6 +34,11 @@ it.each<[string, readonly (readonly RdmaLink[])[], readonly (readonly string[])[
     twice(["b:1", "c:1"]),
   ],
   ["never Azure's accelerated card", [[infiniBand("a:1"), accelerated], [accelerated]], [[], []]],
+  [
+    "no Ethernet port without an address, or much slower than the others",
+    twice([ethernet("a:1"), ethernet("b:1", 0), { ...ethernet("c:1"), rateGbps: 10 }]),
+    twice(["a:1"]),
+  ],
   ["EFA is left to its plugin", twice([efa, infiniBand("a:1")]), null],
   ["all in one partition", twice([infiniBand("a:1", 0x800b, 0x7fff)]), null],
   ["all for a full and a limited member", [[infiniBand("a:1", 0x7fff)], [infiniBand("a:1", 0xffff)]], null],

@@ -35,7 +35,7 @@ export function chooseRdma(nodes: readonly RdmaNode[]): RdmaChoice {
   const fabrics = RDMA_KINDS.flatMap((kind) => {
     const members = nodes.map(({ name, links }) => ({
       name,
-      links: links.filter((link) => link.kind === kind),
+      links: withoutManagementPorts(links.filter((link) => link.kind === kind)),
     }));
     const rates = members.flatMap(({ links }) => (links.length === 0 ? [] : totalRateGbps(links)));
     if (rates.length === 0) return [];
@@ -50,11 +50,25 @@ export function chooseRdma(nodes: readonly RdmaNode[]): RdmaChoice {
   const rejected = fabrics
     .slice(0, chosen && fabrics.indexOf(chosen))
     .map(({ kind, rateGbps, reason }) => ({ name: kind, speedMbps: rateGbps * 1_000 || null, reason }));
-  const usesAll = nodes.every(({ links }) => links.every(({ kind }) => kind === chosen?.kind));
+  const usesAll = nodes.every(
+    ({ links }, index) => links.length === (chosen?.members[index]?.links.length ?? 0),
+  );
   // Only the plugin aws-ofi-nccl drives EFA, and it finds the ports itself (nccl, src/transport/net_ib/init.cc).
   if (usesAll || chosen?.kind === "EFA") return { ports: null, rejected };
   const ports = nodes.map((_, index) => chosen?.members[index]?.links.map(({ name }) => name) ?? []);
   return { ports, rejected };
+}
+
+const SLOWER_FACTOR_MAX = 4;
+
+/** A ConnectX card shows an RDMA port whether or not its network carries RoCE (NVIDIA/nccl#426). */
+function withoutManagementPorts(links: readonly RdmaLink[]): readonly RdmaLink[] {
+  const addressed = links.filter(({ gidIndex }) => gidIndex > 0);
+  const fastest = Math.max(...addressed.map(({ rateGbps }) => rateGbps));
+  // Only IPv4 addresses are known.
+  return addressed.length === 0
+    ? links
+    : addressed.filter(({ rateGbps }) => rateGbps * SLOWER_FACTOR_MAX >= fastest);
 }
 
 function whyAbsent(members: readonly RdmaNode[]): string | null {
