@@ -51,18 +51,24 @@ export function rangesOf({
   return vmPriority === "lowpriority" ? { dedicated: none, spot: range } : { dedicated: range, spot: none };
 }
 
-/** Azure's sizes for GPUs: their vCPUs for each GPU, and the memory for each vCPU. */
+/**
+ * The vCPUs for each GPU of Azure's sizes (azure-docs, virtual-machines/sizes/gpu-accelerated). A machine with fewer GPUs than
+ * expected fails its probation, so an unknown size counts as one.
+ */
 const VCPUS_PER_GPU = [
   [/^standard_nc\d+ads_a100_v4$/, 24],
   [/^standard_nc\d+ads_h100_v5$/, 40],
   [/^standard_nd\d+\w*_v[45]$/, 12],
   [/^standard_nd40rs_v2$/, 5],
-  [/^standard_n[cdv]\d+/, 6],
+  [/^standard_nc\d+as_t4_v3$/, 16],
+  [/^standard_nc\d+r?s_v[23]$/, 6],
+  [/^standard_n[cdv]\d+r?s?(?:_promo)?$/, 6],
+  [/^standard_n[cdv]\d+/, Infinity],
 ] as const;
 const MEMORY_MIB_PER_VCPU = 7 * 1_024;
 
 /** What is expected of a machine of this size, until the first one has joined and says what it has. */
-function machineOf(vmSize: string, provider: string): MachineShape {
+export function machineOf(vmSize: string, provider: string): MachineShape {
   const size = vmSize.toLowerCase();
   const cpus = Number(/^(?:standard_)?[a-z]+(\d{1,3})/.exec(size)?.[1] ?? 1) || 1;
   const each = VCPUS_PER_GPU.find(([pattern]) => pattern.test(size))?.[1];
