@@ -56,6 +56,8 @@ describe("the container of a part", () => {
     );
     const byDriver = { Driver: "nvidia", DeviceIDs: gpus, Capabilities: [["gpu"]] };
     const byCdi = { Driver: "cdi", DeviceIDs: ["nvidia.com/gpu=GPU-1", "nvidia.com/gpu=GPU-2"] };
+    writeFileSync(join(dir, "nvidia.yaml.bak"), "kind: nvidia.com/gpu # GPU-1 GPU-2 GPU-3");
+    mkdtempSync(join(dir, "old"));
     expect(deviceRequest({ CDISpecDirs: ["/not there", dir] }, gpus)).toEqual(byCdi);
     expect(deviceRequest({ CDISpecDirs: [dir] }, [...gpus, "GPU-3"])).toMatchObject({ Driver: "nvidia" });
     for (const info of [{}, { CDISpecDirs: null }]) expect(deviceRequest(info, gpus)).toEqual(byDriver);

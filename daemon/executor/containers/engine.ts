@@ -208,7 +208,10 @@ export function deviceRequest(info: unknown, gpus: readonly string[]): Docker.De
   const { CDISpecDirs: dirs } = info as { readonly CDISpecDirs?: readonly string[] | null };
   const specs = (dirs ?? [])
     .filter((dir) => existsSync(dir))
-    .flatMap((dir) => readdirSync(dir).map((file) => readFileSync(join(dir, file), "utf8")));
+    .flatMap((dir) => readdirSync(dir).map((file) => join(dir, file)))
+    // The engine reads no others (container-device-interface, pkg/cdi/spec-dirs.go).
+    .filter((path) => /\.(?:json|yaml)$/.test(path) && statSync(path, { throwIfNoEntry: false })?.isFile())
+    .map((path) => readFileSync(path, "utf8"));
   const isKnown = specs.some(
     (spec) => spec.includes("nvidia.com/gpu") && gpus.every((uuid) => spec.includes(uuid)),
   );
