@@ -9,6 +9,8 @@
 #   ./install.sh demo                          three daemons and a training job on this machine
 # init and join --help name the options.
 set -eu
+# sudo keeps the stricter mask of a hardened image, under which only root could run gpumesh.
+umask 022
 
 # A daemon that serves this script writes into these where it is, the digest of its key, and its build.
 from=${GPUMESH_FROM:-} pin=${GPUMESH_PIN:-} build=${GPUMESH_BUILD:-}

@@ -15,7 +15,7 @@ beforeAll(async () => {
   if (one === undefined) throw new Error("there are no machines");
   first = one;
   first.copyIn(archive, "/srv/gpumesh");
-  const line = joinLineIn(await first.does("sudo sh /srv/gpumesh/install.sh init"));
+  const line = joinLineIn(await first.does("umask 077; sudo sh /srv/gpumesh/install.sh init"));
   await Promise.all(others.map((machine) => machine.does(line)));
 });
 afterAll(async () => {
