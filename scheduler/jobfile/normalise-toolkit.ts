@@ -7,6 +7,7 @@ import type {
   NormalisedToolkits,
   ToolkitBlock,
 } from "./normalised-job.ts";
+import type { NativeProperties } from "./schema/job-file-schema.ts";
 import { TOOLKIT_NAMES, type LaunchProperties, type ToolkitProperties } from "./schema/toolkit-schema.ts";
 
 /** The interpreter that today's distributions install. Batch AI's nodes had `python`. */
@@ -60,12 +61,11 @@ export function normaliseToolkit(
 
 /**
  * DeepSpeed reads the names of its GPUs as numbers (accelerator/cuda_accelerator.py, `_get_nvml_gpu_id`), whatever
- * starts it. A job uses DeepSpeed if its command, or one of its settings, contains the name.
+ * starts it. So do vLLM (vllm-project/vllm#13815) and SGLang. A job uses one if its command, setup or image contains the name.
  */
-export function expectsGpuNumbers(
-  file: ToolkitProperties & { readonly launch?: LaunchProperties | undefined },
-): boolean {
-  return /deepspeed/i.test(JSON.stringify([file.launch, TOOLKIT_NAMES.map((name) => file[name])]));
+export function expectsGpuNumbers(file: NativeProperties): boolean {
+  const words = [file.launch, TOOLKIT_NAMES.map((name) => file[name]), file.setup, file.containerSettings];
+  return /deepspeed|vllm|sglang/i.test(JSON.stringify(words));
 }
 
 function launcher(launch: LaunchProperties): NormalisedLaunch {

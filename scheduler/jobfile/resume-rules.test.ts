@@ -30,6 +30,11 @@ it.each([
   expect(admit(`checkpoint: out, resumeFrom: ${text}`)).toMatchObject({ resumes });
 });
 
+it("restarts a hung job before NCCL's timeout fails it", () => {
+  expect(admit("onHang: restart")).toMatchObject({ hangAfterSeconds: 300 });
+  expect(admit("onHang: report")).not.toHaveProperty("hangAfterSeconds");
+});
+
 it("goes by marks in the form {path}", () => {
   expect(admit("checkpoint: {path: out}")).toHaveProperty("checkpoint", {
     path: "out",

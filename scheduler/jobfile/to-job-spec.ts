@@ -65,7 +65,7 @@ function specOf(job: NormalisedJob): JobSpec {
     deadline: given(job.deadline, (instant) => valueOf(parseInstant, instant)),
     moveUpAfterSeconds: given(job.moveUpAfter, secondsOf),
     onHang: job.onHang === "report" ? undefined : job.onHang,
-    hangAfterSeconds: job.hangAfter === "never" ? null : given(job.hangAfter, secondsOf),
+    hangAfterSeconds: hangAfterSecondsOf(job),
     maxRunSeconds: given(job.constraints?.maxWallClockTime, secondsOf),
   });
 }
@@ -94,6 +94,14 @@ function checkpointOf(checkpoint: NonNullable<NormalisedJob["checkpoint"]>): Job
 }
 
 /** The leader corrects `first` if that job continues another one. */
+/** Half of PyTorch's timeout for NCCL, which would fail the job first (default_pg_nccl_timeout in torch/distributed/constants.py). */
+const ACT_ON_HANG_AFTER_SECONDS = 300;
+
+function hangAfterSecondsOf({ hangAfter, onHang = "report" }: NormalisedJob): JobSpec["hangAfterSeconds"] {
+  if (hangAfter === undefined) return onHang === "report" ? undefined : ACT_ON_HANG_AFTER_SECONDS;
+  return hangAfter === "never" ? null : secondsOf(hangAfter);
+}
+
 function parseResumeFrom(written: string | number): JobSpec["resumes"] {
   const [number = 0, attempt] = String(written).split("@").map(Number);
   return { job: jobId(number), first: jobId(number), hasNewCode: true, ...(attempt && { attempt }) };

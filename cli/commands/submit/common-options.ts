@@ -59,7 +59,10 @@ export function addResumeOptions(command: Command): Command {
         "with restart or fail, save the stacks of a hung job and end it",
       ).choices(["report", "restart", "fail"]),
     )
-    .option("--hang-after <duration>", "time without progress that counts as a hang (default: 10m)")
+    .option(
+      "--hang-after <duration>",
+      "time without progress that counts as a hang (default: 10m; 5m with restart or fail)",
+    )
     .option(
       "--inputs-from <job>",
       "wait for this job to succeed, and start with its output files; a sweep gives its best trial's; may be repeated",

@@ -15,6 +15,7 @@ import { variablesOf } from "./file-path.ts";
 export interface JobFlags extends CommonFlags {
   readonly gpu?: string;
   readonly gpus?: string;
+  readonly gpuIds?: string;
   readonly slots?: string;
   readonly memory?: string;
   readonly data?: readonly string[];
@@ -36,6 +37,7 @@ export function addJobOptions(command: Command): Command {
       "--gpus <number>",
       "GPUs on each node: 0.5 for half a GPU, 0 for a CPU slot (default: whole nodes)",
     )
+    .option("--gpu-ids <kind>", "uuid, or index for programs that expect numbers in CUDA_VISIBLE_DEVICES")
     .option("--slots <number>", "CPU slots on each node, such as 4 or 0.5 (default: whole nodes)")
     .option("--memory <size>", "memory on each node, such as 64GB; the job ends if it uses more")
     .option(
@@ -69,6 +71,7 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
   const properties = {
     ...commonProperties(flags),
     gpu: flags.gpu,
+    gpuIds: flags.gpuIds,
     gpusPerNode: numberOf("--gpus", flags.gpus),
     slotsPerNode: numberOf("--slots", flags.slots),
     resources: flags.memory === undefined ? undefined : { memory: flags.memory },

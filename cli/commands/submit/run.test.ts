@@ -128,6 +128,10 @@ describe("the job of a command line", () => {
     expect(parsed).toMatchObject({ kind: "job", job: { gpuIds: "index" } });
   });
 
+  it("asks for GPUs by number", () => {
+    expect(jobDocument({ gpuIds: "index" }, ["ls"])).toMatchObject({ gpuIds: "index" });
+  });
+
   it("takes the Python beside a deepspeed that has a path", () => {
     const { launch } = jobDocument({}, ["/venv/bin/deepspeed t.py"]);
     expect(launch).toEqual({ everyNode: { commandLine: `${deepspeedCall("/venv/bin/python3")} t.py` } });

@@ -42,6 +42,7 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["array", "--array"],
   ["data", "--data"],
   ["gpu", "--gpu"],
+  ["gpuIds", "--gpu-ids"],
   ["pool", "--pool"],
   ["workspace", "--workspace"],
   ["after", "--after"],

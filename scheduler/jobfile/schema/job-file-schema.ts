@@ -207,7 +207,7 @@ const nativeOnlyShape = {
   gpuIds: z
     .enum(["uuid", "index"], "uuid or index")
     .describe(
-      "How CUDA_VISIBLE_DEVICES names the GPUs; index for programs that expect numbers. Default: uuid.",
+      "How CUDA_VISIBLE_DEVICES names the GPUs; index for programs that expect numbers. Default: index if the command, setup or image names DeepSpeed, vLLM or SGLang, else uuid.",
     )
     .optional(),
   nodeLabels: z
@@ -325,7 +325,7 @@ const nativeOnlyShape = {
     (text) => `${durationAllowed(text)}, or never`,
   )
     .describe(
-      "After this time without output, checkpoint or computation, the job counts as hung. A duration, or `never`. Default: 10m.",
+      "After this time without output, checkpoint or computation, the job counts as hung. A duration, or `never`. Default: 10m, or 5m if `onHang` ends the attempt.",
     )
     .optional(),
   onHang: z
