@@ -1,6 +1,7 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, statSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { writeDurablySync } from "../../runtime/durable-file.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { findMountLocation, readMounts } from "../guarded-fs/mount-location.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
@@ -19,7 +20,7 @@ export class Scratch {
   readonly #identity: string;
 
   /** Chooses and creates `folder.scratch`. Throws a SetupError if the setting would leave files behind. */
-  constructor(folder: DataFolder, { scratch: given, meshId }: DaemonConfig) {
+  constructor(folder: DataFolder, { scratch: given, meshId, name: node }: DaemonConfig) {
     const before = folder.readScratch();
     this.#given = given;
     this.#path = given === undefined ? folder.path : join(given, `gpumesh-${meshId}`);
@@ -34,7 +35,7 @@ export class Scratch {
       this.problem =
         expected.length > mount.length
           ? `its scratch disk is not mounted on ${expected}: mount it there, or delete ${folder.path}/scratch.json and restart the daemon`
-          : makePrivate(this.#path);
+          : makePrivate(this.#path, node);
       const isUsable = this.problem === null;
       const now = { path: this.#path, mount: isUsable ? mount : expected, isUsable };
       if (!isDeepStrictEqual(now, before)) folder.writeScratch(now);
@@ -64,11 +65,16 @@ function findMount(path: string): string {
 }
 
 /** Returns why that fails, or null. All users may be allowed to write into the folder above. */
-function makePrivate(path: string): string | null {
+function makePrivate(path: string, node: string): string | null {
   try {
     mkdirSync(dirname(path), { recursive: true });
     mkdirSync(path, { recursive: true, mode: 0o700 });
     if (lstatSync(path).uid !== process.getuid?.()) throw new Error("it belongs to another user");
+    // On a shared file system, each node would collect the copies of the other.
+    const mark = join(path, "owner");
+    if (!existsSync(mark)) writeDurablySync(mark, node);
+    const owner = readFileSync(mark, "utf8");
+    if (owner !== node) throw new Error(`it belongs to node ${owner}, and each node needs a disk of its own`);
     return null;
   } catch (error) {
     return `its scratch folder ${path} cannot be used (${errorMessage(error)}): correct that, and restart the daemon`;

@@ -73,7 +73,6 @@ export interface RunOptions {
 }
 
 type Execution = ReturnType<typeof prepareExecution>;
-type Stores = NodeStorage;
 type Servers = ReturnType<typeof createServers>;
 
 /** One running daemon. It builds all parts from the configuration and connects them. */
@@ -259,7 +258,7 @@ export class Daemon {
     log(`serving on ${advertise} as ${name} of mesh ${meshId}`);
   }
 
-  #maintain(stores: Stores, scratch: Scratch): void {
+  #maintain(stores: NodeStorage, scratch: Scratch): void {
     const { folder, lease, onFatal } = this.#options;
     const ending = this.#ending.signal;
     const restartOnChange = (): void => {
@@ -279,7 +278,7 @@ export class Daemon {
       });
   }
 
-  #openStorage({ processes }: Execution): Stores {
+  #openStorage({ processes }: Execution): NodeStorage {
     return openStorage({
       self: this.#config.name,
       credentials: () => this.#certificate.credentials,
@@ -295,7 +294,7 @@ export class Daemon {
     });
   }
 
-  async #openAgent({ processes, executor, jobs }: Execution, { storage }: Stores): Promise<Agent> {
+  async #openAgent({ processes, executor, jobs }: Execution, { storage }: NodeStorage): Promise<Agent> {
     const { folder, log } = this.#options;
     const agent = await Agent.open({
       self: this.#config.name,
@@ -367,7 +366,7 @@ export class Daemon {
 
   #createServers(
     { processes, jobs }: Execution,
-    stores: Stores & Pick<ServersOptions, "scratchProblem">,
+    stores: NodeStorage & Pick<ServersOptions, "scratchProblem">,
     agent: Agent,
     http: HttpService,
   ): Servers {
@@ -407,7 +406,7 @@ export class Daemon {
     return servers;
   }
 
-  async #listen({ mutual, joining, connectionEnded }: Servers, { transfers }: Stores): Promise<void> {
+  async #listen({ mutual, joining, connectionEnded }: Servers, { transfers }: NodeStorage): Promise<void> {
     const { advertise } = this.#config;
     const address = parseAddress(advertise);
     if (address === null) throw new SetupError(`${advertise} is not host:port`);

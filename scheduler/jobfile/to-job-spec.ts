@@ -93,7 +93,6 @@ function checkpointOf(checkpoint: NonNullable<NormalisedJob["checkpoint"]>): Job
   return { path, savedBy, ...(shared && { automatic: true }) };
 }
 
-/** The leader corrects `first` if that job continues another one. */
 /** Half of PyTorch's timeout for NCCL, which would fail the job first (default_pg_nccl_timeout in torch/distributed/constants.py). */
 const ACT_ON_HANG_AFTER_SECONDS = 300;
 
@@ -102,6 +101,7 @@ function hangAfterSecondsOf({ hangAfter, onHang = "report" }: NormalisedJob): Jo
   return hangAfter === "never" ? null : secondsOf(hangAfter);
 }
 
+/** The leader corrects `first` if that job continues another one. */
 function parseResumeFrom(written: string | number): JobSpec["resumes"] {
   const [number = 0, attempt] = String(written).split("@").map(Number);
   return { job: jobId(number), first: jobId(number), hasNewCode: true, ...(attempt && { attempt }) };

@@ -19,6 +19,7 @@ const pages = {
   nodes: "draining",
   pools: "joined by hand",
   usage: "By week",
+  storage: "Workspaces",
   events: "of the newest",
   settings: "Your role",
   "search?q=n": "train",

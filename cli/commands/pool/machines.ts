@@ -85,7 +85,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
 
   const remove = named("delete", "delete a pool and the machines that the mesh has made for it").option(
     "--now",
-    "do not let its jobs finish; they are queued again",
+    "queue its jobs again, and lose the files that no other node has",
   );
   bind<{ readonly now?: boolean }>(remove, async (cli, options, [pool = ""]) =>
     withMesh(cli, options, async (mesh) => {

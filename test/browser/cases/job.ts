@@ -42,7 +42,7 @@ export function jobCases(): void {
     const gate = join(mesh.contextDir, "gate");
     const name = "<img src=x onerror=alert(1)>";
     const script = [
-      `seq 400000; echo weights > "$AZ_BATCHAI_JOB_TEMP/${name}"`,
+      `seq 400000; yes weights | head -c 56000000 > "$AZ_BATCHAI_JOB_TEMP/${name}"`,
       `touch ${gate}; while [ -e ${gate} ]; do sleep 0.1; done`,
       String.raw`printf 'step=1 loss=3\nstep=2 loss=2\n'; printf 'half\r\033[31m${hostile}\033[0m\n' >&2; exit 3`,
     ];
@@ -79,7 +79,7 @@ export function jobCases(): void {
       page.waitForEvent("download"),
       press(page, `Download work/${name}`),
     ]);
-    expect(await text(await download.createReadStream())).toBe("weights\n");
+    expect((await text(await download.createReadStream())) === "weights\n".repeat(7e6)).toBe(true);
   });
 }
 
