@@ -46,6 +46,7 @@ export function restoreDirectory(
     isThere: (entry, { size }) => entry.shipped === true && (entry.kind !== "file" || entry.size === size),
     isExcluded,
     onBytes,
+    isReadNext: true,
   });
   return entries;
 }

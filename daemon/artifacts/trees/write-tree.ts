@@ -11,6 +11,8 @@ export interface WriteOptions<E> {
   /** Whether the file or link that the folder has at this entry's path is already the right one. */
   readonly isThere: (entry: E, found: Scanned) => boolean;
   readonly onBytes: (bytes: number) => void;
+  /** The files go through the page cache, so that their reader does not wait for the disk. */
+  readonly isReadNext?: true;
   /** Such entries of the folder stay. */
   readonly isExcluded?: Exclusion | undefined;
 }
@@ -85,7 +87,7 @@ function deleteOthers<E extends Entry>(
 function writeFiles(
   folder: string,
   files: readonly FileEntry[],
-  { read, onBytes }: Pick<WriteOptions<Entry>, "read" | "onBytes">,
+  { read, onBytes, isReadNext }: Pick<WriteOptions<Entry>, "read" | "onBytes" | "isReadNext">,
 ): void {
   const buffer = takeBuffer();
   let last: { readonly digest: string; readonly data: Buffer } | null = null;
@@ -101,7 +103,7 @@ function writeFiles(
       for (const digest of blocks) {
         if (last === null || last.digest !== digest) last = { digest, data: read(digest, buffer) };
         const data = last.data.subarray(offset, offset + size - written);
-        if (isWholeBlock(data)) writeAtSync(pathOnDisk(folder, path), data, written);
+        if (isWholeBlock(data) && !isReadNext) writeAtSync(pathOnDisk(folder, path), data, written);
         else writeAll(file, data, written);
         written += data.length;
         onBytes(data.length);
