@@ -22,7 +22,7 @@ export type Request =
   | { readonly verb: "has" | "put"; readonly digest: string }
   /** Ends an upload. It carries the digests of the manifest's blocks, as JSON. */
   | { readonly verb: "finish" }
-  /** The next files as JSON; no data after the last. Of a tree: the digests that are new since the last such request. */
+  /** The next files as JSON; no data after the last. */
   | { readonly verb: "list" }
   /** Bytes of a file, within one block. */
   | { readonly verb: "read"; readonly path: string; readonly offset: number; readonly length: number };

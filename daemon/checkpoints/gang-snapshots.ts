@@ -7,7 +7,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import { savingNodes, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
-import { prefetchName, type Transfers } from "../artifacts/streams/transfers.ts";
+import type { Transfers } from "../artifacts/streams/transfers.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import type { CaptureRequest, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
@@ -26,8 +26,6 @@ const RELEASE_MS_MAX = 60_000;
 const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
   "the directory is too large to freeze, so files that change all the time may be a moment newer than the save: leave them out with --checkpoint-exclude";
-
-const PREFETCH_BYTES_MIN = 64e6;
 
 type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
@@ -53,7 +51,6 @@ export class GangSnapshots {
   /** Of the last snapshot. After a restore from a backup, the leader knows only an older one. */
   #generation = RESTORED;
   #hasSaved = false;
-  #savedBytes = 0;
   #isUnreadReported = false;
   /** As from `findStraySave`. */
   #straySave = "";
@@ -129,7 +126,6 @@ export class GangSnapshots {
     seen: readonly NodeObservation[],
     { at, isForced }: Snapshot,
     generation: number,
-    holder: string | undefined,
   ): Promise<{ readonly captures: readonly Capture[]; readonly problem: string } | null> {
     const requests = this.#nodes.map((node, index) => {
       const { version = 0, revision = 0 } = seen[index] ?? {};
@@ -143,7 +139,6 @@ export class GangSnapshots {
       (outcome === "busy" && (isForced || (await this.#observeAll()).some(({ hasMaps }) => hasMaps)))
     )
       return null;
-    using _ = this.#prefetch(holder, seen, generation);
     const captures = await Promise.all(
       requests.map((request) => this.#capture(request.node, { ...request, isPinned: outcome === "pinned" })),
     );
@@ -161,7 +156,7 @@ export class GangSnapshots {
     const last = before.steps.findLast((step) => step.attempt === attempt);
     const generation = Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1;
     this.#hasSaved ||= before.steps.some(({ snapshot }) => snapshot?.kind !== "minor");
-    const captured = await this.#captureAll(seen, decision, generation, before.candidates[0]);
+    const captured = await this.#captureAll(seen, decision, generation);
     if (captured === null) return false;
     const { captures } = captured;
     if (!captures.some(({ isNew }) => isNew)) return true;
@@ -292,21 +287,6 @@ export class GangSnapshots {
       return reply.outcome as PinOutcome;
     };
     return { pin: act, freeze: () => act("freeze"), unpin: () => act("unpin") };
-  }
-
-  /** Until it is disposed of, the second holder fetches the blocks of a large save while this node still reads the rest. */
-  #prefetch(holder: string | undefined, [own]: readonly NodeObservation[], generation: number): Disposable {
-    const over = new AbortController();
-    const savedBytes = own?.savedBytes ?? 0;
-    if (holder !== undefined && savedBytes - this.#savedBytes > PREFETCH_BYTES_MIN) {
-      const request = { id: `${entryKey(this.#own.entry)}.${generation}`, from: [this.#mesh.self] };
-      this.#uncommitted = [...this.#uncommitted, { id: prefetchName(request.id), node: holder }];
-      callPeer(this.#mesh.peers, holder, over.signal, ({ peer }, done) =>
-        peer.prefetchTree(request, done),
-      ).catch(() => undefined);
-    }
-    this.#savedBytes = savedBytes;
-    return { [Symbol.dispose]: () => over.abort() };
   }
 
   async #capture(

@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { Interrupted, toFault } from "../../../transfer/faults.ts";
 import { BLOCK_BYTES, digestBlock } from "../../../transfer/manifest.ts";
 import { WINDOW_BYTES, type TransferStream } from "../../../transfer/stream.ts";
 import { DamagedBlock, type StoredTree } from "../trees/block-store.ts";
 import { shareThread } from "../../workers/worker-calls.ts";
-
-const LIST_EVERY_MS = 50;
 
 export interface Fetch {
   readonly id: string;
@@ -28,29 +25,6 @@ export async function fetchTree(
   sources: readonly TransferStream[],
   onBytes: (bytes: number) => void,
 ): Promise<void> {
-  const fetchAll = blockFetcher(tree, sources, upstream, onBytes);
-  await fetchAll([id]);
-  await fetchAll(tree.root(id).manifest);
-  if (manifestOnly === true) return;
-  await fetchAll(tree.entries(id).flatMap((entry) => (entry.kind === "file" ? entry.blocks : [])));
-  await tree.sync();
-}
-
-/** Gets the blocks that the source adds to its tree, until the stream closes. */
-export async function prefetchTree(tree: StoredTree, source: TransferStream): Promise<never> {
-  const fetchAll = blockFetcher(tree, [source], undefined, () => undefined);
-  for (;;) {
-    const digests = JSON.parse((await source.request({ verb: "list" })).toString()) as readonly string[];
-    await (digests.length === 0 ? sleep(LIST_EVERY_MS) : fetchAll(digests));
-  }
-}
-
-function blockFetcher(
-  tree: StoredTree,
-  sources: readonly TransferStream[],
-  upstream: string | undefined,
-  onBytes: (bytes: number) => void,
-): (digests: Iterable<string>) => Promise<void> {
   const first = sources.find(({ node }) => node === upstream);
   const holders = sources.filter((source) => source !== first);
   const faults = new Map<TransferStream, string>();
@@ -75,7 +49,7 @@ function blockFetcher(
     const nodes = holders.map(({ node }) => node).join(", ") || "this node";
     return new DamagedBlock(`block ${digest.slice(0, 12)} is damaged or missing on ${nodes}`);
   };
-  return async (digests) => {
+  const fetchAll = async (digests: Iterable<string>): Promise<void> => {
     const waiting = new Set(digests).values();
     const lane = async (_: unknown, number: number): Promise<void> => {
       // A source that had the last block of this lane probably has the next one too.
@@ -92,4 +66,9 @@ function blockFetcher(
     };
     await Promise.all(Array.from({ length: WINDOW_BYTES / BLOCK_BYTES }, lane));
   };
+  await fetchAll([id]);
+  await fetchAll(tree.root(id).manifest);
+  if (manifestOnly === true) return;
+  await fetchAll(tree.entries(id).flatMap((entry) => (entry.kind === "file" ? entry.blocks : [])));
+  await tree.sync();
 }

@@ -11,7 +11,7 @@ import { TreeFiles } from "../trees/tree-files.ts";
 import { unpackTree, type Unpack } from "../trees/unpack-tree.ts";
 import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
 import { copyResults, type Copy } from "./copy-results.ts";
-import { fetchTree, prefetchTree, type Fetch } from "./fetch-tree.ts";
+import { fetchTree, type Fetch } from "./fetch-tree.ts";
 import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
 import { serveResults, type Results } from "./serve-results.ts";
 import { serveBlocks, Upload } from "./tree-services.ts";
@@ -101,13 +101,6 @@ export const calls = {
       arriving.delete(input);
       for (const stream of streams) stream.close();
     });
-  },
-
-  prefetch: (input: TreeName & Network & { readonly source: Grant }, { signal }: CallContext) => {
-    const stream = dial(input.source, input, signal);
-    return prefetchTree(new StoredTree(input.store, input.name).create(), stream).finally(() =>
-      stream.close(),
-    );
   },
 
   copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {

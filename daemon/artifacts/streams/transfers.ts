@@ -149,15 +149,6 @@ export class Transfers {
     });
   }
 
-  /** Gets the blocks of a tree that the node is still writing, until the signal aborts. They stay as the tree `prefetchName`. */
-  async prefetch(nameThere: string, node: string, signal: AbortSignal): Promise<void> {
-    const [name, source] = [prefetchName(nameThere), await this.#askForBlocks(node, nameThere)];
-    await this.#using(
-      name,
-      this.#worker.call("prefetch", { store: this.store, name, source, ...this.#network() }, { signal }),
-    );
-  }
-
   /** Copies a job's folders from a node that has them. If it grants nothing, throws its gRPC error. */
   async copy(from: string, part: GrantFilesRequest, copy: Copy, progress: Progress): Promise<void> {
     await resume(progress, async (context) => {
@@ -288,10 +279,6 @@ export class Transfers {
       bytesPerSecond: transferLimit && transferLimit * 1e6,
     };
   }
-}
-
-export function prefetchName(tree: string): string {
-  return `prefetch.${tree}`;
 }
 
 function resume(

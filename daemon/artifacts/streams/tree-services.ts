@@ -11,21 +11,11 @@ import type { Service } from "./grants.ts";
 /** The nodes of a gang begin to fetch within about this time of each other. */
 const GANG_SPREAD_MS = 3_000;
 const LOOK_EVERY_MS = 5;
-const DIGESTS_PER_PAGE = 10_000;
 
 /** @param isArriving whether this node is fetching the tree */
 export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Service {
   const beginsBy = performance.now() + GANG_SPREAD_MS;
-  const listed = new Set<string>();
   return async (request) => {
-    if (request.verb === "list") {
-      const digests = tree
-        .digests()
-        .filter((digest) => !listed.has(digest))
-        .slice(0, DIGESTS_PER_PAGE);
-      for (const digest of digests) listed.add(digest);
-      return Buffer.from(JSON.stringify(digests));
-    }
     if (request.verb !== "get" && request.verb !== "check" && request.verb !== "await") return undefined;
     const { verb, digest } = request;
     const arrivesBy = performance.now() + STALL_MS_MAX / 2;

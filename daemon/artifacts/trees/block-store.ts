@@ -14,7 +14,6 @@ import {
   type Entry,
 } from "../../../transfer/manifest.ts";
 import { withDaemonRights } from "./rights.ts";
-import { unlessGone } from "./scan-folder.ts";
 
 /** The store leaves this much of its disk, or a twentieth of a small one, to jobs and the daemon. */
 const FREE_BYTES_MIN = 1024 ** 3;
@@ -56,10 +55,6 @@ export class StoredTree {
   get id(): string | null {
     const path = join(this.#folder, ROOT_FILE);
     return withDaemonRights(() => (fs.existsSync(path) ? fs.readFileSync(path, "latin1") || null : null));
-  }
-
-  digests(): readonly string[] {
-    return (unlessGone(() => fs.readdirSync(this.#folder)) ?? []).filter((name) => name.length === 64);
   }
 
   has(digest: string): boolean {

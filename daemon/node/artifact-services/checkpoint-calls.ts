@@ -23,7 +23,6 @@ export function checkpointPeerCalls({
   | "GrantTransfer"
   | "KeepTree"
   | "ReleaseTree"
-  | "PrefetchTree"
   | "PinDirectory"
   | "ObserveDirectory"
   | "CaptureDirectory"
@@ -47,9 +46,6 @@ export function checkpointPeerCalls({
         .directory(request.attempt)
         .observe()
         .catch((error: unknown) => ({ fault: errorMessage(error) })),
-    ),
-    PrefetchTree: unary(({ request: { id, from } }, signal) =>
-      transfers.prefetch(id, from[0] ?? "", signal).then(() => ({})),
     ),
     PinDirectory: unary(async ({ request: { attempt, action, generation, at, version, revision } }) => ({
       outcome: await checkpoints

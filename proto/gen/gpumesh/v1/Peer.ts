@@ -448,21 +448,6 @@ export interface PeerClient extends grpc.Client {
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The called node fetches the blocks of a tree that is still being written, until the call is cancelled.
-   */
-  PrefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  PrefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  PrefetchTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  PrefetchTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  /**
-   * The called node fetches the blocks of a tree that is still being written, until the call is cancelled.
-   */
-  prefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  prefetchTree(argument: _gpumesh_v1_TreeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  prefetchTree(argument: _gpumesh_v1_TreeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  prefetchTree(argument: _gpumesh_v1_TreeRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
-  
-  /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
    * the addresses in the requests.
    */
@@ -775,11 +760,6 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   PlaceArtifact: grpc.handleUnaryCall<_gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply>;
   
   /**
-   * The called node fetches the blocks of a tree that is still being written, until the call is cancelled.
-   */
-  PrefetchTree: grpc.handleUnaryCall<_gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply>;
-  
-  /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
    * the addresses in the requests.
    */
@@ -883,7 +863,6 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
   PinDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_PinDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply__Output>
   PlaceArtifact: MethodDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply__Output>
-  PrefetchTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
   ReadHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece__Output>
