@@ -35,9 +35,9 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
   if (lack !== undefined) throw new Error(lack);
   const faults = scheduleFaults(Number(values.seed));
   const runs = [
-    ["slurm", faults],
-    ["release", faults],
     ["gpumesh", faults],
+    ["release", faults],
+    ["slurm", faults],
     ["gpumesh", []],
     ["slurm", []],
   ] as const;
@@ -45,7 +45,7 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
     runs.map(async ([system, some], nth) => (await sleep(nth * STAGGER_MS), train(system, some))),
   );
   writeFileSync(rawFile, JSON.stringify(all));
-  const [slurm = [], release = [], gpumesh = [], undisturbed = [], plain = []] = all;
+  const [gpumesh = [], release = [], slurm = [], undisturbed = [], plain = []] = all;
 
   const useful = between(plain, 1, STEPS);
   const losses = [gpumesh, release, slurm].map((records) => measureLosses(records, plain, faults));

@@ -44,7 +44,7 @@ interface Cost {
  *
  *   --gb N      the size of the large files together (2); they are moved seven times
  *   --files N   the number of files of 20 kB (50000)
- *   --release   also measures the daemons of the last release, and compares with them
+ *   --release   compares with the daemons of the last release instead
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const options = {
@@ -56,19 +56,30 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const [gb, count] = [Number(values.gb), Number(values.files)];
   if (!(gb > 0 && Number.isInteger(count) && count >= 100))
     throw new Error("--gb wants a number above 0, and --files a whole number from 100 on");
-  const present = await measure(repositoryRoot, gb, count);
-  if (!values.release) return present;
+  return values.release ? compareWithRelease(gb, count) : measure(repositoryRoot, gb, count);
+}
+
+/** The two take turns, and the smallest cost of each counts. */
+async function compareWithRelease(gb: number, count: number): Promise<BenchResult> {
   using folder = fs.mkdtempDisposableSync(join(tmpdir(), "gm-release-"));
-  installRelease(join(folder.path, RELEASE), RELEASE);
-  const { result: released } = await measure(join(folder.path, RELEASE), gb, count);
-  const rows = released.large.map(({ transfer }, nth) => {
-    const ratio = (files: "large" | "small", key: "ms" | "cpuMs"): string =>
-      ((present.result[files][nth]?.[key] ?? NaN) / (released[files][nth]?.[key] ?? NaN)).toFixed(2);
+  const release = join(folder.path, RELEASE);
+  installRelease(release, RELEASE);
+  const runs: (Awaited<ReturnType<typeof measure>>["result"] & { readonly isRelease: boolean })[] = [];
+  for (const isRelease of [true, false, false, true])
+    runs.push({ ...(await measure(isRelease ? release : repositoryRoot, gb, count)).result, isRelease });
+  const rows = (runs[0]?.large ?? []).map(({ transfer }, nth) => {
+    const ratio = (files: "large" | "small", key: "ms" | "cpuMs"): string => {
+      const least = (isRelease: boolean): number =>
+        Math.min(
+          ...runs.flatMap((one) => (one.isRelease === isRelease ? (one[files][nth]?.[key] ?? NaN) : [])),
+        );
+      return (least(false) / least(true)).toFixed(2);
+    };
     return [transfer, ratio("large", "cpuMs"), ratio("large", "ms"), ratio("small", "cpuMs")];
   });
   return {
-    table: `${present.table}\n${table(["to the release (goal 1.1)", "CPU", "time", "CPU/small file"], rows, 120)}`,
-    result: { ...present.result, released },
+    table: table(["to the release (goal 1.1)", "CPU", "time", "CPU/small file"], rows, 120),
+    result: { runs },
   };
 }
 

@@ -54,7 +54,7 @@ it("loses no byte while every machine of a mesh is replaced", async ({ onTestFin
     "logs ended",
     "logs queued",
     "job files cat ended result | md5sum",
-    "job files get ended --checkpoint && md5sum <job-1-checkpoint/model",
+    "job files get ended --checkpoint && md5sum <job-ended-checkpoint/model",
   ])
     expect(await user(`gpumesh ${read}`), read).toContain(sum.trim());
   expect(await user("gpumesh logs running --attempt 1")).toContain("from 0");

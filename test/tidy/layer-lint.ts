@@ -31,7 +31,8 @@ export function importPatterns(layer: Layer, table: readonly Layer[]): readonly 
 
 /** The files of `layer`, as globs for an override. */
 export function filesOf({ name }: Layer): string[] {
-  return [`${name}/**`, `${name}.{js,ts}`, `${name}.*.ts`];
+  // daemon/main.js is the program's entry, and no part of the folder of that name.
+  return [`${name}/**`, name === "daemon/main" ? `${name}.ts` : `${name}.{js,ts}`, `${name}.*.ts`];
 }
 
 /** A layer that is a single file belongs to its parent folder. */

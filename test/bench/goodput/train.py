@@ -43,7 +43,6 @@ for step in range(state["step"] + 1, steps + 1):
     state["step"] = step
     if rank == 0:
         append(out / "loss.csv", step, gradient.norm().item())
-        (out / "progress").write_text(str(step))
         if step % save_every == 0:
             torch.save(state, out / "last.tmp")
             (out / "last.tmp").rename(last)
