@@ -90,7 +90,7 @@ export class Checkpoints implements JobCheckpoints {
     const { id, nodes: from } = treeOfStep(step);
     const gang = place.entry.attempt.parts.map(({ node }) => node);
     const fault = await fetchAndUse(
-      () => this.#options.transfers.fetch({ id, from, gang }, { signal, onBytes: onFetched }),
+      () => this.#options.transfers.fetch({ id, from, gang, isCache: true }, { signal, onBytes: onFetched }),
       () =>
         this.#watch(place).directory.prepare(
           { id, hasNewCode: step.attempt === 0 && place.entry.spec.resumes?.hasNewCode === true },

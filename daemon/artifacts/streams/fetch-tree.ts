@@ -9,6 +9,8 @@ export interface Fetch {
   readonly id: string;
   /** Leaves out the blocks of the files. */
   readonly manifestOnly?: boolean;
+  /** The node does not become a holder, so the blocks need not outlast a power failure. */
+  readonly isCache?: boolean;
   /** A source that fetches the tree at the same time. It is asked first, to spare the holders. */
   readonly upstream?: string | undefined;
 }
@@ -21,7 +23,7 @@ export interface Fetch {
  */
 export async function fetchTree(
   tree: StoredTree,
-  { id, manifestOnly, upstream }: Fetch,
+  { id, manifestOnly, isCache, upstream }: Fetch,
   sources: readonly TransferStream[],
   onBytes: (bytes: number) => void,
 ): Promise<void> {
@@ -70,5 +72,5 @@ export async function fetchTree(
   await fetchAll(tree.root(id).manifest);
   if (manifestOnly === true) return;
   await fetchAll(tree.entries(id).flatMap((entry) => (entry.kind === "file" ? entry.blocks : [])));
-  await tree.sync();
+  if (isCache !== true) await tree.sync();
 }
