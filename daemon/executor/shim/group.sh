@@ -160,8 +160,8 @@ sort_group() {
   catchers=$savers
   savers=
   helpers=
-  for pid in $catchers; do
-    if is_helper "$pid"; then helpers="$helpers $pid"; else savers="$savers $pid"; fi
+  for catcher in $catchers; do
+    if is_helper "$catcher"; then helpers="$helpers $catcher"; else savers="$savers $catcher"; fi
   done
   for pid in $savers; do add_waiting_shells "$pid"; done
 }
