@@ -34,7 +34,7 @@ export function fleetCases(): void {
       new RegExp(`^0 +${utilization} .* ${power} +${heat.replace("°", "")}`, "m"),
     );
     await page.getByRole("link", { name: "Usage" }).click();
-    expect(cli("usage", "--by", "user")).toContain(` ${await tile(page, "Idle")}\n`);
+    expect(cli("usage", "--by", "user").split("\n")[1]?.split(/ +/)[5]).toBe(await tile(page, "Idle"));
     await page.close();
   });
 
