@@ -34,12 +34,19 @@ const sweep = oncePerPage(async () => {
   return id;
 });
 
+const saved = oncePerPage(async () => {
+  const id = await typed("gpumesh run -d --slots 1 --upload --checkpoint out -- 'echo 1 >out/model'");
+  await typed(`gpumesh job wait ${id}`);
+  return id;
+});
+
 /** The manual's names and numbers, and what they are in this mesh. */
 const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=job (?!rerun).*)\b(?:12|1|2)(?= [^1]|$)/, running],
   [/12 13 14_7|(?<=job rerun )12/, ended],
   [/(?<=job wait )12/, () => typed("gpumesh job submit --array 0-9 job.json")],
   [/(?<=sweep [a-z-]+ )12/, sweep],
+  [/(?<=--resume-from )12/, saved],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
   [/(?<=--rank )3/, () => "0"],
   [/(?<=-- )nvidia-smi/, () => "true"],
