@@ -84,14 +84,9 @@ signal_group() {
 # processes that catch TERM, because they may have work to save. The other processes would only die of TERM, and the
 # work would be lost with them: one may read what a saver prints, or wait for it under mpirun. So they are asked when
 # the savers have ended.
-#
-# A saver's own children may be its helpers, also if they catch TERM. Or they may be workers for which it waits. So those
-# are asked when half of the grace period is over.
 ask_group() {
   members=" $(echo $(group_pids)) "
-  if are_left "$savers" && [ "$now" -lt "$helpers_at" ]; then return; fi
-  ask "$helpers"
-  if are_left "$savers $helpers"; then return; fi
+  if are_left "$savers"; then return; fi
   savers=
   if [ -n "$spared" ]; then
     ask "$spared"
@@ -101,7 +96,6 @@ ask_group() {
     rank_launchers=
     [ -n "$asked" ] || find_rank_launchers
     sort_group
-    helpers_at=$(((now + kill_at) / 2))
     ask "$savers $shells"
     [ -n "$savers" ] || ask "$spared"
   fi
@@ -157,33 +151,7 @@ sort_group() {
       *) spared="$spared $pid" ;;
     esac
   done
-  catchers=$savers
-  savers=
-  helpers=
-  for catcher in $catchers; do
-    if is_helper "$catcher"; then helpers="$helpers $catcher"; else savers="$savers $catcher"; fi
-  done
   for pid in $savers; do add_waiting_shells "$pid"; done
-}
-
-# Whether process $1 descends from another catcher of the same rank. Lightning's first rank starts the others with their own
-# LOCAL_RANK (lightning/fabric/strategies/launchers/subprocess_script.py).
-is_helper() {
-  read_status "$1"
-  while are_left "$parent"; do
-    case "$catchers " in *" $parent "*)
-      [ "$(local_rank "$1")" = "$(local_rank "$parent")" ]
-      return
-      ;;
-    esac
-    read_status "$parent"
-    [ "$kind" != launcher ] || break
-  done
-  return 1
-}
-
-local_rank() {
-  grep -sz '^LOCAL_RANK=' "/proc/$1/environ" | tr -d '\0'
 }
 
 # Adds the shells that wait for process $1 to shells, because they would go on with their next command. Shells under a

@@ -176,8 +176,6 @@ guard() {
   asked=
   savers=
   spared=
-  helpers=
-  helpers_at=0
   while is_alive "$$" "$shim_start" && ! [ -e "$dir/returned" ]; do
     woken=
     keep_deadline

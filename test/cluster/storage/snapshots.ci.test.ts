@@ -186,6 +186,7 @@ import os, signal, time
 stops = []
 signal.signal(signal.SIGTERM, lambda *_: stops.append(1))
 helper = os.fork()
+if not helper: open("/proc/self/comm", "w").write("wandb-core")
 time.sleep(0.1); open("model.pt", "w").write("w")
 while not stops: time.sleep(0.01)
 if helper:
