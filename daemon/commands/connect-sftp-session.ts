@@ -16,7 +16,7 @@ export async function connectSession(
   session: SftpSession,
   folder: DataFolder,
   node: string,
-  wanted: Pick<SharedFolder, "user" | "shared">,
+  wanted: Pick<SharedFolder, "user" | "shared" | "job">,
 ): Promise<string> {
   const id = randomUUID();
   for (let giveUpAt = 0; ; await sleep(RETRY_MS)) {

@@ -19,6 +19,7 @@ interface MountedFolder {
   /** `NODE:/PATH`, or `NODE:12.1/shared` for the folder that the nodes of an attempt share. */
   readonly source: string;
   readonly target: string;
+  readonly job: number;
   /** The job's user, by name; empty for the one that the other node gives to such jobs. */
   readonly user: string;
   readonly readOnly: boolean;
@@ -36,6 +37,7 @@ export function mountFolderCommand(): Command {
     .requiredOption("--data <dir>", "data folder of this node's daemon")
     .requiredOption("--source <node:path>", "the folder")
     .requiredOption("--target <dir>", "where to mount it")
+    .option("--job <number>", "the job that uses it", Number, 0)
     .option("--user <name>", "whose rights it has on the other node", "")
     .option("--read-only", "only for reading", false)
     .option("--page-cache", "let programs map its files", false)
@@ -50,6 +52,7 @@ async function mountFolder({
   source,
   target,
   user,
+  job,
   readOnly,
   pageCache,
 }: MountedFolder): Promise<number> {
@@ -61,7 +64,7 @@ async function mountFolder({
   const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
   process.on("SIGTERM", () => sshfs.kill());
   const session = new SftpSession(sshfs);
-  const wanted = { user, shared: path.startsWith("/") ? "" : path };
+  const wanted = { user, job, shared: path.startsWith("/") ? "" : path };
   const over = connectSession(session, new DataFolder(data), node, wanted)
     .catch(errorMessage)
     .then((cause) => {

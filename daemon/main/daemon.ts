@@ -19,6 +19,7 @@ import { NodeCommands } from "../agent/tunnel/node-commands.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import { retentionPolicyOf } from "../disk-space/retention-policy.ts";
 import { Scratch } from "../disk-space/scratch.ts";
+import { fetchSettledJobs } from "../disk-space/settled-jobs.ts";
 import { BlamingExecutor } from "../executor/blaming-executor.ts";
 import { bootClockMs, readBootId } from "../executor/boot-clock.ts";
 import { partOfProcess } from "../executor/processes/part-of-process.ts";
@@ -386,6 +387,8 @@ export class Daemon {
         dataFolder: folder.path,
         jobsDir: jobs.jobsDir,
         runAs: this.#config.runAs,
+        findEnded: (ids) => fetchSettledJobs(mesh, ids).then(({ ended, removed }) => [...ended, ...removed]),
+        signal: this.#ending.signal,
       }),
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,

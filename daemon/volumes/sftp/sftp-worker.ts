@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { messagesOn, RESUME_MS_MAX, SftpSession } from "./session.ts";
 
@@ -9,6 +10,8 @@ export interface SftpServer {
   /** The folder and the name of the socket at which daemons attach connections. */
   readonly sockets: string;
   readonly session: string;
+  /** Noted beside the socket as the empty file SESSION.JOB, for later daemons. */
+  readonly job: number;
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
@@ -19,7 +22,7 @@ export const calls = {
   ping: () => undefined,
 
   /** Listens before it first waits, and resolves when the session is over. */
-  serve: async ({ sockets, session: name, argv: [command = "", ...words], cwd, env }: SftpServer) => {
+  serve: async ({ sockets, session: name, job, argv: [command = "", ...words], cwd, env }: SftpServer) => {
     // A socket's path has at most 107 bytes (unix(7)).
     process.chdir(sockets);
     const server = spawn(command, words, { cwd, env, stdio: ["pipe", "pipe", "ignore"] });
@@ -36,10 +39,12 @@ export const calls = {
       session.attach(messagesOn(socket));
     }).listen({ path: name });
     try {
+      if (job > 0) writeFileSync(`${name}.${job}`, "");
       await Promise.race([once(server, "exit"), once(listener, "close")]);
     } finally {
       server.kill();
       listener.close();
+      rmSync(`${name}.${job}`, { force: true });
       attached?.destroy();
     }
   },

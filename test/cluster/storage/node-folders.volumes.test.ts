@@ -185,6 +185,19 @@ it("a job that waits for a serving node that is gone can be cancelled", async ()
   await server.start();
 });
 
+it("a session ends with its job, even if the serving daemon was away then", async () => {
+  const server = mesh.daemon("n2");
+  await mesh.client.drain([server.name]);
+  const id = await mesh.submit({ volumes: { team: `node://n2${mesh.dir}` }, command: "sleep 600" });
+  await mesh.inState(id, "running");
+  await server.stop();
+  await mesh.client.cancel(id);
+  await mesh.inState(id, "cancelled");
+  expect(sftpProcessesOf(server)).toHaveLength(1);
+  await server.start();
+  await mesh.until(() => sftpProcessesOf(server).length === 0, "the end of the SFTP process");
+});
+
 it("an uninstall ends the sessions that wait for the next daemon", async () => {
   const server = mesh.daemon("n2");
   const job = {

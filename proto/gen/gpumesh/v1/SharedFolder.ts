@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/folders.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface SharedFolder {
   /**
@@ -19,6 +20,10 @@ export interface SharedFolder {
    * An earlier call has begun that session.
    */
   'resume'?: (boolean);
+  /**
+   * The job that mounts it. A session without a connection ends with its job. 0 before format 4.
+   */
+  'job'?: (number | string | Long);
 }
 
 export interface SharedFolder__Output {
@@ -39,4 +44,8 @@ export interface SharedFolder__Output {
    * An earlier call has begun that session.
    */
   'resume': (boolean);
+  /**
+   * The job that mounts it. A session without a connection ends with its job. 0 before format 4.
+   */
+  'job': (number);
 }
