@@ -11,6 +11,7 @@ export function addTestCommand(group: Command, bind: Bind): void {
     .addHelpText("after", "\nExits with 1 if a node is slow or broken, or if no node is free.")
     .argument("<pool>", "the pool's name")
     .option("--nodes <count>", "wait for this many nodes (default: those that are idle now)")
+    .option("--full", "also check GPU isolation and a pause; with --image, both in the container and outside")
     .option("--image <name>", "run in a container of this image, which has PyTorch")
     .addOption(
       new Option("--backend <name>", "require this backend (default: the first that all nodes have)").choices(

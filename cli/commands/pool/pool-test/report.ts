@@ -39,7 +39,7 @@ export type Measurement = { readonly nodes: readonly string[] } & (
 export interface Problem {
   /** Empty if the test cannot tell. */
   readonly nodes: readonly string[];
-  readonly step: "health" | "job" | "software" | "gpu" | "all-reduce" | "bandwidth";
+  readonly step: "health" | "job" | "software" | "gpu" | "all-reduce" | "bandwidth" | "pause" | "isolation";
   readonly message: string;
 }
 
@@ -54,6 +54,8 @@ export interface Report {
   readonly allReduce: Measurement[];
   readonly problems: Problem[];
   readonly notes: string[];
+  /** The checks of `--full` that have passed. */
+  readonly confirmed: string[];
 }
 
 export function emptyReport(pool: string): Report {
@@ -67,6 +69,7 @@ export function emptyReport(pool: string): Report {
     allReduce: [],
     problems: [],
     notes: [],
+    confirmed: [],
   };
 }
 
@@ -88,6 +91,7 @@ export function describeReport(report: Report): string {
   const total = tested.length + skipped.length;
   const lines = [
     ...skipped.map(({ node, reason }) => `Skipped ${node}: ${reason}`),
+    ...report.confirmed.map((text) => `Confirmed: ${text}`),
     ...notes.map((text) => `Note: ${text}`),
     ...problems.map(describeProblem),
     `Pool ${pool} ${problems.length > 0 ? "failed" : "passed"}: ${tested.length} of ${countNodes(total)} tested.`,

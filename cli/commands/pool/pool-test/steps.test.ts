@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Mesh } from "../../../client/client.ts";
 import { describeReport, emptyReport } from "./report.ts";
-import { runSteps } from "./steps.ts";
+import { checkIsolation, runSteps } from "./steps.ts";
 
 interface Reply {
   readonly stdout?: string;
@@ -24,6 +24,7 @@ const ANSWERS = {
 async function tested(
   nodes: readonly string[],
   reply: (node: string, line: string) => Reply,
+  steps = runSteps,
 ): Promise<string> {
   const ignore = (): void => undefined;
   const exec: Mesh["exec"] = (_, { node = "", commandLine, onOutput }) => {
@@ -38,7 +39,7 @@ async function tested(
   };
   const report = emptyReport("h100");
   const { signal } = new AbortController();
-  await runSteps(
+  await steps(
     { mesh: { exec }, jobId: 1, stepMsMax: 10, signal, report, onOutput: ignore, progress: ignore },
     nodes.map((node) => ({ node, gpus: [`GPU-${node}0`, `GPU-${node}1`], interface: "eth0" })),
   );
@@ -83,4 +84,25 @@ it.each<readonly [string, Reply, string]>([
   );
   expect(text.match(/FAILED.*/g)).toEqual([expect.stringContaining(`FAILED b at step ${message}`)]);
   expect(text).toContain("all 3 nodes nccl");
+});
+
+it("names the setting with which a pair works over TCP", async () => {
+  let allReduces = 0;
+  const text = await tested(["a", "b"], (_, line) =>
+    line.includes("all-reduce") && ++allReduces > 2 && !line.includes("NCCL_IB_DISABLE=1")
+      ? { stderr: "error 12" }
+      : {},
+  );
+  expect(text).toMatch(/a and b work without RDMA.* NCCL_IB_DISABLE=1/);
+});
+
+it("names the node on which a job can open the GPUs of others", async () => {
+  const reply = (node: string, line: string) => {
+    const gpus = node === "b" && line.includes("env -u") ? [0, 1, 2] : [0, 1];
+    return { stdout: `pool-test: ${JSON.stringify({ visible: gpus.map((gpu) => `GPU-${node}${gpu}`) })}` };
+  };
+  const text = await tested(["a", "b"], reply, (run, parts) => checkIsolation(run, parts, "index"));
+  expect(text.match(/FAILED.*/g)).toEqual([
+    expect.stringMatching(/^FAILED b .*GPU-b2 without CUDA_VISIBLE_DEVICES/),
+  ]);
 });

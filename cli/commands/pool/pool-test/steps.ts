@@ -1,10 +1,12 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { pairProblems, pairRounds, retestRounds } from "./pairs.ts";
-import { BACKENDS, countNodes, type Backend, type Measurement, type Report } from "./report.ts";
-import { allReduce, checkGpu, findSoftware, type Session, type Worker } from "./worker.ts";
+import { BACKENDS, countNodes, type Backend, type Measurement, type Problem, type Report } from "./report.ts";
+import { allReduce, checkGpu, findSoftware, listVisibleGpus, type Session, type Worker } from "./worker.ts";
 
-/** Software, GPUs, all-reduce within nodes, six rounds of pairs, and all nodes. */
-export const STEPS_MAX = 10;
+/** Software, GPUs, all-reduce within nodes, six rounds of pairs, a try over TCP, all nodes, and a pause. */
+export const STEPS_MAX = 12;
+const WITHOUT_RDMA = "NCCL_IB_DISABLE=1 NCCL_IBEXT_DISABLE=1";
+const PAUSE_SECONDS = 20;
 
 export interface TestRun extends Session {
   readonly report: Report;
@@ -15,7 +17,7 @@ export interface TestRun extends Session {
 export async function runSteps(
   run: TestRun,
   parts: readonly Omit<Worker, "software">[],
-  wanted?: Backend,
+  { backend: wanted, full }: { readonly backend?: Backend; readonly full?: true } = {},
 ): Promise<void> {
   const { report } = run;
   const found = await softwareStep(run, parts);
@@ -28,6 +30,7 @@ export async function runSteps(
     if (message !== null) report.problems.push({ nodes: [worker.node], step: "software", message });
   }
   await networkSteps(run, backend, sound(report, computing));
+  if (full) await pauseStep(run, backend, sound(report, computing));
   const usesSockets = report.allReduce.some(
     (one) => one.kind === "measured" && one.transports.includes("NET/Socket"),
   );
@@ -123,9 +126,66 @@ async function networkSteps(run: TestRun, backend: Backend, workers: readonly Wo
   const isOneMachine = workers.every(({ software }) => /^(?:127\.|::1$)/.test(software.host ?? ""));
   report.problems.push(...pairProblems(pairs).filter((one) => !isOneMachine || one.step !== "bandwidth"));
 
+  const broken = pairs.find(({ kind }) => kind === "failed")?.nodes.flatMap((name) => byName.get(name) ?? []);
+  if (backend === "nccl" && broken?.some(({ software }) => software.rdma)) {
+    const [retried] = await step(run, "All-reduce again, over TCP", [broken], (pair) =>
+      allReduce(run, backend, pair, { variables: WITHOUT_RDMA }),
+    );
+    if (retried?.kind === "measured")
+      report.notes.push(
+        `${retried.nodes.join(" and ")} work without RDMA. Until that is repaired, set ${WITHOUT_RDMA} in the pool file's env`,
+      );
+  }
+
   const all = remaining();
   for (const one of await measure(`over ${countNodes(all.length)}`, all.length > 2 ? [all] : []))
     if (one.kind === "failed") report.problems.push({ nodes: [], step: "all-reduce", message: one.error });
+}
+
+async function pauseStep(run: TestRun, backend: Backend, workers: readonly Worker[]): Promise<void> {
+  const { notes, problems, confirmed } = run.report;
+  const hasPeers = workers.length > 1 || (backend === "nccl" && workers.some(({ gpus }) => gpus.length > 1));
+  if (backend === "tcp" || !hasPeers)
+    return void notes.push("a pause was not tested: that takes PyTorch and two ranks");
+  const longer = { ...run, stepMsMax: run.stepMsMax + PAUSE_SECONDS * 1_000 };
+  const [result] = await step(run, `All-reduce with a pause of ${PAUSE_SECONDS} s`, [workers], (all) =>
+    allReduce(longer, backend, all, { pauseSeconds: PAUSE_SECONDS }),
+  );
+  if (result?.kind === "failed") problems.push({ nodes: [], step: "pause", message: result.error });
+  else confirmed.push(`${backend} continues after a rank was stopped for ${PAUSE_SECONDS} s`);
+}
+
+/** In a job with one GPU of each node: CUDA must show exactly that one, even if a program drops the variable. */
+export async function checkIsolation(
+  run: TestRun,
+  parts: readonly Omit<Worker, "software">[],
+  gpuIds: string,
+): Promise<void> {
+  const { problems, confirmed } = run.report;
+  const found = await step(
+    run,
+    `Checking which GPUs a job sees, by ${gpuIds}`,
+    parts,
+    async (part): Promise<readonly Problem[]> => {
+      try {
+        const worker = { ...part, software: await findSoftware(run, part.node) };
+        if (worker.software.python === undefined) throw new Error("the check needs Python");
+        for (const [prefix, how] of [
+          ["", `by ${gpuIds}`],
+          ["env -u CUDA_VISIBLE_DEVICES", "without CUDA_VISIBLE_DEVICES"],
+        ]) {
+          const seen = (await listVisibleGpus(run, worker, prefix)).join(", ");
+          if (seen !== part.gpus.join(", "))
+            throw new Error(`a job with ${part.gpus.join(", ")} sees ${seen || "no GPU"} ${how}`);
+        }
+        return [];
+      } catch (error) {
+        return [{ nodes: [part.node], step: "isolation", message: errorMessage(error) }];
+      }
+    },
+  );
+  problems.push(...found.flat());
+  if (found.flat().length === 0) confirmed.push(`a job sees exactly its own GPU, by ${gpuIds}`);
 }
 
 /** The workers that have failed no step. A slow one goes on, to show its effect on the whole pool. */

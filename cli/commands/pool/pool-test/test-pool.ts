@@ -19,11 +19,12 @@ import {
   whyUnavailable,
 } from "./allocation.ts";
 import { countNodes, describeReport, emptyReport, type Backend } from "./report.ts";
-import { runSteps, STEPS_MAX, type TestRun } from "./steps.ts";
+import { checkIsolation, runSteps, STEPS_MAX, type TestRun } from "./steps.ts";
 
 export interface TestOptions {
   readonly nodes?: string;
-  readonly image?: string;
+  readonly image?: string | undefined;
+  readonly full?: true;
   readonly backend?: Backend;
   readonly env?: readonly string[];
   readonly workspace?: string;
@@ -59,8 +60,9 @@ export async function testPool(
       throw new CliError(`there is no pool ${pool}; pools: ${pools.join(", ")}`, EXIT.failed);
     const report = emptyReport(pool);
     const logs: object[] = [];
-    const nodes = await interruptible(cli, (signal) =>
-      testNodes({
+    const outside = options.full && options.image !== undefined ? emptyReport(pool) : undefined;
+    const nodes = await interruptible(cli, async (signal) => {
+      const test: PoolTest = {
         ...settings,
         cli,
         options,
@@ -69,10 +71,14 @@ export async function testPool(
         signal,
         progress: (message) => note(cli, message),
         onOutput: (node, step, text) => void logs.push({ node, step, lines: text.trim().split("\n") }),
-      }),
-    );
-    const result = { passed: report.problems.length === 0, ...report };
-    await present(cli, options, result, () => describeReport(report));
+      };
+      if (outside) await testNodes({ ...test, report: outside, options: { ...options, image: undefined } });
+      return testNodes(test);
+    });
+    const passed = report.problems.length + (outside?.problems.length ?? 0) === 0;
+    const result = { passed, ...report, ...(outside && { withoutContainer: outside }) };
+    const before = outside ? `Without a container:\n${describeReport(outside)}\nIn the container:\n` : "";
+    await present(cli, options, result, () => before + describeReport(report));
     if (options.report !== undefined) {
       writeFileSync(
         options.report,
@@ -129,7 +135,16 @@ async function testNodes(test: PoolTest): Promise<readonly Node[]> {
   const obstacle = (node: Node): string | null => whyUnavailable(node, caller, Date.now() + test.jobMsMax);
   const obstacles = new Map((await listNodes()).map((node) => [node.name, obstacle(node)]));
   let count: number | null = test.nodeCount ?? [...obstacles.values()].filter((why) => why === null).length;
-  while (count !== null && count > 0) count = await runJob(test, count);
+  while (count !== null && count > 0)
+    count = await runJob(test, count, {}, (run, parts) => runSteps(run, parts, options));
+  const withGpus = new Set(report.gpus.map(({ node }) => node)).size;
+  for (const gpuIds of options.full && withGpus > 0 ? ["uuid", "index"] : []) {
+    const fewer = await runJob(test, withGpus, { wholeNodes: false, gpus: 1, gpuIds }, (run, parts) =>
+      checkIsolation(run, parts, gpuIds),
+    );
+    if (fewer !== null)
+      report.notes.push(`GPU isolation by ${gpuIds} was not tested: the nodes are no longer free`);
+  }
   if (count === 0) {
     const message = `no node is free. To wait for nodes: gpumesh pool test ${report.pool} --nodes COUNT`;
     report.problems.push({ nodes: [], step: "job", message });
@@ -145,9 +160,14 @@ async function testNodes(test: PoolTest): Promise<readonly Node[]> {
 }
 
 /** Tests `count` nodes and returns null. If fewer can be had, as after a failed prolog, returns their number instead. */
-async function runJob(test: PoolTest, count: number): Promise<number | null> {
+async function runJob(
+  test: PoolTest,
+  count: number,
+  properties: object,
+  steps: typeof runSteps,
+): Promise<number | null> {
   const { mesh, report, progress } = test;
-  const jobId = await submit(test, count);
+  const jobId = await submit(test, count, properties);
   const updates = (): AsyncIterable<Job> => mesh.watch(jobId, { signal: test.signal });
   report.jobId = jobId;
   progress(`Testing ${countNodes(count)} of pool ${report.pool} as job ${jobId}. Ctrl-C cancels it.`);
@@ -158,7 +178,7 @@ async function runJob(test: PoolTest, count: number): Promise<number | null> {
     const parts = (job.attempts.at(-1)?.parts ?? []).toSorted((a, b) =>
       a.node.localeCompare(b.node, "en", { numeric: true }),
     );
-    await runSteps({ ...test, jobId, signal: whileRunning(updates()) }, parts, test.options.backend);
+    await steps({ ...test, jobId, signal: whileRunning(updates()) }, parts);
     await release(
       mesh,
       jobId,
@@ -173,7 +193,7 @@ async function runJob(test: PoolTest, count: number): Promise<number | null> {
   return null;
 }
 
-async function submit(test: PoolTest, nodeCount: number): Promise<number> {
+async function submit(test: PoolTest, nodeCount: number, properties: object): Promise<number> {
   const { cli, mesh, environmentVariables } = test;
   const { pool } = test.report;
   const { image, workspace } = test.options;
@@ -183,6 +203,7 @@ async function submit(test: PoolTest, nodeCount: number): Promise<number> {
   test.signal.throwIfAborted();
   const jobFile = JSON.stringify({
     ...ALLOCATION,
+    ...properties,
     pool,
     nodeCount,
     time,

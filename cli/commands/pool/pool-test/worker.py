@@ -6,10 +6,13 @@ import importlib.util
 import json
 import multiprocessing.connection
 import os
+import signal
 import socket
 import statistics
 import sys
 import time
+import uuid
+
 
 THREADS = 256
 BLOCKS = 256
@@ -61,18 +64,30 @@ def compute_with_torch():
         sys.exit("the computation gave a wrong result")
 
 
-def compute_with_driver():
+def call(function, *arguments):
     """Calls the CUDA driver API (cuda.h), which needs no toolkit."""
     cuda = ctypes.CDLL("libcuda.so.1")
+    code = getattr(cuda, function)(*arguments)
+    if code != 0:
+        name = ctypes.c_char_p()
+        cuda.cuGetErrorName(code, ctypes.byref(name))
+        sys.exit(f"{function} failed: {name.value.decode() if name.value else code}")
+
+
+def list_visible():
+    count, device, raw = ctypes.c_int(), ctypes.c_int(), ctypes.create_string_buffer(16)
+    call("cuInit", 0)
+    call("cuDeviceGetCount", ctypes.byref(count))
+    visible = []
+    for index in range(count.value):
+        call("cuDeviceGet", ctypes.byref(device), index)
+        call("cuDeviceGetUuid", raw, device)
+        visible.append(f"GPU-{uuid.UUID(bytes=raw.raw)}")
+    answer(visible=visible)
+
+
+def compute_with_driver():
     ref = ctypes.byref
-
-    def call(function, *arguments):
-        code = getattr(cuda, function)(*arguments)
-        if code != 0:
-            name = ctypes.c_char_p()
-            cuda.cuGetErrorName(code, ref(name))
-            sys.exit(f"{function} failed: {name.value.decode() if name.value else code}")
-
     device = ctypes.c_int()
     context, module, kernel, memory = (ctypes.c_void_p() for _ in range(4))
     squares = (ctypes.c_uint32 * (BLOCKS * THREADS))()
@@ -151,6 +166,10 @@ def run_rank(backend, group, local_rank):
     # NCCL connects when it first uses an algorithm, so one slow run proves nothing.
     while size < group["bytesMax"] and any(timed(size) < group["enoughSeconds"] for _ in range(2)):
         size *= 4
+    if group["pauseSeconds"] and rank == 0:
+        # The other ranks wait in their next all-reduce meanwhile.
+        os.spawnlp(os.P_NOWAIT, "sh", "sh", "-c", f"sleep {group['pauseSeconds']}; kill -CONT {os.getpid()}")
+        os.kill(os.getpid(), signal.SIGSTOP)
     seconds = statistics.median(timed(size) for _ in range(group["repeats"]))
     if rank == 0:
         answer(bytes=size, seconds=seconds)
@@ -163,5 +182,6 @@ if __name__ == "__main__":
         "pytorch": compute_with_torch,
         "driver": compute_with_driver,
         "all-reduce": all_reduce,
+        "visible": list_visible,
     }
     steps[sys.argv[1]](*sys.argv[2:])

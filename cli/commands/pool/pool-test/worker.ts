@@ -19,6 +19,8 @@ export interface Group {
   readonly bytesMax: number;
   readonly enoughSeconds: number;
   readonly repeats: number;
+  /** The first rank of PyTorch stands still for this time. */
+  readonly pauseSeconds: number;
 }
 
 export interface Session {
@@ -35,7 +37,12 @@ export interface Worker extends Pick<AttemptPart, "node" | "gpus" | "interface">
   readonly software: Software;
 }
 
-type Answers = Software & { readonly port?: number; readonly bytes?: number; readonly seconds?: number };
+type Answers = Software & {
+  readonly port?: number;
+  readonly bytes?: number;
+  readonly seconds?: number;
+  readonly visible?: readonly string[];
+};
 
 const ANSWER_PREFIX = "pool-test: ";
 const FOLDER = '"$GPUMESH_JOB_TEMP"';
@@ -70,10 +77,23 @@ export async function checkGpu(
   return { node, uuid, method, error };
 }
 
+/** The UUIDs of the GPUs that CUDA shows to a process of the job. @param prefix shell words in front of that process */
+export async function listVisibleGpus(
+  session: Session,
+  { node, software }: Worker,
+  prefix = "",
+): Promise<readonly string[]> {
+  return (
+    (await start(session, node, "visible GPUs", `${prefix} ${pythonWorker(software)} visible`).result)
+      .visible ?? []
+  );
+}
+
 export async function allReduce(
   session: Session,
   backend: Backend,
   workers: readonly Worker[],
+  { variables = "", pauseSeconds = 0 } = {},
 ): Promise<Measurement> {
   const nodes = workers.map(({ node }) => node);
   const step = `all-reduce of ${nodes.length > 2 ? "all nodes" : nodes.join(" and ")}`;
@@ -84,7 +104,7 @@ export async function allReduce(
     const line =
       backend === "tcp"
         ? `${quote(nodeJs)} --no-warnings ${FOLDER}/tcp-worker.mts ${quote(host)}`
-        : `${pythonWorker(software)} all-reduce ${backend}`;
+        : `${variables} ${pythonWorker(software)} all-reduce ${backend}`;
     return { ...start(own, node, step, line), node, host, ranks: backend === "nccl" ? gpus.length : 1 };
   });
   const introduce = async (): Promise<void> => {
@@ -93,7 +113,7 @@ export async function allReduce(
     );
     for (const [index, { send }] of commands.entries())
       send(
-        `${JSON.stringify({ members, index, ...SIZING, bytesMax: BYTES_MAX[backend] } satisfies Group)}\n`,
+        `${JSON.stringify({ members, index, pauseSeconds, ...SIZING, bytesMax: BYTES_MAX[backend] } satisfies Group)}\n`,
       );
   };
   void introduce();
