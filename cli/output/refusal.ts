@@ -17,6 +17,7 @@ const OPTIONS: ReadonlyMap<string, string> = new Map([
   ["imagePlan", "image-plan"],
   ["securityType", "security-type"],
   ["scaleSet", "scale-set"],
+  ["availabilitySet", "availability-set"],
   ["metadataUrl", "metadata-url"],
   ["idleSeconds", "idle"],
 ]);

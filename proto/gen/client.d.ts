@@ -1306,6 +1306,10 @@ interface PoolPlan {
    * The folder on each VM for jobs and artifacts.
    */
   'scratch'?: (string);
+  /**
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   */
+  'availabilitySet'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1326,6 +1330,7 @@ interface PoolPlan {
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
+  '_availabilitySet'?: "availabilitySet";
 }
 interface PoolPlan__Output {
   /**
@@ -1387,6 +1392,10 @@ interface PoolPlan__Output {
    * The folder on each VM for jobs and artifacts.
    */
   'scratch'?: (string);
+  /**
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   */
+  'availabilitySet'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1407,6 +1416,7 @@ interface PoolPlan__Output {
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
+  '_availabilitySet'?: "availabilitySet";
 }
 /**
  * With this a script may call the HTTPS port.

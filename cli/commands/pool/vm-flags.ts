@@ -9,6 +9,7 @@ const LABELS = [
   ["scratch", "scratch folder"],
   ["securityType", "security type"],
   ["scaleSet", "scale set"],
+  ["availabilitySet", "availability set"],
   ["acceleratedNetworking", "accelerated networking"],
 ] as const;
 
@@ -23,7 +24,11 @@ export function addVmFlags(command: Command): Command {
     .option("--scratch <dir>", "folder on the VM's large disk for jobs, checkpoints and data sets")
     .option("--image-plan <plan>", "Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms")
     .option("--security-type <type>", "Azure: Standard or TrustedLaunch (default: Standard)")
-    .option("--scale-set <name>", "Azure: create the VMs in this flexible scale set, which InfiniBand needs")
+    .option("--scale-set <name>", "Azure: create the VMs in this flexible scale set")
+    .option(
+      "--availability-set <name>",
+      "Azure: create dedicated VMs in this availability set, for InfiniBand",
+    )
     .option("--accelerated-networking", "Azure: use SR-IOV for Ethernet");
 }
 

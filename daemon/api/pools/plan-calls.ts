@@ -233,6 +233,9 @@ function mergeVmOptions(
   if (Object.keys(vm).length === 0) return before.vm === undefined ? {} : { vm };
   needFormat(context, "give a pool its own image, disk or network", 3);
   if (vm.scratch !== undefined) needFormat(context, "give a pool a scratch folder", 4);
+  if (vm.availabilitySet !== undefined) needFormat(context, "give a pool an availability set", 4);
+  if (vm.availabilitySet !== undefined && vm.scaleSet !== undefined)
+    throw invalid("availabilitySet: a VM cannot also be in a scale set");
   const record = store.view().cloud.providers.get(before.provider);
   const fault = record !== undefined && "azure" in record ? findImageFault({ ...record.azure, ...vm }) : null;
   if (fault !== null) throw invalid(fault);

@@ -13,6 +13,10 @@ export const vmOptions = z.object({
   scaleSet: text
     .regex(/^\w[\w.-]*$/, "must be the name of a scale set in the VMs' resource group")
     .exactOptional(),
+  /** From format 4 on. */
+  availabilitySet: text
+    .regex(/^\w[\w.-]*$/, "must be the name of an availability set in the VMs' resource group")
+    .exactOptional(),
   acceleratedNetworking: z.boolean().exactOptional(),
 });
 

@@ -31,6 +31,11 @@ export function virtualMachine(account: AzureAccount, order: MachineOrder): Virt
     ...(scaleSet !== undefined && {
       virtualMachineScaleSet: { id: `${compute}/virtualMachineScaleSets/${scaleSet}` },
     }),
+    // Azure refuses spot VMs in an availability set.
+    ...(order.availabilitySet !== undefined &&
+      !spot && {
+        availabilitySet: { id: `${compute}/availabilitySets/${order.availabilitySet}` },
+      }),
     ...(imagePlan !== undefined && { plan: purchasePlan(imagePlan) }),
     storageProfile: {
       imageReference: imageOf(image),

@@ -61,6 +61,10 @@ export interface PoolPlan {
    * The folder on each VM for jobs and artifacts.
    */
   'scratch'?: (string);
+  /**
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   */
+  'availabilitySet'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -81,6 +85,7 @@ export interface PoolPlan {
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
+  '_availabilitySet'?: "availabilitySet";
 }
 
 export interface PoolPlan__Output {
@@ -143,6 +148,10 @@ export interface PoolPlan__Output {
    * The folder on each VM for jobs and artifacts.
    */
   'scratch'?: (string);
+  /**
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   */
+  'availabilitySet'?: (string);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -163,4 +172,5 @@ export interface PoolPlan__Output {
   '_scaleSet'?: "scaleSet";
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
+  '_availabilitySet'?: "availabilitySet";
 }
