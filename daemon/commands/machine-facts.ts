@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
 import { dirname, resolve } from "node:path";
 import { defined } from "../../scheduler/model/defined.ts";
+import { hasContainerToolkit } from "../executor/containers/toolkit.ts";
 import { findCgroup1, findCgroup2 } from "../executor/processes/cgroup.ts";
 import { askNvidiaSmi, gpuModelOf } from "../hardware/gpu-model.ts";
 import { hasNvidiaGpu, readDisk } from "../hardware/machine-health.ts";
@@ -32,6 +33,7 @@ export async function readMachineFacts(dataDir: string, scratch = dataDir): Prom
     hasNvidiaGpu: hasGpu,
     driverProblems: hasGpu ? await driverProblems() : [],
     hasContainerEngine: process.env["DOCKER_HOST"] !== undefined || existsSync(DOCKER_SOCKET),
+    hasContainerToolkit: hasContainerToolkit(),
     hasUnattendedUpgrades: await hasUnattendedUpgrades(),
   };
 }

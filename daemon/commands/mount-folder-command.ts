@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
@@ -59,6 +59,9 @@ async function mountFolder({
   const colon = source.indexOf(":");
   const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
   const more = [...(isRoot ? ["allow_other", "default_permissions"] : []), ...(readOnly ? ["ro"] : [])];
+  // Since 3.7.6, and in Debian 12, sshfs refuses links that are absolute or contain "..", such as a venv's Python.
+  const { stdout: help } = spawnSync("sshfs", ["-h"], { encoding: "utf8" });
+  if (help.includes("no_contain_symlinks")) more.push("no_contain_symlinks");
   if (!pageCache) more.push("direct_io");
   const words = ["-f", "-o", [OPTIONS, ...more].join(","), `mesh:${path}`, target];
   const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });

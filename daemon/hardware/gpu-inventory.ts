@@ -1,4 +1,5 @@
 import { totalmem } from "node:os";
+import { defined } from "../../scheduler/model/defined.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { checkFabricManager } from "./fabric-manager.ts";
 import type { NvidiaSmiReport, ParsedGpu } from "./nvidia-smi-parser/report.ts";
@@ -14,6 +15,8 @@ export interface GpuInventory {
   readonly driver: string | null;
   /** A GPU has `healthy: false` if no job may run on it, or if it is in MIG mode without devices. */
   readonly gpus: readonly Gpu[];
+  /** The NVLink domain that the GPUs share with other machines. */
+  readonly nvlinkDomain?: string;
   /** What could not be read and what to do about it, written for an operator. */
   readonly problems: readonly string[];
 }
@@ -70,7 +73,13 @@ function offeredOf({ driver, gpus, problems }: NvidiaSmiReport): GpuInventory {
     if (gpu.uuid === null) leftOut.push(`GPU ${gpu.index} is left out: ${gpu.health.reasons.join("; ")}`);
     else if (!offered.has(gpu.uuid)) offered.set(gpu.uuid, gpuOf(gpu, gpu.uuid));
   }
-  return { state: "read", driver, gpus: [...offered.values()], problems: [...problems, ...leftOut] };
+  return {
+    ...defined({ nvlinkDomain: gpus[0]?.fabric.domain }),
+    state: "read",
+    driver,
+    gpus: [...offered.values()],
+    problems: [...problems, ...leftOut],
+  };
 }
 
 /** A GB10 uses the machine's memory and reports none: "Known issues" in NVIDIA's DGX Spark user guide. */

@@ -17,6 +17,7 @@ export interface MachineReadings {
   readonly hanging: readonly string[];
   /** Why the GPUs cannot be read, with the next step; null if they can, or if there are none. */
   readonly gpuProblem: string | null;
+  readonly deviceFaults?: readonly Omit<NodeFault, "since">[];
   /** The PCI bus has a GPU, but there is no nvidia-smi. */
   readonly lacksDriver?: boolean;
   /** How far this machine's wall clock is ahead of the leader's; negative if it is behind. */
@@ -58,13 +59,14 @@ export function checkMachineHealth(
     hanging,
     gpuProblem,
     lacksDriver,
+    deviceFaults = [],
     clockAheadMs,
   }: MachineReadings,
   known: readonly NodeFault[],
   now: number,
 ): readonly NodeFault[] {
   const wasFull = known.some(({ kind }) => kind === "disk");
-  const found: Omit<NodeFault, "since">[] = [];
+  const found: Omit<NodeFault, "since">[] = [...deviceFaults];
   const diskProblem = disk === null ? null : problemOf(disk, wasFull, diskFilledBy);
   if (folderProblem !== null) found.push({ kind: "folder", stopsJobs: true, reason: folderProblem });
   if (scratchProblem) found.push({ kind: SCRATCH_FAULT, stopsJobs: true, reason: scratchProblem });

@@ -20,6 +20,19 @@ describe("readRdmaPorts", () => {
     expect(await readRdmaPorts(join(folder, "missing"))).toEqual([]);
   });
 
+  it("marks all functions of the card that manages NVSwitches", async () => {
+    for (const [nth, address] of ["05:00.0", "05:00.1", "18:00.0"].entries()) {
+      await write(`mlx5_${nth}/ports/1/link_layer`, "InfiniBand\n");
+      await write(`pci/${address}/vpd`, nth === 0 ? "\0VAMLX:SMDL=SW_MNG:MODL=C7010Z" : "\0VAMLX");
+      await symlink(join(folder, "pci", address), join(folder, `mlx5_${nth}/device`));
+    }
+    expect((await readRdmaPorts(folder)).map((port) => port.isSwitchManager)).toEqual([
+      true,
+      true,
+      undefined,
+    ]);
+  });
+
   it("reads each port with its link and its network interfaces", async () => {
     await write("mlx5_10/ports/1/state", "1: DOWN\n");
     await write("mlx5_2/ports/1/state", "4: ACTIVE\n");

@@ -1,4 +1,4 @@
-import { readdir, readFile, readlink } from "node:fs/promises";
+import { readdir, readFile, readlink, realpath } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { RdmaKind, RdmaPort } from "../../scheduler/model/node/rdma.ts";
 
@@ -13,6 +13,8 @@ export interface RdmaReading {
   readonly linkLayer: string | null;
   /** Null for the card of Azure's accelerated networking, whose network carries no RDMA. */
   readonly kind: RdmaKind | null;
+  /** It only manages the NVSwitches of its own board. */
+  readonly isSwitchManager?: true;
   /** Its first InfiniBand partition keys. */
   readonly partitionKeys: readonly number[];
   /** How often its link has failed; null if the driver does not count. */
@@ -33,7 +35,26 @@ const PARTITION_KEYS_MAX = 8;
 export async function readRdmaPorts(folder = "/sys/class/infiniband"): Promise<readonly RdmaReading[]> {
   const devices = (await namesIn(folder)).slice(0, DEVICES_MAX);
   const ports = await Promise.all(devices.map((device) => portsOf(folder, device)));
-  return ports.flat();
+  const slots = await Promise.all(devices.map((device) => readSlot(join(folder, device))));
+  const managing = new Set(slots.flatMap(({ slot, isMarked }) => (isMarked ? slot : [])));
+  return ports.flatMap((own, nth) =>
+    managing.has(slots[nth]?.slot ?? "")
+      ? own.map((port) => ({ ...port, isSwitchManager: true as const }))
+      : own,
+  );
+}
+
+/** Reading a card's vital product data is slow, and the data never changes. */
+const productData = new Map<string, string | null>();
+
+/** On HGX B200, only some functions of the managing card carry the mark (bottlerocket-core-kit, ghostdog/src/infiniband.rs). */
+async function readSlot(adapter: string): Promise<{ readonly slot: string; readonly isMarked: boolean }> {
+  const device = await realpath(join(adapter, "device")).catch(() => adapter);
+  if (!productData.has(device)) productData.set(device, await wordIn(join(device, "vpd")));
+  return {
+    slot: device.replace(/\.\d$/, ""),
+    isMarked: productData.get(device)?.includes("SW_MNG") === true,
+  };
 }
 
 /** The ports over which jobs could talk. */

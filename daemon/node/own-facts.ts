@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Logger } from "../../runtime/logger.ts";
+import { areLabels } from "../../scheduler/model/node/node-label.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { FORMAT } from "../../scheduler/model/format.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
@@ -12,6 +13,7 @@ import type { NoticeWatch } from "../cloud/notices/notice-watch.ts";
 import type { PoolTasks } from "../agent/pool/pool-tasks.ts";
 import { readBootId } from "../executor/boot-clock.ts";
 import { files } from "../guarded-fs/files.ts";
+import { checkGpuDevices } from "../hardware/gpu-devices.ts";
 import type { GpuInventory } from "../hardware/gpu-inventory.ts";
 import type { GpuSample } from "../hardware/nvidia-smi-parser/samples.ts";
 import { InventoryWatch } from "../hardware/inventory-watch.ts";
@@ -104,7 +106,9 @@ export class OwnFacts {
   current(): NodeFacts {
     // Also a daemon that no longer votes may still have this folder.
     const holdsKey = existsSync(new DataFolder(this.#options.dataDir).raft);
-    return holdsKey ? { ...this.#facts, holdsKey } : this.#facts;
+    const { nvlinkDomain } = this.#gpus;
+    const labels = nvlinkDomain && [...(this.#facts.labels ?? []), `nvlink=${nvlinkDomain}`].toSorted();
+    return { ...this.#facts, ...(holdsKey && { holdsKey }), ...(labels && areLabels(labels) && { labels }) };
   }
 
   /** Null before the first sample. */
@@ -254,6 +258,7 @@ export class OwnFacts {
       hanging: files.hanging(),
       gpuProblem: isBlind ? problems.join("; ") : null,
       lacksDriver: state === "absent" && (await hasNvidiaGpu()),
+      deviceFaults: await checkGpuDevices(this.#gpus),
       clockAheadMs: this.#clockAheadMs,
     };
     const known = this.#machineFaults;

@@ -1,5 +1,16 @@
+/** The SMB backend came with rclone 1.60 (its changelog). */
+const KNOWN_CAUSES = [
+  [/didn't find backend called "smb"/, "this rclone is too old for SMB: apt-get install cifs-utils"],
+  [
+    /fusermount3: mount failed: Permission denied/,
+    "fusermount3 may not mount there: if AppArmor confines it, allow the folder in /etc/apparmor.d/local/fusermount3",
+  ],
+] as const;
+
 /** The last error that rclone has logged, without its time, or else the last words of another program; null if there are none. */
 export function lastErrorIn(log: string): string | null {
+  const [, known] = KNOWN_CAUSES.find(([pattern]) => pattern.test(log)) ?? [];
+  if (known !== undefined) return known;
   if (!/^\d{4}\/\d\d\/\d\d /m.test(log)) {
     const last = log.trim().split("\n").at(-1) ?? "";
     return last === "" ? null : last.replace(/^gpumeshd: /, "");

@@ -31,6 +31,7 @@ export const smbByKernel: Tool = {
 
 export const smbByRclone: Tool = {
   ...RCLONE_NEEDS,
+  packages: `cifs-utils ${RCLONE_NEEDS.packages}`,
   mounting: async ({ source, user = "guest", readOnly }, password, place) => {
     const { host = "", port = "445", path = "" } = SOURCE_PATTERN.exec(source)?.groups ?? {};
     const options = { type: "smb", host, port, user, pass: password && (await obscure(password)) };

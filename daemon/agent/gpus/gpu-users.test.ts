@@ -134,3 +134,11 @@ it("knows nothing when the driver does not answer", async () => {
   const unknown = { kind: "unknown", reason: "nvidia-smi hangs" } as const;
   expect(await readGpuUsers(gpus, { ...sources, computeProcesses: async () => unknown })).toEqual(unknown);
 });
+
+it("memory in use proves nothing on a GPU that is a NUMA node", async () => {
+  const occupancy = async () => [{ uuid: "GPU-0", memoryUsedMiB: 60_000, processes: [] }];
+  const superchips = gpus.map((one) => ({ ...one, name: "NVIDIA GH200 480GB" }));
+  expect(await readGpuUsers(superchips, { ...sources, sampledMiB: () => 60_000, occupancy })).toMatchObject({
+    users: [],
+  });
+});

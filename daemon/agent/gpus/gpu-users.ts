@@ -136,7 +136,9 @@ async function isBackground({ gpuUuid, pid, name, memoryMiB }: Listed, reading: 
   return processes.some((each) => each.pid === pid && each.type === "both");
 }
 
-async function findUnlisted({ uuid, memoryMiB }: Gpu, reading: Reading): Promise<readonly GpuUser[]> {
+async function findUnlisted({ uuid, name, memoryMiB }: Gpu, reading: Reading): Promise<readonly GpuUser[]> {
+  // Linux manages their memory as a NUMA node, and keeps pages after a process ends (nvidia-smi(1), FB Memory Usage).
+  if (/\bG[HB]\d00\b/.test(name)) return [];
   const idleMiB = Math.max(
     BACKGROUND_MIB_MAX,
     (memoryMiB ?? 0) * RESERVED_SHARE_MAX,

@@ -83,7 +83,7 @@ export class Prober implements NodeProber {
       .filter(({ state }) => state === "ACTIVE")
       .map((one) => ({
         name: portName(one),
-        kind: one.kind,
+        kind: one.isSwitchManager ? null : one.kind,
         rateGbps: one.rateGbps ?? 0,
         partitionKeys: one.partitionKeys,
         gidIndex: one.gidIndex ?? 0,

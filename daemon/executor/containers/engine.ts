@@ -17,6 +17,7 @@ import { failureOf, parsePullStep, PullProgress } from "./pull-progress.ts";
 import { tokenEntry } from "../part-folder.ts";
 import { registryCredentials } from "./registry-credentials.ts";
 import type { User } from "../run-as.ts";
+import { hasContainerToolkit, TOOLKIT_CURE } from "./toolkit.ts";
 
 /** Docker's search path for an image that sets none. */
 const PATH_DEFAULT = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -66,9 +67,13 @@ export function makeContainer(
           workingDirectory: image?.WorkingDir || "/",
         };
       }
-      if ((await unless(404, engine.getImage(setup.image).inspect())) === null)
+      const info: unknown = setup.gpus.length === 0 ? null : await engine.info();
+      const devices = info === null ? null : deviceRequest(info, setup.gpus);
+      if ((await unless(404, engine.getImage(setup.image).inspect())) === null) {
+        if (devices?.Driver === "nvidia" && !hasContainerToolkit(info))
+          throw new ExecutorError("no-container", `this node cannot give containers GPUs: ${TOOLKIT_CURE}`);
         await pull(engine, plan, onPull, signal);
-      const devices = setup.gpus.length === 0 ? null : deviceRequest(await engine.info(), setup.gpus);
+      }
       // A file system that hangs would block the engine, and this process too when it checks the paths.
       for (const path of [...setup.folders, ...(setup.files ?? [])]) await files.mustAnswer(path);
       // Conflict: another run of this daemon is just making a container with this name.
@@ -96,7 +101,17 @@ function environmentOf(entries: readonly string[]): Readonly<Record<string, stri
 export function startContainer(plan: ContainerPlan): Promise<number> {
   return withEngine(async (engine) => {
     const container = engine.getContainer(nameOf(plan));
-    await unless(304, container.start());
+    await unless(304, container.start()).catch(async (error: unknown) => {
+      // A CDI specification goes stale at a driver update (containers/podman#23935).
+      const [request] = (await container.inspect()).HostConfig.DeviceRequests ?? [];
+      if (!isAnswer(error) || request?.Driver !== "cdi") throw error;
+      await container.remove({ force: true });
+      await engine.createContainer({
+        name: nameOf(plan),
+        ...containerOptions(plan, deviceRequest({}, plan.setup.gpus)),
+      });
+      await container.start().catch(() => Promise.reject(error));
+    });
     const { State } = await container.inspect();
     if (State.Running) return State.Pid;
     throw new ExecutorError(

@@ -167,7 +167,11 @@ function readRecoveryAction(gpu: Tree): string | null {
 
 function readFabric(gpu: Tree): Fabric {
   const fabric = childOf(gpu, "fabric");
+  const cluster = wordOf(leafAt(fabric, "clusterUuid")) ?? "";
+  const domain = `${cluster}.${wordOf(leafAt(fabric, "cliqueId"))}`;
   return {
+    // NCCL takes a UUID of zeros for no domain (src/mnnvl.cc).
+    ...(/[^0-]/.test(cluster) && /^[\da-f-]{36}\.\d{1,10}$/.test(domain) && { domain }),
     state: wordOf(leafAt(fabric, "state")),
     status: wordOf(leafAt(fabric, "status")),
     summary: wordOf(leafAt(fabric, "health", "summary")),

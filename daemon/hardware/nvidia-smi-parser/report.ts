@@ -96,6 +96,8 @@ export interface RetiredPages {
 
 /** The state of the NVLink fabric of an NVSwitch machine. On other machines all values are null. */
 export interface Fabric {
+  /** Cluster UUID and clique id, if NVLink leads to other machines. */
+  readonly domain?: string;
   readonly state: string | null;
   readonly status: string | null;
   /** `Healthy`, `Unhealthy` or `Limited Capacity`. */

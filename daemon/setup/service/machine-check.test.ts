@@ -12,6 +12,7 @@ const good: MachineFacts = {
   driverProblems: [],
   hasContainerEngine: true,
   hasUnattendedUpgrades: false,
+  hasContainerToolkit: true,
 };
 
 it("finds nothing on a good machine, nor a missing driver on one without GPUs", () => {
@@ -27,6 +28,7 @@ it.each<[string, Partial<MachineFacts>, Finding["grade"], RegExp]>([
   ["a clock that nobody keeps", { isClockKept: false }, "warning", /clock.*set-ntp/],
   ["an old kernel", { kernel: "4.9.0-8" }, "warning", /4\.9\.0-8 is older than 4\.18.*upgrade/],
   ["GPUs without a driver", { driverProblems: ["no driver; get it"] }, "warning", /no driver, so.*: get it/],
+  ["no container toolkit", { hasContainerToolkit: false }, "warning", /install nvidia-container-toolkit/],
   ["unattended upgrades", { hasUnattendedUpgrades: true }, "warning", /driver.*dpkg-reconfigure/],
   ["no control groups", { controlGroups: "none" }, "warning", /mount -t cgroup2/],
   ["no container engine", { hasContainerEngine: false }, "note", /docker\.io/],

@@ -17,6 +17,7 @@ export interface MachineFacts {
   /** What nvidia-smi says is wrong, each with the next step after a semicolon. */
   readonly driverProblems: readonly string[];
   readonly hasContainerEngine: boolean;
+  readonly hasContainerToolkit: boolean;
   /** Whether apt installs updates by itself. */
   readonly hasUnattendedUpgrades: boolean;
 }
@@ -97,7 +98,14 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
       grade: "note",
       what: "there is no container engine",
       why: "jobs in containers go to other nodes",
-      cure: "apt-get install docker.io",
+      cure: `apt-get install docker.io${hasNvidiaGpu ? ", and NVIDIA's nvidia-container-toolkit" : ""}`,
+    });
+  else if (hasNvidiaGpu && !facts.hasContainerToolkit)
+    findings.push({
+      grade: "warning",
+      what: "NVIDIA's container toolkit was not found",
+      why: "jobs in containers get no GPUs without it",
+      cure: "install nvidia-container-toolkit, then restart Docker",
     });
   return findings;
 }

@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { SetupError } from "../data-folder.ts";
+import { DataFolder, SetupError } from "../data-folder.ts";
+import { allowFuseMounts } from "./apparmor.ts";
 import { END_OF_LOG_LINES, type Service, type ServiceSettings, type ServiceState } from "./service.ts";
 import { NEEDRESTART_EXCEPTION, SLICE_DROP_IN, systemdUnit } from "./systemd-unit.ts";
 import { removeIfEmpty } from "../../../runtime/remove-if-empty.ts";
@@ -48,6 +49,7 @@ export class Systemd implements Service {
     }
     if (changed.length > 0) await systemctl("daemon-reload");
     await systemctl("--quiet", "enable", UNIT);
+    await reloadProfile(allowFuseMounts(join(new DataFolder(this.#settings.data).scratch, "volumes")));
   }
 
   async start(): Promise<void> {
@@ -77,11 +79,17 @@ export class Systemd implements Service {
     if (!existsSync(UNIT_FILE)) return;
     await systemctl("--quiet", "disable", UNIT);
     rmSync(UNIT_FILE);
+    await reloadProfile(allowFuseMounts(null));
     for (const path of Object.keys(OTHER_FILES)) rmSync(path, { force: true });
     for (const folder of OTHER_FOLDERS) removeIfEmpty(folder);
     await systemctl("daemon-reload");
     rmSync(RUNTIME_FOLDER, { recursive: true, force: true });
   }
+}
+
+/** It fails where AppArmor is switched off, and is not needed there. */
+async function reloadProfile(profile: string | null): Promise<void> {
+  if (profile !== null) await run("apparmor_parser", "--replace", profile).catch(() => undefined);
 }
 
 function systemctl(...words: readonly string[]): Promise<string> {

@@ -83,6 +83,7 @@ it("all nodes use the first one's working directory, which a checkpoint restores
     there() { "$GPUMESH_BIN/gpumesh-rsh" "$(tail -n 1 "$GPUMESH_HOSTFILE" | cut -d ' ' -f 1)" "cd $(pwd -P) && $1" </dev/null; }
     if [ -e saved ]; then there 'cat saved >result'; exit; fi
     there '! test -e tool'
+    ln -s /bin/true absolute; there ./absolute; rm absolute
     echo 'echo 1' >tool; there 'sh tool >seen'
     echo 'echo 2' >tool; there 'sh tool >>seen'
     echo 'echo 3' >>tool; chmod +x tool; there './tool >>seen'

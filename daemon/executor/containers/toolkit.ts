@@ -1,0 +1,15 @@
+import { findProgram } from "../processes/system-programs.ts";
+
+export const TOOLKIT_CURE = "install nvidia-container-toolkit, then restart Docker";
+
+/**
+ * Docker has a GPU driver only if it finds one of these hooks (moby, daemon/devices_nvidia_linux.go). An engine from a
+ * snap has its own, and lists NVIDIA's runtime in its `info`.
+ */
+export function hasContainerToolkit(info: unknown = {}): boolean {
+  const { Runtimes: runtimes = {} } = info as { readonly Runtimes?: object };
+  return (
+    "nvidia" in runtimes ||
+    ["nvidia-container-runtime-hook", "nvidia-cdi-hook"].some((hook) => findProgram(hook) !== null)
+  );
+}

@@ -1,0 +1,12 @@
+import { expect, it } from "vitest";
+import { lastErrorIn } from "./rclone-log.ts";
+
+it.each([
+  [`Failed to create file system for "volume:a": didn't find backend called "smb"`, "cifs-utils"],
+  [
+    "mount helper error: fusermount3: mount failed: Permission denied\n2026/01/01 00:00:00 Fatal error: exit status 1",
+    "AppArmor",
+  ],
+])("names the cause of: %s", (line, cause) => {
+  expect(lastErrorIn(`2026/01/01 00:00:00 ${line}`)).toContain(cause);
+});
