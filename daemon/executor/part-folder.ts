@@ -111,6 +111,10 @@ export class PartFolder {
     return join(this.path, "account");
   }
 
+  get hostsFile(): string {
+    return join(this.path, "hosts");
+  }
+
   command(name: string): CommandFolder {
     return new CommandFolder(join(this.path, "commands", name), name);
   }

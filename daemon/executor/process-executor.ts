@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { lchown, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -115,6 +115,10 @@ export class ProcessExecutor implements Executor {
     const { id, dir, token } = part;
     const deadlineFile = folder.record()?.deadlineFile ?? join(this.#deadlineFolder, id);
     folder.create({ id, dir, token, deadlineFile, setup });
+    if (setup.hosts !== undefined) {
+      writeFileSync(folder.hostsFile, setup.hosts);
+      chmodSync(folder.hostsFile, 0o644);
+    }
     if (as.kind === "user" && setup.home !== undefined)
       await prepareAccount(folder.accountFolder, { ...as.user, home: setup.home });
     if (setup.view !== undefined && setup.container === undefined) await linkView(setup.view);
@@ -322,6 +326,7 @@ export class ProcessExecutor implements Executor {
         readable: [...accountMounts(this.#folder(part).accountFolder), ...(record.setup.readable ?? [])],
         deniedDevices: record.setup.deniedDevices,
         view: record.setup.view,
+        hostsFile: record.setup.hosts && this.#folder(part).hostsFile,
         grafts: record.setup.grafts && { mounts: record.setup.grafts, scratch: folder.path },
       };
       const { settings, script } = renderLaunch(part, command, places, this.#tools);

@@ -19,6 +19,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["sharedWorkingDirectory", spec.sharedWorkingDirectory, "a shared working directory"],
   ] as const;
   const ofFormat4 = [
+    ["launcher", spec.toolkit.kind === "everyNode" ? spec.toolkit.framework : undefined, "a launcher"],
     ["nodeTimeout", spec.nodeTimeout, "a node timeout"],
     ["checkpointExclude", spec.checkpointExclude, "patterns to leave out"],
     ["resumeFrom", spec.resumes?.hasNewCode, "a resume with new code"],

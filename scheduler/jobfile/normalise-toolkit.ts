@@ -1,3 +1,4 @@
+import { defined } from "../model/defined.ts";
 import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type PyTorchBackend } from "../model/job/toolkit.ts";
 import type {
   NormalisedCaffe,
@@ -70,8 +71,8 @@ export function expectsGpuNumbers(file: NativeProperties): boolean {
 
 function launcher(launch: LaunchProperties): NormalisedLaunch {
   if (launch.everyNode !== undefined) {
-    const { commandLine, processesPerNode } = launch.everyNode;
-    return { everyNode: { commandLine, ...(processesPerNode === undefined ? {} : { processesPerNode }) } };
+    const { commandLine, processesPerNode, framework } = launch.everyNode;
+    return { everyNode: defined({ commandLine, processesPerNode, framework }) };
   }
   const kind = FRAMEWORK_LAUNCHERS.find((name) => launch[name] !== undefined);
   const block = kind === undefined ? undefined : launch[kind];

@@ -55,7 +55,7 @@ export function normalise(file: NativeProperties): NormalisedJob {
     schedulingPriority: file.priority === undefined ? (file.schedulingPriority ?? "normal") : undefined,
     nodeCount,
     ...shapeOf(file),
-    gpuIds: gpuIdsOf(file) === "index" ? ("index" as const) : undefined,
+    gpuIds: gpuIdsOf(file),
     spread: file.spread || undefined,
     ...normaliseToolkit(file, nodeCount),
     environmentVariables: environmentOf(file.environmentVariables),
@@ -92,7 +92,7 @@ function withoutToolkit(file: NativeProperties): Omit<NativeProperties, "launch"
 /** A MIG device has no number. */
 function gpuIdsOf(file: NativeProperties): NativeProperties["gpuIds"] {
   const isMig = file.gpu !== undefined && parseGpus(file.gpu).mig !== undefined;
-  return file.gpuIds ?? (!isMig && expectsGpuNumbers(file) ? "index" : "uuid");
+  return file.gpuIds ?? (!isMig && expectsGpuNumbers(file) ? "index" : undefined);
 }
 
 /** The last segment of an Azure resource id, or the plain name. */

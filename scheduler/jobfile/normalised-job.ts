@@ -1,6 +1,6 @@
 import type { Defined } from "../model/defined.ts";
 import type { InputDirectory, JobData, NamedValue, OutputDirectory, PRIORITIES } from "../model/job/job.ts";
-import type { FRAMEWORK_LAUNCHERS, PyTorchBackend } from "../model/job/toolkit.ts";
+import type { ClusterFramework, FRAMEWORK_LAUNCHERS, PyTorchBackend } from "../model/job/toolkit.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 import type { NormalisedContainer, NormalisedSecret } from "./secrets.ts";
 import type { NormalisedVolume } from "./volumes/volumes.ts";
@@ -38,7 +38,7 @@ interface Normalised {
   readonly slotsPerNode?: number;
   /** The kind of GPUs, without their number. */
   readonly gpu?: string;
-  readonly gpuIds?: "index";
+  readonly gpuIds?: "index" | "uuid";
   readonly spread?: true;
   /** The changes of each alternative, as a merge patch. */
   readonly alternatives?: readonly Readonly<Record<string, unknown>>[];
@@ -79,7 +79,13 @@ export type NormalisedLaunch = {
     readonly interpreter: string;
     readonly processesPerNode?: number;
   };
-} & { readonly everyNode?: { readonly commandLine: string; readonly processesPerNode?: number } };
+} & {
+  readonly everyNode?: {
+    readonly commandLine: string;
+    readonly framework?: ClusterFramework;
+    readonly processesPerNode?: number;
+  };
+};
 
 export interface NormalisedScript {
   readonly pythonScriptFilePath: string;

@@ -113,6 +113,10 @@ export const poolFile = record({
   epilog: hook
     .describe("Runs on each node of a job after the job. If it fails, the node becomes unhealthy.")
     .optional(),
+  gpuIds: z
+    .enum(["uuid", "index"], "uuid or index")
+    .describe("How CUDA_VISIBLE_DEVICES names the GPUs of jobs that do not say. Default: uuid.")
+    .optional(),
   constrainGpus: z
     .boolean("true or false")
     .describe("Keep jobs outside containers from opening GPUs that they were not given. Default: true.")
@@ -182,6 +186,7 @@ function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {
     devices: file.devices,
     prolog: given(file.prolog, toPoolCommand),
     epilog: given(file.epilog, toPoolCommand),
+    gpuIds: file.gpuIds === "index" ? file.gpuIds : undefined,
     constrainGpus: file.constrainGpus === false ? (false as const) : undefined,
   });
 }

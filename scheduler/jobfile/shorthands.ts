@@ -1,6 +1,7 @@
 import type { Fault } from "../model/fault.ts";
+import type { CommandLauncher } from "../model/job/toolkit.ts";
 import { shellWord } from "../model/text/shell-word.ts";
-import { launchOf } from "./command/launch-of.ts";
+import { launchOf, launchWith } from "./command/launch-of.ts";
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "./command/node-range.ts";
 import { isObject, patched, type Entries } from "./merge-patch.ts";
 import { shorthandShape } from "./schema/job-file-schema.ts";
@@ -24,9 +25,13 @@ export function expandShorthands(document: unknown): LongForm {
   file.replace("time", (time) => ({ "constraints.maxWallClockTime": time }));
   file.replace("image", (image) => ({ "containerSettings.imageSourceRegistry.image": image }));
   file.replace("entrypoint", (entrypoint) => ({ "containerSettings.entrypoint": entrypoint }));
+  const launcher = shorthandShape.launcher.safeParse(document["launcher"]).data;
+  file.replace("launcher", () => ({}));
+  if (launcher !== undefined && !("command" in document))
+    file.faults.push({ path: "launcher", found: "no command", allowed: "launcher beside command" });
   // The rule that a job has one toolkit reports a command beside another one.
   if (![...TOOLKIT_NAMES, "launch"].some((name) => name in document))
-    file.replace("command", (command) => expandCommand(commandLine(command), file));
+    file.replace("command", (command) => expandCommand(commandLine(command), launcher, file));
   return file;
 }
 
@@ -77,12 +82,16 @@ function commandLine(command: unknown): string {
 }
 
 /** The toolkit block, and the number of nodes if only the launcher's options name it. */
-function expandCommand(line: string, { document, faults }: Expansion): Entries | null {
+function expandCommand(
+  line: string,
+  launcher: CommandLauncher | undefined,
+  { document, faults }: Expansion,
+): Entries | null {
   const refuse = (found: string, allowed: string): null => {
     faults.push({ path: "command", found, allowed });
     return null;
   };
-  const launch = launchOf(line);
+  const launch = launcher === undefined ? launchOf(line) : launchWith(launcher, line, document);
   if ("refused" in launch) return refuse(launch.refused, launch.cure);
   const { block, nodes, gpus = 0 } = launch;
   const { gpusPerNode, nodeCount, minNodeCount } = document;

@@ -42,6 +42,8 @@ function specOf(job: NormalisedJob): JobSpec {
     shape: shapeOf(job),
     gpu: given(job.gpu, parseGpus)?.kind,
     spot: job.spot === "prefer" ? undefined : job.spot,
+    gpuIds: job.gpuIds === "index" ? job.gpuIds : undefined,
+    gpuUuids: job.gpuIds === "uuid" || undefined,
     nodeLabels: labelsOf(job),
     // A job with whole nodes shares them with no other job.
     spread: job.wholeNodes ? undefined : job.spread,

@@ -39,8 +39,8 @@ function launcherOf(launch: NormalisedLaunch): Toolkit {
     return { kind, script: { interpreter, path, arguments: words }, processesPerNode };
   }
   if (launch.everyNode === undefined) throw new Error("A normalised launch block has one launcher");
-  const { commandLine, processesPerNode = null } = launch.everyNode;
-  return { kind: "everyNode", commandLine, processesPerNode };
+  const { processesPerNode = null, ...line } = launch.everyNode;
+  return { kind: "everyNode", ...line, processesPerNode };
 }
 
 function scriptWithProcesses(

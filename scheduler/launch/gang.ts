@@ -1,5 +1,7 @@
 import { parseAddress } from "../model/text/address.ts";
 import type { Attempt, Part } from "../model/job/job.ts";
+import type { LaunchInput } from "./launch-input.ts";
+import { isLoopback } from "./networks.ts";
 
 /** The part at an index. An index that the gang does not have is a defect of the caller. */
 export function partAt(attempt: Attempt, index: number): Part {
@@ -38,4 +40,16 @@ function isIpAddress(host: string): boolean {
 /** `host:port`, with an IPv6 address in brackets. */
 export function hostAndPort(host: string, port: number): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** Whether the nodes are on one machine, as in a development mesh. Programs that listen on all addresses then share its ports. */
+export function isOnLoopback({ parts }: Attempt): boolean {
+  return parts.some(({ network }) => network !== null && isLoopback(network.cidr));
+}
+
+/** The first of 32 ports that only this attempt uses; null if it has whole machines, and with them the usual ports. */
+export function privatePorts({ spec, attempt }: LaunchInput): number | null {
+  const hasMachines =
+    spec.shape.kind === "wholeNode" && !(isOnLoopback(attempt) && (attempt.format ?? 0) >= 4);
+  return hasMachines ? null : 10_000 + (attempt.launch.rendezvousPort % 600) * 32;
 }

@@ -1,5 +1,7 @@
 import { describeGpuPart, gpuPartOf } from "../model/job/gpu-part.ts";
 import type { JobSpec, NodeShape, Part } from "../model/job/job.ts";
+import { partAt } from "./gang.ts";
+import type { LaunchInput } from "./launch-input.ts";
 
 /**
  * Shows the part's GPUs to its processes, and no others. An empty list hides all GPUs, and `void` hides them from
@@ -24,6 +26,31 @@ export function visibleDevices(
   // A container has only the job's GPUs, and CUDA numbers just these.
   return (container === undefined ? gpuIndexes : gpuIndexes?.map(placeAmong)) ?? gpus;
 }
+
+/**
+ * Words in front of a command that replace the UUIDs by numbers if its Python has vLLM (vllm-project/vllm#13815) or
+ * SGLang, which crash on UUIDs. Only the command can tell: the packages may come from an image or a setup.
+ */
+export function gpuNumberWords({ spec, attempt, partIndex, gpus }: LaunchInput): readonly string[] {
+  const part = partAt(attempt, partIndex);
+  if (gpus?.indexes === undefined || part.gpus.length === 0 || part.gpuIndexes !== undefined) return [];
+  const numbers = visibleDevices({ ...part, gpuIndexes: gpus.indexes }, spec).join(",");
+  return ["/bin/sh", "-c", GPU_NUMBER_SCRIPT, "sh", part.gpus.join(","), numbers];
+}
+
+const GPU_NUMBER_SCRIPT = `wants_numbers() (
+  python=$(command -v python3 || command -v python)
+  [ "$python" != /usr/bin/python3 ] || python=/usr/local/bin/python3
+  for prefix in "\${python%/bin/*}" .venv "$HOME/.local"; do
+    for found in "$prefix"/lib/python3*/*-packages/vllm-*-info "$prefix"/lib/python3*/*-packages/sglang-*-info; do
+      [ ! -e "$found" ] || exit 0
+    done
+  done
+  exit 1
+)
+if [ "$CUDA_VISIBLE_DEVICES" = "$1" ] && wants_numbers; then CUDA_VISIBLE_DEVICES=$2; fi
+shift 2
+exec "$@"`;
 
 function placeAmong(index: number, _: number, all: readonly number[]): number {
   return all.filter((other) => other < index).length;

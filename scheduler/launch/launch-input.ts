@@ -9,6 +9,8 @@ export interface LaunchInput {
   /** Counts from 0, which is the head. */
   readonly partIndex: number;
   readonly paths: NodePaths;
+  /** Only the node knows these: how many GPUs it has, and CUDA's numbers of the part's, unless they must go by UUID. */
+  readonly gpus?: { readonly count: number; readonly indexes: readonly number[] | undefined };
 }
 
 /** All paths are absolute. */

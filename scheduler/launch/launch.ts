@@ -1,14 +1,18 @@
 import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job/ranks.ts";
+import { usesFramework } from "../model/job/toolkit.ts";
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
+import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
 import { layoutOf } from "./layout.ts";
 import { onItsNetwork, partAt } from "./gang.ts";
 import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
+import { emptyGraphFile } from "./nccl.ts";
 import { launcherTask } from "./node-launchers.ts";
 import { programLine } from "./program-line.ts";
 import { activationWords, environmentCheck } from "./python.ts";
+import { rayHelper } from "./ray.ts";
 import { planResumption } from "./resume.ts";
 import { setupTask } from "./setup.ts";
 import { quoteWord, userLine } from "./shell.ts";
@@ -50,10 +54,12 @@ export function launchPart(given: LaunchInput): LaunchResult {
     check: checks.length === 0 ? null : checks.join("\n"),
     ports: portsOf(input),
     environment: node.environment,
-    activation: [...activationWords(input.spec), ...exclusionWords(input.spec)],
+    activation: [...activationWords(input.spec), ...exclusionWords(input.spec), ...gpuNumberWords(input)],
     directories: [...own, ...shared, node.logDirectory, ...node.outputs, ...checkpoints],
     files: [
       ...hostFiles(input),
+      ...emptyGraphFile(input),
+      ...(usesFramework(toolkit, "ray") ? [rayHelper(input)] : []),
       { path: layout.stopFile, content: "", mode: 0o644 },
       ...(isUnderMpirun(input.spec) ? [rankMark(input)] : []),
     ],
@@ -110,6 +116,8 @@ function tasksOf(input: LaunchInput, node: NodeEnvironment, line: string): reado
 function portsOf(input: LaunchInput): readonly number[] {
   const { spec, attempt, partIndex } = input;
   const rendezvous = partIndex === 0 ? [attempt.launch.rendezvousPort] : [];
+  if (usesFramework(spec.toolkit, "tensorflow"))
+    return [...rendezvous, ...tensorFlowPorts(input, { serverCount: 0 })];
   return spec.toolkit.kind === "tensorFlow"
     ? [...rendezvous, ...tensorFlowPorts(input, spec.toolkit)]
     : rendezvous;

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { ncclFiles } from "./nccl.ts";
+import { ncclEnvironment, ncclFiles } from "./nccl.ts";
 
 it("lets the ranks meet and communicate on the network that was found", () => {
   const toolkit = { kind: "customMpi", commandLine: "./a.out", processCount: 2 } as const;
@@ -87,4 +87,15 @@ it("gives a container all of nccl.conf, with the files that it names", () => {
   const found = environmentOnRoce({ container: { image: "train" } }, conf);
   expect(found).toMatchObject(conf);
   expect(ncclFiles(found)).toEqual(["/opt/topo.xml", "/opt/graph.xml"]);
+});
+
+it.each([
+  [4, {}, undefined],
+  [4, { container: { image: "a" } }, "/graph.xml"],
+  [2, {}, "/g/n1/7-3/nccl-graphs.xml"],
+  [2, { container: { image: "a" } }, undefined],
+])("a part with %i of 4 GPUs and %j gets the graph file %s", (gpusOnEach, spec, file) => {
+  const input = launchInput({ toolkit: { kind: "customToolkit", commandLine: ":" }, gpusOnEach, spec });
+  const paths = { ...input.paths, ncclConf: new Map([["NCCL_GRAPH_FILE", "/graph.xml"]]) };
+  expect(ncclEnvironment({ ...input, paths, gpus: { count: 4, indexes: [] } })["NCCL_GRAPH_FILE"]).toBe(file);
 });

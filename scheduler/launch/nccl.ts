@@ -1,24 +1,39 @@
 import type { Part } from "../model/job/job.ts";
 import { partAt } from "./gang.ts";
-import type { LaunchInput, NodePaths } from "./launch-input.ts";
+import type { LaunchFile, LaunchInput, NodePaths } from "./launch-input.ts";
 import type { GangInterface } from "../model/node/network-survey.ts";
 
 /**
  * The settings for NCCL and its relatives. The operator's nccl.conf overrides those that gpumesh has found. NCCL reads
  * the rest of that file itself, after the user's own (src/misc/param.cc), but cannot see it in a container.
  */
-export function ncclEnvironment({
-  spec,
-  attempt,
-  partIndex,
-  paths,
-}: LaunchInput): Readonly<Record<string, string>> {
+export function ncclEnvironment(input: LaunchInput): Readonly<Record<string, string>> {
+  const { spec, attempt, partIndex, paths } = input;
   const { ncclConf = new Map<string, string>() } = paths;
   const found = new Map(Object.entries(foundSettings(partAt(attempt, partIndex), paths)));
   // The operator's interface may have no address of that family.
   if (ncclConf.has("NCCL_SOCKET_IFNAME")) found.delete("NCCL_SOCKET_FAMILY");
   const configured = [...ncclConf].filter(([name]) => spec.container !== undefined || found.has(name));
-  return Object.fromEntries([...found, ...configured]);
+  const { NCCL_GRAPH_FILE: _, ...others } = Object.fromEntries([...found, ...configured]);
+  const [empty] = emptyGraphFile(input);
+  if (empty === undefined) return Object.fromEntries([...found, ...configured]);
+  return { ...others, ...(spec.container === undefined && { NCCL_GRAPH_FILE: empty.path }) };
+}
+
+/**
+ * A part with only some of the GPUs fails on the node's graph file, and an empty name is an error too. A file without
+ * graphs lets NCCL search (`ncclTopoCompute` in src/graph/search.cc).
+ */
+export function emptyGraphFile({ attempt, partIndex, paths, gpus }: LaunchInput): readonly LaunchFile[] {
+  const hasAll = partAt(attempt, partIndex).gpus.length >= (gpus?.count ?? 0);
+  if (hasAll || !paths.ncclConf?.has("NCCL_GRAPH_FILE")) return [];
+  return [
+    {
+      path: `${paths.attemptDir}/nccl-graphs.xml`,
+      content: '<graphs version="1">\n</graphs>\n',
+      mode: 0o644,
+    },
+  ];
 }
 
 /** The files of the node that NCCL reads with this environment. */

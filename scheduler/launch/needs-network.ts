@@ -1,5 +1,5 @@
 import type { Attempt, JobSpec } from "../model/job/job.ts";
-import { isLoopback } from "./networks.ts";
+import { isOnLoopback } from "./gang.ts";
 
 /** A job that sets one of these variables has chosen its network. */
 const CHOICES: ReadonlySet<string> = new Set([
@@ -13,9 +13,8 @@ const CHOICES: ReadonlySet<string> = new Set([
  * The choices that a job of several machines leaves to gpumesh: the subnet with the RDMA ports, or only the ports if it
  * names a network itself.
  */
-export function networkNeed({ environment }: JobSpec, { parts }: Attempt): "all" | "rdma" | "none" {
-  const isHere = parts.some(({ network }) => network !== null && isLoopback(network.cidr));
-  if (parts.length < 2 || isHere) return "none";
+export function networkNeed({ environment }: JobSpec, attempt: Attempt): "all" | "rdma" | "none" {
+  if (attempt.parts.length < 2 || isOnLoopback(attempt)) return "none";
   if (!environment.some(({ name }) => CHOICES.has(name))) return "all";
   return environment.some(({ name }) => name === "NCCL_IB_HCA") ? "none" : "rdma";
 }
@@ -25,5 +24,5 @@ export function networkNeed({ environment }: JobSpec, { parts }: Attempt): "all"
  * network.
  */
 export function mustTalk({ toolkit }: JobSpec): boolean {
-  return toolkit.kind !== "everyNode";
+  return toolkit.kind !== "everyNode" || toolkit.framework !== undefined;
 }

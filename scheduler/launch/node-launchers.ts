@@ -1,10 +1,11 @@
-import type { NodeLauncher, PythonScript } from "../model/job/toolkit.ts";
+import { usesFramework, type NodeLauncher, type PythonScript } from "../model/job/toolkit.ts";
 import { accelerateCall } from "./accelerate.ts";
 import { deepspeedCall, deepspeedEnvironment } from "./deepspeed.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
-import { rayResources } from "./ray.ts";
+import { rayEnvironment, rayLine } from "./ray.ts";
 import { quoteWord, withArguments } from "./shell.ts";
+import { mirroredEnvironment } from "./tensorflow.ts";
 import { threadSettings } from "./threads.ts";
 import { PAUSE_MS_MAX } from "../model/job/pause.ts";
 
@@ -37,18 +38,42 @@ export function launcherTask(
     index: partIndex,
     label: `node ${partIndex}`,
     // The driver of a Ray job runs on the first node; the others only serve it.
-    ...(launcher.kind === "ray" && partIndex > 0 ? { serves: true } : {}),
+    ...(usesFramework(launcher, "ray") && partIndex > 0 ? { serves: true } : {}),
     argv: ["/bin/sh", "-c", line],
     environment: {
       // torchrun and Accelerate limit the threads themselves.
       ...(Object.keys(deepspeed).length > 0 && threadSettings(input, place.processes)),
-      ...(place.nodes > 1 && (launcher.kind === "ray" ? RAY_TIMEOUTS : TORCHRUN_TIMEOUTS)),
+      ...(place.nodes > 1 && TORCHRUN_TIMEOUTS),
+      ...frameworkSettings(input, launcher),
       ...environment,
       ...placeEnvironment(place),
       ...deepspeed,
     },
     stdoutName: `stdout${suffix}.txt`,
     stderrName: `stderr${suffix}.txt`,
+  };
+}
+
+/** The job's own variables replace these. */
+function frameworkSettings(input: LaunchInput, launcher: NodeLauncher): Readonly<Record<string, string>> {
+  const { parts, format = 0 } = input.attempt;
+  if (usesFramework(launcher, "ray")) return rayEnvironment(input);
+  if (launcher.kind !== "everyNode" || format < 4) return {};
+  if (launcher.framework === "jax") return jaxDetection(input);
+  return parts.length > 1 || launcher.framework === "tensorflow" ? mirroredEnvironment(input) : {};
+}
+
+/**
+ * Without arguments, `jax.distributed.initialize` finds its rank only in the variables of a scheduler that it knows.
+ * These are the fewest (jax/_src/clusters/ompi_cluster.py, JAX 0.10). It would then take only one GPU.
+ */
+function jaxDetection({ attempt, partIndex }: LaunchInput): Readonly<Record<string, string>> {
+  return {
+    OMPI_MCA_orte_hnp_uri: "",
+    OMPI_COMM_WORLD_SIZE: String(attempt.parts.length),
+    OMPI_COMM_WORLD_RANK: String(partIndex),
+    OMPI_COMM_WORLD_LOCAL_RANK: "0",
+    JAX_LOCAL_DEVICE_IDS: [...partAt(attempt, partIndex).gpus.keys()].join(","),
   };
 }
 
@@ -78,11 +103,6 @@ const TORCHRUN_DEFAULTS = { PET_REDIRECTS: "9:0", PET_TEE: "9:0" };
 const PAUSE_SECONDS_MAX = PAUSE_MS_MAX / 1_000;
 /** Without it, the c10d rendezvous ends a training after 60 s without an answer (c10d_rendezvous_backend.py). */
 export const TORCHRUN_TIMEOUTS = { PET_RDZV_CONF: `read_timeout=${PAUSE_SECONDS_MAX}` };
-/** Ray checks each node every 3 s, and by default gives up after five checks or 60 s (src/ray/common/ray_config_def.h). */
-const RAY_TIMEOUTS = {
-  RAY_health_check_failure_threshold: String(PAUSE_SECONDS_MAX / 3),
-  RAY_gcs_rpc_server_reconnect_timeout_s: String(PAUSE_SECONDS_MAX),
-};
 
 /** torchrun reads its settings from `PET_*`, and jax.distributed the coordinator's address from `JAX_*`. */
 function placeEnvironment(place: LauncherNode): Readonly<Record<string, string>> {
@@ -114,7 +134,6 @@ export function launcherLine(
   launcher: Extract<NodeLauncher, { readonly script: PythonScript }>,
   { interpreter, path }: { readonly interpreter: string; readonly path: string },
 ): string {
-  const { node, headHost, port } = placeOf(input, launcher);
   const program = withArguments(path, launcher.script.arguments);
   switch (launcher.kind) {
     case "torchrun":
@@ -125,12 +144,7 @@ export function launcherLine(
       return `exec ${deepspeedCall(interpreter)} ${program}`;
     case "jax":
       return `exec ${interpreter} ${program}`;
-    case "ray": {
-      const address = quoteWord(hostAndPort(headHost, port));
-      const start = `ray start --disable-usage-stats ${rayResources(partAt(input.attempt, node), input.spec)}`;
-      return node === 0
-        ? `${start} --head --node-ip-address ${headHost} --port ${port} && RAY_ADDRESS=${address} exec ${interpreter} ${program}`
-        : `until ${start} --address ${address} --block; do sleep 1; done`;
-    }
+    case "ray":
+      return rayLine(input, interpreter, `/bin/sh -c ${quoteWord(`exec ${interpreter} ${program}`)}`);
   }
 }

@@ -1,8 +1,9 @@
-import type { ConfigFile, PythonScript } from "../model/job/toolkit.ts";
+import { usesFramework, type ConfigFile, type PythonScript } from "../model/job/toolkit.ts";
 import type { Expander } from "../model/text/expand.ts";
 import { horovodCheck } from "./horovod.ts";
 import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { launcherLine } from "./node-launchers.ts";
+import { rayLine } from "./ray.ts";
 import { quoteWord, userLine, withArguments } from "./shell.ts";
 import { mapLine } from "./map.ts";
 
@@ -26,6 +27,10 @@ export function programLine(input: LaunchInput, expander: Expander): ProgramLine
     case "customToolkit":
     case "customMpi":
     case "everyNode": {
+      if (usesFramework(toolkit, "ray")) {
+        const driver = `/bin/sh -c ${quoteWord(userLine(toolkit.commandLine))}`;
+        return { kind: "line", text: rayLine(input, "python3", driver), programs: ["python3", "ray"] };
+      }
       if (items === undefined) return { kind: "line", text: userLine(toolkit.commandLine), programs: [] };
       const prefix = expander.path(items.prefix, "the folder of the items");
       if (prefix.kind === "refused") return prefix;

@@ -95,7 +95,7 @@ function whyPartitioned(members: readonly RdmaNode[]): string | null {
   const examples = [first, other].map(
     ({ name, keys }) => `${name} has key 0x${Math.max(...keys).toString(16)}`,
   );
-  return `the nodes share no partition (${examples.join(", ")}); on Azure, put them in one scale set`;
+  return `the nodes share no partition (${examples.join(", ")}); on Azure, put them in one availability set or uniform scale set`;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { TensorFlow } from "../model/job/toolkit.ts";
 import { ranksOfPart, serversOfPart } from "../model/job/ranks.ts";
-import { hostAndPort, hostOf, partAt } from "./gang.ts";
+import { hostAndPort, hostOf, isOnLoopback, partAt, privatePorts } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
 import { withArguments } from "./shell.ts";
 
@@ -34,14 +34,19 @@ const PORT_FIRST = 2_222;
  * the workers, also from the first node on. Ports count upward on each host. Jobs that share a node would both use
  * Batch AI's ports, so each attempt then has its own block of ports.
  */
-export function tensorFlowCluster({ spec, attempt }: LaunchInput, toolkit: TensorFlow): TensorFlowCluster {
-  const { rendezvousPort } = attempt.launch;
-  const first = spec.shape.kind === "wholeNode" ? PORT_FIRST : 10_000 + (rendezvousPort % 600) * 32;
+export function tensorFlowCluster(
+  input: LaunchInput,
+  toolkit: Pick<TensorFlow, "serverCount">,
+): TensorFlowCluster {
+  const { spec, attempt } = input;
+  const first = privatePorts(input) ?? PORT_FIRST;
+  const isOneMachine = isOnLoopback(attempt) && (attempt.format ?? 0) >= 4;
   const taken = new Map<string, number>();
   const listenOn = (part: number): Member => {
     const host = hostOf(partAt(attempt, part));
-    const port = first + (taken.get(host) ?? 0);
-    taken.set(host, port + 1 - first);
+    const machine = isOneMachine ? "" : host;
+    const port = first + (taken.get(machine) ?? 0);
+    taken.set(machine, port + 1 - first);
     return { part, address: hostAndPort(host, port), port };
   };
   const parts = attempt.parts.map((_, index) => index);
@@ -67,8 +72,19 @@ export function tensorFlowEnvironment(input: LaunchInput): Readonly<Record<strin
   };
 }
 
+/** For a command on each node: one worker there. Without this, MultiWorkerMirroredStrategy silently trains alone. */
+export function mirroredEnvironment(input: LaunchInput): Readonly<Record<string, string>> {
+  const worker = addressesOf(tensorFlowCluster(input, { serverCount: 0 }).workers);
+  return {
+    TF_CONFIG: JSON.stringify({ cluster: { worker }, task: { type: "worker", index: input.partIndex } }),
+  };
+}
+
 /** The ports on which this part's servers and workers listen. */
-export function tensorFlowPorts(input: LaunchInput, toolkit: TensorFlow): readonly number[] {
+export function tensorFlowPorts(
+  input: LaunchInput,
+  toolkit: Pick<TensorFlow, "serverCount">,
+): readonly number[] {
   const { servers, workers } = tensorFlowCluster(input, toolkit);
   return [...servers, ...workers].filter(({ part }) => part === input.partIndex).map(({ port }) => port);
 }

@@ -1,14 +1,16 @@
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { errorMessage } from "../../../runtime/errors.ts";
 import {
   everyNode as onEveryNode,
   launchOf,
+  launchWith,
   type LaunchOfLine,
 } from "../../../scheduler/jobfile/command/launch-of.ts";
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
 import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
+import { COMMAND_LAUNCHERS, type CommandLauncher } from "../../../scheduler/model/job/toolkit.ts";
 import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
@@ -54,6 +56,7 @@ import { wholeNumber } from "../whole-number.ts";
 
 export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
   readonly nodes?: string;
+  readonly launcher?: CommandLauncher;
   readonly mpi?: true;
   readonly processes?: string;
   readonly everyNode?: true;
@@ -75,8 +78,16 @@ export function addRunCommand(program: Command, bind: Bind): void {
       "--nodes <number>",
       "number of nodes, which start together, or the fewest and the most: 2:4 (default: 1)",
     )
+    .addOption(
+      new Option("--launcher <framework>", "run the command in a cluster of this framework")
+        .choices(COMMAND_LAUNCHERS)
+        .conflicts(["mpi", "everyNode"]),
+    )
     .option("--mpi", "start the command as the ranks of an MPI job: python3 -m mpi4py train.py")
-    .option("--processes <number>", "with --mpi: total number of ranks (default: one on each node)")
+    .option(
+      "--processes <number>",
+      "total number of ranks (default: one on each node with --mpi, one for each GPU with Horovod)",
+    )
     .option("--every-node", "run the command on each node, not only on the first")
     .option(
       "--node-timeout <duration>",
@@ -170,7 +181,7 @@ function noteIdleNodes(cli: Cli, job: Entries): void {
 
 /** The native job file for a command line. Throws a usage error for options that cannot be written there. */
 export function jobDocument(flags: RunFlags, words: readonly string[]): Readonly<Record<string, unknown>> {
-  if (flags.processes !== undefined && flags.mpi !== true) {
+  if (flags.processes !== undefined && flags.mpi !== true && flags.launcher !== "horovod") {
     throw new CliError("--processes is for --mpi: give both, or neither", EXIT.usage);
   }
   if (flags.everyNode === true && flags.mpi === true) {
@@ -200,14 +211,16 @@ export function jobDocument(flags: RunFlags, words: readonly string[]): Readonly
   };
 }
 
-function blockOf({ mpi, everyNode, processes }: RunFlags, commandLine: string): LaunchOfLine {
+function blockOf(flags: RunFlags, commandLine: string): LaunchOfLine {
+  const { mpi, everyNode, launcher } = flags;
+  const processCount = wholeNumber("--processes", flags.processes);
   if (everyNode === true) return { block: onEveryNode(commandLine) };
   if (mpi !== true) {
-    const launch = launchOf(commandLine);
+    const size = { ...nodeCounts(flags.nodes), ...jobProperties(flags) };
+    const launch = launcher ? launchWith(launcher, commandLine, size, processCount) : launchOf(commandLine);
     if ("refused" in launch) throw new CliError(`${launch.refused}: ${launch.cure}`, EXIT.usage);
     return launch;
   }
-  const processCount = wholeNumber("--processes", processes);
   return {
     block: { customMpiSettings: { commandLine, ...(processCount === undefined ? {} : { processCount }) } },
   };

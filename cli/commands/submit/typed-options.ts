@@ -26,6 +26,8 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["slotsPerNode", "--slots"],
   ["minNodeCount", "--nodes"],
   ["nodeCount", "--nodes"],
+  ["launcher", "--launcher"],
+  ["framework", "--launcher"],
   ["commandLine", COMMAND],
   ["launch", COMMAND],
   ["checkpoint", "--checkpoint"],

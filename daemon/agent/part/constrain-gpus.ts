@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import type { LaunchInput } from "../../../scheduler/launch/launch-input.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import { cudaIndexes, isOn, type Gpu } from "../../../scheduler/model/node/inventory.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
@@ -8,6 +9,7 @@ interface Constrained {
   readonly deniedDevices: readonly string[];
   /** With the part's GPUs numbered from 0 if others are denied: CUDA counts only those that it can open. */
   readonly attempt: Attempt;
+  readonly gpus: NonNullable<LaunchInput["gpus"]>;
 }
 
 /**
@@ -20,17 +22,27 @@ export function constrainGpus(
   gpus: readonly Gpu[],
   prefix = "/dev/nvidia",
 ): Constrained {
-  const { attempt, partIndex } = entry;
+  const { spec, attempt, partIndex } = entry;
   const part = attempt.parts[partIndex];
   const own = gpus.filter((gpu) => part?.gpus.some((device) => isOn(gpu, device)));
-  const deniedDevices = gpus
+  const others = gpus
     .filter((gpu) => !own.includes(gpu) && gpu.minorNumber !== null)
     .map(({ minorNumber }) => `${prefix}${minorNumber}`)
     .filter((path) => existsSync(path));
-  if (deniedDevices.length === 0 || !canConstrain(entry)) return { deniedDevices: [], attempt };
-  if (part?.gpuIndexes === undefined) return { deniedDevices, attempt };
-  const parts = attempt.parts.with(partIndex, { ...part, gpuIndexes: cudaIndexes(own, part.gpus) });
-  return { deniedDevices, attempt: { ...attempt, parts } };
+  const deniedDevices = others.length > 0 && canConstrain(entry) ? others : [];
+  const gpuIndexes = cudaIndexes(deniedDevices.length > 0 ? own : gpus, part?.gpus ?? []);
+  // A MIG device has no number.
+  const mayNumber = (attempt.format ?? 0) >= 4 && !spec.gpuUuids && !gpuIndexes.includes(-1);
+  const isRenumbered =
+    part?.gpuIndexes === undefined ? mayNumber && attempt.pool?.gpuIds === "index" : deniedDevices.length > 0;
+  return {
+    deniedDevices,
+    attempt:
+      part && isRenumbered
+        ? { ...attempt, parts: attempt.parts.with(partIndex, { ...part, gpuIndexes }) }
+        : attempt,
+    gpus: { count: gpus.length, indexes: mayNumber ? gpuIndexes : undefined },
+  };
 }
 
 function canConstrain({ spec, attempt }: AssignedEntry): boolean {

@@ -1,4 +1,5 @@
 import { dirname, join } from "node:path";
+import { gangHosts, mergeHosts } from "../../../scheduler/launch/gang-hosts.ts";
 import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
@@ -19,6 +20,8 @@ import {
 } from "../../../scheduler/model/job/volume.ts";
 import type { PartHandle, PartSetup } from "../../executor/executor.ts";
 import { mountFor, type FolderMount } from "../../executor/containers/folder-mount.ts";
+import { readIfThere } from "../../executor/part-folder.ts";
+import { canMount } from "../../executor/processes/own-mounts.ts";
 import { findUser, hasDaemonRights, runAs, userOfJob } from "../../executor/run-as.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
@@ -54,7 +57,7 @@ export function planPart(
   entry: AssignedEntry,
 ): PartPlan {
   const { job, spec, partIndex } = entry;
-  const { attempt, deniedDevices } = constrainGpus(entry, context.gpus?.facts().inventory.gpus ?? []);
+  const { attempt, deniedDevices, gpus } = constrainGpus(entry, context.gpus?.facts().inventory.gpus ?? []);
   const dir = join(context.jobsDir, entryKey(entry));
   const node = attempt.parts[partIndex]?.node ?? "";
   const handle = { id: entryKey(entry), dir, token: `${attempt.launch.token}.${node}` };
@@ -89,7 +92,7 @@ export function planPart(
   };
   const setups = join(dirname(dirname(shortAttemptDir)), setupsFolder(owner));
   const forbidden = whyForbidden(spec, context.runAs, user);
-  const input = { job, spec, attempt, partIndex, paths };
+  const input = { job, spec, attempt, partIndex, paths, gpus };
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot);
@@ -103,6 +106,7 @@ export function planPart(
     view,
     deniedDevices,
     grafts,
+    hosts: planHosts(entry),
     container: spec.container && {
       ...(view && { view }),
       readable,
@@ -136,6 +140,12 @@ export function planPart(
     outputs,
     hasPoolSettings: attempt.pool !== undefined,
   };
+}
+
+function planHosts({ spec, attempt }: AssignedEntry): string | undefined {
+  const hosts = gangHosts(spec, attempt);
+  const file = hosts && canMount() ? readIfThere("/etc/hosts") : undefined;
+  return hosts && file !== undefined ? mergeHosts(file, hosts) : undefined;
 }
 
 /** The job's data sets and uploaded environment. */

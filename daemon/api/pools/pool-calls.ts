@@ -24,6 +24,7 @@ export async function setPool(
   const { kind: _, ...settings } = parsed;
   if (settings.volumes !== undefined) needFormat(context, "mount volumes");
   if (settings.order !== undefined) needFormat(context, "choose the order of a queue");
+  if (settings.jobSettings?.gpuIds !== undefined) needFormat(context, "apply a pool's gpuIds", 4);
   if (settings.jobSettings !== undefined)
     needFormat(context, `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`, 3);
   const missing = missingFileServers(storeOf(context).view(), settings);

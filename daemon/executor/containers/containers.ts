@@ -101,7 +101,15 @@ export class Containers {
     const { makeContainer, startContainer } = await import("./engine.ts");
     const { cgroupBaseName: daemon, containerFolders = [] } = this.#options;
     const folders = [...containerFolders, ...setup.folders];
-    const plan = { daemon, part, setup: { ...setup, folders }, user, login };
+    const source = new PartFolder(this.#options.stateDir, part.id).hostsFile;
+    const hosts = part.setup.hosts === undefined ? [] : [{ source, target: "/etc/hosts", readOnly: false }];
+    const plan = {
+      daemon,
+      part,
+      setup: { ...setup, folders, mounts: [...hosts, ...(setup.mounts ?? [])] },
+      user,
+      login,
+    };
     // A part that is opened again after it was forgotten uses the same name for its container.
     await this.#clearing;
     const onPull = (progress: string): unknown => this.#pulls.set(part.id, progress);

@@ -116,6 +116,16 @@ export function withoutDevices(devices: readonly string[], cwd: string): readonl
   return inOwnNamespace("unchanged", steps, cwd).map(quote);
 }
 
+/** The words, quoted for a shell, that run a command with this file as /etc/hosts. */
+export function withHosts(file: string | undefined, cwd: string): readonly string[] {
+  if (!file) return [];
+  return inOwnNamespace(
+    "slave",
+    [`${needProgram("mount", "mount")} --no-mtab --bind ${quote(file)} /etc/hosts`],
+    cwd,
+  ).map(quote);
+}
+
 /** Whether a mount that a command makes in a view reaches the node and the other commands, as under systemd. */
 export function mountsPropagate(): boolean {
   const isRootShared = /^(?:\S+ ){4}\/ \S+ shared:/m.test(readFileSync("/proc/self/mountinfo", "utf8"));

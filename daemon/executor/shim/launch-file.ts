@@ -4,7 +4,14 @@ import type { FolderMount } from "../containers/folder-mount.ts";
 import type { CommandSpec, PartHandle } from "../executor.ts";
 import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
-import { withFolders, withGrafts, withoutDevices, withView, type Grafts } from "../processes/own-mounts.ts";
+import {
+  withFolders,
+  withGrafts,
+  withHosts,
+  withoutDevices,
+  withView,
+  type Grafts,
+} from "../processes/own-mounts.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { dropPrivileges, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
@@ -36,6 +43,7 @@ export interface LaunchPlaces {
   /** As in PartSetup. A container has them already. */
   readonly readable?: readonly FolderMount[];
   readonly view?: JobView | undefined;
+  readonly hostsFile?: string | undefined;
   readonly deniedDevices?: readonly string[] | undefined;
   readonly grafts?: Grafts | undefined;
 }
@@ -69,6 +77,7 @@ export function renderLaunch(
       : [
           ...withView(view, command.cwd),
           ...withoutDevices(places.deniedDevices ?? [], command.cwd),
+          ...withHosts(places.hostsFile, command.cwd),
           ...withFolders(readable, command.cwd, user !== null),
           ...withGrafts(grafts, command.cwd, user),
           ...asOwner,

@@ -1,5 +1,7 @@
 import { accelerateCall } from "../../launch/accelerate.ts";
 import { deepspeedCall } from "../../launch/deepspeed.ts";
+import { defined } from "../../model/defined.ts";
+import type { CommandLauncher } from "../../model/job/toolkit.ts";
 import { splitRunner } from "./environment-runner.ts";
 import { optionsBefore, type LauncherOption } from "./launcher-words.ts";
 
@@ -60,6 +62,20 @@ export function launchOf(line: string): LaunchOfLine | RefusedOption {
   if (name.startsWith("accelerate")) return accelerate(start, options, rest);
   if (name.startsWith("deepspeed")) return deepspeed(start, options, rest);
   return horovod(commandLine, options, rest);
+}
+
+/** How to start any command line in a framework's cluster. Horovod has a rank for each GPU that the job asks for. */
+export function launchWith(
+  launcher: CommandLauncher,
+  commandLine: string,
+  { nodeCount = 1, gpusPerNode, gpu }: Block,
+  processes?: number,
+): LaunchOfLine | RefusedOption {
+  if (launcher !== "horovod")
+    return { block: { launch: { everyNode: { commandLine, framework: launcher } } } };
+  if (commandLine.startsWith("horovodrun ")) return launchOf(commandLine);
+  const gpus = Number(gpusPerNode ?? (typeof gpu === "string" ? /:(\d+)$/.exec(gpu)?.[1] : 0));
+  return horovodRanks(commandLine, processes ?? (gpus > 1 ? Number(nodeCount) * gpus : undefined));
 }
 
 function torchrun(start: string, options: readonly LauncherOption[], rest: string): LaunchOfLine {
@@ -147,13 +163,16 @@ function horovod(
     others.length > 0
   )
     return { block: { customToolkitSettings: { commandLine } } };
-  const processCount = Number(processes?.value);
+  return horovodRanks(rest, Number(processes?.value));
+}
+
+function horovodRanks(rest: string, processCount: number | undefined): LaunchOfLine {
   const [, pythonInterpreterPath, pythonScriptFilePath, commandLineArgs] =
     /^(\S*python[\d.]*)\s+([\w@%+=:,./][\w@%+=:,./-]*)\s*(.*)$/s.exec(rest) ?? [];
   if (pythonScriptFilePath === undefined)
-    return { block: { customMpiSettings: { commandLine: rest, processCount } } };
+    return { block: { customMpiSettings: defined({ commandLine: rest, processCount }) } };
   const script = { pythonInterpreterPath, pythonScriptFilePath, commandLineArgs };
-  return { block: { horovodSettings: { ...script, processCount } } };
+  return { block: { horovodSettings: defined({ ...script, processCount }) } };
 }
 
 function choiceOfNodes(tool: string, options: readonly LauncherOption[]): RefusedOption | null {

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { COMMAND_LAUNCHERS } from "../../model/job/toolkit.ts";
 import { NAME_ALLOWED } from "../../model/text/resource-name.ts";
 import { SLOT_STEP } from "../../model/schema-words.ts";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
@@ -207,7 +208,7 @@ const nativeOnlyShape = {
   gpuIds: z
     .enum(["uuid", "index"], "uuid or index")
     .describe(
-      "How CUDA_VISIBLE_DEVICES names the GPUs; index for programs that expect numbers. Default: index if the command, setup or image names DeepSpeed, vLLM or SGLang, else uuid.",
+      "How CUDA_VISIBLE_DEVICES names the GPUs; index for programs that expect numbers. Default: index for jobs that name DeepSpeed or have vLLM or SGLang, else the pool's gpuIds.",
     )
     .optional(),
   nodeLabels: z
@@ -381,6 +382,10 @@ export const shorthandShape = {
     .describe(
       "A command line or a list of its words, as after `gpumesh run --`. A launcher such as torchrun starts on each node, any other command on the first. See docs/jobs/launchers.md.",
     )
+    .optional(),
+  launcher: z
+    .enum(COMMAND_LAUNCHERS, COMMAND_LAUNCHERS.join(", "))
+    .describe("Run command in a cluster of this framework. See docs/jobs/launchers.md.")
     .optional(),
   nodes: z
     .union(

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { PYTORCH_BACKENDS } from "../../model/job/toolkit.ts";
+import { CLUSTER_FRAMEWORKS, PYTORCH_BACKENDS } from "../../model/job/toolkit.ts";
 import {
   anyPath,
   caselessWord,
@@ -101,6 +101,12 @@ export const launch = record({
   ray: oneProcess,
   everyNode: record({
     commandLine: filledText("a command line to run on each node"),
+    framework: z
+      .enum(CLUSTER_FRAMEWORKS, CLUSTER_FRAMEWORKS.join(", "))
+      .describe(
+        "Set up this framework's cluster, as launcher does. With ray, only the first node runs the line.",
+      )
+      .optional(),
     processesPerNode: processesPerNode.describe(
       "The value of $PET_NPROC_PER_NODE. Default: one for each GPU.",
     ),

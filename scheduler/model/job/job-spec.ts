@@ -30,7 +30,7 @@ import type { Secret, SecretValue } from "../secrets/secret.ts";
 import type { Trial } from "./sweep.ts";
 import { volume } from "./volume.ts";
 import { CHECKPOINT_SAVERS } from "./checkpoint.ts";
-import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
+import { CLUSTER_FRAMEWORKS, FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 import type { Account } from "../users/account.ts";
 import { earlyStopping, metric } from "../metrics/metric.ts";
 import { ITEMS_MAX } from "./items.ts";
@@ -55,7 +55,12 @@ const toolkit: z.ZodType<Toolkit> = z.discriminatedUnion("kind", [
     script: pythonScript,
     processesPerNode: count.nullable(),
   }),
-  z.object({ kind: z.literal("everyNode"), commandLine: text, processesPerNode: count.nullable() }),
+  z.object({
+    kind: z.literal("everyNode"),
+    commandLine: text,
+    framework: z.enum(CLUSTER_FRAMEWORKS).exactOptional(),
+    processesPerNode: count.nullable(),
+  }),
   z.object({
     kind: z.literal("tensorFlow"),
     script: pythonScript.omit({ arguments: true }),
@@ -210,6 +215,8 @@ export const alternative = z.object({
   gpu: gpuKind.exactOptional(),
   /** `CUDA_VISIBLE_DEVICES` names the GPUs by index; absent for UUIDs. */
   gpuIds: z.literal("index").exactOptional(),
+  /** The job wants UUIDs, whatever its pool and packages suggest. Before format 4 it gets them anyway. */
+  gpuUuids: z.literal(true).exactOptional(),
   /** Labels that each of its nodes must have: `key=value`, sorted; absent for any. */
   nodeLabels: listOf(name).exactOptional(),
   /** The key of a label that has the same value on all of its nodes; absent if any nodes will do. */

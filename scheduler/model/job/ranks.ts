@@ -1,4 +1,5 @@
 import type { JobSpec } from "./job.ts";
+import { usesFramework } from "./toolkit.ts";
 
 /** Ranks `first` to `first + count - 1`. */
 export interface RankRange {
@@ -11,14 +12,13 @@ export interface RankRange {
  * one rank there.
  */
 export function rankCount({ toolkit, nodeCount }: Pick<JobSpec, "toolkit" | "nodeCount">): number {
+  // Its driver runs on the first node; the others only serve it.
+  if (usesFramework(toolkit, "ray")) return 1;
   switch (toolkit.kind) {
     case "customToolkit":
       return 1;
     case "tensorFlow":
       return toolkit.workerCount;
-    // Its driver runs on the first node; the others only serve it.
-    case "ray":
-      return 1;
     default:
       return "processCount" in toolkit ? toolkit.processCount : nodeCount;
   }
@@ -89,7 +89,7 @@ export function tasksOfPart(
  * of its workers, one on each of the first parts. Ray has one on every part except the first.
  */
 export function serversOfPart({ toolkit }: Pick<JobSpec, "toolkit">, partIndex: number): readonly number[] {
-  if (toolkit.kind === "ray") return partIndex === 0 ? [] : [partIndex];
+  if (usesFramework(toolkit, "ray")) return partIndex === 0 ? [] : [partIndex];
   return toolkit.kind === "tensorFlow" && partIndex < toolkit.serverCount
     ? [toolkit.workerCount + partIndex]
     : [];

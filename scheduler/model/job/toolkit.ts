@@ -24,8 +24,20 @@ export type Toolkit =
 /** Runs once on each node, and starts the node's processes itself: one for each GPU if their number is null. */
 export type NodeLauncher = { readonly processesPerNode: number | null } & (
   | { readonly kind: (typeof FRAMEWORK_LAUNCHERS)[number]; readonly script: PythonScript }
-  | { readonly kind: "everyNode"; readonly commandLine: string }
+  | { readonly kind: "everyNode"; readonly commandLine: string; readonly framework?: ClusterFramework }
 );
+
+/** Frameworks whose cluster gpumesh sets up around any command line. From format 4 on. */
+export const CLUSTER_FRAMEWORKS = ["tensorflow", "jax", "ray"] as const;
+export type ClusterFramework = (typeof CLUSTER_FRAMEWORKS)[number];
+
+/** The values of `launcher` and `--launcher`. */
+export const COMMAND_LAUNCHERS = [...CLUSTER_FRAMEWORKS, "horovod"] as const;
+export type CommandLauncher = (typeof COMMAND_LAUNCHERS)[number];
+
+export function usesFramework(toolkit: Toolkit, framework: ClusterFramework): boolean {
+  return (toolkit.kind === "everyNode" ? toolkit.framework : toolkit.kind) === framework;
+}
 
 export const FRAMEWORK_LAUNCHERS = ["torchrun", "accelerate", "deepspeed", "jax", "ray"] as const;
 

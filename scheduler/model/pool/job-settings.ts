@@ -20,6 +20,8 @@ export const jobSettings = z.object({
   devices: z.array(text).exactOptional(),
   prolog: poolCommand.exactOptional(),
   epilog: poolCommand.exactOptional(),
+  /** The default of jobs; absent for UUIDs. Format 4. */
+  gpuIds: z.literal("index").exactOptional(),
   /** Absent if a job can open only its own GPUs. */
   constrainGpus: z.literal(false).exactOptional(),
 });
