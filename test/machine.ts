@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import type { Need } from "./runner/suite.ts";
 
 export const repositoryRoot = join(import.meta.dirname, "..");
@@ -22,6 +22,15 @@ export const TOOLS_PREFIX = "/var/cache/gpumesh-tests/tools";
 
 /** The conda environment that test/set-up.sh makes from test/slurm/tools/environment.yml. */
 export const SLURM_TOOLS_PREFIX = "/var/cache/gpumesh-tests/slurm-tools";
+
+const compatibilityLists = join(repositoryRoot, "test/compatibility/environments");
+
+/** The conda environments that test/set-up.sh makes from those lists, by name. */
+export const COMPATIBILITY_PREFIXES = new Map(
+  readdirSync(compatibilityLists)
+    .map((file) => basename(file, ".yml"))
+    .map((name) => [name, `/var/cache/gpumesh-tests/${name}`]),
+);
 
 /** The commit of each released version. Programs written against it, and data stored with it, have to go on working. */
 export const RELEASED_COMMITS = {
@@ -69,6 +78,12 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : "the training frameworks are missing or outdated (test/set-up.sh all installs them)";
   },
+  compatibility: () =>
+    [...COMPATIBILITY_PREFIXES].every(([name, prefix]) =>
+      works("cmp", [join(compatibilityLists, `${name}.yml`), join(prefix, "environment.yml")]),
+    )
+      ? undefined
+      : "the frameworks of test/compatibility are missing or outdated (test/set-up.sh long installs them with micromamba)",
   tools: () =>
     isInstalled("test/tools", TOOLS_PREFIX)
       ? undefined

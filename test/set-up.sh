@@ -101,7 +101,7 @@ conda_environment() { # LIST PREFIX: the copy of the list marks a finished insta
   if cmp -s "$1" "$2/environment.yml"; then return; fi
   say "installing $1"
   rm -rf "$2"
-  { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$2" --file "$1" >&2 && cp "$1" "$2"; } ||
+  { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$2" --file "$1" >&2 && cp "$1" "$2/environment.yml"; } ||
     say "micromamba could not install $1"
 }
 if wants_all && command -v micromamba >/dev/null; then
@@ -113,6 +113,9 @@ if wants_all && command -v micromamba >/dev/null; then
     if [ "$level" = long ]; then
       conda_environment test/tools/environment.yml /var/cache/gpumesh-tests/tools
       conda_environment test/slurm/tools/environment.yml /var/cache/gpumesh-tests/slurm-tools
+      for list in test/compatibility/environments/*.yml; do
+        conda_environment "$list" "/var/cache/gpumesh-tests/$(basename "$list" .yml)"
+      done
     fi
   fi
 fi

@@ -1,9 +1,5 @@
-# Hugging Face's launcher on each of two nodes; it starts a process for each GPU. Needs this folder at the same path on both, and Accelerate.
+# Hugging Face's launcher on two nodes, with a process for each GPU. Needs Accelerate.
+# In this folder: gpumesh job submit job.yaml
 name: accelerate
-nodeCount: 2
-gpusPerNode: 4
-workingDirectory: /opt/gpumesh-examples/accelerate
-launch:
-  accelerate:
-    script: train.py
-    arguments: --epochs 3
+nodes: 2
+command: accelerate launch train.py --epochs 3

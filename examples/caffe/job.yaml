@@ -1,7 +1,6 @@
-# Caffe's own program with a solver and no script. Needs this folder on the node, and Caffe.
+# Caffe's own program with a solver and no script. Needs Caffe.
+# In this folder: gpumesh job submit job.yaml --upload
 name: caffe
-gpusPerNode: 1
-workingDirectory: /opt/gpumesh-examples/caffe
 caffeSettings:
   configFilePath: solver.prototxt
-  commandLineArgs: --gpu=all
+  # commandLineArgs: --gpu=all

@@ -1,10 +1,7 @@
-# One process on each of two nodes. Needs this folder at the same path on both, and Caffe2, which PyTorch had up to version 1.
+# One process on each of two nodes. Needs Caffe2, which PyTorch had up to version 1.
+# In this folder: gpumesh job submit job.yaml --upload
 name: caffe2
-nodeCount: 2
-gpusPerNode: 4
-inputDirectories:
-  - id: CODE
-    path: /opt/gpumesh-examples/caffe2
+nodes: 2
 caffe2Settings:
-  pythonScriptFilePath: $AZ_BATCHAI_INPUT_CODE/shard.py
+  pythonScriptFilePath: shard.py
   commandLineArgs: --shard $AZ_BATCHAI_TASK_INDEX --shards $GPUMESH_NODE_COUNT

@@ -1,10 +1,7 @@
-# A rank for each of four GPUs on each of two nodes. Needs this folder at the same path on both, Chainer, mpi4py and MPI.
+# A rank on each of two nodes. Needs Chainer, mpi4py and MPI.
+# In this folder: gpumesh job submit job.yaml --upload
 name: chainer
-nodeCount: 2
-gpusPerNode: 4
-inputDirectories:
-  - id: CODE
-    path: /opt/gpumesh-examples/chainer
+nodes: 2
 chainerSettings:
-  pythonScriptFilePath: $AZ_BATCHAI_INPUT_CODE/add_up.py
-  processCount: 8 # in the whole job
+  pythonScriptFilePath: add_up.py
+  processCount: 2 # in the whole job

@@ -1,10 +1,7 @@
-# A rank for each of four GPUs on each of two nodes. Needs this folder at the same path on both, CNTK and Open MPI.
+# A rank on each of two nodes. Needs CNTK and Open MPI.
+# In this folder: gpumesh job submit job.yaml --upload
 name: cntk
-nodeCount: 2
-gpusPerNode: 4
-inputDirectories:
-  - id: CODE
-    path: /opt/gpumesh-examples/cntk
+nodes: 2
 cntkSettings:
-  pythonScriptFilePath: $AZ_BATCHAI_INPUT_CODE/ranks.py
-  processCount: 8 # in the whole job
+  pythonScriptFilePath: ranks.py
+  processCount: 2 # in the whole job

@@ -1,9 +1,5 @@
-# DeepSpeed's launcher on each of two nodes; it starts a process for each GPU. Needs this folder at the same path on both, and DeepSpeed.
+# DeepSpeed's launcher on two nodes, with a process for each GPU. Needs DeepSpeed.
+# In this folder: gpumesh job submit job.yaml
 name: deepspeed
-nodeCount: 2
-gpusPerNode: 4
-workingDirectory: /opt/gpumesh-examples/deepspeed
-launch:
-  deepspeed:
-    script: train.py
-    arguments: --steps 300
+nodes: 2
+command: deepspeed train.py --steps 300

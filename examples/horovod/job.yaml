@@ -1,10 +1,6 @@
-# A rank for each of four GPUs on each of two nodes. Needs this folder at the same path on both, Horovod and Open MPI.
+# A rank on each of two nodes. With `gpus: 4`, a rank for each GPU. Needs Horovod and MPI.
+# In this folder: gpumesh job submit job.yaml
 name: horovod
-nodeCount: 2
-gpusPerNode: 4
-inputDirectories:
-  - id: CODE
-    path: /opt/gpumesh-examples/horovod
-horovodSettings:
-  pythonScriptFilePath: $AZ_BATCHAI_INPUT_CODE/average.py
-  processCount: 8 # in the whole job
+nodes: 2
+launcher: horovod
+command: python3 average.py

@@ -1,15 +1,9 @@
 """Every process tells all others a number, over the network that JAX trains on."""
 
-import os
-
 import jax
 from jax.experimental import multihost_utils
 
-jax.distributed.initialize(
-    coordinator_address=os.environ["JAX_COORDINATOR_ADDRESS"],
-    num_processes=int(os.environ["JAX_NUM_PROCESSES"]),
-    process_id=int(os.environ["JAX_PROCESS_ID"]),
-)
+jax.distributed.initialize()
 numbers = multihost_utils.process_allgather(jax.numpy.array([jax.process_index() + 1]))
 print(
     f"process {jax.process_index()} of {jax.process_count()}: "

@@ -1,8 +1,6 @@
-# One process on each of two nodes, which has all GPUs there. Needs this folder at the same path on both, and JAX.
+# One process on each of two nodes, which has all GPUs there. Needs JAX.
+# In this folder: gpumesh job submit job.yaml
 name: jax
-nodeCount: 2
-gpusPerNode: 4
-workingDirectory: /opt/gpumesh-examples/jax
-launch:
-  jax:
-    script: gather.py
+nodes: 2
+launcher: jax
+command: python3 gather.py

@@ -1,11 +1,10 @@
-# Data-parallel training on three nodes, one rank on each. The script must be in this folder on every node.
-name: spirals
-nodeCount: 3
+# Data-parallel training on three nodes, one rank on each. Needs mpi4py and NumPy.
+# In this folder: gpumesh job submit job.yaml --upload
+name: mpi-training
+nodes: 3
 slotsPerNode: 1
-workingDirectory: /srv/mpi-training
 customMpiSettings:
-  commandLine: /usr/bin/python3 train.py
-  processCount: 3
+  commandLine: python3 -m mpi4py train.py
 environmentVariables:
   OMP_NUM_THREADS: "1"
   OPENBLAS_NUM_THREADS: "1"

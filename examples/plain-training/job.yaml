@@ -1,11 +1,9 @@
-# The same kind of training without any package: three ranks that talk TCP. The script must be in this folder, and
-# node on the PATH, on every node.
-name: line-fit
-nodeCount: 3
+# Three ranks that train over TCP. Needs only the Node.js that each daemon has.
+# In this folder: gpumesh job submit job.yaml --upload
+name: plain-training
+nodes: 3
 slotsPerNode: 1
-workingDirectory: /srv/plain-training
 pyTorchSettings:
-  pythonInterpreterPath: /usr/bin/node
+  pythonInterpreterPath: gpumesh-node
   pythonScriptFilePath: train.mjs
-  processCount: 3
   communicationBackend: TCP

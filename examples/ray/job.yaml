@@ -1,8 +1,6 @@
-# A Ray cluster of two nodes for the length of one script, which runs on the first. Needs this folder there, and Ray on both.
+# A Ray cluster of two nodes, whose first node runs the command. Needs Ray.
+# In this folder: gpumesh job submit job.yaml
 name: ray
-nodeCount: 2
-gpusPerNode: 4
-workingDirectory: /opt/gpumesh-examples/ray
-launch:
-  ray:
-    script: squares.py
+nodes: 2
+launcher: ray
+command: python3 squares.py

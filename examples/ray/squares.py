@@ -1,11 +1,11 @@
-"""Computes squares, each on whatever GPU of the cluster is free."""
+"""Computes squares, each on whatever GPU or CPU of the cluster is free."""
 
 import ray
 
 ray.init()
 
 
-@ray.remote(num_gpus=1)
+@ray.remote(num_gpus=1 if "GPU" in ray.cluster_resources() else 0)
 def square(number):
     return number * number, ray.util.get_node_ip_address()
 

@@ -1,13 +1,9 @@
-# Two workers that share one variable, which a parameter server beside the first one keeps. Needs this folder at the same path on both
-# nodes, and TensorFlow.
+# Two workers share a variable on a parameter server. Needs TensorFlow.
+# In this folder: gpumesh job submit job.yaml --upload
 name: tensorflow-ps
-nodeCount: 2
-gpusPerNode: 4
-inputDirectories:
-  - id: CODE
-    path: /opt/gpumesh-examples/tensorflow-ps
+nodes: 2
 tensorFlowSettings:
-  pythonScriptFilePath: $AZ_BATCHAI_INPUT_CODE/count.py
+  pythonScriptFilePath: count.py
   masterCommandLineArgs: --steps 1000
   workerCommandLineArgs: --steps 1000
   workerCount: 2

@@ -1,8 +1,7 @@
-# PyTorch's own launcher on each of two nodes; it starts a rank for each GPU. Needs this folder at the same path on both, and PyTorch.
+# PyTorch's launcher on two nodes, with a rank for each GPU. Needs PyTorch.
+# In this folder: gpumesh job submit job.yaml --upload
 name: torchrun
-nodeCount: 2
-gpusPerNode: 4
-workingDirectory: /opt/gpumesh-examples/torchrun
+nodes: 2
 launch:
   torchrun:
     script: train.py

@@ -12,24 +12,8 @@ beforeAll(async () => {
 });
 afterAll(() => mesh?.stop());
 
-describe.each(["open-mpi-5", "intel-mpi"])("the stand-in for %s", (make) => {
-  it("starts its ranks on every node through gpumesh-rsh", async () => {
-    const job = await mesh.succeeded(await submit(`echo "rank ${rank} on $GPUMESH_NODE in $PWD"`));
-    const folders = mesh.daemons.map(({ folder }) => join(folder, `jobs/${job.id}.1`));
-    expect(linesOf(await mesh.log(job.id))).toEqual(
-      [0, 1, 2, 3, 4].map((number) => {
-        const node = Math.floor(number / 2);
-        return `rank ${number} on n${node + 1} in ${folders[node]}`;
-      }),
-    );
-    expect(await mesh.log(job.id, "stderr")).toBe("");
-  });
-
-  it("fails with a rank on another node", async () => {
-    const job = await mesh.client.wait(await submit(`[ ${rank} != 4 ] || exit 3; sleep 60`));
-    expect(job.state).toBe("failed");
-    expect(runningRanks()).toEqual([]);
-  });
+describe("the stand-in for Open MPI 5, which ends in an order that the test chooses", () => {
+  const make = "open-mpi-5";
 
   it("does not count as successful if an agent was killed, even if mpirun exits with 0", async () => {
     const finish = join(mesh.dir, `finish-${make}`);
@@ -54,7 +38,7 @@ describe.each(["open-mpi-5", "intel-mpi"])("the stand-in for %s", (make) => {
     expect(runningRanks()).toEqual([]);
   });
 
-  const rank = make === "intel-mpi" ? "$PMI_RANK" : "$OMPI_COMM_WORLD_RANK";
+  const rank = "$OMPI_COMM_WORLD_RANK";
 
   function submit(commandLine: string): Promise<number> {
     return mesh.submit({

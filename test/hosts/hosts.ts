@@ -14,7 +14,8 @@ const NOBODYS_CARD = "02:00:00:00:00:01";
  * them. It is in a namespace too, so the machine's own network does not change.
  */
 export class Hosts {
-  readonly #prefix = `gm${process.pid}`;
+  static #made = 0;
+  readonly #prefix = `gm${process.pid}-${++Hosts.#made}`;
   readonly #names: string[] = [];
   readonly #relays: ChildProcess[] = [];
   readonly #endpoints: Server[] = [];

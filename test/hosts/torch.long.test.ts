@@ -37,7 +37,7 @@ describe("PyTorch on five hosts", () => {
 
   it("connects its ranks over gloo with Batch AI's recipe", async () => {
     const text = readFileSync(join(examples, "pytorch-gloo/job.json"), "utf8");
-    const job = JSON.parse(text.replaceAll("/opt/gpumesh-examples", examples)) as {
+    const job = JSON.parse(text.replace("all_reduce.py", `${examples}/pytorch-gloo/$&`)) as {
       readonly properties: Readonly<Record<string, unknown>>;
     };
     const id = await on.mesh.submit({ ...job, properties: { ...job.properties, nodeCount: 4 } });

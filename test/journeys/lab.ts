@@ -25,6 +25,9 @@ interface LabOptions {
   readonly spot?: boolean;
   /** All machines also have Open MPI 5. */
   readonly openMpi?: boolean;
+  /** More folders that all machines can read, and packages of Debian that they have. */
+  readonly lent?: readonly string[];
+  readonly packages?: readonly string[];
 }
 
 /**
@@ -42,10 +45,12 @@ export class Lab {
     sshfs = false,
     spot = false,
     openMpi = false,
+    lent = [],
+    packages = sshfs ? ["sshfs"] : [],
   }: LabOptions = {}): Promise<Lab> {
     const count = [...VOTERS, ...WORKERS, LAPTOP].length;
-    const disks = sshfs ? { layers: [await debianWith(["sshfs"])] } : {};
-    const prefixes = [FRAMEWORKS_PREFIX, ...(openMpi ? [OPEN_MPI_5_PREFIX] : [])];
+    const disks = packages.length > 0 ? { layers: [await debianWith(packages)] } : {};
+    const prefixes = [FRAMEWORKS_PREFIX, ...lent, ...(openMpi ? [OPEN_MPI_5_PREFIX] : [])];
     const lab = new Lab(await CleanMachines.boot(count, "systemd", prefixes, disks));
     try {
       if (emptyNodes)

@@ -6,6 +6,7 @@ export type Need =
   | "open mpi 5"
   | "torch"
   | "frameworks"
+  | "compatibility"
   | "tools"
   | "linters"
   | "strace"

@@ -5,8 +5,6 @@ import { repositoryRoot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 const examples = join(repositoryRoot, "examples");
-/** The folder that the job files name for the examples. */
-const installed = "/opt/gpumesh-examples";
 
 describe("the examples for PyTorch, run for real", () => {
   let mesh: TestMesh;
@@ -28,11 +26,10 @@ describe("the examples for PyTorch, run for real", () => {
   });
 
   it("torchrun: every rank finds the same line, with two ranks on each node", async () => {
-    const lines = await linesOf(
-      "torchrun/job.yaml",
-      ["gpusPerNode: 4", "slotsPerNode: 2"],
-      ["script: train.py", "script: train.py\n    processesPerNode: 2"],
-    );
+    const lines = await linesOf("torchrun/job.yaml", [
+      "script: train.py",
+      "script: train.py\n    processesPerNode: 2",
+    ]);
     expect(lines.filter((line) => line.startsWith("epoch"))).toHaveLength(3);
     expect(lines.filter((line) => line.startsWith("rank"))).toEqual(
       [0, 1, 2, 3].map((rank) => `rank ${rank} of 4: y = 3.00 x + 1.00`),
@@ -44,12 +41,12 @@ describe("the examples for PyTorch, run for real", () => {
     path: string,
     ...changes: readonly (readonly [from: string, to: string])[]
   ): Promise<readonly string[]> {
-    let text = readFileSync(join(examples, path), "utf8").replaceAll(installed, examples);
+    let text = readFileSync(join(examples, path), "utf8");
     for (const [from, to] of changes) {
       if (!text.includes(from)) throw new Error(`${path} does not say ${from}`);
       text = text.replace(from, to);
     }
-    const submitted = await mesh.client.submit(text);
+    const submitted = await mesh.client.submit(text.replace(/\w+\.py/, join(examples, path, "../$&")));
     if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
     await mesh.succeeded(submitted.jobId);
     return (await mesh.log(submitted.jobId)).trimEnd().split("\n").toSorted();

@@ -1,0 +1,4 @@
+channels: [conda-forge]
+dependencies:
+  - caffe=1.0
+  - python=3.6

@@ -1,0 +1,4 @@
+nodes: 2
+chainerSettings:
+  pythonScriptFilePath: train.py
+  commandLineArgs: chainer

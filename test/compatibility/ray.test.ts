@@ -1,0 +1,61 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { OFFLINE, openShell, startDevelopmentMesh } from "./fleets.ts";
+
+let mesh: Awaited<ReturnType<typeof startDevelopmentMesh>>;
+beforeAll(async () => {
+  mesh = await startDevelopmentMesh("--dev 2 --fake-gpus 2");
+});
+afterAll(() => mesh?.remove());
+
+const shell = (line: string) => openShell(mesh.machine, "ray")(line);
+const RUN = `timeout 200 gpumesh run --launcher ray ${OFFLINE}`;
+const COUNT = `python3 -c 'import ray; ray.init(); print("GPUs:", ray.cluster_resources()["GPU"])'`;
+
+it("the driver's first call counts a worker that is 20 s late", async () => {
+  const late = '[ "$GPUMESH_NODE_INDEX" = 0 ] || sleep 20; exec "$CONDA_PREFIX/bin/ray" "$@"';
+  await shell(`mkdir ~/late && echo '${late}' >~/late/ray && chmod +x ~/late/ray`);
+  expect(await shell(`${RUN} --nodes 2 --env PATH=$HOME/late:$PATH -- ${COUNT}`)).toContain("GPUs: 4.0");
+});
+
+it("two clusters share a node, and each waits for the job that was submitted to it", async () => {
+  const submit = "ray job submit --address=http://127.0.0.1:8265 --no-wait";
+  const both = await Promise.all(
+    [
+      ["a", "b"],
+      ["b", "a"],
+    ].map(async ([own, other]) => {
+      await shell(
+        `cat >~/${own}.sh <<'END'\ntouch ~/${own}; until [ -e ~/${other} ]; do sleep 1; done; sleep 10; echo on $GPUMESH_NODE; ${COUNT}\nEND`,
+      );
+      return shell(`${RUN} --gpus 1 -- ${submit} -- sh ~/${own}.sh`);
+    }),
+  );
+  for (const output of both) expect(output).toMatch(/^on dev\d$.*GPUs: 1\.0/ms);
+  expect(new Set(both.map((output) => /^on dev\d$/m.exec(output)?.[0])).size).toBe(1);
+});
+
+it("a caller without the job's token is refused, and a failed Ray job fails the job", async () => {
+  const stranger = "RAY_AUTH_TOKEN=wrong ray job submit -- true || echo refused";
+  await expect(shell(`${RUN} -- '${stranger}; ray job submit --no-wait -- false'`)).rejects.toThrow(
+    /^(?=.*[Aa]uthenticat)(?=.*^refused$).*Ray job \w+ failed: false/ms,
+  );
+});
+
+it.each([
+  ["", "", /^gpus GPU-/m],
+  ["vllm", "", /^gpus \d$/m],
+  ["sglang", "", /^gpus \d$/m],
+  ["vllm", "--gpu-ids uuid", /^gpus GPU-/m],
+])("with the package %j and the options %j, a job sees %s", async (name, options, seen) => {
+  const venv = `python3 -m venv --without-pip env && . env/bin/activate && mkdir env/lib/python3.11/site-packages/${name}-1.0.dist-info`;
+  expect(
+    await shell(
+      `${venv} && gpumesh run --gpus 1 ${options} -- 'python3 -V; echo gpus $CUDA_VISIBLE_DEVICES'`,
+    ),
+  ).toMatch(seen);
+});
+
+it("a pool can make numbers the default", async () => {
+  await shell("echo 'gpuIds: index' >pool.yaml && gpumesh pool set default -f pool.yaml");
+  expect(await shell("gpumesh run --gpus 2 -- printenv CUDA_VISIBLE_DEVICES")).toMatch(/^0,1$/m);
+});

@@ -1,0 +1,18 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { format } from "prettier";
+import { repositoryRoot } from "../machine.ts";
+
+const PAGE = join(repositoryRoot, "docs/reference/compatibility.md");
+
+/** Adds or replaces a row of the manual's table, with the first version number in `versionText`. */
+export async function recordRow(name: string, versionText: string, ran: string): Promise<void> {
+  const [version] = /\d+(?:\.\d+)+/.exec(versionText) ?? [];
+  if (version === undefined) throw new Error(`${name} has no version: ${versionText}`);
+  const lines = readFileSync(PAGE, "utf8").trimEnd().split("\n");
+  const rows = lines
+    .splice(lines.findIndex((line) => line.startsWith("| -")) + 1)
+    .filter((row) => row.split("|")[1]?.trim() !== name);
+  const sorted = [...rows, `| ${name} | ${version} | ${ran} |`].toSorted((a, b) => a.localeCompare(b, "en"));
+  writeFileSync(PAGE, await format([...lines, ...sorted].join("\n"), { parser: "markdown" }));
+}
