@@ -50,6 +50,8 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   /** The ids of the output directories of which this node keeps copies, if they are on volumes: the first node's. */
   readonly outputs: readonly string[];
   readonly hasPoolSettings: boolean;
+  /** The folders that are linked to their paths, because this node cannot mount. */
+  readonly links: readonly FolderMount[];
 }
 
 export function planPart(
@@ -96,7 +98,7 @@ export function planPart(
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot);
-  const { readable, grafts } = planReadOnlyMounts(spec, paths);
+  const { readable, grafts, links } = planReadOnlyMounts(spec, paths);
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
   const setup = {
     user,
@@ -138,6 +140,7 @@ export function planPart(
     volumes,
     mountRoot,
     outputs,
+    links,
     hasPoolSettings: attempt.pool !== undefined,
   };
 }
@@ -152,7 +155,7 @@ function planHosts({ spec, attempt }: AssignedEntry): string | undefined {
 function planReadOnlyMounts(
   spec: JobSpec,
   paths: NodePaths,
-): { readonly readable: readonly FolderMount[] } & Pick<PartSetup, "grafts"> {
+): { readonly readable: readonly FolderMount[] } & Pick<PartSetup, "grafts"> & Pick<PartPlan, "links"> {
   const { data = [], uploadedEnvironment } = spec;
   const grafts = [
     ...data.filter((one) => isGrafted(one, spec)).map((one) => placeOfData(one, paths)),
@@ -162,7 +165,9 @@ function planReadOnlyMounts(
     })),
   ].toSorted((one, other) => one.target.length - other.target.length);
   const readable = data.filter((one) => !isGrafted(one, spec)).map((one) => placeOfData(one, paths));
-  return { readable, grafts: grafts.length === 0 ? undefined : grafts };
+  const moved = [...grafts, ...readable].filter(({ source, target }) => source !== target);
+  if (moved.length > 0 && spec.container === undefined && !canMount()) return { readable, links: moved };
+  return { readable, links: [], grafts: grafts.length === 0 ? undefined : grafts };
 }
 
 /** Those of the job and its pool, and the folders of the first node that this one shares. */

@@ -3,6 +3,7 @@ import { restoreShortPath } from "../../executor/short-path.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { linkCompileCache } from "./hooks/compile-cache.ts";
+import { linkFolders } from "./hooks/links.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
@@ -58,7 +59,7 @@ export class Preparation {
       ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
       [linkCode(plan, this.#volumes)],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
-      [inputsOf(context, plan)],
+      [inputsOf(context, plan), linkFolders(context, plan)],
       [checkpointOf(context, plan), linkCompileCache(plan)],
       [commands],
       // The cache of a setup must not take up the files that other nodes write.

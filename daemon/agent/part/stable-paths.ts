@@ -69,7 +69,7 @@ function canHaveView({ container, preparation, checkpoint }: JobSpec): boolean {
 
 const PATHS_WARNING =
   "gpumesh: warning: this node cannot mount the job's folders, so their absolute paths may change when the job restarts, " +
-  "and a framework may lose track of its checkpoints. Run the daemon as root, with a data folder that only root can move.";
+  "and a framework may lose track of its checkpoints. Mounts need root with CAP_SYS_ADMIN, which a container may lack, and a data folder that only root can move.";
 
 /** The node's first task begins its stderr with the warning. */
 function withWarning(launch: PartLaunch): PartLaunch {

@@ -3,11 +3,12 @@ import type { JobSpec } from "./job.ts";
 
 /** Why a node cannot run the job in its uploaded environment, as words that follow the node's name; null if it can. */
 export function whyNotInEnvironment(
-  { uploadedEnvironment: uploaded }: Pick<JobSpec, "uploadedEnvironment">,
-  { architecture, canMount }: Pick<NodeFacts, "architecture" | "canMount">,
+  { uploadedEnvironment: uploaded, confined }: Pick<JobSpec, "uploadedEnvironment" | "confined">,
+  { architecture, canMount, format = 0 }: Pick<NodeFacts, "architecture" | "canMount" | "format">,
 ): string | null {
   if (uploaded === undefined) return null;
-  if (canMount === false)
+  // For an operator's job, a link stands in for the mount.
+  if (canMount === false && (confined === true || format < 4))
     return "cannot mount an environment, because its daemon is not root or may not mount";
   return architecture === undefined || architecture === uploaded.architecture
     ? null

@@ -50,12 +50,9 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
 /** Why the data set cannot be at its path outside a container; null if it can. */
 async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> {
   const { name, path } = data;
-  if (path === undefined) return null;
+  // Without mounts, `linkFolders` decides.
+  if (path === undefined || !canMount()) return null;
   const instead = `leave out its path and use $${dataVariable(name)}`;
-  if (!canMount()) {
-    const why = "the daemon of this node may not mount";
-    return `the data set ${name} can be at ${path} only in a container, because ${why}: ${instead}`;
-  }
   if (isGrafted(data, spec)) return null;
   try {
     await files.makeFolder(path);

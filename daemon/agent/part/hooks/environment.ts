@@ -1,3 +1,4 @@
+import { FORMAT } from "../../../../scheduler/model/format.ts";
 import { whyNotInEnvironment } from "../../../../scheduler/model/job/uploaded-environment.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
@@ -13,7 +14,11 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
     begin: async ({ spec, attempt }, signal) => {
       if (spec.uploadedEnvironment === undefined) return READY;
       // This node may have joined after the job was admitted.
-      const why = whyNotInEnvironment(spec, { architecture: process.arch, canMount: canMount() });
+      const why = whyNotInEnvironment(spec, {
+        architecture: process.arch,
+        canMount: canMount(),
+        format: FORMAT,
+      });
       if (why !== null) return readyUnless(`this node ${why}: use --setup instead of --upload-env`);
       const { owner, folders } = spec.uploadedEnvironment;
       const gang = attempt.parts.map(({ node }) => node);

@@ -1,0 +1,50 @@
+import { existsSync, readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { makeSysfs } from "../../../hardware/sysfs.fixture.ts";
+import { linkFolders } from "./links.ts";
+
+function makeNode() {
+  const { root } = makeSysfs({ "old/file": 1, "new/file": 2, "own/file": 1, "own/extra": 0 });
+  const executor = { list: async () => ["1.1", "2.1", "3.1"].map((id) => ({ part: { id } })) };
+  const part = (id: string, source: string, target: string) => {
+    const plan = {
+      owner: null,
+      handle: { id },
+      links: [{ source: `${root}/${source}`, target: `${root}/${target}` }],
+    };
+    const hook = linkFolders({ executor, jobsDir: `${root}/jobs` } as never, plan as never);
+    return {
+      begin: () => hook.begin({} as never, AbortSignal.timeout(60_000)),
+      release: () => hook.release?.({} as never),
+    };
+  };
+  return { root, part };
+}
+
+it("keeps a link while any job uses it, and lets a job with other files wait", async () => {
+  const { root, part } = makeNode();
+  const [first, second, other] = [
+    part("1.1", "old", "a/env"),
+    part("2.1", "old", "a/env"),
+    part("3.1", "new", "a/env"),
+  ];
+  await Promise.all([first.begin(), second.begin()]);
+  await first.release();
+  expect(await other.begin()).toMatchObject({ outage: "storage" });
+  await other.release();
+  expect(readFileSync(`${root}/a/env/file`, "utf8")).toBe("1\n");
+  await second.release();
+  expect(existsSync(`${root}/a/env`)).toBe(false);
+  expect(await other.begin()).toEqual({ kind: "prepared" });
+});
+
+it.each([
+  ["old", "prepared"],
+  ["new", "refused"],
+])("leaves the node's own folder alone: %s files are %s", async (source, kind) => {
+  const { root, part } = makeNode();
+  const one = part("1.1", source, "own");
+  expect(await one.begin()).toMatchObject({ kind });
+  await one.release();
+  expect(readFileSync(`${root}/own/file`, "utf8")).toBe("1\n");
+});
