@@ -14,6 +14,9 @@ parser.add_argument("--steps", type=int, default=300)
 parser.add_argument("--local_rank", type=int, default=0, help="given by the launcher")
 args = parser.parse_args()
 
+# Without GPUs, DeepSpeed would first compile an optional all-reduce, which needs a C++ compiler.
+deepspeed.ops.__compatible_ops__["deepspeed_shm_comm"] = False
+
 model = torch.nn.Linear(1, 1)
 engine, *_ = deepspeed.initialize(
     model=model,

@@ -6,7 +6,7 @@ import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
 import { layoutOf } from "./layout.ts";
-import { onItsNetwork, partAt } from "./gang.ts";
+import { isOnLoopback, onItsNetwork, partAt } from "./gang.ts";
 import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
 import { emptyGraphFile } from "./nccl.ts";
 import { launcherTask } from "./node-launchers.ts";
@@ -138,7 +138,11 @@ function mpirunTask(input: LaunchInput, node: NodeEnvironment, line: string): Ta
     [poolMountRoot, "GPUMESH_MOUNT_ROOT"] as const,
     [mountRoot, "GPUMESH_JOB_MOUNT_ROOT"] as const,
   ].reduce((text, [folder, variable]) => ofNode(text, folder, variable), line);
-  const argv = mpirunCommand(rankCount(input.spec), everywhere);
+  const argv = mpirunCommand(
+    rankCount(input.spec),
+    everywhere,
+    isOnLoopback(input.attempt) && input.spec.nodeCount > 1,
+  );
   return soleTask("mpirun", argv, node.environment);
 }
 

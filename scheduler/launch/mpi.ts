@@ -4,6 +4,7 @@ import { isUnderMpirun, ranksOfPart } from "../model/job/ranks.ts";
 import { hostOf, partAt } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
 import { layoutOf, RANK_MARK_NAME } from "./layout.ts";
+import { quoteWord } from "./shell.ts";
 
 /**
  * MPI over the mesh: `mpirun` runs only on the head, and starts its daemons on the other nodes by `gpumesh-rsh`.
@@ -226,12 +227,40 @@ exec "$@"`;
  * its own host file in the environment. mpirun gives its own folder and limits to its ranks. So each rank first sets
  * those of its own node, and then runs the user's line.
  */
-export function mpirunCommand(processCount: number, line: string): readonly string[] {
+export function mpirunCommand(processCount: number, line: string, isOneMachine = false): readonly string[] {
   // With one dash, Open MPI 5.0.11 takes `none` for the program. Two were run with it, 4.1, MPICH 4.0 and Intel MPI 2021.17.
   const options = ["-np", String(processCount), "--bind-to", "none", "--map-by", "slot"];
   const ranks = ["/bin/sh", "-c", RANK_SCRIPT, "rank", line];
-  return ["/bin/sh", "-c", headScript(processCount), "mpirun", ...options, ...ranks];
+  return [
+    "/bin/sh",
+    "-c",
+    (isOneMachine ? OFFLINE_SCRIPT : "") + headScript(processCount),
+    "mpirun",
+    ...options,
+    ...ranks,
+  ];
 }
+
+/** Moves a rank that mpirun has started beside itself to the node that the host file gives it. */
+const MOVE_SCRIPT = String.raw`rank=$OMPI_COMM_WORLD_RANK
+while IFS=' =' read -r host _ slots && [ "$rank" -ge "$slots" ]; do rank=$((rank - slots)); done <"$GPUMESH_HOSTFILE"
+export OMPI_COMM_WORLD_LOCAL_RANK="$rank" OMPI_COMM_WORLD_LOCAL_SIZE="$slots"
+[ "$rank" != "$OMPI_COMM_WORLD_RANK" ] || exec "$@"
+line="$(export -p | grep -E '^export (PMIX|OMPI)_'); exec"
+for word; do line="$line '$(printf %s "$word" | sed "s/'/'\\\\''/g")'"; done
+exec "$PRTE_MCA_plm_ssh_agent" "$host" "$line"`;
+
+/**
+ * On a machine that has only loopback, the daemons of Open MPI 5.0.11 find no interface and end, whatever
+ * `prte_if_include` says. So mpirun starts all ranks of a development mesh itself there.
+ */
+const OFFLINE_SCRIPT = `if ! grep -qv ^Iface /proc/net/route && mpirun --version | grep -q 'Open MPI) 5'; then
+  options="$1 $2 $3 $4 $5 $6 --host localhost:$2"
+  shift 6
+  unset PRTE_MCA_prte_default_hostfile OMPI_MCA_orte_default_hostfile
+  set -- $options /bin/sh -c ${quoteWord(MOVE_SCRIPT)} sh "$@"
+fi
+`;
 
 /**
  * For each remote shell, Open MPI closes every possible file number, and there may be a million. mpirun itself needs

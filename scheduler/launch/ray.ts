@@ -1,6 +1,6 @@
 import type { Attempt, JobSpec, Part } from "../model/job/job.ts";
 import { PAUSE_MS_MAX } from "../model/job/pause.ts";
-import { hostAndPort, hostOf, partAt, privatePorts } from "./gang.ts";
+import { hostAndPort, hostOf, isOnLoopback, partAt, privatePorts } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
 import { quoteWord } from "./shell.ts";
 
@@ -19,11 +19,13 @@ export function rayLine(input: LaunchInput, python: string, driver: string): str
     `--node-ip-address ${hostOf(part)} --node-name ${quoteWord(part.node)}`,
     ...(first === null ? [] : ["--min-worker-port 0 --max-worker-port 0 --dashboard-agent-listen-port 0"]),
   ].join(" ");
-  if (partIndex > 0)
-    return `until ${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
-  const ports = first === null ? "" : ` --dashboard-port ${first} --ray-client-server-port ${first + 1}`;
   const waitFor = `${python} -W ignore "$GPUMESH_ATTEMPT_DIR/${HELPER_NAME}"`;
-  return `${start} --head --port ${port}${ports} >&2 && ${waitFor} nodes && ${driver} && ${waitFor} jobs`;
+  // On one machine, each node takes the first free name for its sockets (`_make_inc_temp` in ray/_private/node.py).
+  const turn = isOnLoopback(attempt) ? `${waitFor} nodes ${partIndex} 2>/dev/null && ` : "";
+  if (partIndex > 0)
+    return `until ${turn}${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
+  const ports = first === null ? "" : ` --dashboard-port ${first} --ray-client-server-port ${first + 1}`;
+  return `${start} --head --port ${port}${ports} >&2 && ${waitFor} nodes ${attempt.parts.length} && ${driver} && ${waitFor} jobs`;
 }
 
 function headAddress(attempt: Attempt): string {
@@ -55,7 +57,7 @@ def nodes():
     names = os.environ["GPUMESH_NODES"].split(",")
     for second in range(${JOIN_SECONDS_MAX}):
         joined = [node["NodeName"] for node in ray.nodes() if node["Alive"]]
-        if len(joined) >= len(names):
+        if len(joined) >= int(sys.argv[2]):
             return
         missing = ", ".join(name for name in names if name not in joined)
         if second % 30 == 10:

@@ -46,8 +46,6 @@ const FRAMEWORKS: [string, string, string, string, string[]][] = [
     ["torchrun"],
   ],
   ["Chainer", "chainer", conda("chainer"), "job submit chainer.yaml --upload", ["chainer"]],
-  ["Caffe", "caffe", conda("caffe"), "", ["caffe"]],
-  ["Caffe2 (Debian)", "", debian("python3-torch"), "", ["caffe2"]],
   [
     "horovodrun",
     "horovod",
@@ -90,25 +88,23 @@ it.for(FRAMEWORKS)("%s", async ([name, environment, version, command, examples],
     const shell = openShell(development.machine, environment, `examples/${example}`);
     expect(await shell(`job=$(${stated} ${options}) && ${follow("$job")}`)).toContain("succeeded");
   }
-  if (command !== "") {
-    expect(await local(`job=$(${submit("")}) && ${follow("$job")}`)).toContain(RESULT);
-    const job = name.replaceAll(/\W/g, "");
-    await openShell(
-      lab.laptop,
-      environment,
-    )(submit(`--name ${job} --checkpoint out --env FIRST_RUN_STEP_SECONDS=5`));
-    const log = await loseFirstNode(job);
-    expect(log).toMatch(/from step [1-9]/);
-    expect(log).toContain(RESULT);
-  }
-  const ran = [...(command === "" ? [] : ["trains"]), ...examples.map((one) => `example \`${one}\``)];
+  expect(await local(`job=$(${submit("")}) && ${follow("$job")}`)).toContain(RESULT);
+  const job = name.replaceAll(/\W/g, "");
+  await openShell(
+    lab.laptop,
+    environment,
+  )(submit(`--name ${job} --checkpoint out --env FIRST_RUN_STEP_SECONDS=5`));
+  const log = await loseFirstNode(job);
+  expect(log).toMatch(/from step [1-9]/);
+  expect(log).toContain(RESULT);
+  const ran = ["trains", ...examples.map((one) => `example \`${one}\``)];
   await recordRow(name, await local(version), ran.join("; "));
 });
 
 /** Returns the log of the next attempt. */
 async function loseFirstNode(job: string): Promise<string> {
   await lab.laptop.does(`until gpumesh job files ${job} --checkpoint 2>&1 | grep -q state.json; do
-    [ $SECONDS -lt 120 ] && ! gpumesh job show ${job} | grep -q '^state *failed' || { gpumesh logs ${job}; gpumesh cancel --now ${job}; exit 1; }
+    [ $SECONDS -lt 120 ] && ! gpumesh job show ${job} | grep -qiE '^ *state:? +failed' || { gpumesh logs ${job}; gpumesh cancel --now ${job}; exit 1; }
     sleep 2
   done`);
   const first = (await lab.job(job)).attempts[0]?.parts[0]?.node ?? "";

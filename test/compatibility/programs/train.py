@@ -4,6 +4,7 @@ Rank 0 pulls the weight to 2 and rank 1 to 4. Only if they average their gradien
 Each framework's function takes the first weight, and yields its rank and the weight after each step.
 """
 
+import contextlib
 import json
 import os
 import sys
@@ -89,6 +90,11 @@ def with_servers(first):
             gradients += tf.gradients(loss(weight, rank), weight)
     step = weight.assign_sub(RATE * tf.reduce_mean(gradients))
     session.run(weight.initializer)
+    while True:
+        # A worker may still back off from its first call to the server. MonitoredSession retries likewise.
+        with contextlib.suppress(tf.errors.UnavailableError):
+            session.run(gradients)
+            break
     try:
         while True:
             yield 0, float(session.run(step))
@@ -162,6 +168,7 @@ def with_deepspeed(first):
     import deepspeed
 
     model, optimizer = torch_model(first)
+    deepspeed.ops.__compatible_ops__["deepspeed_shm_comm"] = False  # It needs a compiler.
     config = {"train_micro_batch_size_per_gpu": 1, "gradient_clipping": 0}
     engine, *_ = deepspeed.initialize(model=model, optimizer=optimizer, config=config)
     return torch_steps(engine, engine, engine.global_rank, engine.backward)
