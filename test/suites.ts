@@ -447,6 +447,7 @@ export const suites: readonly Suite[] = [
   chaos("chaos", "ci", 1, 1),
   ...PLANTED_BUGS.map(({ bug }) => chaos(`chaos with ${bug}`, "long", 1.5, 1, "--plant", bug)),
   ...Array.from({ length: 10 }, (_, run) => chaos(`chaos ${run + 1}`, "long", 3, today + run)),
+  chaos("chaos with doctor", "long", 1, 1, "--doctor"),
   chaos("long chaos", "long", 20, today + 10),
 ];
 

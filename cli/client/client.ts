@@ -5,6 +5,7 @@ import type { Explanation__Output } from "../../proto/gen/gpumesh/v1/Explanation
 import type { GetUsageReply__Output } from "../../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { Leftovers__Output } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
+import type { ListFindingsReply__Output } from "../../proto/gen/gpumesh/v1/ListFindingsReply.ts";
 import type { ListVotersReply__Output } from "../../proto/gen/gpumesh/v1/ListVotersReply.ts";
 import type { TransferLeaderReply__Output } from "../../proto/gen/gpumesh/v1/TransferLeaderReply.ts";
 import type { Mesh__Output } from "../../proto/gen/gpumesh/v1/Mesh.ts";
@@ -189,6 +190,8 @@ export interface Mesh
   status(): Promise<MeshStatus>;
   /** The members of raft, and the change to them that is under way. */
   voters(): Promise<Voters>;
+  /** The findings of `gpumesh doctor`. */
+  findings(): Promise<ListFindingsReply__Output>;
   /** Says whether a node should vote. The mesh changes its voters afterwards. */
   setVote(node: string, wish: VoteWish, options?: { readonly requestId?: string }): Promise<void>;
   /** Makes another voter the leader: the named one, or the one with most of the log. Returns the new leader's name. */
@@ -330,6 +333,8 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     },
     status: () => connection.unary<MeshStatus>((api, call, done) => api.getMesh({}, call, done)),
     voters: () => connection.unary<Voters>((api, call, done) => api.listVoters({}, call, done)),
+    findings: () =>
+      connection.unary<ListFindingsReply__Output>((api, call, done) => api.listFindings({}, call, done)),
     async setVote(node, wish, { requestId = randomUUID() } = {}) {
       const request = { requestId, node, wish };
       await connection.unary((api, call, done) => api.setVote(request, call, done));

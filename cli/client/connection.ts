@@ -93,7 +93,7 @@ export class Connection {
   ) {
     this.#openLine = open;
     this.#onTrouble = onTrouble;
-    this.#onAddresses = onAddresses;
+    this.#onAddresses = context.forwarded ? undefined : onAddresses;
     this.#addresses = context.addresses;
     this.meshId = context.meshId;
     this.retryForMs = retryForMs;
@@ -108,6 +108,11 @@ export class Connection {
 
   get addresses(): readonly string[] {
     return this.#addresses;
+  }
+
+  /** See `ClientContext.forwarded`. */
+  get isForwarded(): boolean {
+    return this.#context.forwarded === true;
   }
 
   /** For a stream to a transfer process. */

@@ -9,6 +9,8 @@ export interface ClientContext {
   readonly meshId: string;
   /** `host:port`, 1 to 64 of them. */
   readonly addresses: readonly string[];
+  /** They are forwarded ports, so the addresses that the mesh names are of no use here. */
+  readonly forwarded?: true;
   /** PEM, as the two below. */
   readonly ca: string;
   readonly certificate: string;
@@ -66,19 +68,24 @@ export async function readContext(folder: string, now = new Date()): Promise<Cli
  * Replaces the addresses of a folder's context, so that clients still find the mesh when the first daemons are gone.
  * Keeps the first 64 addresses. An empty list changes nothing. A crash leaves the old file or the new one.
  *
+ * @param areChosen the user has named them, so they also replace forwarded ports
  * @returns whether the file was written
  */
-export async function updateAddresses(folder: string, addresses: readonly string[]): Promise<boolean> {
+export async function updateAddresses(
+  folder: string,
+  addresses: readonly string[],
+  areChosen = false,
+): Promise<boolean> {
   const wanted = usableAddresses(addresses);
   if (wanted.length === 0) return false;
   const old = parseContextFile(
     folder,
     present(folder, CONTEXT_FILE, await readIfThere(folder, CONTEXT_FILE)),
   );
-  if (old.addresses.join() === wanted.join()) return false;
+  if (old.addresses.join() === wanted.join() || (old.forwarded && !areChosen)) return false;
   await replaceFile(
     join(folder, CONTEXT_FILE),
-    `${JSON.stringify({ meshId: old.meshId, addresses: wanted }, null, 2)}\n`,
+    `${JSON.stringify({ ...old, addresses: wanted }, null, 2)}\n`,
   );
   return true;
 }
@@ -123,7 +130,10 @@ const GET_NEW = `for new ones, type on a machine of the mesh: sudo gpumesh crede
 const FETCH_AGAIN = `fetch the context again with "gpumesh join TOKEN", or copy it from a machine of the mesh`;
 
 /** Checked by hand: to load zod would take a tenth of the time of a command. */
-function parseContextFile(folder: string, text: string): Pick<ClientContext, "meshId" | "addresses"> {
+function parseContextFile(
+  folder: string,
+  text: string,
+): Pick<ClientContext, "meshId" | "addresses" | "forwarded"> {
   const path = join(folder, CONTEXT_FILE);
   let document: unknown;
   try {
@@ -131,14 +141,14 @@ function parseContextFile(folder: string, text: string): Pick<ClientContext, "me
   } catch {
     throw new ContextError(`${path}: it is not JSON; ${FETCH_AGAIN}`);
   }
-  const { meshId, addresses } = Object(document) as Record<string, unknown>;
+  const { meshId, addresses, forwarded } = Object(document) as Record<string, unknown>;
   if (typeof meshId !== "string" || meshId.length === 0 || meshId.length > 63)
     throw new ContextError(`${path}: meshId: it is a text of 1 to 63 characters; ${FETCH_AGAIN}`);
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > ADDRESSES_MAX)
     throw new ContextError(`${path}: addresses: it is a list of 1 to ${ADDRESSES_MAX}; ${FETCH_AGAIN}`);
   const odd = addresses.findIndex((each) => typeof each !== "string" || parseAddress(each) === null);
   if (odd >= 0) throw new ContextError(`${path}: addresses.${odd}: each is host:port; ${FETCH_AGAIN}`);
-  return { meshId, addresses: addresses as string[] };
+  return { meshId, addresses: addresses as string[], ...(forwarded === true && { forwarded }) };
 }
 
 function checkCredentials(

@@ -31,7 +31,7 @@ export function addFindCommand(group: Command, bind: Bind): void {
         "no daemon of this mesh answers at these addresses; nothing was changed",
         EXIT.unreachable,
       );
-    await updateAddresses(folder, reached);
+    await updateAddresses(folder, reached, true);
     return withMesh(cli, options, async (mesh) => {
       const [{ leader }, nodes] = await Promise.all([mesh.status(), mesh.nodes()]);
       await keepAddresses(cli, mesh, folder, nodes);

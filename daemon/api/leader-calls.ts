@@ -9,6 +9,7 @@ import { watchMesh } from "./events/watch-mesh.ts";
 import { explainCalls } from "./jobs/explain-calls.ts";
 import { watchJob } from "./jobs/watch-job.ts";
 import { authorizeRequest } from "./middleware/workspace-scope.ts";
+import { findingCalls } from "./nodes/list-findings.ts";
 import { planPoolBy } from "./pools/scaling-plan-calls.ts";
 import * as contentCalls from "./data/content-calls.ts";
 import * as dataCalls from "./data/data-calls.ts";
@@ -91,6 +92,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...userCalls,
     ...explainCalls(decide),
     ...historyCalls(events),
+    ...findingCalls(events),
     listEvents: listEventsOf(events),
     planPool: planPoolBy(planScaling),
   }),

@@ -10,6 +10,7 @@ import { findProgram } from "../executor/processes/system-programs.ts";
 import { runCommand } from "../../runtime/run-command.ts";
 import { DataFolder } from "../setup/data-folder.ts";
 import { checkAddress } from "../setup/free-address.ts";
+import { localAddress } from "../setup/listen-address.ts";
 import { daemonOf } from "../setup/lock.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
 import { Installation } from "../setup/service/installation.ts";
@@ -114,7 +115,7 @@ async function standingOf(folder: DataFolder, isService: boolean): Promise<NodeS
     isRunning: daemonOf(folder) !== null,
     startCommand: isService ? "sudo gpumeshd service start" : `gpumeshd run --data ${shellWord(folder.path)}`,
     certificate: lifeOf(credentials.certificatePem),
-    answers: (await clock(advertise)) !== null,
+    answers: (await clock(localAddress(config))) !== null,
     others: await Promise.all(asked),
   };
 }

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { Command } from "commander";
 import type { LogInReply__Output } from "../../proto/gen/gpumesh/v1/LogInReply.ts";
 import { loadMesh } from "../../proto/load.ts";
+import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError, fetchAuthority, openJoiningChannel, unusedCredentials } from "../mesh/tls/channels.ts";
 import { createKeyAndRequest } from "../security/ca.ts";
@@ -11,32 +12,42 @@ import { askMesh } from "../setup/ask-mesh.ts";
 import { mustBeWritable, wantsContext } from "../setup/context-location.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { formatExamples } from "./examples.ts";
-import { contextOption, defaultContextDir } from "./node-options.ts";
+import { contextOption, defaultContextDir, withPort } from "./node-options.ts";
 
 /** `gpumesh login`: a user's first command on a machine that is no part of the mesh. */
 export function loginCommand(): Command {
   return new Command("login")
     .description("get your credentials for a mesh, on any machine that reaches it")
     .argument("<token>", "from gpumesh user create")
+    .option("--address <host:port>", "reach the mesh only here, as through ssh -L 7480:NODE:7480")
     .addOption(contextOption())
     .addHelpText("after", formatExamples("login TOKEN"))
-    .action(async (token: string, { contextDir }: { readonly contextDir: string }) => {
-      const name = await logIn(token, contextDir);
-      const where = contextDir === defaultContextDir() ? "" : ` --context ${shellWord(contextDir)}`;
-      process.stdout.write(
-        `You are ${name}; ${contextDir} has your credentials. To see the mesh: gpumesh status${where}\n`,
-      );
-    });
+    .action(
+      async (
+        token: string,
+        { contextDir, address }: { readonly contextDir: string; readonly address?: string },
+      ) => {
+        const name = await logIn(token, contextDir, address && withPort(address));
+        const where = contextDir === defaultContextDir() ? "" : ` --context ${shellWord(contextDir)}`;
+        process.stdout.write(
+          `You are ${name}; ${contextDir} has your credentials. To see the mesh: gpumesh status${where}\n`,
+        );
+      },
+    );
 }
 
 /** Trusts only the authority that the token names. Returns the user's name. */
-async function logIn(text: string, contextDir: string): Promise<string> {
+async function logIn(text: string, contextDir: string, through: string | undefined): Promise<string> {
+  if (through !== undefined && parseAddress(through) === null)
+    throw new SetupError(`--address ${JSON.stringify(through)}: give HOST or HOST:PORT`);
   const parsed = parseJoinToken(text);
   if (parsed.kind === "fault") throw new SetupError(parsed.message);
-  const { address, digest, id: tokenId, secret: tokenSecret } = parsed.token;
+  const { digest, id: tokenId, secret: tokenSecret } = parsed.token;
+  const address = through ?? parsed.token.address;
   await mustBeWritable(contextDir);
   const authorityPem = await fetchAuthority(address, digest).catch((error: unknown) => {
-    throw error instanceof ChannelError ? new SetupError(error.message) : error;
+    const hint = through === undefined ? "\nThrough a forwarded port, add --address 127.0.0.1:PORT" : "";
+    throw error instanceof ChannelError ? new SetupError(error.message + hint) : error;
   });
   if (!(await wantsContext(contextDir, digest, authorityPem)))
     throw new SetupError(
@@ -51,6 +62,9 @@ async function logIn(text: string, contextDir: string): Promise<string> {
   const reply = await askMesh<LogInReply__Output>(address, channel, (call, done) =>
     certificates.logIn(request, call, done),
   );
+  const isForwarded =
+    through !== undefined ||
+    (address.startsWith("127.") && !reply.addresses.some((one) => one.startsWith("127.")));
   await writeClientContext(contextDir, {
     credentials: {
       authorityPem: reply.authorities || authorityPem,
@@ -58,7 +72,9 @@ async function logIn(text: string, contextDir: string): Promise<string> {
       privateKeyPem,
     },
     meshId: reply.meshId,
-    addresses: [...new Set([address, ...reply.addresses])],
+    ...(isForwarded
+      ? { addresses: [address], forwarded: true }
+      : { addresses: [...new Set([address, ...reply.addresses])] }),
   });
   return reply.name;
 }

@@ -5,14 +5,17 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
 import { defined } from "../../scheduler/model/defined.ts";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
+import { readIfThere } from "../executor/part-folder.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 import {
   CLOUDS,
+  DataFolder,
   SetupError,
   type CloudName,
   type DaemonConfig,
   type NodeSettings,
 } from "../setup/data-folder.ts";
+import { findListenAddress } from "../setup/free-address.ts";
 import { addressTowards, ownAddress } from "../setup/own-address.ts";
 
 export const DEFAULT_PORT = 7480;
@@ -22,6 +25,7 @@ export interface NodeOptions {
   readonly data: string;
   readonly scratch?: string;
   readonly advertise?: string;
+  readonly listen?: string;
   readonly name: string;
   readonly pool?: string;
   readonly spot?: boolean;
@@ -72,6 +76,7 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       "--advertise <host:port>",
       `the address where other machines reach this one (port ${DEFAULT_PORT} by default)`,
     )
+    .option("--listen <host:port>", "where to listen, if the advertised port is mapped to another one")
     .option("--data <dir>", "data folder of the daemon", defaultDataDir())
     .option(
       "--scratch <dir>",
@@ -150,7 +155,13 @@ export async function configOf(
   const { cloud, metadataUrl, evictionNotice, httpCert, httpKey, transferLimit } = options;
   await checkCertificate(options);
   const advertise = options.advertise ?? existing?.advertise ?? (await addressOfThis(peer));
+  const listen = options.listen ?? (options.advertise && (await findListenAddress(withPort(advertise))));
+  if (listen && options.listen === undefined)
+    process.stderr.write(
+      `Note: this machine does not have the address ${advertise}. It listens on ${listen}, and NAT must lead there.\n`,
+    );
   const config = {
+    ...(listen && { listen: withPort(listen) }),
     name,
     advertise: withPort(advertise),
     ...(options.advertise === undefined ? { followsAddress: true } : {}),
@@ -176,7 +187,7 @@ export async function configOf(
   if (existing === null) return config;
   const { meshId: _, ...kept } = existing;
   const isGiven = (field: string): boolean =>
-    command.getOptionValueSource(OPTION_OF[field] ?? field) === "cli";
+    field === "listen" || command.getOptionValueSource(OPTION_OF[field] ?? field) === "cli";
   return { ...kept, ...Object.fromEntries(Object.entries(config).filter(([field]) => isGiven(field))) };
 }
 
@@ -218,7 +229,7 @@ async function addressOfThis(peer: string | null): Promise<string> {
   return (peer === null ? null : await addressTowards(peer)) ?? ownAddress();
 }
 
-function withPort(given: string): string {
+export function withPort(given: string): string {
   const address = isIPv6(given) ? `[${given}]` : given;
   return /:\d+$/.test(address) ? address : `${address}:${DEFAULT_PORT}`;
 }
@@ -253,4 +264,10 @@ export function wholeNumber(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError("give a whole number above 0");
   return value;
+}
+
+/** A new node's daemon finds this out before it is ready. */
+export function warnIfUnreachable({ unreachableFile }: DataFolder): void {
+  const why = readIfThere(unreachableFile);
+  if (why) process.stderr.write(`Warning: this node has joined, but ${why}\n`);
 }

@@ -6,11 +6,19 @@ import { createLogger } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError } from "../mesh/tls/channels.ts";
+import { listenAddress } from "../setup/listen-address.ts";
 import { formatExamples } from "./examples.ts";
 import { setExitDeadline } from "./exit-deadline.ts";
 import { holdOn } from "../node/hold-on.ts";
 import { loadLateModules } from "./late-modules.ts";
-import { configOf, defaultDataDir, nodeCommand, wholeNumber, type NodeOptions } from "./node-options.ts";
+import {
+  configOf,
+  defaultDataDir,
+  nodeCommand,
+  warnIfUnreachable,
+  wholeNumber,
+  type NodeOptions,
+} from "./node-options.ts";
 import { keepLogShort } from "../node/own-log.ts";
 import { probeCommand } from "./probe-command.ts";
 import { EXIT_REFUSED, isRefusal } from "../main/refusal.ts";
@@ -18,7 +26,7 @@ import type { RecoverOptions } from "./recover-command.ts";
 import { restoreCommand } from "./restore/restore-command.ts";
 import { LogError } from "../raft/log/raft-log.ts";
 import { parseJoinToken } from "../security/join-token.ts";
-import { DataFolder, SetupError } from "../setup/data-folder.ts";
+import { DataFolder, SetupError, type NodeSettings } from "../setup/data-folder.ts";
 import { startDevMesh, stopDevMesh } from "../setup/dev-mesh.ts";
 import { useFakeGpus } from "../setup/fake-gpus.ts";
 import { checkAddress } from "../setup/free-address.ts";
@@ -55,26 +63,28 @@ async function started(options: Started, folder: DataFolder): Promise<void> {
   if (options.start) {
     const pid = await startInBackground(PROGRAM, folder);
     process.stdout.write(`The daemon runs (pid ${pid}); its log is ${folder.logFile}.\n`);
+    warnIfUnreachable(folder);
   } else {
     process.stdout.write(`To start the daemon: gpumeshd run --data ${shellWord(folder.path)}\n`);
   }
 }
 
 /** Checks that the daemon can listen on its address before anything is written. */
-async function checkStart({ start }: Started, folder: DataFolder, advertise: string): Promise<void> {
+async function checkStart({ start }: Started, folder: DataFolder, config: NodeSettings): Promise<void> {
+  const { advertise } = config;
   if (/^(?:0\.0\.0\.0|\[::\]):/.test(advertise))
     process.stderr.write(
       `Note: no other machine reaches this one at ${advertise}. To have others join, give its own address with --advertise\n`,
     );
   if (start && daemonOf(folder) === null)
-    await checkAddress(advertise, "nothing was set up. Give another HOST:PORT with --advertise");
+    await checkAddress(listenAddress(config), "nothing was set up. Give another HOST:PORT with --advertise");
 }
 
 async function init(options: Started, command: Command): Promise<void> {
   const folder = new DataFolder(options.data);
   const { contextDir } = options;
   const config = await configOf(command, null, null);
-  await checkStart(options, folder, config.advertise);
+  await checkStart(options, folder, config);
   const { meshId, token } = await initMesh({ folder, contextDir, now: () => Date.now(), ...config });
   const made = token === null ? "was made before" : "is made";
   process.stdout.write(`Mesh ${meshId} ${made}; this node is ${options.name}.\n`);
@@ -90,7 +100,7 @@ async function joinExisting(token: string, options: Started, command: Command): 
   const parsed = parseJoinToken(token);
   if (parsed.kind === "fault") throw new SetupError(parsed.message);
   const config = await configOf(command, null, parsed.token.address);
-  await checkStart(options, folder, config.advertise);
+  await checkStart(options, folder, config);
   const { meshId } = await joinMesh({ folder, token, contextDir: options.contextDir, ...config });
   process.stdout.write(`${options.name} has joined mesh ${meshId}.\n`);
   await started(options, folder);

@@ -26,6 +26,7 @@ import {
   defaultContextDir,
   defaultDataDir,
   nodeCommand,
+  warnIfUnreachable,
   type NodeOptions,
 } from "./node-options.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
@@ -132,6 +133,7 @@ async function setUp(command: Command, token: string | null, user: User): Promis
     givesCredentials,
   });
   say(summary(done, config.name, config.advertise, service));
+  warnIfUnreachable(folder);
   if (token !== null && !givesCredentials)
     say("To type gpumesh commands on this machine too: sudo gpumesh credentials");
   if (token !== null) return;

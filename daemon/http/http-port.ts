@@ -21,6 +21,8 @@ import { keptCertificate, signedCertificate, type CertifyPort } from "./signed-c
 
 export type HttpPortOptions = {
   readonly host: string;
+  /** Default: `host`. */
+  readonly listenHost?: string | undefined;
   readonly port: number;
   /** The folder of the port's key and certificate. */
   readonly identityFolder: string;
@@ -142,7 +144,7 @@ export class HttpPort {
   }
 
   #listen(): Promise<void> {
-    const { host, port, log } = this.#options;
+    const { listenHost: host = this.#options.host, port, log } = this.#options;
     return new Promise((resolve) => {
       let told = false;
       this.#server.on("error", (error) => {

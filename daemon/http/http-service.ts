@@ -166,7 +166,7 @@ async function* piecesOf(body: PortResponse["body"]): AsyncGenerator<Uint8Array>
 
 /** Opens the HTTPS port of this daemon; null if it has none, or cannot open it. */
 export async function openHttp(
-  config: Pick<DaemonConfig, "advertise" | "httpPort" | "httpCert" | "httpKey">,
+  config: Pick<DaemonConfig, "advertise" | "listen" | "httpPort" | "httpCert" | "httpKey">,
   folder: DataFolder,
   service: HttpService,
   { authorityPem, log }: { readonly authorityPem: string; readonly log: Logger },
@@ -178,6 +178,7 @@ export async function openHttp(
     return await Port.open({
       host: parseAddress(advertise)?.host ?? advertise,
       port,
+      listenHost: parseAddress(config.listen ?? "")?.host,
       identityFolder: folder.http,
       installedFolder: installedFolder(),
       authorityPem,

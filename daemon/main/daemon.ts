@@ -34,6 +34,7 @@ import { createListener } from "../mesh/tls/listener.ts";
 import { Peers } from "../mesh/peers.ts";
 import { whyRevoked } from "../mesh/tls/revocation.ts";
 import { Witness } from "../mesh/witness/witness.ts";
+import { LinkWatch } from "../node/link-watch.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import { readDaemonCredentials } from "../security/credentials-store.ts";
 import { formatJoinToken } from "../security/join-token.ts";
@@ -42,8 +43,9 @@ import { isAboutReplaced } from "../security/retired-keys.ts";
 import type { DaemonConfig, DataFolder } from "../setup/data-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { KeptDirectory } from "../setup/kept-directory.ts";
+import { listenAddress, localAddress } from "../setup/listen-address.ts";
 import { lockDataFolder } from "../setup/lock.ts";
-import { followAddress } from "../setup/present-address.ts";
+import { followAddress, followInterface } from "../setup/present-address.ts";
 import { FolderServer } from "../volumes/sftp/folder-server.ts";
 import { openStorage, type NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { diskUsers, type DiskUser } from "../disk-space/disk-users.ts";
@@ -85,6 +87,7 @@ export class Daemon {
   readonly #kept: KeptDirectory;
   readonly #peers: Peers;
   readonly #peerDiscovery: PeerDiscovery;
+  readonly #links: LinkWatch;
   readonly #witness = new Witness();
   readonly #facts: OwnFacts;
   readonly #trail: AuditTrail;
@@ -124,7 +127,17 @@ export class Daemon {
       now: () => Date.now(),
       log: options.log,
     });
-    this.#peers = new Peers(this.#directory, this.#certificate.openChannel);
+    this.#peers = new Peers(this.#directory, ({ name, address }) =>
+      this.#certificate.openChannel({ name, address: name === config.name ? localAddress(config) : address }),
+    );
+    this.#links = new LinkWatch({
+      self: config.name,
+      address: config.advertise,
+      folder: options.folder,
+      directory: this.#directory,
+      peers: this.#peers,
+      onChange: facts.setLinks,
+    });
     this.#raft = new RaftMember({
       folder: options.folder,
       config,
@@ -251,6 +264,7 @@ export class Daemon {
 
     this.#certificate.start();
     this.#peerDiscovery.start();
+    await this.#links.start(folder.readWelcomedBoot() === null, this.#ending.signal);
     agent.start();
     this.#maintain(stores, scratch);
     await this.#facts.watch(() => agent.factsChanged());
@@ -270,6 +284,12 @@ export class Daemon {
     };
     if (this.#config.scratch !== undefined)
       every(1_000, restartOnChange, { signal: ending, onError: () => undefined });
+    const restartAtNewAddress = async (): Promise<void> => {
+      if (await followInterface(folder, this.#config, this.#facts.current().network?.name ?? ""))
+        onFatal(new SetupError("this machine has a new address: the daemon must start again"));
+    };
+    if (this.#config.followsAddress)
+      every(2_000, restartAtNewAddress, { signal: ending, onError: () => undefined });
     if (scratch.problem === null)
       maintainStorage(stores, {
         folder,
@@ -398,6 +418,7 @@ export class Daemon {
       voter: () => this.#raft.voter,
       witness: this.#witness,
       peerDiscovery: this.#peerDiscovery,
+      links: this.#links,
       certificate: this.#certificate,
       onRetired: (kept) => this.#events.emit("retired", kept),
       ...mesh,
@@ -410,9 +431,9 @@ export class Daemon {
   }
 
   async #listen({ mutual, joining, connectionEnded }: Servers, { transfers }: NodeStorage): Promise<void> {
-    const { advertise } = this.#config;
-    const address = parseAddress(advertise);
-    if (address === null) throw new SetupError(`${advertise} is not host:port`);
+    const listen = listenAddress(this.#config);
+    const address = parseAddress(listen);
+    if (address === null) throw new SetupError(`${listen} is not host:port`);
     const listener = createListener({
       ...address,
       identity: this.#certificate.credentials,
@@ -427,7 +448,7 @@ export class Daemon {
     this.#events.on("retired", (kept) => listener.disconnectRetired(kept));
     this.#events.on("directory", () => listener.disconnectRevoked());
     await listener.start().catch((error: unknown) => {
-      throw new SetupError(`cannot listen on ${advertise}: ${errorMessage(error)}`);
+      throw new SetupError(`cannot listen on ${listen}: ${errorMessage(error)}`);
     });
     this.#stopAfterRaft.push(() => listener.stop());
   }

@@ -35,6 +35,7 @@ import type { Witness } from "../mesh/witness/witness.ts";
 import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { nodeCertificateService } from "../node/certificate-service.ts";
 import { heldLog } from "../node/held-logs.ts";
+import { LinkWatch } from "../node/link-watch.ts";
 import type { OwnCertificate } from "../node/own-certificate.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
 import { accountOfCaller, isConfinedCaller, workspaceOfCaller } from "../api/middleware/roles.ts";
@@ -72,6 +73,7 @@ export interface ServersOptions extends NodeStorage {
   readonly voter: () => Replica | null;
   readonly witness: Witness;
   readonly peerDiscovery: PeerDiscovery;
+  readonly links: LinkWatch;
   readonly certificate: OwnCertificate;
   /** See `Listener.disconnectRetired`. */
   readonly onRetired: (keptHolders: ReadonlySet<string>) => void;
@@ -205,6 +207,7 @@ function peerService(options: ServersOptions): PeerHandlers {
       );
     },
     ResetOwnGpus: (call, callback) => callback(null, options.gpuResets.answer(call.request)),
+    Dial: unary(({ request }) => options.links.answer(request.addresses)),
     Probe: (call) => serveProbe(context.peers, call),
   };
 }

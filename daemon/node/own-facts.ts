@@ -3,11 +3,15 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Logger } from "../../runtime/logger.ts";
 import { areLabels } from "../../scheduler/model/node/node-label.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { FORMAT } from "../../scheduler/model/format.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
-import type { NodeFacts, NodeFault } from "../../scheduler/model/node/node.ts";
+import {
+  FIRST_SITE,
+  UNREACHABLE_FAULT,
+  type NodeFacts,
+  type NodeFault,
+} from "../../scheduler/model/node/node.ts";
 import { parsePoolSettings } from "../../scheduler/model/schemas.ts";
 import type { NoticeWatch } from "../cloud/notices/notice-watch.ts";
 import type { PoolTasks } from "../agent/pool/pool-tasks.ts";
@@ -25,6 +29,7 @@ import { readLinks } from "../hardware/nvidia-smi.ts";
 import { resetGpus } from "../hardware/reset-gpus.ts";
 import { XidLog } from "../hardware/xid-log.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
+import { findLocalHost } from "../setup/listen-address.ts";
 import { mountableKinds } from "../volumes/kinds.ts";
 import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
 import { VERSION } from "../setup/version.ts";
@@ -32,6 +37,7 @@ import { readRdmaPorts, toRdmaPorts } from "../hardware/rdma.ts";
 import { RdmaFlaps } from "../hardware/rdma-flaps.ts";
 import type { GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
 import { toGpuReading } from "./gpu-reading.ts";
+import type { Links } from "./link-watch.ts";
 
 const GPU_READ_TIMEOUT_MS = 30_000;
 const HEALTH_INTERVAL_MS = 30_000;
@@ -54,6 +60,8 @@ export class OwnFacts {
   #facts: NodeFacts;
   readonly #flaps = new RdmaFlaps();
   #clockAheadMs = 0;
+  #links: Links = { whyUnreachable: null, site: FIRST_SITE };
+  #linkFaults: readonly NodeFault[] = [];
   #machineFaults: readonly NodeFault[] = [];
   #poolTasks: PoolTasks | null = null;
   /** The version of the set-up task that is reported as done. */
@@ -81,7 +89,7 @@ export class OwnFacts {
       ...(config.slots === null ? {} : { slots: config.slots }),
     });
     for (const problem of gpus.problems) log(`GPUs: ${problem}`, "warn");
-    const host = parseAddress(config.advertise)?.host ?? "";
+    const host = await findLocalHost(config);
     const facts: NodeFacts = {
       id: nodeId(config.name),
       address: config.advertise,
@@ -133,8 +141,20 @@ export class OwnFacts {
 
   /** Takes the time that the leader's wall clock showed a moment ago (Unix ms). */
   leaderClock(nowMs: number): void {
+    const before = this.#clockAheadMs;
     this.#clockAheadMs = Date.now() - nowMs;
+    if (Math.abs(this.#clockAheadMs - before) > HEALTH_INTERVAL_MS) void this.#checkHealth();
   }
+
+  readonly setLinks = (links: Links): void => {
+    if (isDeepStrictEqual(links, this.#links)) return;
+    const reason = links.whyUnreachable;
+    if (reason !== null) this.#options.log(`this machine: ${reason}`, "warn");
+    this.#links = links;
+    this.#linkFaults =
+      reason === null ? [] : [{ kind: UNREACHABLE_FAULT, reason, since: Date.now(), stopsJobs: true }];
+    this.#deliver();
+  };
 
   /** Checks the machine for faults at once. */
   diskChanged(filledBy: string | null): void {
@@ -285,8 +305,10 @@ export class OwnFacts {
 
   /** Updates the facts after the faults or the set-up of the machine have changed. */
   #deliver(): void {
-    const { faults: _faults, setup: _setup, ...facts } = this.#facts;
+    const { faults: _faults, setup: _setup, site: _site, ...facts } = this.#facts;
+    const { site } = this.#links;
     const faults = [
+      ...this.#linkFaults,
       ...(this.#notices?.faults() ?? []),
       ...this.#machineFaults,
       ...(this.#poolTasks?.faults() ?? []),
@@ -298,6 +320,7 @@ export class OwnFacts {
       volumes: mountableKinds(),
       ...(faults.length === 0 ? {} : { faults }),
       ...(setup === null ? {} : { setup }),
+      ...(site !== FIRST_SITE && { site }),
     };
     this.#onChange();
   }

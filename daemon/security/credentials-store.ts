@@ -23,6 +23,8 @@ export type ClientContext = {
   readonly credentials: Credentials;
   readonly meshId: string;
   readonly addresses: readonly string[];
+  /** The addresses are forwarded ports, and the only way to the mesh. */
+  readonly forwarded?: true | undefined;
 };
 
 export type StoreFault = { readonly kind: "fault"; readonly message: string };
@@ -55,6 +57,7 @@ const ADDRESSES_MAX = 64;
 const AUTHORITY_FILE = "ca.pem";
 const CONTEXT_FILE = "context.json";
 const contextSchema = z.object({
+  forwarded: z.literal(true).optional(),
   meshId: meshIdSchema,
   addresses: z.array(z.string().min(1)).min(1).max(ADDRESSES_MAX),
 });
@@ -77,10 +80,10 @@ export async function readDaemonCredentials(folder: string): Promise<DaemonCrede
 
 /** Replaces a client's context (`ca.pem`, `client.pem`, `client.key`, `context.json`) completely. */
 export async function writeClientContext(folder: string, context: ClientContext): Promise<void> {
-  const { meshId, addresses } = context;
+  const { meshId, addresses, forwarded } = context;
   await replaceFiles(folder, {
     ...credentialFiles("client", context.credentials),
-    [CONTEXT_FILE]: `${JSON.stringify(contextSchema.parse({ meshId, addresses }), null, 2)}\n`,
+    [CONTEXT_FILE]: `${JSON.stringify(contextSchema.parse({ meshId, addresses, forwarded }), null, 2)}\n`,
   });
 }
 

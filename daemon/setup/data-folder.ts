@@ -15,9 +15,11 @@ import { nodeNameSchema } from "../security/ca.ts";
 export interface DaemonConfig {
   readonly meshId: string;
   readonly name: string;
-  /** The `host:port` where the daemon listens and where others reach it. */
+  /** The `host:port` where others reach the daemon. */
   readonly advertise: string;
-  /** Nobody chose the address: if the machine gets another one, the daemon uses that from its next start on. */
+  /** Where it listens, if that differs. */
+  readonly listen?: string;
+  /** Nobody chose the address: if the machine gets another one, the daemon moves to that. */
   readonly followsAddress?: boolean;
   readonly pool: string;
   readonly spot: boolean;
@@ -75,6 +77,10 @@ const configSchema = z.object({
   meshId: z.string().min(1),
   name: nodeNameSchema,
   advertise: z.string().refine((text) => parseAddress(text) !== null, "is not host:port"),
+  listen: z
+    .string()
+    .refine((text) => parseAddress(text) !== null, "is not host:port")
+    .exactOptional(),
   followsAddress: z.boolean().exactOptional(),
   pool: z.string().regex(NAME_PATTERN, `has ${NAME_ALLOWED}`),
   spot: z.boolean(),
@@ -184,6 +190,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   name: "--name",
   advertise: "--advertise",
   followsAddress: "--advertise",
+  listen: "--listen",
   pool: "--pool",
   spot: "--spot",
   failureDomain: "--failure-domain",
@@ -222,6 +229,11 @@ export class DataFolder {
 
   constructor(path: string) {
     this.path = resolve(path);
+  }
+
+  /** Exists while other nodes cannot connect to this one, and says why. */
+  get unreachableFile(): string {
+    return join(this.path, "unreachable");
   }
 
   get identity(): string {

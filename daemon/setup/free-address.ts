@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { errorMessage } from "../../runtime/errors.ts";
+import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { SetupError } from "./data-folder.ts";
 
@@ -32,6 +32,16 @@ export async function checkAddress(advertise: string, next: string): Promise<voi
   } finally {
     server.close();
   }
+}
+
+/** Where to listen for an address that this machine does not have, as behind NAT; undefined if it has it. */
+export async function findListenAddress(advertise: string): Promise<string | undefined> {
+  const { host = "", port } = parseAddress(advertise) ?? {};
+  const isForeign = await freeAddress(host).then(
+    () => false,
+    (error: unknown) => hasErrorCode(error, "EADDRNOTAVAIL"),
+  );
+  return isForeign ? `${host.includes(":") ? "[::]" : "0.0.0.0"}:${port}` : undefined;
 }
 
 /** The host with a TCP port on which nothing listens now. */

@@ -17,6 +17,7 @@ import { mustBeWritable, wantsContext } from "./context-location.ts";
 import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
 import { checkConfig, SETTINGS_DEFAULT, SetupError } from "./data-folder.ts";
 import { makePortKey } from "./installer-endpoint.ts";
+import { localAddress } from "./listen-address.ts";
 import { daemonOf } from "./lock.ts";
 
 const TOKEN_VALID_MS = 3_600_000;
@@ -72,7 +73,7 @@ export async function initMesh(options: InitOptions): Promise<MadeMesh> {
     await writeClientContext(contextDir, {
       credentials: await issue(authority, meshId, "client", FIRST_USER, now()),
       meshId,
-      addresses: [rest.advertise],
+      addresses: [...new Set([localAddress(rest), rest.advertise])],
     });
   await makePortKey(folder, rest);
   // The configuration is written last. It marks the folder as complete.

@@ -19,6 +19,7 @@ import type { DaemonConfig, DataFolder, NodeSettings } from "./data-folder.ts";
 import { checkConfig, SETTINGS_DEFAULT, SetupError } from "./data-folder.ts";
 import { alreadyOf } from "./init.ts";
 import { makePortKey } from "./installer-endpoint.ts";
+import { localAddress } from "./listen-address.ts";
 import { daemonOf } from "./lock.ts";
 
 /** The most daemons that a client context names. The client needs only one of them. */
@@ -86,7 +87,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
         privateKeyPem: client.privateKeyPem,
       },
       meshId,
-      addresses: [...new Set([rest.advertise, token.address, ...known])].slice(0, CONTEXT_ADDRESSES_MAX),
+      addresses: [...new Set([localAddress(rest), token.address, ...known])].slice(0, CONTEXT_ADDRESSES_MAX),
     });
   await makePortKey(folder, rest);
   const { pool: tokensPool, spot } = reply;

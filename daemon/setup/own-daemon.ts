@@ -2,6 +2,7 @@ import type * as grpc from "@grpc/grpc-js";
 import { openChannel } from "../mesh/tls/channels.ts";
 import { readDaemonCredentials, type Credentials } from "../security/credentials-store.ts";
 import { SetupError, type DaemonConfig, type DataFolder } from "./data-folder.ts";
+import { localAddress } from "./listen-address.ts";
 
 /** Who the daemon of a data folder is. */
 export interface OwnDaemon {
@@ -23,6 +24,6 @@ export function channelToDaemon({ config, credentials }: OwnDaemon): {
   readonly address: string;
   readonly channel: grpc.Channel;
 } {
-  const { advertise: address, name } = config;
+  const [address, name] = [localAddress(config), config.name];
   return { address, channel: openChannel({ address, peerName: name, identity: credentials }) };
 }

@@ -1,7 +1,25 @@
 import { networkInterfaces } from "node:os";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { DaemonConfig, DataFolder } from "./data-folder.ts";
-import { ownAddress } from "./own-address.ts";
+import { chooseAddress, ownAddress } from "./own-address.ts";
+
+/**
+ * Writes the new address of the daemon's interface into its settings, and returns whether there was one. Another
+ * interface does not count: while a cable is out, only a container bridge may be left.
+ */
+export async function followInterface(
+  folder: DataFolder,
+  config: DaemonConfig,
+  name: string,
+): Promise<boolean> {
+  const family = config.advertise.startsWith("[") ? "IPv6" : "IPv4";
+  const [host] = chooseAddress(
+    { [name]: networkInterfaces()[name]?.filter((one) => one.family === family) },
+    "",
+    "",
+  );
+  return host !== undefined && (await followAddress(folder, config, undefined, () => host)) !== config;
+}
 
 /**
  * The settings with the machine's present address, if nobody has chosen the address and the machine no longer has the one

@@ -1,4 +1,4 @@
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
+import { isUnreachable, type NodeRecord } from "../../scheduler/model/node/node.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 
@@ -14,7 +14,7 @@ export function wantedStandby(
   learners: readonly number[],
 ): number | null {
   if (voters.length !== 1 || formatOf(view) < 4) return null;
-  const isReady = ({ state }: NodeRecord): boolean => state.kind === "ready";
+  const isReady = (node: NodeRecord): boolean => node.state.kind === "ready" && !isUnreachable(node);
   const isLearner = ({ number }: NodeRecord): boolean => learners.includes(number);
   const cost = (node: NodeRecord): number =>
     (isReady(node) ? 0 : 4) + (node.facts?.spot === true ? 2 : 0) + (isLearner(node) ? 0 : 1);

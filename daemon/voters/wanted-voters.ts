@@ -1,4 +1,4 @@
-import type { NodeRecord, VoteWish } from "../../scheduler/model/node/node.ts";
+import { isUnreachable, type NodeRecord, type VoteWish } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Members } from "./members.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
@@ -101,7 +101,7 @@ function candidatesOf(options: WantedVotersOptions): readonly Candidate[] {
     const isVoter = members.voters.includes(number);
     const waitedFor = isVoter && (state.kind !== "lost" || now - state.since < replaceAfterMs);
     if (wish === "barred" || node.leftBehindAt !== null || isLeaving(options, node)) continue;
-    if (state.kind !== "ready" && !waitedFor) continue;
+    if ((state.kind !== "ready" || isUnreachable(node)) && !waitedFor) continue;
     candidates.push({
       number,
       preferred: wish === "preferred",

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../scheduler/model/ids.ts";
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
+import { isUnreachable, type NodeRecord } from "../../scheduler/model/node/node.ts";
 import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
@@ -18,7 +18,8 @@ import { formatOf } from "../../scheduler/state/format.ts";
 export function wantedWitnesses(view: StateView, voters: readonly number[], now: number): readonly NodeId[] {
   const replaceAfterMs = view.mesh?.voterReplaceAfterMs ?? Infinity;
   const present = view.mesh?.witnesses.current.members ?? [];
-  const here = [...view.nodes.values()].filter(({ id, state, leftBehindAt, leaving }) => {
+  const here = [...view.nodes.values()].filter(({ id, state, facts, leftBehindAt, leaving }) => {
+    if (isUnreachable({ facts }) && !present.includes(id)) return false;
     if (leftBehindAt !== null || leaving !== undefined) return false;
     const waitedFor = state.kind === "lost" && present.includes(id) && now - state.since < replaceAfterMs;
     return state.kind === "ready" || waitedFor;

@@ -255,6 +255,11 @@ interface Attempt__Output {
    * When the checkpoint that it restored was saved.
    */
   'resumedFromMs': (number);
+  /**
+   * Why its ranks may be slow to reach each other, or fail to; only while it runs.
+   */
+  'networkWarning'?: (string);
+  '_networkWarning'?: "networkWarning";
 }
 /**
  * The items of a map. Those of a task count once it has ended.
@@ -1967,6 +1972,8 @@ interface ClientContext {
   readonly meshId: string;
   /** `host:port`, 1 to 64 of them. */
   readonly addresses: readonly string[];
+  /** They are forwarded ports, so the addresses that the mesh names are of no use here. */
+  readonly forwarded?: true;
   /** PEM, as the two below. */
   readonly ca: string;
   readonly certificate: string;
@@ -1988,9 +1995,10 @@ export declare function readContext(folder: string, now?: Date): Promise<ClientC
  * Replaces the addresses of a folder's context, so that clients still find the mesh when the first daemons are gone.
  * Keeps the first 64 addresses. An empty list changes nothing. A crash leaves the old file or the new one.
  *
+ * @param areChosen the user has named them, so they also replace forwarded ports
  * @returns whether the file was written
  */
-export declare function updateAddresses(folder: string, addresses: readonly string[]): Promise<boolean>;
+export declare function updateAddresses(folder: string, addresses: readonly string[], areChosen?: boolean): Promise<boolean>;
 /** What `addressesOf` needs to know about a node. */
 interface KnownNode {
   readonly address: string;
@@ -2819,6 +2827,8 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
   status(): Promise<MeshStatus>;
   /** The members of raft, and the change to them that is under way. */
   voters(): Promise<Voters>;
+  /** The findings of `gpumesh doctor`. */
+  findings(): Promise<ListFindingsReply__Output>;
   /** Says whether a node should vote. The mesh changes its voters afterwards. */
   setVote(node: string, wish: VoteWish, options?: {
     readonly requestId?: string;

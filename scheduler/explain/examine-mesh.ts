@@ -2,7 +2,6 @@ import type { Finding } from "../model/node/finding.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { count } from "./demand.ts";
 import { nextStep, type NodeStatus } from "./node-next-step.ts";
-import { storageFindings, type StorageReport } from "./storage.ts";
 
 /** The mesh in the fields of the API, so that the CLI can also examine one with an older leader. */
 export interface MeshPicture {
@@ -13,7 +12,6 @@ export interface MeshPicture {
     readonly confinedUsers?: number;
   };
   readonly nodes: readonly Node[];
-  readonly storage?: Pick<StorageReport, "atRisk">;
   readonly voters: {
     readonly members: readonly { readonly name?: string; readonly role?: string; readonly state?: string }[];
     readonly doing: string;
@@ -36,13 +34,16 @@ interface Node extends NodeStatus {
 
 const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];
 
-/** What is wrong with a mesh, the worst first. */
-export function examineMesh({ status, nodes, voters, storage }: MeshPicture): readonly Finding[] {
+/** The faults of a mesh, the worst first. @param more the findings that only a leader can make */
+export function examineMesh(
+  { status, nodes, voters }: MeshPicture,
+  more: readonly Finding[] = [],
+): readonly Finding[] {
   const found = [
     ...voterFindings(voters),
     ...nodes.flatMap(nodeFindings),
     ...versionFindings(nodes),
-    ...(storage === undefined ? [] : storageFindings(storage)),
+    ...more,
     ...isolationFindings(status, nodes),
   ];
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
@@ -63,7 +64,9 @@ function nodeFindings(node: Node): readonly Finding[] {
   const cure = `${command} (${purpose})`;
   switch (state) {
     case "lost":
-      return [{ grade: "error", what, why: "its jobs went elsewhere, or wait", cure }];
+      return [
+        { grade: "error", what, why: node.shares.length > 0 ? "jobs wait for it" : "it takes no jobs", cure },
+      ];
     case "unhealthy":
       return [{ grade: "error", what, why: "it takes no new jobs", cure: `gpumesh node show ${name}` }];
     case "joining":
@@ -87,9 +90,9 @@ function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Find
     return [
       {
         grade: spare < 1 ? "error" : "warning",
-        what: `voters are away: ${lost.map(({ name }) => name).join(", ")} (${lost.length} of ${voters.length})`,
-        why: spare < 1 ? "the loss of one more stops the mesh" : "the mesh can bear fewer losses",
-        cure: doing === "" ? "start their daemons" : `wait: ${doing}`,
+        what: `voters are lost or unhealthy:  ${lost.map(({ name }) => name).join(", ")} (${lost.length} of ${voters.length})`,
+        why: spare < 1 ? "the loss of one more may stop the mesh" : "the mesh may tolerate fewer failures",
+        cure: doing === "" ? "repair these nodes first" : `wait: ${doing}`,
       },
     ];
   if (voters.length > 2) return [];

@@ -22,7 +22,7 @@ export function nextStep({ name, state, shares }: NodeStatus): {
       return share === undefined
         ? {
             command: "gpumeshd run",
-            purpose: "on that machine, with the same options as before; its jobs went elsewhere",
+            purpose: "on that machine, with the same options as before, if its daemon is down",
           }
         : {
             command: `gpumesh node confirm-dead ${name}`,

@@ -44,7 +44,7 @@ export function describeSize({ nodeCount, shape }: JobSpec): string {
   return shape.slots > 0 ? count(nodeCount * shape.slots, "CPU slot") : "only memory";
 }
 
-function durationText(ms: number): string {
+export function durationText(ms: number): string {
   const minutes = Math.max(1, Math.round(ms / 60_000));
   return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
 }

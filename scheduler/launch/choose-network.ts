@@ -1,5 +1,6 @@
 import {
   chosenNetwork,
+  FIREWALL_CURE,
   MESH_ADDRESSES,
   type NetworkSurvey,
   type SurveyedNetwork,
@@ -68,5 +69,6 @@ export function whyNoNetwork(survey: NetworkSurvey): string | null {
   if (chosenNetwork(survey) !== undefined) return null;
   const reasons = survey.map(({ name, reason }) => `${name}: ${reason}`);
   const found = reasons.length === 0 ? "no two of them have addresses in one subnet" : reasons.join("; ");
-  return `no network connects all nodes of the job. ${found}`;
+  const cure = survey.some(({ cut }) => cut !== undefined) ? `; ${FIREWALL_CURE}` : "";
+  return `no network connects all nodes of the job. ${found}${cure}`;
 }

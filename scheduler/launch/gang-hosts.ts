@@ -8,7 +8,9 @@ export function gangHosts(spec: JobSpec, attempt: Attempt): Readonly<Record<stri
   if (spec.preparation !== undefined && spec.confined !== true && spec.container === undefined)
     return undefined;
   const entries = attempt.parts.flatMap((part) =>
-    [...new Set([part.hostname, part.node])].map((name) => [name, hostOf(part)] as const),
+    [...new Set([part.hostname, part.node])].map(
+      (name) => [name, part.network?.address ?? hostOf(part)] as const,
+    ),
   );
   const byName = Map.groupBy(entries, ([name]) => name);
   return Object.fromEntries(

@@ -19,10 +19,15 @@ export function networkNeed({ environment }: JobSpec, attempt: Attempt): "all" |
   return environment.some(({ name }) => name === "NCCL_IB_HCA") ? "none" : "rdma";
 }
 
+const LAUNCHER =
+  /^(?!.*--standalone).*\b(?:torchrun\s|torch\.distributed\.(?:run|launch)\b|accelerate(?:[ -]|\.commands\.)launch\b|deepspeed\.launcher\b)/s;
+
 /**
  * Whether the job would hang if its nodes do not reach each other. A user's own commands on each node may not need a
  * network.
  */
 export function mustTalk({ toolkit }: JobSpec): boolean {
-  return toolkit.kind !== "everyNode" || toolkit.framework !== undefined;
+  return (
+    toolkit.kind !== "everyNode" || toolkit.framework !== undefined || LAUNCHER.test(toolkit.commandLine)
+  );
 }

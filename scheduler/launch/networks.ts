@@ -1,11 +1,13 @@
 import type { NetworkInterface } from "../model/node/inventory.ts";
-import { MESH_ADDRESSES, type SurveyedNetwork } from "../model/node/network-survey.ts";
+import { MESH_ADDRESSES, NAT_ADDRESSES, type SurveyedNetwork } from "../model/node/network-survey.ts";
 
 /** A node of a gang, and its current addresses. */
 export interface NodeInterfaces {
   readonly name: string;
   /** The interface by which the mesh reaches the node; null if no interface has that address. */
   readonly own: NetworkInterface | null;
+  /** The host that it advertises, if that is not the address of `own`. */
+  readonly advertised?: string | undefined;
   readonly interfaces: readonly NetworkInterface[];
 }
 
@@ -51,10 +53,11 @@ export function networksOf(nodes: readonly NodeInterfaces[]): Networks {
     Number(isOwn(b.name)) - Number(isOwn(a.name)) ||
     Number(a.name.includes(":")) - Number(b.name.includes(":")) ||
     (a.name < b.name ? -1 : 1);
+  const direct = usable.toSorted((a, b) => Number(isVirtual(a)) - Number(isVirtual(b)) || byWorth(a, b));
+  const mapped = own.map((one, nth) => ({ ...one, address: nodes[nth]?.advertised ?? one.address }));
+  const hasNat = own.length === nodes.length && nodes.some(({ advertised }) => advertised !== undefined);
   return {
-    usable: usable
-      .toSorted((a, b) => Number(isVirtual(a)) - Number(isVirtual(b)) || byWorth(a, b))
-      .slice(0, NETWORKS_MAX),
+    usable: [...direct, ...(hasNat ? [networkOf(NAT_ADDRESSES, mapped)] : [])].slice(0, NETWORKS_MAX),
     others: others.toSorted(byWorth).slice(0, NETWORKS_MAX),
   };
 }

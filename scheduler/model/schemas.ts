@@ -88,6 +88,7 @@ const nodeFacts = z.object({
   spot: z.boolean(),
   failureDomain: name.nullable(),
   labels: z.array(name).refine(areLabels).exactOptional(),
+  site: count.exactOptional(),
   bootId: name,
   version: name,
   format: count.exactOptional(),

@@ -67,8 +67,7 @@ function nearest(
   const blamed = blamedNodes(job);
   let nodes: readonly FreeCapacity[] = [];
   let forWantOfOthers: readonly FreeCapacity[] | null = null;
-  for (const level of [...(nodeCount > 1 && spec.spread !== true ? LEVELS : []), undefined]) {
-    const domains = allowed.flatMap((groups) => byDomain(groups, level));
+  for (const domains of domainsByNearness(allowed, spec)) {
     const large = domains.filter((groups) => countNodes(groups) >= nodeCount);
     for (const domain of large.toSorted((a, b) => compareDomains(a, b, spec, order))) {
       nodes = firstNodes(domain, { count: nodeCount, order, blamed });
@@ -79,6 +78,22 @@ function nearest(
     }
   }
   return forWantOfOthers ?? nodes;
+}
+
+/** The domains of each level of labels within a site, then the sites, then all nodes. */
+function* domainsByNearness(
+  allowed: readonly (readonly NodeGroup[])[],
+  { nodeCount, spread }: JobSpec,
+): Generator<typeof allowed> {
+  if (nodeCount > 1) {
+    const sites = allowed.flatMap((groups) => [
+      ...Map.groupBy(groups, ({ traits }) => traits.kind?.site).values(),
+    ]);
+    for (const level of spread === true ? [] : LEVELS)
+      yield sites.flatMap((groups) => byDomain(groups, level));
+    if (sites.length > allowed.length) yield sites;
+  }
+  yield allowed;
 }
 
 function compareDomains(

@@ -22,7 +22,8 @@ export function orderFor(draft: Draft, spec: JobSpec): GroupOrder {
   const loss = isPart ? draft.lossBy(spec) : () => 0;
   const scores = spec.spread === true ? SPREADING : PACKING;
   return ({ traits: a }, { traits: b }) => {
-    const first = reserved(a, b, spec) || loss(a) - loss(b);
+    const first =
+      reserved(a, b, spec) || Number(a.keepsFailing) - Number(b.keepsFailing) || loss(a) - loss(b);
     if (first !== 0) return first;
     for (const score of scores) {
       const order = score(a, b, spec);

@@ -17,7 +17,7 @@ import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
 import { afterFailedResume, isProgress } from "./checkpoints.ts";
 import type { State } from "./state.ts";
-import { learnFrom } from "./nodes/suspicion.ts";
+import { learnFrom, noteFailure } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
 import { passProbation } from "./cloud/probation.ts";
 import { noteResultsAtRisk } from "./files/results.ts";
@@ -64,11 +64,12 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
-  const hasFailed = afterLaunch === null && partToBlame(job, next.attempt, next.outcome) !== undefined;
+  const failed = afterLaunch === null ? partToBlame(job, next.attempt, next.outcome) : undefined;
   const ranMs = at - (next.startedAt ?? at);
-  const fallback = hasFailed ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
+  const fallback = failed ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
   const outcome = afterLaunch ?? fallback?.outcome ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
+  if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
   const { format, from } = next.attempt;
   const past: PastAttempt = {
     number: next.attempt.number,

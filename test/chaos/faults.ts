@@ -15,12 +15,14 @@ interface Fault {
   readonly strike: (host: Host, scene: Scene, all: readonly Host[]) => Promise<void>;
 }
 
-interface Scene {
+export interface Scene {
   readonly site: Site;
   readonly observer: Observer;
   readonly random: Random;
   /** Aborted at the end of the run. */
   readonly signal: AbortSignal;
+  /** Replaces the random duration of a fault. */
+  readonly hold?: () => Promise<void>;
 }
 
 const LANES = 2;
@@ -178,8 +180,8 @@ function findRankWithoutGpu({ name }: Host, { site }: Scene): Entry | undefined 
   return site.readJournal().findLast(({ node, gpus }) => node === name && gpus.length === 0);
 }
 
-function linger({ random, signal }: Scene, secondsMin: number, secondsMax: number): Promise<void> {
-  return sleep(random.between(secondsMin, secondsMax), signal);
+function linger({ random, signal, hold }: Scene, secondsMin: number, secondsMax: number): Promise<void> {
+  return hold?.() ?? sleep(random.between(secondsMin, secondsMax), signal);
 }
 
 /** Lasts until the host is lost and a little longer, so that young attempts restart and older ones continue. */

@@ -7,6 +7,7 @@ export const CHAOS_NEEDS: readonly Need[] = ["root", "network namespaces", "debo
 export interface Options {
   readonly minutes: number;
   readonly seed: number;
+  readonly doctor: boolean;
   readonly planted: PlantedBug | undefined;
 }
 
@@ -17,6 +18,7 @@ export function parseOptions(args: readonly string[]): Options {
       minutes: { type: "string", default: "3" },
       seed: { type: "string", default: "1" },
       plant: { type: "string" },
+      doctor: { type: "boolean", default: false },
     },
   });
   const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
@@ -26,5 +28,5 @@ export function parseOptions(args: readonly string[]): Options {
   if (!Number.isSafeInteger(seed)) throw new Error("--seed takes a whole number");
   if (values.plant !== undefined && planted === undefined)
     throw new Error(`--plant takes ${PLANTED_BUGS.map(({ bug }) => bug).join(" or ")}`);
-  return { minutes, seed, planted };
+  return { minutes, seed, planted, doctor: values.doctor };
 }

@@ -67,6 +67,7 @@ export async function downloadJobFiles<D extends JobDownload>(
   downloads: readonly D[],
   { attempt = 0, signal: given, onBytes, onComplete }: DownloadOptions<D>,
 ): Promise<readonly D[]> {
+  if (connection.isForwarded) return downloads;
   const { node = "", checkpoint = "" } = downloads[0]?.file ?? {};
   const signal = connection.signalWith(given);
   const left = new Set(

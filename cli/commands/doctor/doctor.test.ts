@@ -80,7 +80,7 @@ it.each<[string, Partial<MeshPicture>, string, RegExp]>([
     "absent voters",
     { voters: { members: [...named("n1", "n2"), { ...voter, name: "n3", state: "lost" }], doing: "" } },
     "error",
-    /voters are away: n3 \(1 of 3\)/,
+    /voters are lost or unhealthy: n3 \(1 of 3\)/,
   ],
 ])("finds %s", (_, change, grade, what) => {
   const findings = examineMesh({ ...good, ...change });
@@ -114,5 +114,5 @@ it("says where to look when no daemon answers", async () => {
 it("checks this machine without credentials", async () => {
   const ran = await bench.run(["doctor", "--data", bench.folder]);
   expect(ran.stderr).toBe("");
-  expect(ran.stdout).toMatch(/what to do: |Nothing is wrong with this machine/);
+  expect(ran.stdout).toMatch(/what to do: |Found no present fault in this machine/);
 });

@@ -10,6 +10,13 @@ interface DoctorOptions {
   readonly data?: string;
 }
 
+interface Diagnosis {
+  readonly findings: readonly (Omit<Finding, "grade"> & { readonly grade: string })[];
+  readonly checked: readonly string[];
+  /** How many findings were left out. */
+  readonly more?: number;
+}
+
 const TIMEOUTS = { answered: 10, unanswered: 3 };
 
 /** `gpumesh doctor` */
@@ -21,9 +28,9 @@ export function addDoctorCommand(program: Command, bind: Bind): void {
     .option("--data <dir>", "the data folder of the node, for --machine");
   bind<DoctorOptions>(command, async (cli, options) => {
     const isMesh = options.machine !== true && options.data === undefined && (await hasContext(cli, options));
-    const findings = isMesh ? await meshFindings(cli, options) : await machineFindings(options);
-    await present(cli, options, { findings }, () => describe(findings, isMesh ? "the mesh" : "this machine"));
-    const grades = new Set(findings.map(({ grade }) => grade));
+    const diagnosis = isMesh ? await meshFindings(cli, options) : await machineFindings(options);
+    await present(cli, options, diagnosis, () => describe(diagnosis, isMesh ? "the mesh" : "this machine"));
+    const grades = new Set(diagnosis.findings.map(({ grade }) => grade));
     return grades.has("error") ? EXIT.failed : grades.has("warning") ? EXIT.warned : EXIT.ok;
   });
 }
@@ -35,20 +42,23 @@ async function hasContext(cli: Cli, { context }: GlobalOptions): Promise<boolean
   return existsSync(`${contextFolder(context, cli.environment)}/context.json`);
 }
 
-async function meshFindings(cli: Cli, options: GlobalOptions): Promise<readonly Finding[]> {
-  const { examineMesh } = await import("../../../scheduler/explain/examine-mesh.ts");
+async function meshFindings(cli: Cli, options: GlobalOptions): Promise<Diagnosis> {
   try {
     return await withMesh(
       cli,
       options,
       async (mesh) => {
-        const [status, nodes, voters] = await Promise.all([mesh.status(), mesh.nodes(), mesh.voters()]);
-        const storage = await mesh.storage().catch((error: unknown) => {
-          // An older leader keeps no catalogue.
-          if (hasErrorCode(error, "UNIMPLEMENTED")) return { atRisk: [] };
+        const ofLeader = await mesh.findings().catch((error: unknown) => {
+          if (hasErrorCode(error, "UNIMPLEMENTED")) return null;
           throw error;
         });
-        return examineMesh({ status, nodes, voters, storage });
+        if (ofLeader?.checked.length) return ofLeader;
+        const { examineMesh } = await import("../../../scheduler/explain/examine-mesh.ts");
+        const [status, nodes, voters] = await Promise.all([mesh.status(), mesh.nodes(), mesh.voters()]);
+        return {
+          findings: examineMesh({ status, nodes, voters }),
+          checked: ["voters", "nodes", "versions", "idle jobs"],
+        };
       },
       TIMEOUTS,
     );
@@ -57,22 +67,23 @@ async function meshFindings(cli: Cli, options: GlobalOptions): Promise<readonly 
     const [what = "", ...more] = error.message.split("\n");
     const cure = `${more.at(-1) ?? ""} On a machine of the mesh, sudo gpumesh doctor --machine says more.`;
     const tried = more.slice(0, -1).map((line) => line.trim());
-    return [
-      { grade: "error", what: `${what} ${tried.join("; ")}`, why: "it takes no jobs and no changes", cure },
-    ];
+    const why = "you cannot submit or change anything from here";
+    return { findings: [{ grade: "error", what: `${what} ${tried.join("; ")}`, why, cure }], checked: [] };
   }
 }
 
-async function machineFindings({ data }: DoctorOptions): Promise<readonly Finding[]> {
+async function machineFindings({ data }: DoctorOptions): Promise<Diagnosis> {
   const { askMachine } = await import("./ask-machine.ts");
-  return (await askMachine(data)).findings;
+  const { findings } = await askMachine(data);
+  return { findings, checked: ["disk", "clock", "kernel", "GPU driver", "the daemon or its port"] };
 }
 
-function describe(findings: readonly Finding[], subject: string): string {
+function describe({ findings, checked, more = 0 }: Diagnosis, subject: string): string {
   const blocks = findings.map(
     ({ grade, what, why, cure }) =>
       `${grade.padEnd(7)}  ${visible(what)}\n         so ${visible(why)}\n         what to do: ${visible(cure)}\n\n`,
   );
   const isFine = findings.every(({ grade }) => grade === "note");
-  return `${blocks.join("")}${isFine ? `Nothing is wrong with ${subject}.\n` : ""}`;
+  if (more > 0) blocks.push(`${more} more findings are not shown.\n`);
+  return `${blocks.join("")}${isFine ? `Found no present fault in ${subject}. Checked: ${visible(checked.join(", "))}.\n` : ""}`;
 }

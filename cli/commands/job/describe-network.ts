@@ -43,6 +43,7 @@ export function describeCuts({ attempts }: Job): readonly string[] {
   const warnings = last.networks
     .filter(({ name }) => RDMA_KINDS.some((kind) => kind === name))
     .map(({ name, reason }) => `Warning: it cannot use ${name}: ${visible(reason)}\n`);
+  if (last.networkWarning) warnings.push(`Warning: ${visible(last.networkWarning)}\n`);
   return [...warnings, ...(last.networks.some(({ reason }) => reason === "") ? [] : matrices(last))];
 }
 

@@ -33,7 +33,11 @@ export async function reportStateChanges(
       newest = job;
       clearTimeout(timer);
       if (isEnough(job)) break;
-      for (const text of [describeRestart(job), job.checkpoint?.problem ?? ""]) {
+      for (const text of [
+        describeRestart(job),
+        job.checkpoint?.problem ?? "",
+        job.attempts.at(-1)?.networkWarning ?? "",
+      ]) {
         if (text !== "" && !noted.has(text)) note(cli, `job ${jobId}: ${text}`);
         noted.add(text);
       }

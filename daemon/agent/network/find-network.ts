@@ -1,8 +1,16 @@
 import type { Logger } from "../../../runtime/logger.ts";
 import { surveyWithoutAnswer, whyNoNetwork } from "../../../scheduler/launch/choose-network.ts";
+import { hostOf } from "../../../scheduler/launch/gang.ts";
 import { mustTalk, networkNeed } from "../../../scheduler/launch/needs-network.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
-import type { GangInterface } from "../../../scheduler/model/node/network-survey.ts";
+import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
+import {
+  chosenNetwork,
+  NAT_ADDRESSES,
+  NAT_WARNING,
+  type GangInterface,
+} from "../../../scheduler/model/node/network-survey.ts";
+import { parseAddress } from "../../../scheduler/model/text/address.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
@@ -44,7 +52,8 @@ export async function findNetwork(
     const rounds = isRequired ? ROUNDS_MAX : ROUNDS_WITHOUT_NEED;
     const { survey, interfaces } = await surveyGang(peers, attempt, { need, rounds }, signal);
     if (need === "rdma" && interfaces === null) return READY;
-    const reason = whyNoNetwork(survey);
+    const crossesNat = chosenNetwork(survey)?.name === NAT_ADDRESSES;
+    const reason = crossesNat && isUnderMpirun(spec) ? NAT_WARNING : whyNoNetwork(survey);
     if (reason !== null && isRequired) return { kind: "refused", reason, survey };
     return {
       kind: "prepared",
@@ -70,7 +79,10 @@ async function surveyGang(
   const own = await Prober.open();
   try {
     const reached = await reachNodes({ peers, helpers, rounds }, gang, signal);
-    const nodes = parts.map(({ node, network }) => ({ name: node, own: network }));
+    const nodes = parts.map(({ node, network, address }) => {
+      const host = parseAddress(address)?.host;
+      return { name: node, own: network, advertised: host === network?.address ? undefined : host };
+    });
     if (reached.kind === "some") return { survey: surveyWithoutAnswer(nodes, reached.cut), interfaces: null };
     const probers = [own, ...reached.probers];
     const surveyed = nodes.flatMap((node, index): SurveyedNode | [] => {
@@ -87,6 +99,7 @@ async function surveyGang(
 function areOwn({ parts }: Attempt, interfaces: readonly GangInterface[]): boolean {
   return interfaces.every((one, index) => {
     const isPlain = one.rdma === undefined && one.gidIndex === undefined;
-    return one.address === parts[index]?.network?.address && isPlain;
+    const part = parts[index];
+    return one.address === part?.network?.address && one.address === hostOf(part) && isPlain;
   });
 }

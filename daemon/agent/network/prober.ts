@@ -5,6 +5,7 @@ import type { NetworkInterface } from "../../../scheduler/model/node/inventory.t
 import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
 import { readInterfacesNow } from "../../hardware/interfaces-now.ts";
 import { portName, readRdmaPorts } from "../../hardware/rdma.ts";
+import { describeSocketError } from "../../mesh/dial.ts";
 
 /** Sent in both directions. It needs more than one packet of the largest size: a link may lose only large ones. */
 const PAYLOAD = Buffer.alloc(32_768);
@@ -12,6 +13,8 @@ const IDENTITY_BYTES = 16;
 /** A packet may be lost, so a node that has not answered by then is called a second time beside the first. */
 const AGAIN_AFTER_MS = 250;
 const GIVE_UP_AFTER_MS = 600;
+/** Once connected, a call gets this many more round trips: TCP's slow start needs five between distant sites. */
+const ROUND_TRIPS_MAX = 8;
 
 /** Where a node of the gang listens for the others. */
 export interface ProbeListener {
@@ -33,7 +36,7 @@ export interface NodeProber {
   readonly interfaces: readonly NetworkInterface[];
   readonly rdma: readonly RdmaLink[];
   /**
-   * Makes these calls within a second. The result has null for a call that was fully answered, else why it failed. The
+   * Makes these calls, in a local network within a second. The result has null for a call that was fully answered, else why it failed. The
    * next `call` must wait for the end of this one.
    */
   call(calls: readonly ProbeCall[]): Promise<readonly (string | null)[]>;
@@ -123,7 +126,15 @@ function reach(call: ProbeCall): Promise<string | null> {
     // end the daemon.
     attempt();
     const again = setTimeout(attempt, AGAIN_AFTER_MS);
-    const giveUpTimer = setTimeout(() => end(why), GIVE_UP_AFTER_MS);
+    let giveUpTimer = setTimeout(() => end(why), GIVE_UP_AFTER_MS);
+    const began = performance.now();
+    sockets[0]?.once("connect", () => {
+      clearTimeout(giveUpTimer);
+      giveUpTimer = setTimeout(
+        () => end(why),
+        GIVE_UP_AFTER_MS + ROUND_TRIPS_MAX * (performance.now() - began),
+      );
+    });
   });
 }
 
@@ -139,7 +150,7 @@ function exchange({ from, to, port, identity }: ProbeCall, answered: (fault: str
     answer = Buffer.concat([answer, data]);
     if (answer.length > length) socket.destroy();
   });
-  socket.on("error", (error) => (fault = describe(error)));
+  socket.on("error", (error) => (fault = describeSocketError(error)));
   socket.on("close", () => {
     if (answer.length === 0) return answered(fault);
     if (!answer.subarray(0, IDENTITY_BYTES).equals(wanted))
@@ -147,9 +158,4 @@ function exchange({ from, to, port, identity }: ProbeCall, answered: (fault: str
     return answered(answer.length === length ? null : "the connection broke");
   });
   return socket;
-}
-
-function describe(error: Error): string {
-  const code = "code" in error ? String(error.code) : error.message;
-  return { ECONNREFUSED: "refused", EHOSTUNREACH: "no such host", ENETUNREACH: "no route" }[code] ?? code;
 }

@@ -4,13 +4,14 @@ import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
 import { chooseRdma, gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
 import {
   chosenNetwork,
+  NAT_ADDRESSES,
   type GangInterface,
   type NetworkSurvey,
 } from "../../../scheduler/model/node/network-survey.ts";
 import type { NodeProber, ProbeCall } from "./prober.ts";
 
 /** A node of a gang that takes part in the search for its network. */
-export interface SurveyedNode extends Pick<NodeInterfaces, "name" | "own"> {
+export interface SurveyedNode extends Pick<NodeInterfaces, "name" | "own" | "advertised"> {
   readonly prober: NodeProber;
 }
 
@@ -25,7 +26,7 @@ export interface Surveyed {
  * calls that failed, because a node may have been busy. At the same time they try all other networks.
  */
 export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Surveyed> {
-  const known = nodes.map(({ name, own, prober }) => ({ name, own, interfaces: prober.interfaces }));
+  const known = nodes.map(({ prober, ...node }) => ({ ...node, interfaces: prober.interfaces }));
   const networks = networksOf(known);
   const pairs = probePlan(nodes.length, Math.max(1, networks.usable.length));
   const trials = networks.usable.map((network) => ({ network, pairs }));
@@ -94,5 +95,6 @@ function callOf(
 ): ProbeCall {
   const address = (index: number): string => network.interfaces[index]?.address ?? "";
   const { port = 0, identity = "" } = nodes[to]?.prober.listener ?? {};
-  return { from: address(from), to: address(to), port, identity };
+  const behindNat = network.name === NAT_ADDRESSES ? nodes[from]?.own?.address : undefined;
+  return { from: behindNat ?? address(from), to: address(to), port, identity };
 }

@@ -1,3 +1,5 @@
+import { networkWarning } from "../../../scheduler/explain/network-warning.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { setupCommand } from "../../../scheduler/model/job/setup-command.ts";
 import { specBy, writtenNumber } from "../../../scheduler/model/job/alternatives.ts";
 import { describeGpuPart, gpuPartOf } from "../../../scheduler/model/job/gpu-part.ts";
@@ -181,6 +183,7 @@ function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
     reason: "",
     resumedFromMs: active.from?.at ?? 0,
     networks: networksOf(active.survey, nodes),
+    ...defined({ networkWarning: networkWarning(view, active) }),
     parts: active.parts.map(({ node, network, gpus, slots, progress }, index) => ({
       node,
       ...presentInterface(active.interfaces?.[index] ?? network),

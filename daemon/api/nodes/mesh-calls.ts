@@ -5,24 +5,16 @@ import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
 import { accessOf } from "../../mesh/members/users.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore, storeOf } from "../api-context.ts";
-import { idleJobs } from "../jobs/idle-jobs.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
-import { countConfined } from "../../../scheduler/model/users/confinement.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import type { ListFindingsReply } from "../../../proto/gen/gpumesh/v1/ListFindingsReply.ts";
-import type { ListFindingsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFindingsRequest.ts";
-import { examineMesh, type MeshPicture } from "../../../scheduler/explain/examine-mesh.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { presentGpuActivity } from "./gpu-activity.ts";
-import { listVoters } from "./voter-calls.ts";
+import { presentRisks } from "./present-risks.ts";
 
 /** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
 const NODES_LISTED_MAX = 200;
-const IDLE_JOBS_MAX = 100;
-const FINDINGS_MAX = 100;
 
 export async function listNodes(
   context: ApiContext,
@@ -61,45 +53,6 @@ export async function getMesh(
     ...accessOf(context.directory.people(), { name: user }),
     ...presentRisks(view, context, user),
     gpuActivity: presentGpuActivity(view.activeJobs(), context, seenBy(view, user)),
-  };
-}
-
-export async function listFindings(
-  context: ApiContext,
-  request: ListFindingsRequest__Output,
-  user: string,
-): Promise<ListFindingsReply> {
-  const { members = [], doing = "" } = await listVoters(context, request, user);
-  const view = storeOf(context).view();
-  const visibility = Visibility.forUser(view, user);
-  const nodes = [...view.nodes.values()]
-    .filter(({ id }) => visibility.showsNode(id))
-    .toSorted((a, b) => a.number - b.number)
-    .map((record) => {
-      const shares = view.allocationsOf(record.id).map(({ job }) => ({ jobId: job }));
-      const { version = "", canMount } = record.facts ?? {};
-      return { name: record.id, ...conditionOf(record, shares.length > 0), version, canMount, shares };
-    });
-  const findings = examineMesh({
-    status: presentRisks(view, context, user),
-    nodes,
-    voters: { members, doing },
-  });
-  return { findings: findings.slice(0, FINDINGS_MAX), more: Math.max(0, findings.length - FINDINGS_MAX) };
-}
-
-function presentRisks(view: StateView, context: ApiContext, user: string): Mesh & MeshPicture["status"] {
-  const isSeen = seenBy(view, user);
-  const idle = idleJobs(view.activeJobs(), context.activityOf)
-    .filter(({ job }) => isSeen(job.spec.workspace))
-    .map(({ job: { id, spec, submittedBy }, gpus, since }) => {
-      return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
-    });
-  return {
-    userIsolation: view.mesh?.userIsolation === true,
-    confinedUsers: countConfined(view.mesh),
-    idleJobs: idle.filter(({ gpus }) => gpus > 0).slice(0, IDLE_JOBS_MAX),
-    idleCpuJobs: idle.filter(({ gpus }) => gpus === 0).slice(0, IDLE_JOBS_MAX),
   };
 }
 

@@ -22,6 +22,7 @@ import {
 } from "../../setup/data-folder.ts";
 import { checkAddress } from "../../setup/free-address.ts";
 import { makePortKey } from "../../setup/installer-endpoint.ts";
+import { listenAddress } from "../../setup/listen-address.ts";
 import { lockDataFolder } from "../../setup/lock.ts";
 import { encodeCommand } from "../../state-store/store.ts";
 import { findSurvivors, whyNotRestore } from "./survivors.ts";
@@ -92,7 +93,7 @@ export async function restoreMesh({ backup, self, folder, settings, now }: Resto
     throw new SetupError(
       `this machine's clock (${formatInstant(at)}) is behind the backup's (${formatInstant(takenAt)}), and new job numbers follow from it: set the clock, then try again`,
     );
-  await checkAddress(config.advertise, "nothing was changed. Give another HOST:PORT with --advertise");
+  await checkAddress(listenAddress(config), "nothing was changed. Give another HOST:PORT with --advertise");
 
   const leftBehind = excluded.map(({ number }) => number);
   // This node keeps its old address here. If it has a new one, its daemon therefore announces that to the workers.

@@ -81,7 +81,7 @@ export class PeerDiscovery {
     this.#aloneSince = hasLeader() ? null : (this.#aloneSince ?? now);
     const isAlone = this.#aloneSince !== null && now - this.#aloneSince >= ALONE_AFTER_MS;
     if (!isAlone && !(this.#isNewAddress && now - this.#startedAt < ANNOUNCE_MS)) return;
-    const all = this.#known();
+    const all = [...this.#known(), ...(isAlone && this.#isNewAddress ? this.#byName() : [])];
     const from = (this.#turn * CALLS_AT_ONCE_MAX) % Math.max(1, all.length);
     this.#turn += 1;
     this.#call([...all.slice(from), ...all.slice(0, from)]);
@@ -136,6 +136,15 @@ export class PeerDiscovery {
       members.filter(({ raftRole }) => (raftRole === "voter") === isVoter).map(({ address }) => address);
     const all = new Set([...of(true), ...this.#suspected, ...of(false)]);
     return [...all].filter((address) => this.#isElsewhere(address));
+  }
+
+  /** The others may have new addresses too. Nodes are named after their hosts by default, and DNS may know those. */
+  #byName(): readonly string[] {
+    const { directory, self } = this.#options;
+    return directory
+      .members()
+      .filter(({ name, address }) => name !== self && isAddress(address) && !address.startsWith("127."))
+      .map(({ name, address }) => `${name}:${hostAndPort(address).port}`);
   }
 
   #isElsewhere(address: string): boolean {

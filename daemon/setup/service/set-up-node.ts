@@ -10,6 +10,7 @@ import { SetupError } from "../data-folder.ts";
 import { checkAddress } from "../free-address.ts";
 import { initMesh } from "../init.ts";
 import { joinMesh } from "../join.ts";
+import { listenAddress } from "../listen-address.ts";
 import { daemonOf } from "../lock.ts";
 import { bringUp, type BringUpOptions, type BroughtUp } from "./bring-up.ts";
 import { checkContext, handOverContext, pendingContext, type ContextOwner } from "./context-owner.ts";
@@ -33,7 +34,7 @@ export interface NodeSetUp extends BringUpOptions {
 export async function setUpNode(options: NodeSetUp): Promise<BroughtUp> {
   const { installation, folder, config, owner } = options;
   const isNew = !existsSync(folder.path);
-  if (daemonOf(folder) === null) await checkAddress(config.advertise, "nothing was set up");
+  if (daemonOf(folder) === null) await checkAddress(listenAddress(config), "nothing was set up");
   try {
     await makeIdentity(options);
   } catch (error) {

@@ -25,6 +25,15 @@ export interface SurveyedNetwork {
 /** The name of the network that the mesh itself uses, if that is more than one subnet. */
 export const MESH_ADDRESSES = "the addresses of the mesh";
 
+/** The name of the network of advertised addresses, if some nodes do not have theirs. */
+export const NAT_ADDRESSES = "the addresses behind NAT";
+
+/** These libraries tell each other their own addresses. */
+export const NAT_WARNING =
+  "its nodes reach each other only through NAT, which MPI, NCCL and Gloo cannot cross: connect them by a VPN (docs/operating/networks.md)";
+
+export const FIREWALL_CURE = "a firewall must allow TCP ports 1024 to 65535 between them";
+
 /** The network that the ranks use; undefined if none connects all nodes. */
 export function chosenNetwork(survey: NetworkSurvey): SurveyedNetwork | undefined {
   return survey.find(({ reason }) => reason === null);

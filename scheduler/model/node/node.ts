@@ -20,6 +20,8 @@ export interface NodeFacts {
   readonly failureDomain: string | null;
   /** The labels by which jobs can choose the node: `key=value`, sorted, each key once; absent for none. */
   readonly labels?: readonly string[];
+  /** Equal for nodes with short round trips between them. Absent for `FIRST_SITE`, and while it is unknown. */
+  readonly site?: number;
   /** Changes with every boot of the machine: a new one proves that all processes of the old boot are dead. */
   readonly bootId: string;
   readonly version: string;
@@ -53,6 +55,16 @@ export const NODE_FAULTS_MAX = 20;
 
 /** The kind of the fault of a node whose scratch disk is not mounted. Its artifacts count as out of reach. */
 export const SCRATCH_FAULT = "scratch";
+
+/** The kind of the fault of a node that can only dial out. */
+export const UNREACHABLE_FAULT = "unreachable";
+
+export function isUnreachable({ facts }: Pick<NodeRecord, "facts">): boolean {
+  return facts?.faults?.some(({ kind }) => kind === UNREACHABLE_FAULT) === true;
+}
+
+/** The site of the mesh's first node. */
+export const FIRST_SITE = 1;
 
 export interface NodeFault {
   /** Identifies the fault, so that its daemon recognises it later. */
@@ -95,6 +107,11 @@ export const SUSPICIONS_MAX = 3;
 
 export function isSuspect({ suspicions = [] }: Pick<NodeRecord, "suspicions">): boolean {
   return suspicions.length >= SUSPICIONS_MAX;
+}
+
+/** Jobs keep failing there. The node may not be the cause, so it is only chosen last. */
+export function keepsFailing({ failedJobs = [] }: Pick<NodeRecord, "failedJobs">): boolean {
+  return failedJobs.length >= SUSPICIONS_MAX;
 }
 
 /** Why a machine whose daemon answers takes no jobs; null if nothing speaks against it. */
@@ -217,6 +234,8 @@ export interface NodeRecord {
    * removes them.
    */
   readonly suspicions?: readonly Suspicion[];
+  /** The last jobs that have failed there since one succeeded, at most `SUSPICIONS_MAX`. From format 4 on. */
+  readonly failedJobs?: readonly JobId[];
 }
 
 /**

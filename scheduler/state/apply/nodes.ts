@@ -14,7 +14,14 @@ import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../.
 import { withPoolReadiness } from "./pool.ts";
 import { formatOf, raiseFormat } from "../format.ts";
 import { withGpuHistory } from "../nodes/gpu-history.ts";
-import { endWaits, loseGpus, loseParts, resumeParts, type LossProof } from "../nodes/node-loss.ts";
+import {
+  endWaits,
+  loseAddress,
+  loseGpus,
+  loseParts,
+  resumeParts,
+  type LossProof,
+} from "../nodes/node-loss.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -43,6 +50,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (isOutdated) return refused("not-permitted", WHY_OUTDATED);
 
   const isSameBoot = node.facts?.bootId === facts.bootId;
+  const hasMoved = formatOf(state) >= 4 && node.facts?.address !== facts.address;
   const known = withGpuHistory(formatOf(state) >= 3 ? withRdmaHistory(node, facts, at) : node, facts, at);
   if (node.state.kind === "ready" && isSameBoot) {
     const changed =
@@ -58,6 +66,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
     raiseFormat(state, at);
     if (absentMs > 0) resumeParts(state, told, at, absentMs);
     loseGpus(state, told, at);
+    if (hasMoved) loseAddress(state, told, at);
     return { kind: "node", number: node.number, session: node.session };
   }
 
@@ -74,6 +83,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   state.putNode(returned);
   // A GPU may have failed while its parts were paused.
   if (formatOf(state) >= 4) loseGpus(state, returned, at);
+  if (hasMoved) loseAddress(state, returned, at);
   raiseFormat(state, at);
   return { kind: "node", number: node.number, session: opened };
 }

@@ -1,6 +1,6 @@
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
-import { isReady, SCRATCH_FAULT, type NodeRecord } from "../../model/node/node.ts";
+import { isReady, SCRATCH_FAULT, UNREACHABLE_FAULT, type NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 
 type View = Pick<StateView, "nodes" | "cloud">;
@@ -22,11 +22,11 @@ export function durability({ nodes, cloud }: View, name: NodeId): number {
 
 /** Whether the node's artifacts can be read now. */
 export function isServing(node: NodeRecord | undefined): boolean {
-  return node?.state.kind === "ready" && unmountedSince(node) === undefined;
+  return node?.state.kind === "ready" && unreadableSince(node) === undefined;
 }
 
-export function unmountedSince({ facts }: NodeRecord): number | undefined {
-  return facts?.faults?.find(({ kind }) => kind === SCRATCH_FAULT)?.since;
+export function unreadableSince({ facts }: NodeRecord): number | undefined {
+  return facts?.faults?.find(({ kind }) => kind === SCRATCH_FAULT || kind === UNREACHABLE_FAULT)?.since;
 }
 
 export function canHold(view: View, name: NodeId): boolean {

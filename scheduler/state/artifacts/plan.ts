@@ -10,7 +10,7 @@ import {
   DURABILITY,
   isServing,
   replicaCandidates,
-  unmountedSince,
+  unreadableSince,
 } from "./placement.ts";
 import type { ResultPart } from "../../model/job/results.ts";
 
@@ -127,7 +127,7 @@ function waitsUntil({ nodes, mesh }: StateView, { bytes }: Artifact, holders: re
     .flatMap((name) => nodes.get(name) ?? [])
     .map((node) => {
       const waitMs = Math.min(bytes / WAIT_BYTES_PER_MS, nodeTimeoutMs({}, mesh?.nodeTimeoutMs, node));
-      const since = node.state.kind === "lost" && !node.state.dead ? node.state.since : unmountedSince(node);
+      const since = node.state.kind === "lost" && !node.state.dead ? node.state.since : unreadableSince(node);
       return since === undefined ? 0 : since + waitMs;
     });
   return Math.max(0, ...ends);

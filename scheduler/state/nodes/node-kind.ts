@@ -1,7 +1,7 @@
 import { areOfKind, describeGpuKind, gpuTraitsOf, type GpuTraits } from "../../model/job/gpu-kind.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Volume } from "../../model/job/volume.ts";
-import type { NodeFacts } from "../../model/node/node.ts";
+import { FIRST_SITE, type NodeFacts } from "../../model/node/node.ts";
 import { domainsOf } from "../../model/node/node-label.ts";
 import { gpuPartOf } from "../../model/job/gpu-part.ts";
 
@@ -10,6 +10,7 @@ export interface NodeKind {
   readonly gpus: GpuTraits;
   /** Its cloud may take it away. */
   readonly spot: boolean;
+  readonly site: number;
   /** `key=value`, sorted. */
   readonly labels: readonly string[];
   /** The node's value for each key of a label: see `domainsOf`. */
@@ -27,12 +28,20 @@ export function kindOf(facts: NodeFacts): NodeKind {
   const before = known.get(facts);
   if (before !== undefined) return before;
   const gpus = gpuTraitsOf(facts.inventory.gpus);
-  const labels = facts.labels ?? [];
+  const { labels = [], site = FIRST_SITE } = facts;
   const missing = new Map<string, string>();
   for (const volumes of facts.volumes ?? [])
     if (volumes.missing !== undefined) missing.set(volumes.kind, volumes.missing);
-  const key = JSON.stringify([gpus.names, gpus.sizes, gpus.mig, facts.spot, labels, [...missing.keys()]]);
-  const kind = { gpus, spot: facts.spot, labels, domains: domainsOf(labels), missing, key };
+  const key = JSON.stringify([
+    gpus.names,
+    gpus.sizes,
+    gpus.mig,
+    facts.spot,
+    site,
+    labels,
+    [...missing.keys()],
+  ]);
+  const kind = { gpus, spot: facts.spot, site, labels, domains: domainsOf(labels), missing, key };
   known.set(facts, kind);
   return kind;
 }

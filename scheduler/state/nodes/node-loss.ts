@@ -82,6 +82,19 @@ export function loseGpus(state: State, node: NodeRecord, at: number): void {
   }
 }
 
+/** Ends the gangs that talk over an address which the node has given up. Their connections would hang. */
+export function loseAddress(state: State, node: NodeRecord, at: number): void {
+  const { address, inventory } = node.facts ?? {};
+  for (const { job, current, part } of partsOn(state, node)) {
+    const { parts, interfaces } = current.attempt;
+    if (parts.length < 2 || part.address === address || current.kind === "terminating") continue;
+    const used = interfaces?.[parts.indexOf(part)] ?? part.network;
+    if (used === null || inventory?.interfaces.some((one) => one.address === used.address)) continue;
+    const reason = `node ${node.id} no longer has the address ${used.address}`;
+    settle(state, job, terminating(current, current.attempt, interrupted(job, at, reason)), at);
+  }
+}
+
 /** The node is back on the same boot after `absentMs`. Its parts that are not lost continue, in its present session. */
 export function resumeParts(state: State, node: NodeRecord, at: number, absentMs: number): void {
   for (const { job, current, part } of partsOn(state, node)) {

@@ -1,6 +1,7 @@
-import type { NodeId } from "../../model/ids.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { isSuspect, SUSPICIONS_MAX, type NodeRecord, type Suspicion } from "../../model/node/node.ts";
+import { formatOf } from "../format.ts";
 import type { State } from "../state.ts";
 
 /**
@@ -16,13 +17,20 @@ const SUSPECT_SHARE_MAX = 0.25;
 export function learnFrom(state: State, job: JobRecord, nodes: readonly NodeId[], at: number): void {
   for (const id of nodes) {
     const node = state.nodes.get(id);
-    if (node?.suspicions !== undefined) state.putNode(withoutSuspicions(node));
+    if (node?.suspicions !== undefined || node?.failedJobs !== undefined)
+      state.putNode(withoutSuspicions(node));
   }
   for (const { outcome } of job.history) {
     if (outcome.kind !== "retry" || outcome.node === undefined || nodes.includes(outcome.node)) continue;
     const node = state.nodes.get(outcome.node);
     if (node !== undefined) suspect(state, node, { job: job.id, at, reason: outcome.reason });
   }
+}
+
+export function noteFailure(state: State, id: NodeId, job: JobId): void {
+  const node = state.nodes.get(id);
+  if (node === undefined || formatOf(state) < 4 || node.failedJobs?.includes(job)) return;
+  state.putNode({ ...node, failedJobs: [...(node.failedJobs ?? []), job].slice(-SUSPICIONS_MAX) });
 }
 
 /** The nodes that could not prepare an attempt of the job. */
@@ -51,6 +59,6 @@ function mayBeSuspect(state: State, { id, facts }: NodeRecord): boolean {
 }
 
 export function withoutSuspicions(node: NodeRecord): NodeRecord {
-  const { suspicions: _, ...rest } = node;
+  const { suspicions: _, failedJobs: _failed, ...rest } = node;
   return rest;
 }

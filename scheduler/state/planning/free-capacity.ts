@@ -1,7 +1,7 @@
 import { covers, describeGpuPart, type GpuPart } from "../../model/job/gpu-part.ts";
 import type { PoolId } from "../../model/ids.ts";
 import { isOffered, type Gpu } from "../../model/node/inventory.ts";
-import { isReady, type NodeRecord } from "../../model/node/node.ts";
+import { isReady, keepsFailing, type NodeRecord } from "../../model/node/node.ts";
 import { freeCapacity, offersAllGpus, withAllocation, type Allocation, type FreePart } from "../capacity.ts";
 import { kindOf, type NodeKind } from "../nodes/node-kind.ts";
 
@@ -32,6 +32,7 @@ export interface Traits {
   /** Its daemon is in touch, the machine is healthy, and its set-up task has run. */
   readonly isReady: boolean;
   readonly isDrained: boolean;
+  readonly keepsFailing: boolean;
   /** The users whose jobs alone it takes now, as in `Reservation`; null if it takes everybody's. */
   readonly reservedFor: readonly string[] | null;
   readonly freeGpus: number;
@@ -118,6 +119,7 @@ function describe(
     kind,
     isReady: isReady(record),
     isDrained: drain !== null,
+    keepsFailing: keepsFailing(record),
     reservedFor: reservation?.hasBegun === true ? reservation.forWhom : null,
     freeGpus: freeGpus.length,
     parts: freeParts.length === 0 ? NO_PARTS : kindsOf(freeParts),

@@ -24,6 +24,11 @@ export interface Attempt {
    * When the checkpoint that it restored was saved.
    */
   'resumedFromMs'?: (number | string | Long);
+  /**
+   * Why its ranks may be slow to reach each other, or fail to; only while it runs.
+   */
+  'networkWarning'?: (string);
+  '_networkWarning'?: "networkWarning";
 }
 
 export interface Attempt__Output {
@@ -46,4 +51,9 @@ export interface Attempt__Output {
    * When the checkpoint that it restored was saved.
    */
   'resumedFromMs': (number);
+  /**
+   * Why its ranks may be slow to reach each other, or fail to; only while it runs.
+   */
+  'networkWarning'?: (string);
+  '_networkWarning'?: "networkWarning";
 }

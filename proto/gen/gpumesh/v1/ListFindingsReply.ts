@@ -11,6 +11,10 @@ export interface ListFindingsReply {
    * How many follow.
    */
   'more'?: (number);
+  /**
+   * The subjects that were checked. Empty before format 4.
+   */
+  'checked'?: (string)[];
 }
 
 export interface ListFindingsReply__Output {
@@ -22,4 +26,8 @@ export interface ListFindingsReply__Output {
    * How many follow.
    */
   'more': (number);
+  /**
+   * The subjects that were checked. Empty before format 4.
+   */
+  'checked': (string)[];
 }

@@ -13,6 +13,8 @@ import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlO
 import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from '../../gpumesh/v1/CopyLogsReply.ts';
 import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from '../../gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
+import type { DialReply as _gpumesh_v1_DialReply, DialReply__Output as _gpumesh_v1_DialReply__Output } from '../../gpumesh/v1/DialReply.ts';
+import type { DialRequest as _gpumesh_v1_DialRequest, DialRequest__Output as _gpumesh_v1_DialRequest__Output } from '../../gpumesh/v1/DialRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from '../../gpumesh/v1/FetchResultsRequest.ts';
@@ -209,6 +211,21 @@ export interface PeerClient extends grpc.Client {
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Has the called daemon connect to other daemons' ports. From format 4 on.
+   */
+  Dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  Dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  Dial(argument: _gpumesh_v1_DialRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  Dial(argument: _gpumesh_v1_DialRequest, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Has the called daemon connect to other daemons' ports. From format 4 on.
+   */
+  dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  dial(argument: _gpumesh_v1_DialRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  dial(argument: _gpumesh_v1_DialRequest, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
@@ -677,6 +694,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   CountLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
   /**
+   * Has the called daemon connect to other daemons' ports. From format 4 on.
+   */
+  Dial: grpc.handleUnaryCall<_gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply>;
+  
+  /**
    * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
    */
   FetchResults: grpc.handleServerStreamingCall<_gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress>;
@@ -844,6 +866,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   CopyLogs: MethodDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsReply, _gpumesh_v1_CopyLogsRequest__Output, _gpumesh_v1_CopyLogsReply__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
+  Dial: MethodDefinition<_gpumesh_v1_DialRequest, _gpumesh_v1_DialReply, _gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
   GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>
   GrantFiles: MethodDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantFilesRequest__Output, _gpumesh_v1_TransferGrant__Output>

@@ -1,0 +1,28 @@
+import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
+import type { MeshPicture } from "../../../scheduler/explain/examine-mesh.ts";
+import { countConfined } from "../../../scheduler/model/users/confinement.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { ApiContext } from "../api-context.ts";
+import { idleJobs } from "../jobs/idle-jobs.ts";
+import { seenBy } from "../middleware/workspace-scope.ts";
+
+const IDLE_JOBS_MAX = 100;
+
+export function presentRisks(
+  view: StateView,
+  context: ApiContext,
+  user: string,
+): Mesh & MeshPicture["status"] {
+  const isSeen = seenBy(view, user);
+  const idle = idleJobs(view.activeJobs(), context.activityOf)
+    .filter(({ job }) => isSeen(job.spec.workspace))
+    .map(({ job: { id, spec, submittedBy }, gpus, since }) => {
+      return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
+    });
+  return {
+    userIsolation: view.mesh?.userIsolation === true,
+    confinedUsers: countConfined(view.mesh),
+    idleJobs: idle.filter(({ gpus }) => gpus > 0).slice(0, IDLE_JOBS_MAX),
+    idleCpuJobs: idle.filter(({ gpus }) => gpus === 0).slice(0, IDLE_JOBS_MAX),
+  };
+}

@@ -1,0 +1,24 @@
+// Original file: proto/gpumesh/v1/mesh.proto
+
+
+export interface DialReply {
+  /**
+   * For each address, why the connection failed; empty if it did not.
+   */
+  'faults'?: (string)[];
+  /**
+   * The called node's site.
+   */
+  'site'?: (number);
+}
+
+export interface DialReply__Output {
+  /**
+   * For each address, why the connection failed; empty if it did not.
+   */
+  'faults': (string)[];
+  /**
+   * The called node's site.
+   */
+  'site': (number);
+}

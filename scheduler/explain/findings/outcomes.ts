@@ -1,0 +1,138 @@
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import type { Finding } from "../../model/node/finding.ts";
+import { keepsFailing } from "../../model/node/node.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { Visibility } from "../../state/visibility.ts";
+import { count } from "../demand.ts";
+import { networkWarning } from "../network-warning.ts";
+
+const RECENT_MS = 86_400_000;
+/** Begins each finding about the past. */
+export const RECENTLY = "in the last 24 h";
+/** Besides the jobs that run. */
+const JOBS_READ_MAX = 2_000;
+/** Fewer interruptions are bad luck. */
+const REPEATED = 3;
+
+/** A mesh as one user sees it at `now` (Unix ms). */
+export interface Examined {
+  readonly view: StateView;
+  readonly visibility: Visibility;
+  readonly now: number;
+}
+
+/** Findings from the way in which jobs have fared, whatever the cause. */
+export function outcomeFindings(mesh: Examined, events: readonly MeshEvent[]): readonly Finding[] {
+  const { view, visibility } = mesh;
+  const newest = view
+    .jobNumbers()
+    .take(JOBS_READ_MAX)
+    .flatMap((id) => [view.jobs.get(id)].filter((job) => job !== undefined));
+  const jobs = [...new Set([...view.activeJobs(), ...newest])].filter(({ spec }) =>
+    visibility.showsWorkspace(spec.workspace),
+  );
+  const incidents = [
+    ...jobs.flatMap(findRestarts),
+    ...events.filter(({ workspace }) => visibility.showsWorkspace(workspace)).flatMap(findPause),
+  ];
+  return [
+    ...incidentFindings(mesh, incidents),
+    ...failingNodeFindings(mesh, jobs),
+    ...jobs.flatMap((job) => networkFindings(view, job)),
+  ];
+}
+
+interface Incident {
+  readonly kind: "restart" | "pause" | "failed start";
+  readonly at: number;
+  readonly job: number;
+  /** Undefined if the cause names none. */
+  readonly node: NodeId | undefined;
+  readonly cause: string;
+}
+
+function findRestarts({ id: job, history }: JobRecord): readonly Incident[] {
+  return history.flatMap(({ outcome, nodes, startedAt, endedAt: at }) => {
+    if (outcome.kind !== "retry" || !["interruption", "outage", "hang"].includes(outcome.cause.kind))
+      return [];
+    const node = outcome.node ?? findNamed(nodes, outcome.reason);
+    return { kind: startedAt === null ? "failed start" : "restart", at, job, node, cause: outcome.reason };
+  });
+}
+
+/** A pause without a quorum has only this event, which comes at its end. */
+function findPause(
+  { kind, at, job, nodes = [], text }: MeshEvent,
+  nth: number,
+  events: readonly MeshEvent[],
+): readonly Incident[] {
+  if (kind !== "job.resumed" || job === undefined) return [];
+  const before = events.findLast((one, index) => index < nth && one.job === job);
+  const cause = before?.kind === "job.paused" ? before.text : text;
+  return [{ kind: "pause", at, job, node: findNamed(nodes, cause), cause }];
+}
+
+function findNamed(nodes: readonly NodeId[], text: string): NodeId | undefined {
+  const words = new Set(text.split(/[^\w-]+/));
+  return nodes.length === 1 ? nodes[0] : nodes.find((node) => words.has(node));
+}
+
+function incidentFindings({ view, now }: Examined, incidents: readonly Incident[]): readonly Finding[] {
+  const recent = incidents
+    .filter(
+      ({ at, node }) => at > Math.max(now - RECENT_MS, (node && view.nodes.get(node)?.cleared?.at) || 0),
+    )
+    .toSorted((a, b) => b.at - a.at);
+  const byNode = Map.groupBy(recent, ({ node }) => (node && view.nodes.has(node) ? node : undefined));
+  return [...byNode].map(([node, all]) => {
+    const kinds = [...Map.groupBy(all, ({ kind }) => kind)].map(
+      ([kind, { length, 0: last }]) => `${count(length, kind)} (last: ${last?.cause})`,
+    );
+    // Spot nodes are expected to go away.
+    const isOdd = node !== undefined && view.nodes.get(node)?.facts?.spot === false && all.length >= REPEATED;
+    return {
+      grade: isOdd ? "warning" : "note",
+      what: `${RECENTLY}, jobs${node ? ` on ${node}` : ""} had ${kinds.join("; ")}`,
+      why: "they took longer",
+      cure: `gpumesh job show ${all[0]?.job}${isOdd ? `; after a repair: gpumesh node clear ${node} --reason TEXT` : ""}`,
+    };
+  });
+}
+
+/** Only jobs that succeed elsewhere meanwhile point to the node. */
+function failingNodeFindings({ view, visibility }: Examined, jobs: readonly JobRecord[]): readonly Finding[] {
+  return [...view.nodes.values()]
+    .filter((node) => keepsFailing(node) && visibility.showsNode(node.id))
+    .flatMap(({ id, facts, failedJobs = [] }) => {
+      const failed = failedJobs
+        .flatMap((job) => view.job(job) ?? [])
+        .filter(({ spec }) => visibility.showsWorkspace(spec.workspace));
+      const [first, last] = [failed[0]?.state, failed.at(-1)];
+      if (first?.kind !== "failed" || last?.state.kind !== "failed") return [];
+      const othersWork = jobs.some(
+        ({ state, spec }) =>
+          state.kind === "succeeded" && state.endedAt > first.endedAt && spec.pool === facts?.pool,
+      );
+      return {
+        grade: othersWork ? "warning" : "note",
+        what: `the last ${failedJobs.length} jobs on ${id} failed${othersWork ? ", while jobs succeeded on other nodes" : ""}; job ${last.id}: ${last.state.reason}`,
+        why: "the node may be the cause, and is chosen last",
+        cure: `gpumesh logs ${last.id}; after a repair: gpumesh node clear ${id} --reason TEXT`,
+      };
+    });
+}
+
+function networkFindings(view: StateView, job: JobRecord): readonly Finding[] {
+  const warning = job.state.kind === "running" ? networkWarning(view, job.state.attempt) : undefined;
+  if (warning === undefined) return [];
+  return [
+    {
+      grade: "warning",
+      what: `job ${job.id}: ${warning}`,
+      why: "it may be slow, or hang",
+      cure: `gpumesh job show ${job.id} --network`,
+    },
+  ];
+}
