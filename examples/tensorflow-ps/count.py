@@ -21,7 +21,9 @@ if role == "ps":
 with tf.device(tf.train.replica_device_setter(cluster=cluster, worker_device=f"/job:{role}/task:{index}")):
     count = tf.get_variable("count", shape=[], dtype=tf.int64, initializer=tf.zeros_initializer(), use_resource=False)
     step = tf.assign_add(count, 1, use_locking=True)
-with tf.train.MonitoredTrainingSession(master=server.target, is_chief=role == "chief") as session:
+# Without filters, a late worker would wait for the workers that have finished already.
+own = tf.ConfigProto(device_filters=["/job:ps", f"/job:{role}/task:{index}"])
+with tf.train.MonitoredTrainingSession(master=server.target, is_chief=role == "chief", config=own) as session:
     for _ in range(args.steps):
         reached = session.run(step)
 print(f"{role} {index}: the count is {reached} after {args.steps} steps of mine", flush=True)

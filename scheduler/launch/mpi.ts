@@ -246,9 +246,10 @@ const MOVE_SCRIPT = String.raw`rank=$OMPI_COMM_WORLD_RANK
 while IFS=' =' read -r host _ slots && [ "$rank" -ge "$slots" ]; do rank=$((rank - slots)); done <"$GPUMESH_HOSTFILE"
 export OMPI_COMM_WORLD_LOCAL_RANK="$rank" OMPI_COMM_WORLD_LOCAL_SIZE="$slots"
 [ "$rank" != "$OMPI_COMM_WORLD_RANK" ] || exec "$@"
+unset OMPI_ARGV
 line="$(export -p | grep -E '^export (PMIX|OMPI)_'); exec"
 for word; do line="$line '$(printf %s "$word" | sed "s/'/'\\\\''/g")'"; done
-exec "$PRTE_MCA_plm_ssh_agent" "$host" "$line"`;
+exec "$GPUMESH_BIN/gpumesh-rsh" "$host" "$line"`;
 
 /**
  * On a machine that has only loopback, the daemons of Open MPI 5.0.11 find no interface and end, whatever

@@ -84,7 +84,7 @@ describe("the choice among them", () => {
       networks.usable.map((network) => ({ network, cut })),
     );
     expect(whyNoNetwork(survey)).toBe(
-      "no network connects all nodes of the job. 10.1.0.0/24: n2 does not reach n1 (no answer); 10.0.0.0/24: n2 does not reach n1 (no answer)",
+      "no network connects all nodes of the job. 10.1.0.0/24: n2 does not reach n1 (no answer); 10.0.0.0/24: n2 does not reach n1 (no answer); a firewall must allow TCP ports 1024 to 65535 between them",
     );
   });
 });
@@ -96,7 +96,7 @@ it("names and blames a node that nobody can ask as the reason why there is no ne
     { from: 1, to: 2 },
   ]);
   expect(whyNoNetwork(survey)).toBe(
-    "no network connects all nodes of the job. the addresses of the mesh: n1 does not reach n3 (no answer), and 1 other pair is not connected either",
+    "no network connects all nodes of the job. the addresses of the mesh: n1 does not reach n3 (no answer), and 1 other pair is not connected either; a firewall must allow TCP ports 1024 to 65535 between them",
   );
   expect(cutOffPart(survey)).toBe(2);
   expect(cutOffPart(surveyWithoutAnswer(gang.slice(1), [{ from: 0, to: 1 }]))).toBe(1);

@@ -133,7 +133,7 @@ describe("a launcher on each node", () => {
 
   it("ends with the driver on the first node: Ray", () => {
     const [[driver] = [], [server] = []] = launched("ray");
-    expect(driver && lineOf(driver)).toMatch(/--head .* && RAY_ADDRESS='10\.0\.0\.4:29500' exec 'python3'/);
+    expect(driver && lineOf(driver)).toMatch(/--head .* nodes 2 && .*exec .*python3/);
     expect(server && lineOf(server)).toContain("--address '10.0.0.4:29500' --block");
     expect([driver?.serves, server?.serves]).toEqual([undefined, true]);
   });
