@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { errorMessage } from "../runtime/errors.ts";
+import { errorMessage, hasErrorCode } from "../runtime/errors.ts";
+import { shellWord } from "../scheduler/model/text/shell-word.ts";
 import { NeedsOwnProcess, note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
@@ -29,6 +30,10 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     return exitCode;
   } catch (error) {
     if (error instanceof NeedsOwnProcess) throw error;
+    // The client for laptops sets this variable.
+    const update = cli.environment["GPUMESH_CLIENT_UPDATE"];
+    if (update && hasErrorCode(error, "UNIMPLEMENTED", "commander.unknownCommand", "commander.unknownOption"))
+      note(cli, `This client is ${version()}. To get the mesh's version: sh ${shellWord(update)}`);
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const message = errorMessage(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";

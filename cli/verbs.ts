@@ -19,6 +19,7 @@ const GROUPS: Readonly<Record<string, readonly Verbs[]>> = {
   ],
   "Setup commands:": [
     ["init join login credentials up", () => Promise.resolve(addDaemonCommands)],
+    ["ssh-config ssh-proxy", async () => (await import("./commands/ssh/ssh.ts")).addSshCommands],
     ["join-token", async () => (await import("./commands/join-token.ts")).addJoinTokenCommand],
   ],
   "Job commands:": [

@@ -1,6 +1,7 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bundle } from "./bundle.ts";
+import { packClient } from "./client-package.ts";
 import { digestOfFolder } from "./digest.ts";
 import { copyManual } from "./manual.ts";
 import { nodePackage, type Arch } from "./node-package.ts";
@@ -13,7 +14,12 @@ const root = join(import.meta.dirname, "..");
  *
  * @param work a folder for temporary files
  */
-export function writeArchiveFolder(folder: string, arch: Arch, bundle: Bundle, work: string): void {
+export async function writeArchiveFolder(
+  folder: string,
+  arch: Arch,
+  bundle: Bundle,
+  work: string,
+): Promise<void> {
   const node = nodePackage(arch, work);
   const other = arch === "x64" ? "arm64" : "x64";
   const isWanted = (path: string): boolean => !path.endsWith(`/linux-${other}`);
@@ -23,6 +29,7 @@ export function writeArchiveFolder(folder: string, arch: Arch, bundle: Bundle, w
     cpSync(join(root, "package/start.sh"), join(folder, "bin", program));
   for (const file of ["install.sh", "LICENSE"]) cpSync(join(root, file), join(folder, file));
   copyManual(root, folder);
+  cpSync(await packClient(bundle, work), join(folder, "client.tgz"));
   writeFileSync(join(folder, "NOTICES"), noticesOf([...bundle.packages, node]));
   writeFileSync(join(folder, "build"), `${bundle.version} ${digestOfFolder(folder).slice(0, 12)}\n`);
 }

@@ -15,13 +15,16 @@ const ENTRIES = {
 /** Files that the code reads from its own folder, and the client's types. */
 const FILES = [
   "dashboard/*.{html,css}",
-  "{cli,daemon,runtime,slurm}/**/*.{sh,py}",
+  "{cli,clients,daemon,runtime,slurm}/**/*.{sh,py}",
   "cli/commands/pool/pool-test/tcp-worker.ts",
   "proto/gen/client.d.ts",
   "node_modules/@grpc/grpc-js/proto/**/*.proto",
   "node_modules/dockerode/lib/proto/**/*.proto",
   "node_modules/classic-level/prebuilds/linux-{x64,arm64}/*.node",
 ];
+
+/** ssh2 does without these parts. */
+const external = ["cpu-features", /\.node$/];
 
 export interface Bundle {
   readonly folder: string;
@@ -37,8 +40,7 @@ export async function writeBundle(folder: string): Promise<Bundle> {
     cwd: root,
     input: ENTRIES,
     platform: "node",
-    // ssh2 does without these parts.
-    external: ["cpu-features", /\.node$/],
+    external,
     plugins: [withoutTypes, ownPlaces(used)],
   });
   const options = { entryFileNames: "[name].js", chunkFileNames: "chunks/[name]-[hash].js" };
@@ -69,7 +71,14 @@ async function writeCommand(folder: string, used: Set<string>): Promise<Rolldown
   // Only a checkout looks for the modules of the dashboard.
   const transform = { define: { "import.meta.resolve": "undefined" } };
   const input = { "cli/command": "cli/main.ts" };
-  const build = await rolldown({ cwd: root, input, platform: "node", transform, plugins: [ownPlaces(used)] });
+  const build = await rolldown({
+    cwd: root,
+    input,
+    platform: "node",
+    external,
+    transform,
+    plugins: [ownPlaces(used)],
+  });
   const names = { entryFileNames: "[name].cjs", chunkFileNames: "cli/chunks/[name]-[hash].cjs" };
   const { output } = await build.write({ dir: folder, format: "cjs", strict: true, ...names });
   await build.close();

@@ -1,17 +1,19 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { errorMessage } from "../runtime/errors.ts";
 import { packFolder } from "./archive.ts";
 import { writeArchiveFolder } from "./archive-folder.ts";
 import { writeBundle } from "./bundle.ts";
+import { packClient } from "./client-package.ts";
 import { digestsOf } from "./digest.ts";
 import { writeNpmPackage } from "./npm-package.ts";
+import { buildWheel, wheelName } from "./wheel.ts";
 
 /**
  * `npm run package` makes what users install, in the folder `dist` or `--out DIR`: an archive for each kind of machine,
- * a package for npm, and their checksums. With `--folder DIR` it only writes what this machine's archive holds into the
+ * a package for npm, the clients, and their checksums. With `--folder DIR` it only writes what this machine's archive holds into the
  * empty folder DIR, which takes a tenth of the time.
  */
 async function main(): Promise<void> {
@@ -29,7 +31,7 @@ async function main(): Promise<void> {
   if (existsSync(folder) && readdirSync(folder).length > 0) throw new Error(`${folder} is not empty`);
   const arch = process.arch === "arm64" ? "arm64" : "x64";
   const work = workFolder(tmpdir());
-  writeArchiveFolder(folder, arch, await writeBundle(join(work, "bundle")), work);
+  await writeArchiveFolder(folder, arch, await writeBundle(join(work, "bundle")), work);
 }
 
 /** Makes a folder that is removed when this process ends, also after Ctrl-C. */
@@ -46,12 +48,14 @@ async function packAll(work: string, dist: string): Promise<void> {
   const files = [`${name}.tgz`];
   for (const arch of ["x64", "arm64"] as const) {
     const file = `${name}-linux-${arch}.tar.gz`;
-    writeArchiveFolder(join(work, arch, name), arch, bundle, work);
+    await writeArchiveFolder(join(work, arch, name), arch, bundle, work);
     await packFolder(join(work, arch), name, join(work, file));
     files.push(file);
   }
   writeNpmPackage(join(work, "package"), bundle);
   await packFolder(work, "package", join(work, `${name}.tgz`));
+  writeFileSync(join(work, wheelName()), buildWheel());
+  files.push(basename(await packClient(bundle, work)), wheelName());
   const sums = digestsOf(work, files);
   for (const file of files) renameSync(join(work, file), join(dist, file));
   writeFileSync(join(dist, "SHA256SUMS"), sums);

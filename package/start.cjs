@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 // Starts the bundle of `gpumesh`. Node keeps what it has compiled in the user's own folder, because anyone who can write there
 // can make this process run any code. Where it cannot write, it compiles each time.
 const { HOME = "", NODE_COMPILE_CACHE } = process.env;

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { Duplex } from "node:stream";
 import type { Content__Output } from "../../proto/gen/gpumesh/v1/Content.ts";
 import type { Event__Output } from "../../proto/gen/gpumesh/v1/Event.ts";
 import type { Explanation__Output } from "../../proto/gen/gpumesh/v1/Explanation.ts";
@@ -26,7 +27,7 @@ import { contentCalls, type ContentCalls } from "./calls/content-calls.ts";
 import { eventCalls, type EventCalls } from "./calls/event-calls.ts";
 import { fileCalls, type FileCalls } from "./calls/file-calls.ts";
 import { fileServerCalls, type FileServerCalls } from "./calls/file-server-calls.ts";
-import { forwardPort, type Forward, type ForwardOptions } from "./forward.ts";
+import { carry, forwardPort, type Forward, type ForwardOptions } from "./forward.ts";
 import { readJobLogs, type LogsOptions } from "./job-logs.ts";
 import { readLastLines } from "./last-lines.ts";
 import { membershipCalls, type MembershipCalls } from "./calls/membership-calls.ts";
@@ -232,6 +233,8 @@ export interface Mesh
    * Connects a port of this machine to one on the node of a job's rank, even after the job has started again elsewhere.
    */
   forward(id: number, options: ForwardOptions): Promise<Forward>;
+  /** Carries one stream to and from a port on the node of a job's first rank. Resolves when it is closed. */
+  connectPort(id: number, port: number, stream: Duplex): Promise<void>;
   /** Runs a command beside a rank of a running job, with the user, environment, folder, GPUs and limits of the rank. */
   exec(id: number, options: ExecOptions): UserCommand;
   /** Runs a command on a node itself, outside its jobs, as the user of its daemon. */
@@ -362,6 +365,8 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     logs: (id, options = {}) => readJobLogs(connection, () => job(id), id, options),
     lastLines: (id, command, count) => readLastLines(connection, id, command, count),
     forward: (id, options) => forwardPort(connection, id, options),
+    connectPort: (jobId, port, stream) =>
+      carry(connection, { jobId, port }, stream, connection.signalWith(undefined)),
     exec: (jobId, { rank = 0, node: partNode = "", ...options }) =>
       new StreamedCommand(connection, { jobId, rank, partNode }, options),
     execOnNode: (node, options) => new StreamedCommand(connection, { node }, options),

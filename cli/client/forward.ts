@@ -1,5 +1,6 @@
 import { once } from "node:events";
-import { createServer, type AddressInfo, type Socket } from "node:net";
+import { createServer, type AddressInfo } from "node:net";
+import type { Duplex } from "node:stream";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import { pump, send } from "../../runtime/streams.ts";
 import type { TunnelInput } from "../../proto/gen/gpumesh/v1/TunnelInput.ts";
@@ -47,10 +48,10 @@ export async function forwardPort(
 }
 
 /** Carries one connection. If a daemon fails before the job's port is connected, it tries another daemon. */
-async function carry(
+export async function carry(
   connection: Connection,
   open: TunnelOpen,
-  socket: Socket,
+  socket: Duplex,
   signal: AbortSignal,
 ): Promise<void> {
   const gone = new AbortController();
@@ -70,7 +71,7 @@ async function carry(
       }
     }
   } finally {
-    socket.destroySoon();
+    socket.end(() => socket.destroy());
   }
 }
 
@@ -78,7 +79,7 @@ async function carry(
 async function exchange(
   connection: Connection,
   open: TunnelOpen,
-  socket: Socket,
+  socket: Duplex,
   signal: AbortSignal,
 ): Promise<void> {
   let call: ClientDuplexStream<TunnelInput, TunnelOutput> | undefined;
@@ -102,7 +103,7 @@ async function exchange(
 }
 
 /** Sends the socket's data at the pace of the mesh. */
-function sendFrom(socket: Socket, call: ClientDuplexStream<TunnelInput, TunnelOutput>): void {
+function sendFrom(socket: Duplex, call: ClientDuplexStream<TunnelInput, TunnelOutput>): void {
   pump<Buffer, TunnelInput>(socket, call, (data) => ({ data }));
   socket.on("end", () => call.end());
   socket.resume();

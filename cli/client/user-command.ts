@@ -19,6 +19,8 @@ export interface CommandOptions {
   readonly commandLine: string;
   /** Runs the command in a terminal of this size and type (`TERM`). Then all of its output is standard output. */
   readonly terminal?: TerminalSize & { readonly type: string };
+  /** Processes that the command leaves behind go on until the job ends, and `stop` only hangs up, as with ssh. */
+  readonly keepsChildren?: boolean;
   /** Called with each piece of output. The next piece comes when the promise has resolved. */
   readonly onOutput: (stream: "stdout" | "stderr", data: Uint8Array) => Promise<void>;
 }
@@ -181,11 +183,12 @@ export class StreamedCommand implements UserCommand {
   }
 
   #opening(): TunnelInput {
-    const { commandLine, terminal = null } = this.#options;
+    const { commandLine, terminal = null, keepsChildren = false } = this.#options;
     const command = {
       id: this.#id,
       commandLine,
       terminal,
+      keepsChildren,
       stdoutOffset: this.#offsets.stdout,
       stderrOffset: this.#offsets.stderr,
       inputSent: this.#sent,

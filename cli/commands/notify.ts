@@ -4,7 +4,7 @@ import { present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
-import { readText } from "./submit/job-file.ts";
+import { readText } from "./submit/read-job-file.ts";
 
 interface AddFlags {
   readonly on: readonly string[];

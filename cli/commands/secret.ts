@@ -5,7 +5,7 @@ import { note, present, withMesh, type Bind, type Cli } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
-import { readText } from "./submit/job-file.ts";
+import { readText } from "./submit/read-job-file.ts";
 
 /** `gpumesh secret set|list|remove` */
 export function addSecretCommands(program: Command, bind: Bind): void {

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { Person__Output } from "../../proto/gen/gpumesh/v1/Person.ts";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { USER_ROLES } from "../../scheduler/model/users/user.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import type { PersonOptions } from "../client/calls/user-calls.ts";
@@ -36,17 +37,24 @@ export function addUserCommands(program: Command, bind: Bind): void {
     .argument("<name>", "the user's name: small letters, digits and -")
     .option("--role <role>", `${ROLES} (default: contributor)`)
     .option("--workspace <name>", WORKSPACE)
-    .option("--expires <duration>", "how long the line is valid, e.g. 2h; at most 7d", "1d");
-  bind<UserFlags>(create, async (cli, options, [name = ""]) => {
+    .option("--expires <duration>", "how long the line is valid, e.g. 2h; at most 7d", "1d")
+    .option("--address <host:port>", "the user's forwarded port to the leader, such as 127.0.0.1:7480");
+  bind<UserFlags & { readonly address?: string }>(create, async (cli, options, [name = ""]) => {
     const validMs = spanOf("--expires", options.expires ?? "1d");
     return withMesh(cli, options, async (mesh) => {
       const made = await mesh.setPerson(name, { ...accessOf(options), login: true, validMs });
-      const line = `gpumesh login ${made.token}`;
-      await present(cli, options, { ...made, line }, () => `${line}\n`);
+      const login =
+        options.address === undefined ? made.token : `${made.token} --address ${shellWord(options.address)}`;
+      const line = `gpumesh login ${login}`;
+      const address = options.address ?? made.token.split("/")[1] ?? "";
+      const installLine =
+        made.clientPin &&
+        `curl -fsSk --pinnedpubkey '${made.clientPin}' --connect-to ${shellWord(`::${address}`)} https://client.gpumesh/client | sh -s -- ${shellWord(address)} ${login}`;
+      await present(cli, options, { ...made, line, installLine }, () => `${line}\n`);
       if (options.output === "table")
         note(
           cli,
-          `${describe(made.person)}. The line works once, until ${instant(made.expiresAtMs)}, where gpumesh is installed.`,
+          `${describe(made.person)}. The line works once, until ${instant(made.expiresAtMs)}, where gpumesh is installed.${installLine ? ` On a laptop with Node 24, this installs it and logs in:\n\n  ${installLine}\n` : ""}`,
         );
       return EXIT.ok;
     });

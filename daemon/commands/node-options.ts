@@ -7,9 +7,9 @@ import { defined } from "../../scheduler/model/defined.ts";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
 import { readIfThere } from "../executor/part-folder.ts";
 import { nodeNameSchema } from "../security/ca.ts";
+import type { DataFolder } from "../setup/data-folder.ts";
 import {
   CLOUDS,
-  DataFolder,
   SetupError,
   type CloudName,
   type DaemonConfig,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { readPhysicalSpeed } from "./interfaces-now.ts";
-import { makeSysfs } from "./sysfs.fixture.ts";
+import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
 
 it.each([
   ["eth0", 1_000],
@@ -10,7 +10,7 @@ it.each([
   ["bond0.7", 2_000],
   ["br0", 1_000],
 ])("rates %s by the cards below it: %s", async (name, speed) => {
-  const { root } = makeSysfs({
+  const { root } = makeFileTree({
     "eth0/device": "",
     "eth0/speed": 1_000,
     "eth1/device": "",

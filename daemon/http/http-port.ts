@@ -1,11 +1,13 @@
-import { readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
+import type { Socket } from "node:net";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
+import type { TLSSocket } from "node:tls";
 import { pageFile, PAGE_HEADERS } from "../../package/page-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { clientRoutes, LAPTOP_PATHS } from "./client-routes.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { RequestLimiter, type AskLeader } from "./request-limiter.ts";
@@ -90,7 +92,7 @@ export class HttpPort {
     this.#desk = new RequestLimiter(options.ask, options.log);
     const routes = new Map([
       ...installerRoutes(options.installedFolder, this.#place, options.log),
-      ["/gpumesh.py", sendPythonClient] as const,
+      ...clientRoutes(options.installedFolder, this.#place),
     ]);
     this.#server = createServer(
       {
@@ -114,6 +116,11 @@ export class HttpPort {
     this.#server.on("clientError", refuse);
     this.#signed = this.#untilSigned();
     this.#renewal = setInterval(() => void this.#renew(), RENEW_MS).unref();
+  }
+
+  /** Takes over a connection to the daemon's own port, before its handshake. It may fetch only the client. */
+  accept(socket: Socket): void {
+    this.#server.emit("connection", socket);
   }
 
   /** Where new machines get the installer; null while they cannot. */
@@ -207,6 +214,11 @@ export class HttpPort {
     response: ServerResponse,
   ): Promise<void> {
     const url = URL.parse(request.url ?? "", this.#place.url);
+    if (
+      (request.socket as TLSSocket).servername === "client.gpumesh" &&
+      !LAPTOP_PATHS.includes(url?.pathname ?? "")
+    )
+      return sendLine(response, 404, `this name has only ${LAPTOP_PATHS.join(" and ")}`);
     const answer = url === null ? undefined : (routes.get(url.pathname) ?? pageAt(url.pathname));
     if (url === null || answer === undefined)
       return this.#desk.serve(request, response, originOf(request, this.#place.url));
@@ -225,12 +237,6 @@ function pageAt(path: string): Answer | undefined {
   if (file === null) return undefined;
   return (response) =>
     void response.writeHead(200, { ...PAGE_HEADERS, "content-type": file.type }).end(file.content);
-}
-
-async function sendPythonClient(response: ServerResponse): Promise<void> {
-  const text = await readFile(new URL("./gpumesh.py", import.meta.url));
-  response.writeHead(200, { "content-type": "text/x-python; charset=utf-8" });
-  response.end(text);
 }
 
 function signedFolder({ identityFolder }: HttpPortOptions): string {

@@ -12,6 +12,7 @@ import type { ApiContext } from "../api/api-context.ts";
 import { CallError, callErrorOf } from "../mesh/call-error.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { abortedBy } from "../mesh/server-streams.ts";
+import type { CallSources } from "./connect/answer-call.ts";
 import { installedFolder } from "./installed-folder.ts";
 import {
   CALLS_PATH,
@@ -31,7 +32,7 @@ const LEADER_MS_MAX = 15_000;
 const ASK_AGAIN_MS = 100;
 const PIECE_BYTES_MAX = 256 * 1024;
 
-export interface HttpServiceOptions {
+export interface HttpServiceOptions extends Pick<CallSources, "takeContent"> {
   readonly self: string;
   readonly context: ApiContext;
   readonly leaderName: () => string | null;

@@ -17,6 +17,7 @@ import { ShellRequests } from "../agent/remote-shell/shell-requests.ts";
 import { ExecSessions } from "../agent/tunnel/exec-sessions.ts";
 import { NodeCommands } from "../agent/tunnel/node-commands.ts";
 import type { ApiContext } from "../api/api-context.ts";
+import { Receipts, receiptsFolder } from "../artifacts/receipts.ts";
 import { retentionPolicyOf } from "../disk-space/retention-policy.ts";
 import { Scratch } from "../disk-space/scratch.ts";
 import { fetchSettledJobs } from "../disk-space/settled-jobs.ts";
@@ -253,7 +254,7 @@ export class Daemon {
     await this.#raft.start();
     // A voter can do this while all certificates of the mesh have ended.
     if (this.#raft.replica !== null) await this.#certificate.check();
-    const http = this.#createHttpService();
+    const http = this.#createHttpService(stores);
     const servers = this.#createServers(
       execution,
       { ...stores, scratchProblem: scratch.problem },
@@ -375,8 +376,10 @@ export class Daemon {
     this.#stopBeforeRaft.push(await serveSlurmCommands(agent, mesh, folder));
   }
 
-  #createHttpService(): HttpService {
+  #createHttpService({ blobStore, receiptsRoot }: NodeStorage): HttpService {
     return new HttpService({
+      takeContent: (messages, workspace) =>
+        blobStore.take(messages, new Receipts(receiptsFolder(receiptsRoot, workspace))),
       self: this.#config.name,
       context: this.#apiContext(),
       trail: this.#trail,
@@ -440,6 +443,7 @@ export class Daemon {
       mutual,
       joining,
       onTransfer: (socket) => transfers.accept(socket),
+      onClientDownload: (socket) => void (this.#http === null ? socket.destroy() : this.#http.accept(socket)),
       onEndedByPeer: connectionEnded,
       onRefused: (refusal, from) => this.#trail.noteConnection(refusal, from),
       whyRevoked: (identity) => whyRevoked(this.#directory, identity),

@@ -35,7 +35,7 @@ import type { Witness } from "../mesh/witness/witness.ts";
 import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { nodeCertificateService } from "../node/certificate-service.ts";
 import { heldLog } from "../node/held-logs.ts";
-import { LinkWatch } from "../node/link-watch.ts";
+import type { LinkWatch } from "../node/link-watch.ts";
 import type { OwnCertificate } from "../node/own-certificate.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
 import { accountOfCaller, isConfinedCaller, workspaceOfCaller } from "../api/middleware/roles.ts";

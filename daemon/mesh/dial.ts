@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import type { DialReply__Output } from "../../proto/gen/gpumesh/v1/DialReply.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { callPeer } from "./call-peer.ts";
-import { Peers } from "./peers.ts";
+import type { Peers } from "./peers.ts";
 
 /** Long enough for TCP to repeat a lost SYN, which it does after 1 s (RFC 6298). */
 const DIAL_MS_MAX = 1_500;

@@ -13,7 +13,7 @@ import { canMount } from "../executor/processes/own-mounts.ts";
 /** Daemons of a development mesh whose containers can run MPI jobs together. */
 const DAEMONS_OF_MACHINE_MAX = 8;
 
-const PYTHON_CLIENT = new URL("../http/gpumesh.py", import.meta.url);
+const PYTHON_CLIENT = new URL("../../clients/python/gpumesh.py", import.meta.url);
 const HANG_HOOK = new URL("./sitecustomize.py", import.meta.url);
 
 /** Makes the paths that jobs of this node use, and names the folders that their containers need for these. */

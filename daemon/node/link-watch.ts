@@ -5,8 +5,8 @@ import { askToDial, dial } from "../mesh/dial.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { DialReply } from "../../proto/gen/gpumesh/v1/DialReply.ts";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Peers } from "../mesh/peers.ts";
-import { DataFolder } from "../setup/data-folder.ts";
+import type { Peers } from "../mesh/peers.ts";
+import type { DataFolder } from "../setup/data-folder.ts";
 
 const INTERVAL_MS = 10_000;
 /** A new daemon measures this often, a second apart, before it reports a site. Load only makes round trips longer. */

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, symlinkSync } from "node:fs";
 import { expect, it } from "vitest";
-import { makeSysfs } from "../hardware/sysfs.fixture.ts";
+import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
 import { folderOfNode } from "./folder.ts";
 import type { VolumePaths } from "./tool.ts";
 
@@ -9,7 +9,7 @@ it.each([
   ["open", "open\n"],
   ["closed/inner", ""],
 ])("a link to %s that appears after the check is followed with the user's rights", async (to, seen) => {
-  const { root } = makeSysfs({ "open/file": "open", "closed/inner/file": "secret", "target/empty": "" });
+  const { root } = makeFileTree({ "open/file": "open", "closed/inner/file": "secret", "target/empty": "" });
   chmodSync(root, 0o755);
   chmodSync(`${root}/closed`, 0o700);
   const place = { target: `${root}/target`, userName: "nobody" } as VolumePaths;

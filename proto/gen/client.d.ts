@@ -1,3 +1,4 @@
+import { Duplex } from "node:stream";
 interface Content__Output {
   /**
    * SHA-256 of the digests of all chunks, in hexadecimal.
@@ -627,6 +628,35 @@ interface Leftovers__Output {
    * How much of it are output texts.
    */
   'outputBytes': (number);
+}
+interface Finding__Output {
+  /**
+   * error, warning or note.
+   */
+  'grade': (string);
+  'what': (string);
+  /**
+   * The consequence.
+   */
+  'why': (string);
+  /**
+   * The next step, with its command if there is one.
+   */
+  'cure': (string);
+}
+interface ListFindingsReply__Output {
+  /**
+   * At most 100, the worst first.
+   */
+  'findings': (Finding__Output)[];
+  /**
+   * How many follow.
+   */
+  'more': (number);
+  /**
+   * The subjects that were checked. Empty before format 4.
+   */
+  'checked': (string)[];
 }
 interface Voter__Output {
   'name': (string);
@@ -1915,6 +1945,11 @@ interface SetPersonReply__Output {
    */
   'token': (string);
   'expiresAtMs': (number);
+  /**
+   * With `login`: the pin of the key with which the token's daemon serves the client. Absent if it serves none.
+   */
+  'clientPin'?: (string);
+  '_clientPin'?: "clientPin";
 }
 interface StorageUse__Output {
   'name': (string);
@@ -2597,7 +2632,7 @@ interface SubscriptionCalls {
   subscriptions(): Promise<readonly Subscription__Output[]>;
 }
 /** As for a job. Every trial gets the code and the environment. */
-type SweepOptions = Omit<SubmitOptions, "array" | "secrets">;
+type SweepOptions = Omit<SubmitOptions, "array">;
 type SubmittedSweep = {
   readonly kind: "submitted";
   readonly jobId: number;
@@ -2676,6 +2711,8 @@ interface CommandOptions {
   readonly terminal?: TerminalSize & {
     readonly type: string;
   };
+  /** Processes that the command leaves behind go on until the job ends, and `stop` only hangs up, as with ssh. */
+  readonly keepsChildren?: boolean;
   /** Called with each piece of output. The next piece comes when the promise has resolved. */
   readonly onOutput: (stream: "stdout" | "stderr", data: Uint8Array) => Promise<void>;
 }
@@ -2874,6 +2911,8 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
    * Connects a port of this machine to one on the node of a job's rank, even after the job has started again elsewhere.
    */
   forward(id: number, options: ForwardOptions): Promise<Forward>;
+  /** Carries one stream to and from a port on the node of a job's first rank. Resolves when it is closed. */
+  connectPort(id: number, port: number, stream: Duplex): Promise<void>;
   /** Runs a command beside a rank of a running job, with the user, environment, folder, GPUs and limits of the rank. */
   exec(id: number, options: ExecOptions): UserCommand;
   /** Runs a command on a node itself, outside its jobs, as the user of its daemon. */

@@ -90,7 +90,7 @@ function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Find
     return [
       {
         grade: spare < 1 ? "error" : "warning",
-        what: `voters are lost or unhealthy:  ${lost.map(({ name }) => name).join(", ")} (${lost.length} of ${voters.length})`,
+        what: `voters are lost or unhealthy: ${lost.map(({ name }) => name).join(", ")} (${lost.length} of ${voters.length})`,
         why: spare < 1 ? "the loss of one more may stop the mesh" : "the mesh may tolerate fewer failures",
         cure: doing === "" ? "repair these nodes first" : `wait: ${doing}`,
       },

@@ -3,7 +3,7 @@ import { parseJobFile } from "./parse-job-file.ts";
 
 const script = "/code/t.py";
 
-it.each<[string, object, "index" | undefined]>([
+it.each<[string, object, string | undefined]>([
   ["its launcher", { launch: { deepspeed: { script } } }, "index"],
   ["its command", { customToolkitSettings: { commandLine: "deepspeed t.py" } }, "index"],
   [
@@ -18,7 +18,7 @@ it.each<[string, object, "index" | undefined]>([
     "index",
   ],
   ["nobody", { launch: { torchrun: { script } } }, undefined],
-  ["a job that asks for uuids", { gpuIds: "uuid", launch: { deepspeed: { script } } }, undefined],
+  ["a job that asks for uuids", { gpuIds: "uuid", launch: { deepspeed: { script } } }, "uuid"],
   ["a job with a MIG device", { gpu: "1g.5gb", launch: { deepspeed: { script } } }, undefined],
 ])("names GPUs by index if %s names a framework that needs it", (_, file, gpuIds) => {
   const parsed = parseJobFile(JSON.stringify(file));

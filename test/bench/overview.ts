@@ -92,7 +92,19 @@ async function serve(
     installedFolder: null,
     authorityPem: "",
     certify: () => new Promise(() => undefined),
-    ask: (...asked) => answerCall({ context, trail, self: "one", calls: () => calls }, ...asked),
+    ask: (...asked) =>
+      answerCall(
+        {
+          context,
+          trail,
+          self: "one",
+          calls: () => calls,
+          takeContent: () => {
+            throw new Error("this benchmark uploads nothing");
+          },
+        },
+        ...asked,
+      ),
     now: () => Date.now(),
     log: console.error,
   });

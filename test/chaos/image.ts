@@ -20,7 +20,7 @@ export const DOCKER_HOSTS = ["host-3", "host-5"];
 export const NEXT_VERSION = "99.0.0";
 
 const ONLY_DOCKER_HOSTS = `[Unit]\n${DOCKER_HOSTS.map((name) => `ConditionHost=|${name}\n`).join("")}StartLimitIntervalSec=0\n`;
-const FILES = {
+export const FILES = {
   "etc/systemd/system/gpumesh.service.d/chaos.conf": `[Service]
 Environment="LD_PRELOAD=/chaos/clocks/%H.so /srv/slow-disk.so" WALL_CLOCK_OFFSET=/chaos/clocks/%H SLOW_DISK=/chaos/slow/%H
 StandardOutput=append:/chaos/logs/%H.log

@@ -23,8 +23,9 @@ const VOTERS = 3;
 const GPUS_PER_HOST = 2;
 /** The test's own place in the hosts' network. */
 const OWN_NUMBER = 254;
-const MAKE_IMAGE = `cd "$(mktemp -d)" && chmod 755 . && mkdir -p bin usr && ln -s /bin usr/bin && cp /bin/busybox bin &&
-  sudo chroot . /bin/busybox --install -s /bin && echo small >image && tar -c . | sudo docker import - small`;
+export const MAKE_IMAGE = `cd "$(mktemp -d)" && chmod 755 . && mkdir -p bin usr && ln -s /bin usr/bin && cp /bin/busybox bin &&
+  cp /usr/bin/script bin && cp --parents $(ldd bin/script | grep -o '/[^ ]*') . &&
+sudo chroot . /bin/busybox --install -s /bin && echo small >image && tar -c . | sudo docker import - small`;
 
 /** The mesh under test: seven installed hosts, a cloud with one more machine, and the clients of its users. */
 export class Site {

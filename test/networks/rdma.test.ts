@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
 import { describeJob } from "../../cli/commands/job/describe-job.ts";
-import { makeSysfs } from "../../daemon/hardware/sysfs.fixture.ts";
+import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
 import { startOnHosts } from "../hosts/mesh-on-hosts.ts";
 
 const OWN_SYSFS = 'mount --bind "$0" /sys/class && exec "$@"';
@@ -19,7 +19,7 @@ const MACHINE = {
 };
 
 it("daemons choose RDMA ports, and report TCP, a foreign partition and a slow port", async () => {
-  const [first, second] = [makeSysfs(MACHINE), makeSysfs(MACHINE)];
+  const [first, second] = [makeFileTree(MACHINE), makeFileTree(MACHINE)];
   const { mesh, stop } = await startOnHosts(2, 1, {
     wrap: (hosts, number) => [
       ...hosts.wrap(number),

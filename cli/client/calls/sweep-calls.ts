@@ -9,7 +9,7 @@ import { pause } from "../pause.ts";
 import type { SubmitOptions } from "./submit-calls.ts";
 
 /** As for a job. Every trial gets the code and the environment. */
-export type SweepOptions = Omit<SubmitOptions, "array" | "secrets">;
+export type SweepOptions = Omit<SubmitOptions, "array">;
 
 export type SubmittedSweep =
   | {

@@ -56,7 +56,7 @@ export async function runExecSession(
   return code;
 }
 
-function inputOf(command: UserCommand): Writable {
+export function inputOf(command: UserCommand): Writable {
   return new Writable({
     write: (data: Buffer, _, done) => void command.write(data).then(() => done()),
     final(done) {

@@ -9,16 +9,15 @@ import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs
 import { describeWait } from "./describe-job.ts";
 import {
   addFiles,
-  ARRAY_HELP,
   FILE_HELP,
   fileOf,
   filesOf,
-  printFaults,
-  printFileFaults,
   readJobFile,
   readJobFiles,
   type FileOption,
-} from "../submit/job-file.ts";
+} from "../submit/read-job-file.ts";
+import { ARRAY_HELP } from "../submit/file-options.ts";
+import { printFaults, printFileFaults } from "../submit/print-faults.ts";
 import { withJobNumbers, withoutJobNames } from "../submit/after-names.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import { readPipeline, type PipelineFile } from "../submit/pipeline-files.ts";

@@ -1,7 +1,9 @@
-import { posix } from "node:path";
+import { writeFileSync } from "node:fs";
+import { join, posix } from "node:path";
 import type { Command } from "commander";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
+import { FETCHED_MARK } from "../submit/code/file-names.ts";
 import { jobNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
@@ -72,6 +74,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       const listing = await listed(cli, mesh, word, options);
       const to = options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`;
       const saved = await save(cli, mesh, listing, paths, { ...options, to });
+      if (options.to === undefined && saved.paths.length > 0) writeFileSync(join(to, FETCHED_MARK), "");
       await present(cli, options, saved.paths, () => "");
       return listing.isWhole && saved.paths.length > 0 && saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
     }),

@@ -4,7 +4,8 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
 import type { DryNode, DryProcess } from "../../../scheduler/launch/dry-run.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { addFile, FILE_HELP, fileOf, printFaults, readJobFile, type FileOption } from "../submit/job-file.ts";
+import { addFile, FILE_HELP, fileOf, readJobFile, type FileOption } from "../submit/read-job-file.ts";
+import { printFaults } from "../submit/print-faults.ts";
 
 /** `gpumesh job layout` */
 export function addLayoutCommand(group: Command, bind: Bind): void {

@@ -1,6 +1,7 @@
 import { Option, type Command } from "commander";
 import type { Job, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import { noteLeftOut } from "../submit/code/left-out.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { beginOf } from "../time-flags.ts";
@@ -69,6 +70,7 @@ async function showLogs(
     // The job may have failed before it wrote any output.
     const job = chosen.logs.follow === true ? await mesh.job(id) : null;
     if (job?.state === "failed" || job?.state === "cancelled") note(cli, describeEnd(job));
+    if (job) await noteLeftOut(cli, job);
     return lost > 0 ? EXIT.failed : EXIT.ok;
   } catch (error) {
     if (!detached.signal.aborted) throw error;

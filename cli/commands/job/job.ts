@@ -5,6 +5,7 @@ import { jobNumber, note, present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { live } from "../../output/live.ts";
 import { span } from "../../output/times.ts";
+import { noteLeftOut } from "../submit/code/left-out.ts";
 import { addChoice, answerForJobs, STATES, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { checkOneJob, jobNamed, jobsOfUser } from "./choice/job-words.ts";
 import { describeEnd, describeJob } from "./describe-job.ts";
@@ -141,6 +142,7 @@ function addWaitCommand(group: Command, bind: Bind): void {
     answerForJobs(cli, options, words, {
       ask: async (mesh, id) => {
         const job = await mesh.wait(id);
+        await noteLeftOut(cli, job);
         return { document: job, text: () => `${describeEnd(job)}\n`, exitCode: exitCodeOfJob(job) };
       },
     }),

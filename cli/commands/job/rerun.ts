@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 import { withMesh, type Bind } from "../../cli.ts";
-import { printFaults } from "../submit/job-file.ts";
+import { printFaults } from "../submit/print-faults.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 

@@ -11,6 +11,7 @@ import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { Progress } from "../../output/progress.ts";
+import { collidingPaths } from "../submit/code/file-names.ts";
 import { describe, resolveConflicts, type PlacedFile } from "./place-files.ts";
 
 const AT_ONCE = 6;
@@ -44,10 +45,13 @@ export async function saveFiles(
   files: readonly PlacedFile[],
   { to, force, attempt }: SaveOptions,
 ): Promise<Saved> {
-  const named = files.filter(({ file }) => !file.path.includes("\uFFFD"));
-  const missed = files
-    .filter(({ file }) => file.path.includes("\uFFFD"))
-    .map(({ file }) => `${describe(file)}: its name is not valid UTF-8`);
+  const colliding = collidingPaths(files.map(({ path }) => path));
+  const whyNameless = ({ file, path }: PlacedFile): string | null => {
+    if (colliding.has(path)) return "a Mac takes its name for another file's; fetch it alone, with --to";
+    return file.path.includes("\uFFFD") ? "its name is not valid UTF-8" : null;
+  };
+  const named = files.filter((one) => whyNameless(one) === null);
+  const missed = files.filter(whyNameless).map((one) => `${describe(one.file)}: ${whyNameless(one)}`);
   const { placed, conflicts } = resolveConflicts(named);
   const states = placed.map(stateOf);
   const different = placed.filter((_, nth) => states[nth] === "different");

@@ -1,7 +1,6 @@
 import type { Command } from "commander";
 import { requireOwnProcess, type Bind } from "../../cli.ts";
 import { another, withCallerValues } from "../submit/common-options.ts";
-import { UPLOAD_ENV_HELP } from "../submit/environment/upload-environment.ts";
 import { addJobOptions } from "../submit/job-options.ts";
 import type { MapFlags } from "./submit-map.ts";
 
@@ -33,7 +32,6 @@ export function addMapCommand(program: Command, bind: Bind): void {
       "wait for this job, and start with its output files; may be repeated",
       another,
     )
-    .option("--upload-env", UPLOAD_ENV_HELP)
     .option("-d, --detach", "print the job's number, and leave it running");
   bind<MapFlags>(addJobOptions(command), async (cli, options, words) => {
     requireOwnProcess(cli);

@@ -8,20 +8,13 @@ import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { withJobNumbers } from "../submit/after-names.ts";
-import { readGitCommit } from "../submit/code/git-commit.ts";
-import { sendCode } from "../submit/code/send-code.ts";
 import { requestFromOptions } from "../submit/code/working-directory.ts";
-import {
-  chooseEnvironment,
-  noteEnvironment,
-  usesEnvironment,
-} from "../submit/environment/python-environment.ts";
-import { environmentToUpload, uploadEnvironment } from "../submit/environment/upload-environment.ts";
-import { printFaults } from "../submit/job-file.ts";
+import { noteEnvironment } from "../submit/environment/python-environment.ts";
+import { printFaults } from "../submit/print-faults.ts";
 import { jobProperties, type JobFlags } from "../submit/job-options.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
-import { ownSecrets } from "../submit/own-secrets.ts";
+import { withSettings } from "../submit/settings.ts";
+import { prepareSubmission, submitPrepared } from "../submit/submission.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { followMap } from "./follow-map.ts";
@@ -43,7 +36,6 @@ export interface MapFlags extends JobFlags, GlobalOptions {
   readonly keep?: string;
   readonly volume?: readonly string[];
   readonly inputsFrom?: readonly string[];
-  readonly uploadEnv?: true;
   readonly detach?: true;
 }
 
@@ -82,12 +74,11 @@ export function submitMap(cli: Cli, flags: MapFlags, words: readonly string[]): 
     const items = { content, count, batch, maxFailures, prefix: source.prefix };
     const keep =
       plan.keep ?? ((await mesh.nodes()).filter(({ state }) => state !== "lost").length > 1 ? 2 : 1);
-    const submitted = await submit(
-      cli,
-      mesh,
-      { ...plan.job, outputs: { keep } },
-      { ...uploads, items, array },
-    );
+    const submitted = await submit(cli, mesh, withSettings({ ...plan.job, outputs: { keep } }, flags), {
+      ...uploads,
+      items,
+      array,
+    });
     if (submitted.kind === "faults") return refuse(cli, flags, submitted.faults);
     await noteEnvironment(cli, mesh, submitted.jobId, uploads.pythonEnvironment);
     return (flags.detach === true ? leaveRunning : followMap)(cli, flags, mesh, submitted.jobId);
@@ -172,27 +163,17 @@ async function uploadProject(
   items: readonly string[],
 ): Promise<SubmitOptions> {
   const request = requestFromOptions(cli, flags, commandLine);
-  const isPlain = !request.inContainer && flags.setup === undefined;
-  const environment = flags.uploadEnv && environmentToUpload(cli, isPlain);
   // Each task unpacks the code, so the items of all tasks must not be in it.
   const without = new Set(source.kind === "folder" ? items : []);
   if (source.kind === "lines") without.add(relative(folder, resolve(cli.cwd, source.path)));
   for (const path of request.named) without.delete(normalize(path));
-  const isCopy = flags.upload ?? request.workdir !== undefined;
-  return {
-    ...(isCopy && {
-      code: await sendCode(cli, mesh, folder, { ...request, without, environment: environment?.prefix }),
-    }),
-    ...(await readGitCommit(cli, folder)),
-    ...(environment
-      ? await uploadEnvironment(cli, mesh, environment, isCopy ? { folder, isCopy } : null)
-      : isPlain && (await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, commandLine)))),
-  };
+  const upload = flags.upload ?? request.workdir !== undefined;
+  const copyOrNothing = { ...request, without, upload, isGuess: true, inputsFrom: [] };
+  return (await prepareSubmission(cli, mesh, flags, copyOrNothing, commandLine)).attached;
 }
 
-async function submit(cli: Cli, mesh: Mesh, job: JobDocument, options: SubmitOptions = {}) {
-  const jobFile = await withJobNumbers(mesh, JSON.stringify(job));
-  return mesh.submit(jobFile, { ...options, secrets: await ownSecrets(cli, jobFile) });
+function submit(cli: Cli, mesh: Mesh, job: JobDocument, options?: SubmitOptions) {
+  return submitPrepared(cli, mesh, JSON.stringify(job), options);
 }
 
 function refuse(cli: Cli, flags: MapFlags, faults: readonly Fault[]): Promise<number> {

@@ -12,7 +12,9 @@ import {
   warnOfCheckpoints,
   type DrainFlags,
 } from "../node/drain.ts";
-import { ARRAY_HELP, FILE_HELP, printFaults, readJobFile } from "../submit/job-file.ts";
+import { ARRAY_HELP } from "../submit/file-options.ts";
+import { FILE_HELP, readJobFile } from "../submit/read-job-file.ts";
+import { printFaults } from "../submit/print-faults.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 
 /** `gpumesh pool plan|drain|resume` */

@@ -7,7 +7,8 @@ import { addPoolHistoryCommand } from "./history.ts";
 import { addMachineCommands } from "./machines.ts";
 import { addPlanCommands } from "./plan.ts";
 import { addTestCommand } from "./pool-test/command.ts";
-import { noteOddLetter, printFaults, readJobFile } from "../submit/job-file.ts";
+import { noteOddLetter, readJobFile } from "../submit/read-job-file.ts";
+import { printFaults } from "../submit/print-faults.ts";
 
 /** `gpumesh pool set|list|test`, and the commands about machines that the mesh makes */
 export function addPoolCommands(program: Command, bind: Bind): void {

@@ -5,7 +5,7 @@ import { Options } from "../../../slurm/model/options.ts";
 import { note, print, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
-import { readJobFile } from "../submit/job-file.ts";
+import { readJobFile } from "../submit/read-job-file.ts";
 import { prepareScript, submitScript, whereOutputIs } from "./submit-script.ts";
 
 /** `sbatch [OPTIONS] [SCRIPT [ARGUMENTS]]` */

@@ -4,7 +4,7 @@ import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { errorOfFaults, nativeJob } from "../../../slurm/model/native-job.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import type { SubmitFlags } from "../submit/job-file.ts";
+import type { SubmitFlags } from "../submit/file-options.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { validate, type Validated } from "../submit/validate.ts";
 import { submitScript, whereOutputIs } from "./submit-script.ts";

@@ -8,7 +8,7 @@ import { isCatchAll } from "../submit/code/folder-need.ts";
 import { areSharing, findCandidates, type JobNodes } from "../submit/code/node-folders.ts";
 import { requestFromOptions, type PlaceRequest } from "../submit/code/working-directory.ts";
 import { filePath } from "../submit/file-path.ts";
-import type { SubmitFlags } from "../submit/job-file.ts";
+import type { SubmitFlags } from "../submit/file-options.ts";
 
 /** The script's commands as the guesses of `gpumesh run` take them: without comments, and without srun before a program. */
 export function commandsOf({ text, arguments: words }: BatchScript): string {

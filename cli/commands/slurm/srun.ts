@@ -4,8 +4,8 @@ import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { queueProperties } from "../../../slurm/model/native-job.ts";
 import { readStep } from "../../../slurm/model/step.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
-import { openShell } from "../job/shell.ts";
-import { attend } from "../submit/run.ts";
+import { openShell } from "../job/shell-job.ts";
+import { attend } from "../submit/attend.ts";
 import { testOnly } from "./sbatch.ts";
 import { choosePools, submitScript } from "./submit-script.ts";
 

@@ -12,10 +12,10 @@ import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "../submit/after-names.ts";
 import { variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
-import type { SubmitFlags } from "../submit/job-file.ts";
+import type { SubmitFlags } from "../submit/file-options.ts";
 import { withOptions, withPlace } from "../submit/over-file.ts";
 import type { Submission } from "../submit/prepare-files.ts";
-import { prepare } from "../submit/run.ts";
+import { prepareSubmission } from "../submit/submission.ts";
 import { commandsOf, requestFolder, warnOfOwnCopies } from "./script-folder.ts";
 
 export interface ScriptSubmission extends Submission {
@@ -71,7 +71,7 @@ export async function prepareScript(
   const variables = packSubmitted(planned, cli.environment);
   const withImage = { ...flags, ...(image !== undefined && { image }) };
   const request = await requestFolder(cli, mesh, script, withImage, nodes);
-  const { place, attached } = await prepare(cli, mesh, withImage, request, commandsOf(script));
+  const { place, attached } = await prepareSubmission(cli, mesh, withImage, request, commandsOf(script));
   const isInPlace = place.kind === "there";
   if (!isInPlace && nodeCounts(readResources(options))[0] !== 1) await warnOfOwnCopies(cli, mesh, nodes);
   const secrets = {

@@ -13,6 +13,7 @@ export interface CommonFlags {
   readonly workspace?: string;
   readonly priority?: Priority;
   readonly env?: readonly string[];
+  readonly set?: readonly string[];
   /** A node runs a setup again once for each value, so all jobs of one call have the same. */
   readonly setupRefresh?: string;
   readonly after?: readonly string[];
@@ -80,6 +81,11 @@ export function addCommonOptions(command: Command): Command {
     .option(
       "--env <NAME=VALUE>",
       "an environment variable for the command, or NAME alone for your value; may be repeated",
+      another,
+    )
+    .option(
+      "--set <property=value>",
+      "any property of a job file, as text or JSON: outputs.keep=2; may be repeated",
       another,
     )
     .option("--setup-refresh", "run the setup from scratch, even on nodes that have cached its result", () =>

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { TestBench } from "../../cli.fixture.ts";
-import { readText } from "./job-file.ts";
+import { readText } from "./read-job-file.ts";
 
 const toolkit = "customToolkitSettings: {commandLine: x}";
 

@@ -9,6 +9,7 @@ import {
   variablesOfOptions,
   type CommonFlags,
 } from "./common-options.ts";
+import { UPLOAD_ENV_HELP } from "./environment/upload-environment.ts";
 import { variablesOf } from "./file-path.ts";
 
 /** The options of a job without a job file. */
@@ -24,6 +25,7 @@ export interface JobFlags extends CommonFlags {
   /** As typed; `jobProperties` needs a path from `filePath`. */
   readonly workdir?: string;
   readonly upload?: boolean;
+  readonly uploadEnv?: true;
   readonly followLinks?: true;
   readonly setup?: string;
   readonly time?: string;
@@ -53,6 +55,7 @@ export function addJobOptions(command: Command): Command {
       "--no-upload",
       "never upload the folder (default: upload it if the job needs it and a node may lack it)",
     )
+    .option("--upload-env", UPLOAD_ENV_HELP)
     .option("--follow-links", FOLLOW_LINKS_HELP)
     .option("--setup <command>", "first install what the code needs: 'pip install -r requirements.txt'")
     .option(

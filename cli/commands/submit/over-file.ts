@@ -9,6 +9,7 @@ import {
   type CommonFlags,
   type ResumeFlags,
 } from "./common-options.ts";
+import { placeInSettings, withSettings } from "./settings.ts";
 
 /**
  * The job file with the options in place of what it says. A file that cannot be read stays as it is: the mesh says what
@@ -17,18 +18,24 @@ import {
 export async function withOptions(jobFile: string, flags: CommonFlags & ResumeFlags): Promise<string> {
   const properties = defined(commonProperties(flags));
   const variables = variablesOfOptions(flags);
-  if (Object.keys(properties).length === 0 && variables.length === 0) return jobFile;
+  if (Object.keys(properties).length === 0 && variables.length === 0 && flags.set === undefined)
+    return jobFile;
   const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
   const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
   const request = batchAiDocument(read.value);
-  if (request === null) return JSON.stringify(changed(read.value, properties, variables));
+  if (request === null)
+    return JSON.stringify(withSettings(changed(read.value, properties, variables), flags));
   const { properties: inner } = request;
   if (!isObject(inner)) return jobFile;
   // In Batch AI's form, the name stands beside the properties.
   const { name = request["name"], ...others } = properties;
-  return JSON.stringify({ ...request, name, properties: changed(inner, others, variables) });
+  return JSON.stringify({
+    ...request,
+    name,
+    properties: withSettings(changed(inner, others, variables), flags),
+  });
 }
 
 function changed(job: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {
@@ -74,5 +81,7 @@ export function placeOfFault(path: string, typed: object): string {
     /^(?:properties\.)?(name|workspace|after|begin|array|checkpoint|checkpointExclude|resumeFrom|resumeArgs|onTimeLimit|onHang|hangAfter|inputsFrom)\b/.exec(
       path,
     ) ?? [];
-  return Object.hasOwn(typed, property) ? `--${property.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}` : path;
+  return Object.hasOwn(typed, property)
+    ? `--${property.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`
+    : (placeInSettings(path, typed) ?? path);
 }

@@ -8,16 +8,14 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { placeTrials, preferCopy } from "../sweep/trial-place.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { findFolderNeed } from "./code/folder-need.ts";
-import { readGitCommit } from "./code/git-commit.ts";
-import type { JobNodes } from "./code/node-folders.ts";
-import { activeEnvironment, chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
-import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
-import { notePlace, findWorkingDirectory, type PlaceRequest } from "./code/working-directory.ts";
+import { activeEnvironment } from "./environment/python-environment.ts";
+import { notePlace, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { filePath } from "./file-path.ts";
 import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import type { PipelineFile } from "./pipeline-files.ts";
+import { submissionPreparer } from "./submission.ts";
 
 export interface UploadFlags {
   readonly workdir?: string;
@@ -47,16 +45,8 @@ export function filePreparer(
 ): (text: string, pipeline?: PipelineFile) => Promise<Submission> {
   const folder = resolve(cli.cwd, flags.workdir ?? ".");
   if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
-  const gitFor = memoize((path: string) => readGitCommit(cli, path));
-  const environmentFor = memoize((nodes: JobNodes, isUsed: boolean) =>
-    chooseEnvironment(cli, mesh, nodes, isUsed),
-  );
-  const uploadFor = memoize(uploadEnvironment.bind(null, cli, mesh));
-  const placeFor = memoize(async (request: PlaceRequest) => {
-    const place = await findWorkingDirectory(cli, mesh, sweepJob ? preferCopy(cli, request) : request);
-    notePlace(cli, place);
-    return place;
-  });
+  const prepare = submissionPreparer(cli, mesh, flags);
+  const noted = new Set<WorkingDirectory>();
   return async (text, pipeline) => {
     const numbered = await withJobNumbers(mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
@@ -71,21 +61,20 @@ export function filePreparer(
         "its command runs only on the first node; to run it on each, write launch: {everyNode: {commandLine: ...}}",
       );
     const request = forPipeline(placeRequest(cli, file, flags), pipeline);
-    const isPlain = !request.inContainer && file?.job.setup === undefined;
-    const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
-    const place = await placeFor({ ...request, environment: toUpload?.prefix });
+    const { place, attached } = await prepare({
+      folder: sweepJob ? preferCopy(cli, request) : request,
+      commandLine: file && commandLineIn(file),
+      hasSetup: file?.job.setup !== undefined,
+      checkout: file?.job.workingDirectory,
+    });
+    if (!noted.has(place)) notePlace(cli, place);
+    noted.add(place);
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
     const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
     return {
       jobFile: sweepJob ? JSON.stringify(placeTrials(sweepJob, place)) : jobFile,
       secrets: await ownSecrets(cli, jobFile),
-      ...(place.kind === "copy" && { code: place.code }),
-      ...(await gitFor(file?.job.workingDirectory ?? folder)),
-      ...(toUpload
-        ? await uploadFor(toUpload, findJobCode(cli, request, place))
-        : file !== null &&
-          isPlain &&
-          (await environmentFor(request.nodes, usesEnvironment(cli, commandLineIn(file))))),
+      ...attached,
     };
   };
 }
@@ -154,17 +143,4 @@ function commandLineIn({ written: { command }, job }: NativeFile): string {
   return (
     (job.customToolkitSettings ?? job.customMpiSettings ?? job.launch?.everyNode)?.commandLine ?? "python3"
   );
-}
-
-/** Most files of one call need the same, which is then probed, uploaded and said once. */
-function memoize<Args extends readonly unknown[], Result>(
-  compute: (...args: Args) => Promise<Result>,
-): (...args: Args) => Promise<Result> {
-  const results = new Map<string, Promise<Result>>();
-  return (...args) => {
-    const key = JSON.stringify(args);
-    const result = results.get(key) ?? compute(...args);
-    results.set(key, result);
-    return result;
-  };
 }

@@ -1,5 +1,4 @@
 import { Option, type Command } from "commander";
-import { errorMessage } from "../../../runtime/errors.ts";
 import {
   everyNode as onEveryNode,
   launchOf,
@@ -9,13 +8,10 @@ import {
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
 import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
 import { COMMAND_LAUNCHERS, type CommandLauncher } from "../../../scheduler/model/job/toolkit.ts";
-import type { Mesh, SubmitOptions } from "../../client/client.ts";
-import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
-import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
-import { span } from "../../output/times.ts";
-import { reportStateChanges } from "../job/report-state.ts";
+import type { Mesh } from "../../client/client.ts";
+import { note, requireOwnProcess, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
 import {
   addSweepOptions,
   parseSweepOptions,
@@ -24,33 +20,21 @@ import {
   type SweepFlags,
 } from "../sweep/parameter-options.ts";
 import { placeTrials, preferCopy } from "../sweep/trial-place.ts";
+import { attend } from "./attend.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
 import { addResumeOptions, withCallerValues, type ResumeFlags } from "./common-options.ts";
-import { copyLogs } from "../job/copy-logs.ts";
-import { describeEnd } from "../job/describe-job.ts";
-import { withJobNumbers } from "./after-names.ts";
-import { readGitCommit } from "./code/git-commit.ts";
-import { chooseEnvironment, noteEnvironment, usesEnvironment } from "./environment/python-environment.ts";
-import {
-  environmentToUpload,
-  findJobCode,
-  UPLOAD_ENV_HELP,
-  uploadEnvironment,
-} from "./environment/upload-environment.ts";
-import {
-  notePlace,
-  requestFromOptions,
-  findWorkingDirectory,
-  type PlaceRequest,
-  type WorkingDirectory,
-} from "./code/working-directory.ts";
+import { noteEnvironment } from "./environment/python-environment.ts";
+import { notePlace, requestFromOptions } from "./code/working-directory.ts";
 import { textStartingIn } from "./folder-of-files.ts";
-import { ARRAY_HELP, printFaults } from "./job-file.ts";
+import { ARRAY_HELP } from "./file-options.ts";
+import { groupOptions } from "./option-groups.ts";
+import { printFaults } from "./print-faults.ts";
 import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { withPlace } from "./over-file.ts";
-import { ownSecrets } from "./own-secrets.ts";
 import { resolveResumeFlags } from "./resume-from.ts";
+import { withSettings } from "./settings.ts";
+import { prepareSubmission, submitPrepared } from "./submission.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 
@@ -63,7 +47,7 @@ export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
   readonly retries?: string;
   readonly nodeTimeout?: string;
   readonly array?: string;
-  readonly uploadEnv?: true;
+  readonly pty?: true;
   readonly detach?: true;
 }
 
@@ -98,28 +82,46 @@ export function addRunCommand(program: Command, bind: Bind): void {
       "how often to try again after a failure; a lost node does not count (default: 0)",
     )
     .option("--array <indexes>", ARRAY_HELP)
-    .option("--upload-env", UPLOAD_ENV_HELP)
+    .addOption(
+      new Option(
+        "--pty",
+        "run in your terminal, so that breakpoint() works; on one node, without a log",
+      ).conflicts(["nodes", "mpi", "launcher", "array", "param", "detach", "retries", "resumeArgs"]),
+    )
     .option("-d, --detach", "print the job's number, and leave it running");
-  bind<RunFlags>(addSweepOptions(addResumeOptions(addJobOptions(command))), async (cli, typed, words) => {
-    const implied =
-      typed.resumeFrom !== undefined &&
-      (await withMesh(cli, typed, (mesh) => resolveResumeFlags(mesh, typed)));
-    const options = { ...typed, ...implied };
-    const { workdir: _, ...others } = withCallerValues(cli, options);
-    const sweep = parseSweepOptions(options);
-    const job = jobDocument(others, words);
-    return withMesh(cli, options, async (mesh) => {
-      if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));
-      const line = commandLineOf(words.map((word) => withFirstValues(word, sweep)));
-      const request = preferCopy(cli, requestFromOptions(cli, options, line));
-      const { place, attached } = await prepare(cli, mesh, options, request, line);
-      const placed = placeTrials(withPlaceholders(job, sweep), place);
-      notePlace(cli, place);
-      noteIdleNodes(cli, job);
-      const { runSweep } = await import("../sweep/run-sweep.ts");
-      return runSweep(cli, options, mesh, { ...sweep, job: placed, attached });
-    });
-  });
+  bind<RunFlags>(
+    groupOptions(addSweepOptions(addResumeOptions(addJobOptions(command))), "Arrays and sweeps:"),
+    async (cli, typed, words) => {
+      const implied =
+        typed.resumeFrom !== undefined &&
+        (await withMesh(cli, typed, (mesh) => resolveResumeFlags(mesh, typed)));
+      const options = { ...typed, ...implied };
+      if (options.pty) {
+        requireOwnProcess(cli);
+        const { openShell } = await import("../job/shell-job.ts");
+        return openShell(
+          cli,
+          { name: nameOf(words[0] ?? ""), idle: "24d", ...options },
+          {},
+          commandLineOf(words),
+        );
+      }
+      const { workdir: _, ...others } = withCallerValues(cli, options);
+      const sweep = parseSweepOptions(options);
+      const job = withSettings(jobDocument(others, words), options);
+      return withMesh(cli, options, async (mesh) => {
+        if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));
+        const line = commandLineOf(words.map((word) => withFirstValues(word, sweep)));
+        const request = preferCopy(cli, requestFromOptions(cli, options, line));
+        const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
+        const placed = placeTrials(withPlaceholders(job, sweep), place);
+        notePlace(cli, place);
+        noteIdleNodes(cli, job);
+        const { runSweep } = await import("../sweep/run-sweep.ts");
+        return runSweep(cli, options, mesh, { ...sweep, job: placed, attached });
+      });
+    },
+  );
 }
 
 async function runJob(
@@ -129,14 +131,14 @@ async function runJob(
   job: Entries,
   line: string,
 ): Promise<number> {
-  const request = { ...requestFromOptions(cli, options, line), triesFolder: isPlain(options) };
-  const { place, attached } = await prepare(cli, mesh, options, request, line);
+  const folder = requestFromOptions(cli, options, line);
+  const request = { ...folder, triesFolder: !folder.inContainer && !("setup" in job) };
+  const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
   const placed = withPlace(job, place);
   // On the way to an uploaded environment, a job sees folders that its node lacks.
   const triesFolder = place.kind === "anywhere" && !options.uploadEnv;
   const ownFile = triesFolder ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
-  const jobFile = await withJobNumbers(mesh, ownFile);
-  const submitted = await mesh.submit(jobFile, { secrets: await ownSecrets(cli, jobFile), ...attached });
+  const submitted = await submitPrepared(cli, mesh, ownFile, attached);
   if (submitted.kind === "faults") {
     const faults = faultsOfOptions(submitted.faults, options);
     const output = options.detach === true ? options.output : "table";
@@ -149,29 +151,7 @@ async function runJob(
   noteIdleNodes(cli, job);
   return options.detach === true
     ? leaveRunning(cli, options, mesh, submitted.jobId)
-    : attend(cli, mesh, submitted.jobId, options.array);
-}
-
-/** Decides where the command line starts, and uploads the code and the environment that it needs. */
-export async function prepare(
-  cli: Cli,
-  mesh: Mesh,
-  flags: RunFlags,
-  request: PlaceRequest,
-  line: string,
-): Promise<{ readonly place: WorkingDirectory; readonly attached: SubmitOptions }> {
-  const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain(flags));
-  const place = await findWorkingDirectory(cli, mesh, { ...request, environment: toUpload?.prefix });
-  const environment = toUpload
-    ? await uploadEnvironment(cli, mesh, toUpload, findJobCode(cli, request, place))
-    : isPlain(flags) && (await chooseEnvironment(cli, mesh, request.nodes, usesEnvironment(cli, line)));
-  const git = await readGitCommit(cli, flags.workdir ?? ".");
-  return { place, attached: { ...(place.kind === "copy" && { code: place.code }), ...git, ...environment } };
-}
-
-/** Whether the job has no environment of its own. */
-function isPlain({ image, setup }: RunFlags): boolean {
-  return image === undefined && setup === undefined;
+    : attend(cli, mesh, submitted.jobId, options.array, options.workdir);
 }
 
 function noteIdleNodes(cli: Cli, job: Entries): void {
@@ -235,55 +215,6 @@ function nodeCounts(text: string | undefined): Readonly<Record<string, number>> 
   if (fewest > most)
     throw new CliError(`--nodes ${text}: give the fewest first, ${most}:${fewest}`, EXIT.usage);
   return range;
-}
-
-/**
- * Shows the job's state and output until it has ended. The first Ctrl-C cancels the job. The second returns while the
- * job still saves its work.
- */
-export async function attend(cli: Cli, mesh: Mesh, jobId: number, array?: string): Promise<number> {
-  note(cli, `job ${jobId} is submitted; Ctrl-C cancels it`);
-  if (array !== undefined)
-    note(
-      cli,
-      `each array task has its own output: gpumesh job logs -f ${jobId}_${Number.parseInt(array, 10)}`,
-    );
-  let interrupts = 0;
-  const left = new AbortController();
-  const release = cli.onInterrupt(() => {
-    interrupts++;
-    if (interrupts > 1) {
-      left.abort();
-      return;
-    }
-    note(
-      cli,
-      `\nCancelling job ${jobId}, which has ${span(NOTICE_MS)} to save its work. Press Ctrl-C again to stop watching.`,
-    );
-    note(cli, `To end it at once: gpumesh job cancel ${jobId} --now`);
-    mesh.cancel(jobId).catch((error: unknown) => {
-      if (!left.signal.aborted) note(cli, errorMessage(error));
-    });
-  });
-  const { signal } = left;
-  try {
-    const [{ lost }, job] = await Promise.all([
-      array === undefined
-        ? copyLogs(cli, { output: "table" }, mesh, jobId, { follow: true, signal })
-        : { lost: 0 },
-      reportStateChanges(cli, mesh, jobId, signal),
-    ]);
-    note(cli, describeEnd(job));
-    if (lost > 0) note(cli, "Some of its output is lost, as said above.");
-    return exitCodeOfJob(job);
-  } catch (error) {
-    if (!signal.aborted) throw error;
-    note(cli, `Stopped watching. To see how the job ended: gpumesh job show ${jobId}`);
-    return EXIT.interrupted;
-  } finally {
-    release();
-    left.abort();
-  }
 }
 
 /** The program's name as a job's name: letters, digits, "-" and "_". */

@@ -1,4 +1,5 @@
 import type { Fault } from "../../../scheduler/model/fault.ts";
+import { placeInSettings } from "./settings.ts";
 
 const COMMAND = "the command";
 const OLDER_MESH = {
@@ -63,6 +64,8 @@ const unmistakable = OPTIONS.filter(([property]) => /[A-Z]/.test(property));
 export function faultsOfOptions(faults: readonly Fault[], typed: object): readonly Fault[] {
   const texts = new Map<string, unknown>(Object.entries(typed));
   const named = faults.map(({ path, found, allowed }) => {
+    const setting = placeInSettings(path, typed);
+    if (setting !== undefined) return { fault: { path: setting, found, allowed }, isTyped: true };
     const names = path.split(/[.[\]]+/);
     const option = OPTIONS.find(([property]) => names.includes(property))?.[1];
     const text = texts.get(

@@ -3,10 +3,11 @@ import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Mesh, SweepOptions } from "../../client/client.ts";
 import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
-import { printFaults } from "../submit/job-file.ts";
+import { ownSecrets } from "../submit/own-secrets.ts";
+import { printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
-import { leaveSweep, noteSweepEnvironment, withSecretAdvice } from "./submitted.ts";
+import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { waitForSweep } from "./wait.ts";
 
 /** A typed sweep with its job, which has the sweep's name. */
@@ -23,9 +24,10 @@ export async function runSweep(
   { settings, parameters, job: { name, ...job }, attached }: PreparedSweep,
 ): Promise<number> {
   const file = JSON.stringify({ name, ...settings, job });
-  const submitted = await mesh.createSweep(file, attached);
+  const secrets = await ownSecrets(cli, JSON.stringify(job));
+  const submitted = await mesh.createSweep(file, { ...attached, secrets });
   if (submitted.kind === "faults") {
-    const faults = submitted.faults.flatMap((fault) => asTyped(withSecretAdvice(fault), options));
+    const faults = submitted.faults.flatMap((fault) => asTyped(fault, options));
     return printFaults(cli, { output: options.output }, { jobId: 0, faults });
   }
   noteSweepEnvironment(cli, attached);

@@ -8,10 +8,12 @@ import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { instant } from "../../output/times.ts";
 import { withCallerValues } from "../submit/common-options.ts";
 import { expandFileParameters } from "../submit/file-parameters.ts";
-import { noteOddLetter, printFaults, type SubmitFlags } from "../submit/job-file.ts";
+import { noteOddLetter } from "../submit/read-job-file.ts";
+import { printFaults } from "../submit/print-faults.ts";
+import { type SubmitFlags } from "../submit/file-options.ts";
 import { withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
-import { leaveSweep, noteSweepEnvironment, withSecretAdvice } from "./submitted.ts";
+import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 
 export function isSweepFile(text: string): boolean {
   const read = readSweepFile(text);
@@ -32,8 +34,7 @@ export async function submitSweepFile(
       ...attached,
       ...(!options.again && { requestId: fingerprint(file, attached) }),
     });
-    if (submitted.kind === "faults")
-      return printFaults(cli, options, { jobId: 0, faults: submitted.faults.map(withSecretAdvice) });
+    if (submitted.kind === "faults") return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
     noteOddLetter(cli, path, text);
     if (!submitted.wasThere) noteSweepEnvironment(cli, attached);
     else if (options.output === "table") {
@@ -66,7 +67,7 @@ async function prepare(
   const first = sweep.kind === "faults" ? sweep : sweep.trial(0);
   if (first.kind === "faults") return { file: orAsWritten(asked) };
   const firstJob = JSON.stringify(fillIn(job, first.parameters));
-  const { jobFile, secrets: _, ...attached } = await filePreparer(cli, mesh, flags, job)(firstJob);
+  const { jobFile, ...attached } = await filePreparer(cli, mesh, flags, job)(firstJob);
   const placed: unknown = JSON.parse(jobFile);
   return { file: orAsWritten(JSON.stringify({ ...written, name, job: placed })), ...attached };
 }

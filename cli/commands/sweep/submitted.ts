@@ -1,4 +1,3 @@
-import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { SubmittedSweep, SweepOptions } from "../../client/client.ts";
 import { note, present, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
@@ -17,13 +16,4 @@ export async function leaveSweep(
 export function noteSweepEnvironment(cli: Cli, { pythonEnvironment }: SweepOptions): void {
   if (pythonEnvironment !== undefined)
     note(cli, `its trials use your environment ${pythonEnvironment.prefix}`);
-}
-
-/** Unlike a job, a sweep takes no secret from the caller's environment. */
-export function withSecretAdvice(fault: Fault): Fault {
-  const allowed = fault.allowed.replace(
-    /^\S+ in your environment, or in the mesh/,
-    "in a sweep, a stored secret",
-  );
-  return { ...fault, allowed };
 }

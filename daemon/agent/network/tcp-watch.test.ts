@@ -1,7 +1,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { makeSysfs } from "../../hardware/sysfs.fixture.ts";
+import { makeFileTree } from "../../../runtime/file-tree.fixture.ts";
 import { TcpWatch } from "./tcp-watch.ts";
 
 const GIB = 2 ** 30;
@@ -18,7 +18,7 @@ const [ETHERNET, IPOIB] = ["net/eth0/statistics", "net/ib0/statistics"] as const
 
 function watchNode(port: Readonly<Record<string, string | number>>) {
   const cards = { "net/eth0/device": "", "net/ib0/device": "", "net/ib0/type": 32 };
-  const { root, write } = makeSysfs({ ...cards, [`${PORT}/state`]: "4: ACTIVE", ...port });
+  const { root, write } = makeFileTree({ ...cards, [`${PORT}/state`]: "4: ACTIVE", ...port });
   const [watch, over] = [new TcpWatch(root), new AbortController()];
   onTestFinished(() => over.abort());
   watch.begin(over.signal);

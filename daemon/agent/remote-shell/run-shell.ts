@@ -45,7 +45,7 @@ export function shellCommandName(id: string): string {
  * `signal` aborts, the command runs on: the caller may come back for it.
  */
 export async function runShell(
-  part: CommandSite,
+  part: Pick<CommandSite, "runRemote" | "waitRemote" | "log">,
   command: ShellCommand,
   sink: ShellSink,
   signal: AbortSignal,

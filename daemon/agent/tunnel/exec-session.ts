@@ -7,7 +7,8 @@ import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts
 import { errorMessage } from "../../../runtime/errors.ts";
 import { send } from "../../../runtime/streams.ts";
 import { userCommandName } from "../part/part-plan.ts";
-import { runShell, stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
+import { runShell, type CommandSite } from "../remote-shell/run-shell.ts";
+import { keepingChildren, stopCommand } from "./kept-children.ts";
 import { PipeWriter } from "./pipe-writer.ts";
 import { userCommandLine, type UserCommand } from "./user-command.ts";
 
@@ -91,7 +92,7 @@ export class ExecSession {
       const { terminal, stdoutOffset, stderrOffset } = command;
       let read = stdoutOffset;
       const { code, reason } = await runShell(
-        this.#place,
+        command.keepsChildren ? keepingChildren(this.#place) : this.#place,
         {
           name: this.#name,
           commandLine: userCommandLine(this.#base, command),
@@ -119,7 +120,7 @@ export class ExecSession {
     const take = async ({ input, resize, stop }: TunnelInput__Output): Promise<void> => {
       if (input) await this.#take(input);
       if (resize) await this.#words.write(`${resize.rows} ${resize.columns}\n`);
-      if (stop) await stopShell(this.#place, this.#name);
+      if (stop) await stopCommand(this.#place, this.#name);
     };
     call.on("data", (message: TunnelInput__Output) => {
       take(message).catch((error: unknown) => {
@@ -162,7 +163,7 @@ export class ExecSession {
 
   async #clear(): Promise<void> {
     if (this.#place.remove !== undefined) return this.#place.remove();
-    await stopShell(this.#place, this.#name);
+    await stopCommand(this.#place, this.#name);
     await Promise.all(FILES.map((ending) => rm(`${this.#base}.${ending}`, { force: true })));
   }
 }

@@ -1,7 +1,8 @@
 import { userCommandName } from "../part/part-plan.ts";
 import type { Agent } from "../agent.ts";
-import { stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
+import type { CommandSite } from "../remote-shell/run-shell.ts";
 import { ExecSession, wasPaused } from "./exec-session.ts";
+import { stopCommand } from "./kept-children.ts";
 import type { NodeCommands } from "./node-commands.ts";
 import type { UserCommand } from "./user-command.ts";
 import type { PartRunner } from "../part/part-runner.ts";
@@ -44,7 +45,7 @@ export class ExecSessions {
       if (forgotten.length > 0 && wasPaused(part, this.#callerAwayMsMax))
         return void setTimeout(() => stopIn(part), this.#callerAwayMsMax).unref();
       // A command may have ended by itself.
-      for (const name of forgotten) stopShell(part, name).catch(() => undefined);
+      for (const name of forgotten) stopCommand(part, name).catch(() => undefined);
     };
     for (const part of this.#agent.parts()) stopIn(part);
   }

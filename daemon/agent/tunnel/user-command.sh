@@ -4,6 +4,9 @@
 #   BASE.in    the input
 #   BASE.word  a line when the input is over; for a terminal, its new rows and columns
 #   BASE.read  how many bytes of the output the caller has read, as a line each time that it has read a good deal more
+# With $keeps_children, this script stays for as long as any process of the command, because its end would kill them all:
+#   BASE.pid   the arguments of kill(1) that hang the command up
+#   BASE.code  a link to the exit code, if the script stays
 base=$1
 line=$2
 
@@ -21,14 +24,29 @@ main() {
   # The command has its own shell, because script(1) and other programs wait for all of their children.
   if [ -z "$1" ]; then
     hold_input &
-    /bin/sh -c "$line" <"$base.in" >"$base.raw"
+    start HUP /bin/sh -c "$line" <"$base.in" >"$base.raw"
   else
     follow_size 2>/dev/null &
-    script -qfec "$line" /dev/null <>"$base.in" >"$base.raw"
+    start KILL script -qfec "$line" /dev/null <>"$base.in" >"$base.raw"
   fi
   code=$?
   wait "$copier"
+  if [ -n "$keeps_children" ] && grep -qsF "GPUMESH_EXEC=$base" /proc/[0-9]*/environ; then
+    kill "$!" 2>/dev/null
+    ln -s "$code" "$base.code"
+    mark=${base##*/} exec sh -c 'while grep -qsz "^GPUMESH_EXEC=.*/$mark" /proc/[0-9]*/environ; do sleep 10; done'
+  fi
   exit "$code"
+}
+
+# start SIGNAL COMMAND...
+start() {
+  if [ -n "$keeps_children" ]; then
+    GPUMESH_EXEC=$base /bin/sh -c 'echo "-s $0 $$" >"$GPUMESH_EXEC.pid"; exec "$@"' "$@"
+  else
+    shift
+    "$@"
+  fi
 }
 
 # Makes the command wait while its reader is far behind, as a full pipe does. dd passes on at once what it reads, and

@@ -11,6 +11,7 @@ const userCommand = z.object({
   id: z.string().regex(/^[a-z0-9]{8,32}$/),
   commandLine: z.string().min(1).max(COMMAND_LINE_CHARACTERS_MAX),
   terminal: z.object({ rows: side, columns: side, type: z.string().regex(/^[\w.+-]{1,64}$/) }).nullable(),
+  keepsChildren: z.boolean().optional(),
   stdoutOffset: count,
   stderrOffset: count,
   inputSent: count,
@@ -31,10 +32,10 @@ const SCRIPT = readFileSync(new URL("./user-command.sh", import.meta.url), "utf8
 /** The command line with which a shell runs it; `base` is the path of its files, without the ending. */
 export function userCommandLine(
   base: string,
-  { commandLine, terminal }: Pick<UserCommand, "commandLine" | "terminal">,
+  { commandLine, terminal, keepsChildren }: Pick<UserCommand, "commandLine" | "terminal" | "keepsChildren">,
 ): string {
   const start = (...words: readonly string[]): string =>
-    `set -- ${[base, ...words].map(quoteWord).join(" ")}\n${SCRIPT}`;
+    `set -- ${[base, ...words].map(quoteWord).join(" ")}\nkeeps_children=${keepsChildren ? "yes" : ""}\n${SCRIPT}`;
   if (terminal === null) return start(commandLine);
   const { rows, columns } = terminal;
   // script(1) turns the echo off if its own input is no terminal.

@@ -11,7 +11,7 @@ const sweepFile =
 async function storeWithSweep(format: number) {
   const store = await storeOfMesh();
   await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
-  await createSweep(contextOf(store), { requestId: "request-1", sweepFile, code }, "ann");
+  await createSweep(contextOf(store), { requestId: "request-1", secrets: {}, sweepFile, code }, "ann");
   return store;
 }
 

@@ -1,10 +1,14 @@
 import { status } from "@grpc/grpc-js";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { describeFault } from "../../../scheduler/model/fault.ts";
 import { retainedUntil, storedContents } from "../../../scheduler/model/job/retention.ts";
 import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
+import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import { formatOf } from "../../../scheduler/state/format.ts";
 import { needFormat, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { withSecrets } from "./job-secrets.ts";
 import { codeOf } from "./submit-calls.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 
@@ -20,6 +24,20 @@ export function sweepAttachments(
   if (request.code) needFormat(context, "give trials a copy of a folder", 3);
   const attached = { ...codeOf(context, request), ...submitterFacts(context, request, first.spec, user) };
   return Object.keys(attached).length > 0 ? attached : undefined;
+}
+
+/** The caller's values for the secrets of the trials, sealed; undefined if there are none. */
+export function sweepSecrets(
+  context: ApiContext,
+  { requestId, secrets }: CreateSweepRequest__Output,
+  sweep: ParsedSweep,
+): Sweep["secrets"] {
+  const first = sweep.trial(0);
+  const own = new Map(Object.entries(secrets));
+  if (first.kind === "faults" || own.size === 0 || formatOf(storeOf(context).view()) < 4) return undefined;
+  const spec = withSecrets(context, first.spec, new Map(), own, requestId);
+  if ("length" in spec) throw new CallError(status.INVALID_ARGUMENT, spec.map(describeFault).join("; "));
+  return secretsIn(spec).filter((secret) => "sealed" in secret);
 }
 
 /** Throws a CallError if the mesh no longer keeps the uploads that further trials of the sweep would need. */

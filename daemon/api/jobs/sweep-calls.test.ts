@@ -16,7 +16,7 @@ function create(parameter: string, job: string): Promise<SubmitJobReply> {
     parameters: {X: ${parameter}}
     job: {${job}, customToolkitSettings: {commandLine: train}}
   `;
-  return createSweep(contextOf(store), { requestId: "sweep-search", sweepFile }, "alice");
+  return createSweep(contextOf(store), { requestId: "sweep-search", secrets: {}, sweepFile }, "alice");
 }
 
 describe("a sweep", () => {
@@ -53,7 +53,7 @@ describe("a sweep", () => {
     expect(await create("{values: [1, 2]}", "slotsPerNode: 1")).toMatchObject({ jobId: 1, ageMs: 0 });
     const later = contextOf(store, { now: () => NOW + 5_000 });
     const sweepFile = `{name: more, parameters: {X: {values: [1]}}, job: {slotsPerNode: 1, customToolkitSettings: {commandLine: x}}}`;
-    const again = { requestId: "sweep-search", sweepFile };
+    const again = { requestId: "sweep-search", secrets: {}, sweepFile };
     expect(await createSweep(later, again, "alice")).toMatchObject({ jobId: 1, ageMs: 5_000 });
     const other = await createSweep(later, { ...again, requestId: "sweep-other" }, "alice");
     const newest = await listSweeps(later, { limit: 1, cursor: 0 }, "ann");

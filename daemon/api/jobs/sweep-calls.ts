@@ -7,6 +7,7 @@ import {
   parseSweepFile,
   type ParsedSweep,
 } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { withSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
@@ -25,7 +26,7 @@ import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../ap
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
-import { checkUploadsKept, sweepAttachments } from "./sweep-attachments.ts";
+import { checkUploadsKept, sweepAttachments, sweepSecrets } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -47,7 +48,10 @@ export async function createSweep(
   const { file } = kept;
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
-  const attached = defined({ attached: sweepAttachments(context, request, parsed, submittedBy) });
+  const attached = defined({
+    attached: sweepAttachments(context, request, parsed, submittedBy),
+    secrets: sweepSecrets(context, request, parsed),
+  });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const faults = await faultsOfJobs(context, { requestId, submittedBy, ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
@@ -69,13 +73,18 @@ export async function createSweep(
  */
 async function faultsOfJobs(
   context: ApiContext,
-  { requestId, submittedBy, attached }: Pick<SweepRecord, "requestId" | "submittedBy" | "attached">,
+  {
+    requestId,
+    submittedBy,
+    attached,
+    secrets,
+  }: Pick<SweepRecord, "requestId" | "submittedBy" | "attached" | "secrets">,
   sweep: ParsedSweep,
 ): Promise<readonly Fault[]> {
   for (const index of sweep.trialsToCheck()) {
     const trial = sweep.trial(index);
     if (trial.kind === "faults") return trial.faults;
-    const spec = { ...trial.spec, ...attached };
+    const spec = { ...withSealed(trial.spec, secrets), ...attached };
     // Each later leader reads the sweep's file again.
     if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
     if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)

@@ -7,7 +7,7 @@ import { reportStorage, storageFindings } from "../../../scheduler/explain/stora
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import { EventTrail } from "../../state-store/event-trail.ts";
+import type { EventTrail } from "../../state-store/event-trail.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
 import { peerFindings } from "./peer-findings.ts";
 import { presentRisks } from "./present-risks.ts";

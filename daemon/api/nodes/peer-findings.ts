@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import { isUnreachable, type NodeRecord } from "../../../scheduler/model/node/node.ts";
 import { askToDial } from "../../mesh/dial.ts";
-import { Peers } from "../../mesh/peers.ts";
+import type { Peers } from "../../mesh/peers.ts";
 
 /** In a larger mesh, each call tests other nodes. */
 const NODES_MAX = 32;

@@ -48,5 +48,7 @@ function sealedValues(view: StateView): ReadonlyMap<string, Label> {
   for (const { requestId, spec } of [...view.jobs.values(), ...view.arrays()])
     for (const secret of secretsIn(spec))
       if ("sealed" in secret) labels.set(secret.sealed, { owner: ownerOfJob(requestId), name: secret.name });
+  for (const { requestId, secrets = [] } of view.sweeps.values())
+    for (const { name, sealed } of secrets) labels.set(sealed, { owner: ownerOfJob(requestId), name });
   return labels;
 }

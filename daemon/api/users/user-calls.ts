@@ -6,6 +6,7 @@ import type { RemovePersonReply } from "../../../proto/gen/gpumesh/v1/RemovePers
 import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/RemovePersonRequest.ts";
 import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
 import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPersonRequest.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { USER_ROLES, type UserRecord, type UserRole } from "../../../scheduler/model/users/user.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
@@ -72,6 +73,7 @@ export async function setPerson(
   return {
     person: user === undefined ? null : presentUser(store, user),
     token: made === null ? "" : context.joinToken(made),
+    ...(made !== null && defined({ clientPin: context.installer()?.pin })),
     // An earlier try of this request may have made the token. Then that token's expiry holds.
     expiresAtMs: made === null ? 0 : (store.view().tokens.get(made.id)?.expiresAt ?? 0),
   };

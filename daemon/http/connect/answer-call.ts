@@ -1,9 +1,13 @@
+import { Readable } from "node:stream";
 import { status, type CallOptions, type ClientReadableStream, type requestCallback } from "@grpc/grpc-js";
 import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import { endOfStream, messageOfStream } from "../../../proto/envelope.ts";
+import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
+import type { PutContentOutput } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
 import { fromJson, JsonFault, toJson } from "../../../proto/json.ts";
 import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
+import { errorMessage } from "../../../runtime/errors.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { askLeader } from "../../api/middleware/ask-leader.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
@@ -25,6 +29,11 @@ const OTHER_CODECS = /^application\/(?:(?:x-)?proto|grpc|connect\+(?!json))/;
 export interface CallSources {
   readonly context: ApiContext;
   readonly trail: AuditTrail;
+  /** Serves `PutContent` for a caller who is limited to this workspace, or to none. */
+  readonly takeContent: (
+    messages: AsyncIterable<PutContentInput__Output>,
+    workspace: string | undefined,
+  ) => AsyncIterable<PutContentOutput>;
   /** The name of this daemon. */
   readonly self: string;
   /** Null while this daemon cannot lead. */
@@ -66,6 +75,7 @@ export async function answerCall(
     const holder = holderOf(await freshStore(context), portRequest.headers["authorization"], context.now());
     caller.user = holder.name;
     mustBeAllowed(holder, call);
+    if (call === "PutContent") return json(200, await putContent(sources, method, portRequest.body, holder));
     const body = method.responseStream === true ? bodyOf(portRequest.body) : portRequest.body;
     const request = readRequest(method.requestType, body);
     subject = subjectOf(request);
@@ -93,7 +103,11 @@ function methodOf({ method: verb }: PortRequest, name: string): Method {
   const known: Method | undefined = isCallName(name)
     ? { name, ...wire.services.Api.methods[name] }
     : undefined;
-  if (known === undefined || known.requestStream === true || declarationOf(known.name).tokens === false) {
+  if (
+    known === undefined ||
+    (known.requestStream === true && name !== "PutContent") ||
+    declarationOf(known.name).tokens === false
+  ) {
     const why = known === undefined ? "there is no such call" : "a token cannot make this call";
     throw new CallError(status.UNIMPLEMENTED, `${name.slice(0, 80)}: ${why}; api.proto has the calls`);
   }
@@ -113,6 +127,26 @@ function readRequest(type: string, body: Uint8Array): object {
     if (error instanceof JsonFault) throw new CallError(status.INVALID_ARGUMENT, error.message);
     throw error;
   }
+}
+
+/** The body has a line of JSON for each message. Chunks outlast a call, so an upload can take many calls. */
+async function putContent(
+  { takeContent }: CallSources,
+  { requestType, responseType }: Method,
+  body: Uint8Array,
+  { workspace }: TokenHolder,
+): Promise<object> {
+  const messages = Buffer.from(body)
+    .toString()
+    .trim()
+    .split("\n")
+    .map((line) => readRequest(requestType, Buffer.from(line)));
+  const replies = await Readable.from(takeContent(Readable.from(messages), workspace))
+    .toArray()
+    .catch((error: unknown) => {
+      throw new CallError(status.ABORTED, errorMessage(error));
+    });
+  return replies.map((one: object) => toJson(responseType, one));
 }
 
 async function reply(

@@ -33,6 +33,8 @@ export type ListenerOptions = {
   readonly joining: grpc.Server;
   /** Takes over a paused connection that asks for `transfer.gpumesh`, before its handshake, and must close it. */
   readonly onTransfer?: (socket: Socket) => void;
+  /** The same for `client.gpumesh`. */
+  readonly onClientDownload?: (socket: Socket) => void;
   readonly limits?: Partial<ListenerLimits>;
   /** Called for each refused connection, with the reason and its `address:port`. */
   readonly onRefused: (reason: string, remoteAddress: string) => void;
@@ -253,6 +255,8 @@ class TwoEndpointListener implements Listener {
         case "hello":
           if (hello.serverName === TRANSFER_SERVER_NAME && this.#options.onTransfer)
             return this.#options.onTransfer(socket);
+          if (hello.serverName === "client.gpumesh" && this.#options.onClientDownload)
+            return this.#options.onClientDownload(socket);
           connection.stage = "handshake";
           this.#endpoints[hello.serverName === JOIN_SERVER_NAME ? "joining" : "mutual"].tls.emit(
             "connection",

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { Draft } from "../../placement/draft.ts";
 import { findPlacement } from "../../placement/gang.ts";
-import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { TestCluster, testExit } from "../../state/testing/cluster.fixture.ts";
 import { Visibility } from "../../state/visibility.ts";
 import { outcomeFindings } from "./outcomes.ts";
 import { riskFindings } from "./risks.ts";
@@ -58,8 +58,9 @@ it("avoids a node on which jobs keep failing, and warns once they succeed elsewh
       names: [node = ""],
     } = start();
     cluster.skip(1_000);
-    cluster.exit(job, node, node === "a" ? 1 : 0);
-    cluster.stop(job);
+    const exits = [testExit(node === "a" ? 1 : 0)];
+    for (const kind of ["exited", "stopped"] as const)
+      cluster.must(cluster.report(job, node, { kind, exits }));
     return node;
   };
   expect([run(), run(), run()]).toEqual(["a", "a", "a"]);

@@ -4,7 +4,7 @@ import type { JobRecord } from "../../model/job/job.ts";
 import type { Finding } from "../../model/node/finding.ts";
 import { keepsFailing } from "../../model/node/node.ts";
 import type { StateView } from "../../state/state-view.ts";
-import { Visibility } from "../../state/visibility.ts";
+import type { Visibility } from "../../state/visibility.ts";
 import { count } from "../demand.ts";
 import { networkWarning } from "../network-warning.ts";
 

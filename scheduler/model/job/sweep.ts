@@ -1,5 +1,6 @@
 import type { JobId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
+import type { SealedSecret } from "../secrets/secret.ts";
 import type { JobSpec, Submission } from "./job.ts";
 import type { Confinement } from "../users/confinement.ts";
 import type { EarlyStopping, Metric } from "../metrics/metric.ts";
@@ -49,6 +50,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly readableNames?: true;
   /** Every trial gets these from the submitter. Only from format 3 on. */
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
+  /** The submitter's own values for secrets of the trials. Only from format 4 on. */
+  readonly secrets?: readonly SealedSecret[];
   /** Applies to each further trial. Only from format 3 on. */
   readonly update?: JobUpdate;
 }

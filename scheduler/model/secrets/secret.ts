@@ -4,6 +4,8 @@ import type { Volume } from "../job/volume.ts";
 /** A variable of commands whose value only the leader can read. The leader sends it to the nodes that run the commands. */
 export type Secret = { readonly name: string } & SecretValue;
 
+export type SealedSecret = Extract<Secret, { readonly sealed: string }>;
+
 export type SecretValue =
   /** The submitter's own value, encrypted; empty for readers whom it does not concern. */
   | { readonly sealed: string }
@@ -63,6 +65,14 @@ export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretVal
       }),
     }),
   };
+}
+
+/** The spec with these values in place of the mesh's. */
+export function withSealed(spec: JobSpec, own: readonly SealedSecret[] = []): JobSpec {
+  return withValues(spec, ({ name, ...value }) => {
+    const found = own.find((one) => one.name === name);
+    return found === undefined ? value : { sealed: found.sealed };
+  });
 }
 
 /** The spec without encrypted values, for every place except the mesh's own records. */

@@ -74,6 +74,8 @@ function reseal(state: State, mesh: Mesh, command: ResealSecrets): ApplyResult {
       }));
   for (const job of changed(state.jobs.values())) state.putJob(job);
   for (const array of changed(state.arrays())) state.putArray(array);
+  for (const sweep of state.sweeps.values())
+    if (sweep.secrets) state.putSweep({ ...sweep, secrets: sweep.secrets.map(replaced) });
   state.setMesh({
     ...mesh,
     ...(mesh.secrets && { secrets: mesh.secrets.map(replaced) }),

@@ -1,4 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { withSealed } from "../../model/secrets/secret.ts";
 import { confine, confinementOf } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
 import { indexesOf, indexSet, without } from "../../model/index-set.ts";
@@ -44,7 +45,10 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const earlier = state.trialsOf(sweep.id).get(trial.index);
   const requestId = `${sweep.requestId}/${trial.index}/${earlier?.id ?? 0}`;
   const { submittedBy, queuedFrom } = sweep;
-  const whole = confine(withVersions(state, updatedSpec(spec, sweep.update)), sweep);
+  const whole = confine(
+    withVersions(state, updatedSpec(withSealed(spec, sweep.secrets), sweep.update)),
+    sweep,
+  );
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
   // A trial enters each rung once, however often it is submitted.

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { CliError, EXIT } from "../../../exit-code.ts";
+import { composedName, FETCHED_MARK } from "./file-names.ts";
 import {
   enter,
   findExclusion,
@@ -67,6 +68,11 @@ export function filesOfFolder(folder: string, options: ListOptions = {}): Listin
   }
 }
 
+/** Why an upload of the folder lacks this existing file, as words that follow "which"; null if it has it. */
+export function whyLeftOut(folder: string, path: string): string | null {
+  return new FolderWalk(join(realpathSync.native(folder), "/"), {}).whyUnreachable(path);
+}
+
 /** Paths are absolute, and those of folders end with a slash. */
 class FolderWalk {
   readonly #root: string;
@@ -90,7 +96,7 @@ class FolderWalk {
     for (const file of new Set([...this.#rules.values()].flatMap(({ ownFiles }) => ownFiles)))
       for (const warning of file.warnings()) this.#warnings.add(warning);
     for (const word of this.#options.named ?? []) {
-      const why = this.#whyUnreachable(word);
+      const why = this.whyUnreachable(word);
       if (why !== null) this.#warnings.add(`the command names ${word}, which ${why}`);
     }
     return { files: this.#files, bytes: this.#bytes, warnings: this.#warnings };
@@ -106,11 +112,12 @@ class FolderWalk {
       );
     for (const entry of entries) {
       if (this.#bytes > (this.#options.bytesMax ?? Infinity)) return;
-      const path = folder + entry.name.toString();
-      if (path.endsWith("/.git") || path === this.#options.except) continue;
+      const path = folder + composedName(entry.name.toString());
+      if (/\/\.(?:git|DS_Store)$/.test(path) || path === this.#options.except) continue;
       if (this.#options.without?.has(path.slice(this.#root.length)) === true) continue;
       if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
         continue;
+      if (entry.isDirectory() && this.#isFetched(path)) continue;
       if (!isUtf8(entry.name))
         throw new CliError(
           `the name of ${this.#shown(path)} is not valid UTF-8: rename the file`,
@@ -178,7 +185,18 @@ class FolderWalk {
     this.#visit(path, found, rules);
   }
 
-  #whyUnreachable(word: string): string | null {
+  /** The results of an earlier job are no code, unless the command names them. */
+  #isFetched(folder: string): boolean {
+    const { isDataSet, named = [] } = this.#options;
+    if (isDataSet || !existsSync(join(folder, FETCHED_MARK))) return false;
+    if (named.some((word) => contains(folder, resolve(this.#root, word)))) return false;
+    this.#warnings.add(
+      `the fetched folder ${this.#shown(folder)} is left out; to include it, remove its ${FETCHED_MARK}`,
+    );
+    return true;
+  }
+
+  whyUnreachable(word: string): string | null {
     if (isAbsolute(word))
       return `is a path of this machine; in the copy it is ${this.#shown(resolveLinks(word))}`;
     const path = resolve(this.#root, word);

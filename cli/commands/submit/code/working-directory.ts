@@ -11,6 +11,7 @@ import type { ResumeFlags } from "../common-options.ts";
 import type { JobFlags } from "../job-options.ts";
 import { filePath, shownPath } from "../file-path.ts";
 import { startsIn } from "../folder-of-files.ts";
+import { withSettings } from "../settings.ts";
 import { findFolderNeed, type FolderNeed } from "./folder-need.ts";
 import { findCandidates, isShared, whyMissing, type JobNodes } from "./node-folders.ts";
 import { sendCode, type CodeRequest } from "./send-code.ts";
@@ -41,7 +42,7 @@ export function requestFromOptions(
     image,
     setup,
     workdir,
-  } = flags;
+  } = withSettings(flags, flags);
   return {
     ...findFolderNeed(cwd, {
       command,
@@ -51,8 +52,9 @@ export function requestFromOptions(
     nodes: { pools: [pool], runAs: "" },
     upload,
     followLinks,
-    checkpoint,
-    inputsFrom,
+    // `--set` may give other forms.
+    checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
+    inputsFrom: [inputsFrom].flat().map(String),
     inContainer: image !== undefined,
   };
 }

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { makeSysfs } from "../../../hardware/sysfs.fixture.ts";
+import { makeFileTree } from "../../../../runtime/file-tree.fixture.ts";
 import { linkFolders } from "./links.ts";
 
 function makeNode() {
-  const { root } = makeSysfs({ "old/file": 1, "new/file": 2, "own/file": 1, "own/extra": 0 });
+  const { root } = makeFileTree({ "old/file": 1, "new/file": 2, "own/file": 1, "own/extra": 0 });
   const executor = { list: async () => ["1.1", "2.1", "3.1"].map((id) => ({ part: { id } })) };
   const part = (id: string, source: string, target: string) => {
     const plan = {

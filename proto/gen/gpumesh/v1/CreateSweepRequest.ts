@@ -30,6 +30,10 @@ export interface CreateSweepRequest {
    * As in SubmitJobRequest, for every trial.
    */
   'uploadedEnvironment'?: (_gpumesh_v1_UploadedEnvironment | null);
+  /**
+   * As in SubmitJobRequest.
+   */
+  'secrets'?: ({[key: string]: string});
   '_code'?: "code";
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
@@ -61,6 +65,10 @@ export interface CreateSweepRequest__Output {
    * As in SubmitJobRequest, for every trial.
    */
   'uploadedEnvironment'?: (_gpumesh_v1_UploadedEnvironment__Output | null);
+  /**
+   * As in SubmitJobRequest.
+   */
+  'secrets': ({[key: string]: string});
   '_code'?: "code";
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";

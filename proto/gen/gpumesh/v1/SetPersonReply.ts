@@ -10,6 +10,11 @@ export interface SetPersonReply {
    */
   'token'?: (string);
   'expiresAtMs'?: (number | string | Long);
+  /**
+   * With `login`: the pin of the key with which the token's daemon serves the client. Absent if it serves none.
+   */
+  'clientPin'?: (string);
+  '_clientPin'?: "clientPin";
 }
 
 export interface SetPersonReply__Output {
@@ -19,4 +24,9 @@ export interface SetPersonReply__Output {
    */
   'token': (string);
   'expiresAtMs': (number);
+  /**
+   * With `login`: the pin of the key with which the token's daemon serves the client. Absent if it serves none.
+   */
+  'clientPin'?: (string);
+  '_clientPin'?: "clientPin";
 }

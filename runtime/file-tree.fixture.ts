@@ -6,8 +6,8 @@ import { onTestFinished } from "vitest";
 type Attributes = Readonly<Record<string, string | number>>;
 
 /** A tree of one-line files, which is removed after the running test. */
-export function makeSysfs(first: Attributes): { root: string; write: (attributes: Attributes) => void } {
-  const root = mkdtempSync(join(tmpdir(), "gpumesh-sysfs-"));
+export function makeFileTree(first: Attributes): { root: string; write: (attributes: Attributes) => void } {
+  const root = mkdtempSync(join(tmpdir(), "gpumesh-tree-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   const write = (attributes: Attributes): void => {
     for (const [path, value] of Object.entries(attributes)) {

@@ -1,0 +1,176 @@
+import { quoteWord, userLine } from "../../../scheduler/launch/shell.ts";
+import type { Mesh } from "../../client/client.ts";
+import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
+import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
+import { span } from "../../output/times.ts";
+import { isCatchAll } from "../submit/code/folder-need.ts";
+import { noteEnvironment } from "../submit/environment/python-environment.ts";
+import { filePath } from "../submit/file-path.ts";
+import { leaveRunning } from "../submit/leave-running.ts";
+import { withSettings } from "../submit/settings.ts";
+import { prepareSubmission, submitPrepared } from "../submit/submission.ts";
+import { A_SHELL, runExecSession } from "./exec-session.ts";
+import { reportStateChanges } from "./report-state.ts";
+import { describeEnd } from "./describe-job.ts";
+import { printFaults } from "../submit/print-faults.ts";
+import { withCallerValues } from "../submit/common-options.ts";
+import { jobProperties, type JobFlags } from "../submit/job-options.ts";
+import { notePlace, requestFromOptions } from "../submit/code/working-directory.ts";
+import { withPlace } from "../submit/over-file.ts";
+import { spanOf } from "../time-flags.ts";
+import { faultsOfOptions } from "../submit/typed-options.ts";
+
+export interface ShellFlags extends JobFlags {
+  readonly detach?: true;
+  readonly idle?: string;
+}
+
+/** A timer can wait for at most 2^31 ms. */
+const IDLE_MS_MAX = 24 * 86_400_000;
+
+/** How long the job may take to end after its shell. */
+const END_MS_MAX = 5_000;
+
+/**
+ * Submits a job that only holds its resources, and runs a command in it at the caller's terminal.
+ *
+ * @param properties of the job file, over those of the options
+ * @param commandLine by default a shell
+ */
+export async function openShell(
+  cli: Cli,
+  options: ShellFlags & GlobalOptions,
+  properties: object = {},
+  commandLine?: string,
+): Promise<number> {
+  const { idle = "30m" } = options;
+  const idleMs = spanOf("--idle", idle);
+  if (idleMs === 0 || idleMs > IDLE_MS_MAX)
+    throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
+  const customToolkitSettings = { commandLine: options.detach ? untilIdle(idleMs) : KEEP_PLACE };
+  const { workdir: _, ...others } = withCallerValues(cli, options);
+  const document = {
+    name: "shell",
+    onNodeLost: "fail",
+    hangAfter: "never",
+    ...jobProperties(others),
+    ...properties,
+    customToolkitSettings,
+  };
+  return withMesh(cli, options, async (mesh) => {
+    const named = requestFromOptions(cli, options, commandLine ?? "");
+    // An editor is opened for the files of this folder, even if nothing marks it as a project.
+    const isGuess = options.detach && named.workdir === undefined && !isCatchAll(cli.cwd);
+    const request = isGuess ? { ...named, workdir: filePath(".", cli.cwd), isGuess } : named;
+    const { place, attached } = await prepareSubmission(
+      cli,
+      mesh,
+      options,
+      request,
+      commandLine ?? "python3",
+    );
+    // So edits outlast a preemption, and the loss of the node.
+    const keepsEdits = options.detach && place.kind !== "there" && { checkpoint: ".", onNodeLost: undefined };
+    const job = withPlace(withSettings({ ...document, ...keepsEdits }, options), place);
+    const submitted = await submitPrepared(cli, mesh, JSON.stringify(job), attached);
+    if (submitted.kind === "faults")
+      return printFaults(cli, { output: "table" }, { faults: faultsOfOptions(submitted.faults, options) });
+    notePlace(cli, place);
+    await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
+    if (options.detach) {
+      note(
+        cli,
+        `To connect: ssh ${document.name}.gpumesh, once ~/.ssh/config has the output of gpumesh ssh-config`,
+      );
+      return leaveRunning(cli, options, mesh, submitted.jobId);
+    }
+    return (await begun(cli, mesh, submitted.jobId))
+      ? use(cli, mesh, submitted.jobId, idleMs, commandLine)
+      : EXIT.interrupted;
+  });
+}
+
+/** A named pipe. Both the job and its shell make it, because either may come first. */
+const PIPE = '"$GPUMESH_ATTEMPT_DIR/.shell"';
+
+/**
+ * The job's own command. It ends when a reason comes through the pipe, or when no process has the pipe open any more.
+ * A number is the exit code of the user's session. The job then waits for a second, because its end would kill
+ * the shell before the user has its exit code.
+ */
+const KEEP_PLACE = `mkfifo ${PIPE} 2>/dev/null
+{ sleep 60; : >${PIPE}; } &
+read -r why <${PIPE} || why="nobody uses its shell any more"
+case $why in [0-9]*) sleep 1; exit "$why" ;; esac
+echo "$why" >&2
+exit 1`;
+
+/** The last command in a shell does not make its job fail. */
+const sessionLine = (commandLine?: string): string => `mkfifo ${PIPE} 2>/dev/null
+exec 9>${PIPE}
+trap : INT
+${commandLine === undefined ? A_SHELL : `/bin/sh -c ${quoteWord(userLine(commandLine))}`} 9>&-
+code=$?
+echo ${commandLine === undefined ? "0" : '"$code"'} >&9
+exit "$code"`;
+
+/**
+ * The command of a detached shell. Each connection is a `job exec`, which keeps a pipe in the folder rsh open
+ * (user-command.sh). A GPU whose use is unknown counts as used.
+ */
+function untilIdle(idleMs: number): string {
+  const seconds = Math.ceil(idleMs / 1_000);
+  const step = Math.min(5, seconds);
+  return `mark=$GPUMESH_JOB_TEMP/.idle idle=0
+is_used() {
+  for pipe in "$GPUMESH_ATTEMPT_DIR"/rsh/*.read; do
+    for open in /proc/[0-9]*/fd/3; do [ "$open" -ef "$pipe" ] && return; done
+  done
+  [ "$GPUMESH_ATTEMPT_DIR/rsh" -nt "$mark" ] ||
+    { [ "$GPUMESH_NUM_GPUS" != 0 ] && nvidia-smi --query-gpu=utilization.gpu --format=csv,noheader,nounits -i "$NVIDIA_VISIBLE_DEVICES" | grep -qvx 0; }
+}
+while [ "$idle" -lt ${seconds} ]; do
+  touch "$mark"
+  sleep ${step}
+  if is_used; then idle=0; else idle=$((idle + ${step})); fi
+done
+echo "no connection and no GPU use for ${span(idleMs)}; to fetch your edits: gpumesh job files get $GPUMESH_JOB_ID"`;
+}
+
+/** Waits until the job runs. Returns false if Ctrl-C cancelled it before that. */
+async function begun(cli: Cli, mesh: Mesh, jobId: number): Promise<boolean> {
+  note(cli, `job ${jobId} is submitted`);
+  const left = new AbortController();
+  const release = cli.onInterrupt(() => left.abort());
+  try {
+    await reportStateChanges(cli, mesh, jobId, left.signal, ({ state }) => state === "running");
+    return true;
+  } catch (error) {
+    if (!left.signal.aborted) throw error;
+    await mesh.cancel(jobId);
+    return false;
+  } finally {
+    release();
+  }
+}
+
+/** Connects the user's terminal with the shell until the shell ends. The job ends with it. */
+async function use(cli: Cli, mesh: Mesh, jobId: number, idleMs: number, line?: string): Promise<number> {
+  const idle = setTimeout(() => {
+    const commandLine = `echo ${quoteWord(`nothing was typed or printed for ${span(idleMs)}`)} >${PIPE}`;
+    mesh.exec(jobId, { commandLine, onOutput: () => Promise.resolve() });
+  }, idleMs);
+  const code = await runExecSession(
+    cli,
+    (how) => mesh.exec(jobId, { ...how, commandLine: sessionLine(line) }),
+    () => void idle.refresh(),
+  ).finally(() => clearTimeout(idle));
+  // A preempted job is queued again. Without its shell it is useless, so cancel it.
+  const job = await reportStateChanges(cli, mesh, jobId, AbortSignal.timeout(END_MS_MAX)).catch(async () => {
+    await mesh.cancel(jobId);
+    return mesh.wait(jobId);
+  });
+  if (job.state === "succeeded") return code;
+  note(cli, describeEnd(job));
+  return exitCodeOfJob(job);
+}

@@ -1,0 +1,21 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { note, type Cli } from "../../../cli.ts";
+import type { Job } from "../../../client/client.ts";
+
+/** Says so if a job has failed on a file that the caller's folder has, and that uploads leave out. */
+export async function noteLeftOut(cli: Cli, { state, reason, specJson }: Job, workdir = "."): Promise<void> {
+  if (state !== "failed" || !specJson.includes('"code":')) return;
+  const folder = resolve(cli.cwd, workdir);
+  const words = [...reason.matchAll(/["']([^"']+)["']|[^\s"':,()]+/g)].map(([word, quoted = word]) =>
+    quoted.replace(/^\/.*?\/code\//, ""),
+  );
+  const paths = words.filter((word) => /^(?!\/|\.\.).*[./]/.test(word) && existsSync(resolve(folder, word)));
+  if (paths.length === 0) return;
+  const { whyLeftOut } = await import("./files-of-folder.ts");
+  for (const path of new Set(paths)) {
+    const why = whyLeftOut(folder, path);
+    if (why !== null)
+      note(cli, `The upload left out ${path}, which ${why}. Large files belong in gpumesh data put`);
+  }
+}

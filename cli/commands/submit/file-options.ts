@@ -1,0 +1,30 @@
+import type { Command } from "commander";
+import { UPLOAD_ENV_HELP } from "./environment/upload-environment.ts";
+import {
+  addCommonOptions,
+  addResumeOptions,
+  FOLLOW_LINKS_HELP,
+  type CommonFlags,
+  type ResumeFlags,
+} from "./common-options.ts";
+import type { UploadFlags } from "./prepare-files.ts";
+
+export const ARRAY_HELP = "one job for each index, e.g. 0-999%50 to run at most 50 at one time";
+
+export interface SubmitFlags extends CommonFlags, ResumeFlags, UploadFlags {
+  readonly array?: string;
+}
+
+/** The options that go before what a job file or a sweep file says. */
+export function addSubmitOptions(command: Command): Command {
+  command
+    .option("--workdir <folder>", "give each node a copy of this folder, in which the commands start")
+    .option("--upload", "the same for the working directory")
+    .option(
+      "--no-upload",
+      "never upload (default: as run does, if the file has command, setup, checkpoint or inputsFrom)",
+    )
+    .option("--upload-env", UPLOAD_ENV_HELP)
+    .option("--follow-links", FOLLOW_LINKS_HELP);
+  return addResumeOptions(addCommonOptions(command));
+}

@@ -1,0 +1,92 @@
+import type { Cli } from "../../cli.ts";
+import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
+import type { Mesh } from "../../client/client.ts";
+import { withJobNumbers } from "./after-names.ts";
+import { readGitCommit } from "./code/git-commit.ts";
+import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
+import { chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
+import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
+import type { JobFlags } from "./job-options.ts";
+import { ownSecrets } from "./own-secrets.ts";
+import { withSettings } from "./settings.ts";
+
+/** The facts of a job that decide what travels with it. */
+export interface SubmissionRequest {
+  readonly folder: PlaceRequest;
+  /** The job's command; null for a job file that takes no environment unless it is uploaded. */
+  readonly commandLine: string | null;
+  readonly hasSetup: boolean;
+  /** Where to look for the commit, if not in `--workdir`. */
+  readonly checkout?: string | undefined;
+}
+
+interface Prepared {
+  readonly place: WorkingDirectory;
+  readonly attached: SubmitOptions;
+}
+
+/**
+ * Every way to submit ends here. The returned function decides where a job starts, and uploads its code and environment.
+ * For several jobs with the same needs, it probes and uploads once.
+ */
+export function submissionPreparer(
+  cli: Cli,
+  mesh: Mesh,
+  flags: Pick<JobFlags, "workdir" | "uploadEnv">,
+): (request: SubmissionRequest) => Promise<Prepared> {
+  const findPlace = memoize(findWorkingDirectory.bind(null, cli, mesh));
+  const upload = memoize(uploadEnvironment.bind(null, cli, mesh));
+  const choose = memoize(chooseEnvironment.bind(null, cli, mesh));
+  const readCommit = memoize(readGitCommit.bind(null, cli));
+  return async ({ folder, commandLine, hasSetup, checkout = flags.workdir ?? "." }) => {
+    const isPlain = !folder.inContainer && !hasSetup;
+    const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
+    const place = await findPlace({ ...folder, environment: toUpload?.prefix });
+    const environment = toUpload
+      ? await upload(toUpload, findJobCode(cli, folder, place))
+      : isPlain && commandLine !== null && (await choose(folder.nodes, usesEnvironment(cli, commandLine)));
+    const git = await readCommit(checkout);
+    return {
+      place,
+      attached: { ...(place.kind === "copy" && { code: place.code }), ...git, ...environment },
+    };
+  };
+}
+
+/** For one job that is made from options. */
+export function prepareSubmission(
+  cli: Cli,
+  mesh: Mesh,
+  flags: JobFlags,
+  folder: PlaceRequest,
+  commandLine: string,
+): Promise<Prepared> {
+  return submissionPreparer(
+    cli,
+    mesh,
+    flags,
+  )({ folder, commandLine, hasSetup: withSettings(flags, flags).setup !== undefined });
+}
+
+/** Submits a job with the caller's secrets, and with numbers for the jobs that it names. */
+export async function submitPrepared(
+  cli: Cli,
+  mesh: Mesh,
+  text: string,
+  attached: SubmitOptions = {},
+): ReturnType<Mesh["submit"]> {
+  const jobFile = await withJobNumbers(mesh, text);
+  return mesh.submit(jobFile, { ...attached, secrets: await ownSecrets(cli, jobFile) });
+}
+
+function memoize<Args extends readonly unknown[], Result>(
+  compute: (...args: Args) => Promise<Result>,
+): (...args: Args) => Promise<Result> {
+  const results = new Map<string, Promise<Result>>();
+  return (...args) => {
+    const key = JSON.stringify(args);
+    const result = results.get(key) ?? compute(...args);
+    results.set(key, result);
+    return result;
+  };
+}

@@ -1,0 +1,504 @@
+"""Calls a gpumesh mesh from Python 3.8 or newer. This one file is the whole client.
+
+    import gpumesh
+
+    mesh = gpumesh.connect("https://10.0.0.4:7481", token="gmt_...", ca_file="ca.pem")
+    job = mesh.run("python train.py", workdir=".", gpus=1, checkpoint="out")
+    for line in mesh.logs(job):
+        print(line)
+    mesh.download(job, "model.pt")
+
+`gpumesh --output json api-token create NAME --role contributor` prints the three values. Without arguments, connect()
+takes them from $GPUMESH_URL, $GPUMESH_TOKEN and $GPUMESH_CA_FILE.
+
+Inside a job, report(), saving() and checkpointed() need no connection.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import hashlib
+import http.client
+import json
+import os
+import re
+import ssl
+import subprocess
+import sys
+import tarfile
+import tempfile
+import time
+import unicodedata
+import urllib.parse
+import uuid
+import warnings
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+__all__ = ["GpumeshError", "JobRefused", "Mesh", "checkpointed", "connect", "report", "saving"]
+
+ENDED = ("succeeded", "failed", "cancelled")
+_RETRY_SECONDS = 60
+_LOST_SECONDS = 10
+_PAUSE_SECONDS = 1
+_SILENT_SECONDS = 60
+_LAST_MESSAGE = 2
+_CHUNK_BYTES = 256 * 1024
+_UPLOAD_BYTES_MAX = 1024**3
+_NUMBER = r"[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|nan\b|inf\b)"
+
+
+class GpumeshError(Exception):
+    """What the mesh refuses. `code` is for programs, such as not_found or permission_denied."""
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+class JobRefused(GpumeshError):
+    """A job file with faults. Each fault has `path`, `found` and `allowed`."""
+
+    def __init__(self, faults: list[dict[str, str]]) -> None:
+        lines = [
+            "{}: found {}, allowed {}".format(fault["path"] or "the job file", fault["found"], fault["allowed"])
+            for fault in faults
+        ]
+        super().__init__("invalid_argument", "\n".join(lines))
+        self.faults = faults
+
+
+def connect(url: str | None = None, token: str | None = None, ca_file: str | None = None) -> Mesh:
+    """A mesh through any of its machines. The first call connects."""
+    given = {"GPUMESH_URL": url, "GPUMESH_TOKEN": token, "GPUMESH_CA_FILE": ca_file}
+    found = {name: value or os.environ.get(name, "") for name, value in given.items()}
+    missing = [name for name, value in found.items() if not value]
+    if missing:
+        raise GpumeshError("unauthenticated", "give url, token and ca_file, or set " + " and ".join(missing))
+    return Mesh(found["GPUMESH_URL"], found["GPUMESH_TOKEN"], found["GPUMESH_CA_FILE"])
+
+
+def report(**metrics: float) -> None:
+    """Says how well this trial does, e.g. report(accuracy=0.93), where its sweep finds it."""
+    for name, value in metrics.items():
+        print(f"{name}={value}", flush=True)
+
+
+def checkpointed() -> None:
+    """Says that this job has just saved its work, so that preempting it loses little. Does nothing outside a job."""
+    _touch_mark("")
+
+
+@contextlib.contextmanager
+def saving() -> Iterator[None]:
+    """Like checkpointed() after the `with` block, if it raises nothing. The mesh also learns how long the save took."""
+    _touch_mark(".begin")
+    yield
+    checkpointed()
+
+
+def _touch_mark(ending):
+    mark = os.environ.get("GPUMESH_CHECKPOINT_MARK")
+    if mark:
+        with open(mark + ending, "a"):
+            os.utime(mark + ending)
+
+
+class Mesh:
+    """A mesh. Each method raises GpumeshError if the mesh refuses, and ConnectionError if it cannot be reached."""
+
+    def __init__(self, url: str, token: str, ca_file: str) -> None:
+        parts = urllib.parse.urlsplit(url)
+        if parts.scheme != "https" or not parts.hostname:
+            raise ValueError(f"url is {url!r}; it must be like https://10.0.0.4:7481")
+        self._host = parts.hostname
+        self._port = parts.port or 443
+        self._token = token
+        self._submitted: set[int] = set()
+        self._tls = ssl.create_default_context(cafile=ca_file)
+
+    def run(
+        self,
+        command: str | Sequence[str],
+        workdir: str | os.PathLike[str] | None = ".",
+        *,
+        env: Mapping[str, str] | None = None,
+        **properties: Any,
+    ) -> int:
+        """Like `gpumesh run --detach --upload`. Returns the job's number, for which other methods also take its name.
+
+        `properties` are those of a job file, also in snake case: name, nodes, gpus, checkpoint, inputs_from and so on.
+        With workdir=None, no code is uploaded.
+        """
+        job = {re.sub("_(.)", lambda found: found[1].upper(), name): value for name, value in properties.items()}
+        for name in job.keys() & {"inputsFrom", "after"}:
+            words = [job[name]] if isinstance(job[name], (int, str)) else job[name]
+            job[name] = [word if ":" in str(word) else self._number(word) for word in words]
+        if "after" in job:
+            job["after"] = [word if ":" in str(word) else f"afterok:{word}" for word in job["after"]]
+        if env:
+            job["environmentVariables"] = dict(env)
+        names = [secret["name"] for secret in job.get("secrets", []) if isinstance(secret, dict) and len(secret) == 1]
+        attached: dict[str, Any] = {"secrets": {name: os.environ[name] for name in names if name in os.environ}}
+        if workdir is not None:
+            folder = Path(workdir).resolve(strict=True)
+            attached["code"] = self._upload(folder)
+            commit = _git(folder, "rev-parse", "--verify", "HEAD")
+            if commit:
+                attached["git"] = {"commit": commit.strip(), "dirty": bool(_git(folder, "status", "-s", "-uno"))}
+        if not job.keys() & {"image", "containerSettings", "setup"}:
+            attached.update(self._find_environment(job.get("pool", "default")))
+        return self._submit("SubmitJob", "jobFile", {**job, "command": command}, **attached)
+
+    def metrics(self, job: int | str, name: str) -> list[float]:
+        """The values that the job's newest attempt has printed so far, as in `loss=0.31` or `'loss': 0.31`."""
+        pattern = re.compile(rf"""(?<![\w./-]){re.escape(name)}["']?\s*[=:]\s*["']?(?:[\w.]+\(\[*)?({_NUMBER})""")
+        for stream in ("stdout", "stderr"):
+            lines = self.logs(job, stream=stream, follow=False)
+            values = [float(text) for line in lines for text in pattern.findall(line)]
+            if values:
+                return values
+        return []
+
+    def submit(self, job: str | Mapping[str, Any], secrets: Mapping[str, str] | None = None) -> int:
+        """Queues a job and returns its number. `job` is a job file: a dictionary, or text in YAML or JSON."""
+        return self._submit("SubmitJob", "jobFile", job, secrets=secrets or {})
+
+    def job(self, job: int | str) -> dict[str, Any]:
+        """The job as it is now: a dictionary with state, reason, exitCode, attempts and more."""
+        return self.call("GetJob", jobId=self._number(job))
+
+    def wait(self, job: int | str, timeout: float | None = None) -> dict[str, Any]:
+        """The job once it has ended. Raises TimeoutError if that takes longer than `timeout` seconds."""
+        job = self._number(job)
+        until = None if timeout is None else time.monotonic() + timeout
+        while True:
+            found = self.job(job)
+            if found["state"] in ENDED:
+                return found
+            if until is not None and time.monotonic() >= until:
+                raise TimeoutError("job {} is {}: {}".format(job, found["state"], found["reason"]))
+            time.sleep(_PAUSE_SECONDS)
+
+    def cancel(self, job: int | str, now: bool = False) -> None:
+        """Ends a job, which has 30 s to save its work unless `now` is true."""
+        self.call("CancelJob", jobId=self._number(job), requestId=str(uuid.uuid4()), now=now)
+
+    def logs(
+        self, job: int | str, command: str | None = None, stream: str = "stdout", follow: bool = True
+    ) -> Iterator[str]:
+        """The lines that a command of the job writes, by default its first one, until the job has ended.
+
+        With `follow=False` only those that are there now. If the job starts again elsewhere, its new attempt follows.
+        """
+        job, last = self._number(job), 0
+        while True:
+            found = self.job(job)
+            begun = [
+                (attempt["number"], command or attempt["parts"][0]["commands"][0])
+                for attempt in found["attempts"]
+                if attempt["number"] > last and attempt["parts"] and attempt["parts"][0]["commands"]
+            ]
+            if begun:
+                last, name = begun[0] if follow else begun[-1]
+                yield from _lines(self._log(job, last, name, stream, follow))
+            if not follow or (not begun and found["state"] in ENDED):
+                return
+            if not begun:
+                time.sleep(_PAUSE_SECONDS)
+
+    def files(self, job: int | str) -> list[dict[str, Any]]:
+        """What the job has written: dictionaries with node, path, size and changedAtMs."""
+        listed = []
+        for message in self._stream("ListJobFiles", jobId=self._number(job)):
+            if message["fault"]:
+                raise GpumeshError("unavailable", "{}: {}".format(message["node"], message["fault"]))
+            listed += [dict(file, node=message["node"]) for file in message["files"]]
+        return listed
+
+    def download(self, job: int | str, path: str, to: str | None = None, node: str | None = None) -> str:
+        """Writes one file of the job, such as model.pt, to `to`, by default its name in the working directory."""
+        job = self._number(job)
+        if node is None:
+            files = self.files(job)
+            found = [file for name in (path, "code/" + path) for file in files if file["path"] == name]
+            found = found or [file for file in files if file["path"].endswith("/" + path)]
+            if not found:
+                raise GpumeshError("not_found", f"job {job} has no file {path}; files() lists them")
+            if len({file["path"] for file in found}) > 1 and found[0]["path"] != path:
+                raise GpumeshError("invalid_argument", f"job {job} has several files {path}: give a path of files()")
+            node, path = found[0]["node"], found[0]["path"]
+        to = to or os.path.basename(path)
+        part = to + ".part"
+        with open(part, "wb") as file:
+            since = time.monotonic()
+            while True:
+                try:
+                    for message in self._stream("ReadJobFile", jobId=job, node=node, path=path, offset=file.tell()):
+                        file.write(base64.b64decode(message["data"]))
+                        since = time.monotonic()
+                    break
+                except ConnectionError:
+                    if time.monotonic() - since > _RETRY_SECONDS:
+                        raise
+        os.replace(part, to)
+        return to
+
+    def create_sweep(self, sweep: str | Mapping[str, Any]) -> int:
+        """Submits a sweep and returns its number. `sweep` is a sweep file: a dictionary, or text in YAML or JSON."""
+        return self._submit("CreateSweep", "sweepFile", sweep)
+
+    def sweep(self, sweep: int, ranked: int = 10) -> dict[str, Any]:
+        """The sweep as it is now: a dictionary with trialsByState, bestJobId, the best trials in ranking, and more."""
+        return self.call("GetSweep", sweepId=sweep, ranked=ranked)
+
+    def wait_for_sweep(self, sweep: int, timeout: float | None = None) -> dict[str, Any]:
+        """Returns the sweep once it has ended. Raises TimeoutError after `timeout` seconds."""
+        begun = time.monotonic()
+        while not self.sweep(sweep, ranked=0)["ended"]:
+            if timeout is not None and time.monotonic() - begun >= timeout:
+                raise TimeoutError(f"sweep {sweep} has not ended after {timeout} s")
+            time.sleep(1)
+        return self.sweep(sweep)
+
+    def call(self, method: str, **request: Any) -> dict[str, Any]:
+        """Any call of the mesh's API by its name in api.proto, e.g. call("ListNodes")."""
+        return self._ask(method, request, "application/json", lambda answer: json.loads(answer.read()))
+
+    def _number(self, job):
+        """A number, 12_7 for task 7 of array 12, or the name of the newest such job, preferably one submitted here."""
+        array, _, index = str(job).partition("_")
+        if array.isdigit() and not index:
+            return int(array)
+        if array.isdigit() and index.isdigit():
+            task = self.call("GetJob", jobId=int(array) + 1 + int(index))
+            found = [task] if (task.get("member") or {}).get("arrayId") == int(array) else []
+        else:
+            listed = self.call("ListJobs", filter={"names": [job]})["jobs"]
+            found = [one for one in listed if one["name"] == job]
+            found = [one for one in found if one["id"] in self._submitted] or found
+            if len({one["submittedBy"] for one in found}) > 1:
+                raise GpumeshError("invalid_argument", f"several users have a job {job}: give its number")
+        if not found:
+            raise GpumeshError("not_found", f"there is no job {job}")
+        return found[0]["id"]
+
+    def _find_environment(self, pool):
+        """The venv or conda environment of this program, if the pool's nodes have it."""
+        kind = "conda" if Path(sys.prefix, "conda-meta").is_dir() else "venv" if sys.prefix != sys.base_prefix else None
+        if kind is None:
+            return {}
+        nodes = [one["name"] for one in self.call("ListNodes")["nodes"] if one["pool"] == pool and one["state"] != "lost"]
+        if nodes and not self.call("FindFolder", path=sys.prefix + "/bin", nodes=nodes[:64])["lacking"]:
+            return {"pythonEnvironment": {"kind": kind, "prefix": sys.prefix}}
+        warnings.warn(f"the job does not use {sys.prefix}, which its nodes may lack: give setup or image", stacklevel=3)
+        return {}
+
+    def _upload(self, folder):
+        """Sends the chunks that the leader lacks, again if another leader takes over."""
+
+        def put(*messages):
+            body = "\n".join(json.dumps(one, default=lambda data: base64.b64encode(data).decode()) for one in messages)
+            return self._ask("PutContent", body, "application/json", json.load)
+
+        with tempfile.TemporaryFile() as archive:
+            _pack(folder, archive)
+            archive.seek(0)
+            chunks = iter(lambda: archive.read(_CHUNK_BYTES), b"")
+            offers = [{"digest": hashlib.sha256(chunk).digest()} for chunk in chunks]
+            while wanted := [nth for nth, reply in enumerate(put(*offers)) if reply["wanted"]]:
+                for nth in wanted:
+                    archive.seek(nth * _CHUNK_BYTES)
+                    put(offers[nth], {"data": archive.read(_CHUNK_BYTES)})
+            return put(*offers, {"complete": True})[-1]["stored"]
+
+    def _submit(self, method, field, file, **request):
+        request[field] = file if isinstance(file, str) else json.dumps(file)
+        reply = self.call(method, requestId=str(uuid.uuid4()), **request)
+        if reply["faults"]:
+            raise JobRefused(reply["faults"])
+        self._submitted.add(reply["jobId"])
+        return reply["jobId"]
+
+    def _log(self, job, attempt, command, stream, follow):
+        """The bytes of one log, each once, however often the connection breaks."""
+        request = {"jobId": job, "attempt": attempt, "command": command, "stream": stream.upper(), "follow": follow}
+        offset = 0
+        since = time.monotonic()
+        while True:
+            why = "it is not complete"
+            try:
+                for message in self._stream("ReadLog", offset=offset, **request):
+                    data = base64.b64decode(message["data"])
+                    offset = message["offset"] + len(data)
+                    since = time.monotonic()
+                    yield data
+                    if message["end"]:
+                        return
+                if not follow:
+                    return
+            except ConnectionError as error:
+                why = error
+            except GpumeshError as error:
+                if error.code not in ("unavailable", "not_found"):
+                    raise
+                why = error
+            is_over = any(one["number"] == attempt and one["outcome"] for one in self.job(job)["attempts"])
+            if not is_over and follow:
+                since = time.monotonic()
+            elif time.monotonic() - since > _LOST_SECONDS:
+                yield f"gpumesh: the rest of the output of attempt {attempt} is lost: {why}\n".encode()
+                return
+            time.sleep(_PAUSE_SECONDS)
+
+    def _stream(self, method, **request):
+        """The messages of a call that has several. Raises ConnectionError if it breaks off."""
+        answer = self._ask(method, request, "application/connect+json", lambda answer: answer)
+        try:
+            while True:
+                head = _exactly(answer, 5)
+                message = json.loads(_exactly(answer, int.from_bytes(head[1:], "big")))
+                if not head[0] & _LAST_MESSAGE:
+                    yield message
+                elif "error" in message:
+                    raise _error_of(message["error"])
+                else:
+                    return
+        except (OSError, http.client.HTTPException) as error:
+            raise ConnectionError(f"{method} broke off: {error!r}") from error
+        finally:
+            answer.close()
+
+    def _ask(self, method, request, content_type, read):
+        """Repeats the call while the mesh has no leader or does not answer. `requestId` makes that safe."""
+        until = time.monotonic() + _RETRY_SECONDS
+        headers = {"Authorization": "Bearer " + self._token, "Content-Type": content_type}
+        body = request if isinstance(request, str) else json.dumps(request)
+        while True:
+            line = http.client.HTTPSConnection(self._host, self._port, context=self._tls, timeout=_SILENT_SECONDS)
+            try:
+                line.request("POST", "/gpumesh.v1.Api/" + method, body, headers)
+                answer = line.getresponse()
+                if answer.status == 200:
+                    return read(answer)
+                error = _refusal(answer)
+            except ssl.SSLCertVerificationError:
+                raise
+            except (OSError, http.client.HTTPException) as broken:
+                error = ConnectionError(f"{self._host}:{self._port} does not answer: {broken!r}")
+            is_passing = isinstance(error, ConnectionError) or error.code == "unavailable"
+            if not is_passing or time.monotonic() > until:
+                raise error
+            time.sleep(_PAUSE_SECONDS)
+
+
+def _refusal(answer):
+    text = answer.read().decode("utf-8", "replace").strip()
+    try:
+        return _error_of(json.loads(text))
+    except (ValueError, TypeError):
+        return GpumeshError("unavailable" if answer.status in (429, 503) else "unknown", text)
+
+
+def _error_of(error):
+    return GpumeshError(error.get("code", "unknown"), error.get("message", ""))
+
+
+def _exactly(answer, count):
+    data = answer.read(count)
+    if len(data) < count:
+        raise http.client.IncompleteRead(data, count - len(data))
+    return data
+
+
+def _lines(pieces):
+    rest = b""
+    for piece in pieces:
+        *whole, rest = (rest + piece).split(b"\n")
+        for line in whole:
+            yield line.decode("utf-8", "replace")
+    if rest:
+        yield rest.decode("utf-8", "replace")
+
+
+def _git(folder, *words):
+    """None without git, and outside a checkout."""
+    try:
+        done = subprocess.run(["git", *words], cwd=folder, capture_output=True, check=False)
+    except FileNotFoundError:
+        return None
+    return os.fsdecode(done.stdout) if done.returncode == 0 else None
+
+
+def _pack(folder, file):
+    """Writes a tar file. The same files give the same bytes."""
+    top = Path((_git(folder, "rev-parse", "--show-toplevel") or "/").rstrip("\n"))
+    rules = [rule for above in reversed(folder.parents) if above not in top.parents for rule in _read_rules(above)]
+    with tarfile.open(fileobj=file, mode="w", format=tarfile.GNU_FORMAT) as archive:
+        for path in _walk(folder, rules, _ignored_by_git(folder), False):
+            entry, found = tarfile.TarInfo(path.relative_to(folder).as_posix()), path.lstat()
+            entry.mode = found.st_mode & 0o777
+            if path.is_symlink():
+                if folder not in (path.resolve(), *path.resolve().parents):
+                    raise ValueError(f"{path} leads outside the folder: put its name into .gpumeshignore")
+                entry.type, entry.linkname = tarfile.SYMTYPE, os.path.relpath(path.resolve(), path.parent)
+                archive.addfile(entry)
+            elif path.is_dir():
+                entry.type = tarfile.DIRTYPE
+                archive.addfile(entry)
+            elif path.is_file():
+                entry.size, entry.mtime = found.st_size, int(found.st_mtime)
+                if file.tell() + entry.size > _UPLOAD_BYTES_MAX:
+                    raise ValueError(f"with {path}, the upload exceeds 1 GiB: leave files out with .gpumeshignore")
+                with path.open("rb") as content:
+                    archive.addfile(entry, content)
+
+
+def _ignored_by_git(folder):
+    listed = _git(folder, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+    if listed is None and any((above / ".git").exists() for above in (folder, *folder.parents)):
+        raise ValueError(f"git cannot list the ignored files of {folder}: try git status there")
+    return {folder / name for name in (listed or "").split("\0") if name}
+
+
+def _walk(folder, rules, ignored, is_ignored):
+    """As in the CLI, .gpumeshignore decides first, and then git."""
+    rules = rules + _read_rules(folder)
+    # Git also names a folder that is not ignored itself, if all its entries are.
+    listed = {path.parent for path in ignored}
+    for name in sorted(os.listdir(folder)):
+        path = folder / (unicodedata.normalize("NFC", name) if sys.platform == "darwin" else name)
+        is_folder = path.is_dir() and not path.is_symlink()
+        text = path.as_posix() + "/" * is_folder
+        own = next((includes for pattern, includes, _ in reversed(rules) if pattern.fullmatch(text)), None)
+        if own is False or name in (".git", ".DS_Store") or os.path.exists(path / ".gpumesh-fetched"):
+            continue
+        by_git = own is None and (is_ignored or (path in ignored and path not in listed))
+        if not by_git:
+            yield path
+        if is_folder and (not by_git or any(includes and start.startswith(text) for _, includes, start in rules)):
+            yield from _walk(path, rules, _ignored_by_git(path) if (path / ".git").exists() else ignored, by_git)
+
+
+def _read_rules(folder):
+    """For each line of its .gpumeshignore, as in gitignore(5): a pattern, whether it includes, and its own path."""
+    file, base, rules = folder / ".gpumeshignore", folder.as_posix().rstrip("/") + "/", []
+    data = file.read_bytes() if file.is_file() else b""
+    for line in data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig").splitlines():
+        includes = line.startswith("!")
+        glob = re.sub(r"(?<!\\) +$", "", line[includes:])
+        if not glob or line.startswith("#"):
+            continue
+        pieces = re.findall(r"(?<![^/])\*\*(?:/|$)|\\.|\[.[^]]*]|.", glob.strip("/"))
+        depth = "" if "/" in glob.rstrip("/") else "(?:.*/)?"
+        pattern = re.escape(base) + depth + "".join(map(_translate, pieces)) + "(?<!/)/" + "?" * (glob[-1] != "/")
+        rules.append((re.compile(pattern, re.DOTALL), includes, base + glob.lstrip("/")))
+    return rules
+
+
+def _translate(piece):
+    if piece.startswith("[") and len(piece) > 1:
+        return "(?!/)" + re.sub(r"^\[!", "[^", piece)
+    return {"**/": "(?:.*/)?", "**": ".+", "*": "[^/]*", "?": "[^/]"}.get(piece, re.escape(piece[-1]))

@@ -1,0 +1,42 @@
+#!/bin/sh
+# Installs a mesh's client for the calling user, and logs in. Needs Node, curl and tar, and nothing of GNU or Linux.
+# usage: sh install-client.sh HOST:PORT [ARGUMENTS OF LOGIN...]
+set -eu
+
+quote() { printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")"; }
+
+main() {
+  address=$1
+  shift
+  node=$(node -p 'parseInt(process.versions.node) >= 24 ? process.execPath : process.exit(1)' 2>/dev/null) || {
+    echo "gpumesh needs Node 24 or newer. Install it, and type this line again." >&2
+    exit 1
+  }
+  home=$HOME/.local/share/gpumesh-client
+  command=$HOME/.local/bin/gpumesh
+  fetch="curl -fsSk --pinnedpubkey $(quote "${GPUMESH_PIN:?}") --connect-to $(quote "::$address") https://client.gpumesh"
+
+  rm -rf "$home/next"
+  mkdir -p "$home/next" "${command%/*}"
+  eval "$fetch/client.tgz" >"$home/next/client.tgz"
+  tar -xzf "$home/next/client.tgz" -C "$home/next"
+  rm -rf "$home/package"
+  mv "$home/next/package" "$home"
+  rm -rf "$home/next"
+
+  printf '%s\n' "$fetch/client | sh -s -- $(quote "$address"); exit" >"$home/update.sh"
+  cat >"$command.next" <<END
+#!/bin/sh
+export GPUMESH_CLIENT_UPDATE=$(quote "$home/update.sh")
+node=$(quote "$node")
+[ -x "\$node" ] || node=node
+exec "\$node" $(quote "$home/package/cli/main.cjs") "\$@"
+END
+  chmod +x "$command.next"
+  mv "$command.next" "$command"
+  echo "Installed gpumesh $("$command" --version) as $command."
+  case :$PATH: in *:"${command%/*}":*) ;; *) echo "Add its folder to your PATH." ;; esac
+  [ $# = 0 ] || "$command" login "$@"
+}
+
+main "$@"

@@ -1,0 +1,3 @@
+import torch
+
+print("trained by", int(torch.load("out/model.pt")))
