@@ -34,7 +34,7 @@ main() {
   if [ -n "$keeps_children" ] && grep -qsF "GPUMESH_EXEC=$base" /proc/[0-9]*/environ; then
     kill "$!" 2>/dev/null
     ln -s "$code" "$base.code"
-    mark=${base##*/} exec sh -c 'while grep -qsz "^GPUMESH_EXEC=.*/$mark" /proc/[0-9]*/environ; do sleep 10; done'
+    mark=$base exec sh -c 'while grep -qsF "GPUMESH_EXEC=$mark" /proc/[0-9]*/environ; do sleep 10; done'
   fi
   exit "$code"
 }

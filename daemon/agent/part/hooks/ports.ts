@@ -24,7 +24,9 @@ async function portRefusal(host: string | undefined, port: number): Promise<stri
     return null;
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
-    return `port ${port} of ${host}, on which the job listens, is not free (${code})`;
+    // Behind NAT, the node does not have the address that it advertises.
+    if (code === "EADDRNOTAVAIL" && host !== undefined) return portRefusal(undefined, port);
+    return `port ${port} of ${host ?? "this node"}, on which the job listens, is not free (${code})`;
   } finally {
     await new Promise<void>((resolve) => server.close(() => resolve()));
   }
