@@ -1,4 +1,5 @@
 import { autoscale, autoscaleDue } from "./autoscale/autoscale.ts";
+import { supports } from "./model/format.ts";
 import { alternativesOf, choiceOf, specBy } from "./model/job/alternatives.ts";
 import type { Command, EndOverdue, Preempt, MoveGang, PlaceGang, StartGang } from "./model/command.ts";
 import type { JobId, NodeId } from "./model/ids.ts";
@@ -15,7 +16,6 @@ import { QuotaHeadroom, gpusOf } from "./queue/quota-headroom.ts";
 import { Queue } from "./queue/order.ts";
 import { nodeToLeave } from "./state/nodes/drain.ts";
 import { lagsAt } from "./state/fair-share.ts";
-import { formatOf } from "./state/format.ts";
 import { backoffUntil } from "./state/interruption.ts";
 import { requestOf, type JobClass } from "./state/indexes/job-index.ts";
 import { allBranches, representatives } from "./state/indexes/order-index.ts";
@@ -73,7 +73,7 @@ function scheduleGangs(view: PlanView, now: number, options: CycleOptions): read
   const overdue = new Set(overdueJobs(view, now));
   const moving = jobsToMove(view, now).difference(overdue);
   const leaving = overdue.union(moving);
-  const notice = formatOf(view) >= 2 ? { withNotice: true as const } : {};
+  const notice = supports(view, "gracePeriod") ? { withNotice: true as const } : {};
   const ends = [...overdue].map((job): EndOverdue => ({
     kind: "endOverdue",
     at: now,
@@ -184,7 +184,7 @@ function* overdueJobs(view: PlanView, now: number): Generator<JobRecord> {
 
 /** When (Unix ms) the cycle ends the job because its time is over; null for never. */
 function endsAt(view: Pick<PlanView, "mesh">, job: JobRecord): number | null {
-  return formatOf(view) >= 2 ? stopsAt(job) : runsUntil(job);
+  return supports(view, "gracePeriod") ? stopsAt(job) : runsUntil(job);
 }
 
 function attemptOf({ id, attempts }: JobRecord): { readonly job: JobId; readonly attempt: number } {

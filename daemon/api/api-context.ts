@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
+import { supports, type Feature } from "../../scheduler/model/format.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../http/join-line.ts";
@@ -47,9 +48,6 @@ export interface Cancellable {
   readonly cancelled: boolean;
 }
 
-/** The first format whose nodes take a folder along, set up what it needs and mount volumes, see `FORMAT`. */
-const STORAGE_FORMAT = 2;
-
 /** The caller chooses the id. A call with an id that was used before is a repeat of that request. */
 const REQUEST_ID = /^[A-Za-z0-9-]{8,64}$/;
 
@@ -82,9 +80,9 @@ export function authorityKeyOf(store: Store): string {
   throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
 }
 
-/** Throws a CallError while some nodes are too old for a feature that came with `format`: they would miss it. */
-export function needFormat(context: Pick<ApiContext, "store">, what: string, format = STORAGE_FORMAT): void {
-  if ((storeOf(context).view().mesh?.format ?? 0) >= format) return;
+/** Throws a CallError while some nodes are too old for the feature: they would miss it. */
+export function needSupport(context: Pick<ApiContext, "store">, feature: Feature, what: string): void {
+  if (supports(storeOf(context).view(), feature)) return;
   throw new CallError(
     status.FAILED_PRECONDITION,
     `some nodes run an older gpumesh, which cannot ${what}: upgrade them first`,

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { supports } from "../../scheduler/model/format.ts";
 import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
@@ -239,7 +240,7 @@ export class Checkpoints implements JobCheckpoints {
 }
 
 function hasSnapshots({ attempt }: AssignedEntry): boolean {
-  return (attempt.format ?? 0) >= 3;
+  return supports(attempt, "trees");
 }
 
 function treeOfStep({ snapshot, parts: [tree] }: CheckpointRecord): CheckpointRecord["parts"][number] {

@@ -4,6 +4,7 @@ import type { DirectoryObservation__Output } from "../../proto/gen/gpumesh/v1/Di
 import type { PinDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/PinDirectoryReply.ts";
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage } from "../../runtime/errors.ts";
+import { supports } from "../../scheduler/model/format.ts";
 import { savingNodes, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
@@ -97,7 +98,7 @@ export class GangSnapshots {
   }
 
   get #canForce(): boolean {
-    return (this.#own.entry.attempt.format ?? 0) >= 4;
+    return supports(this.#own.entry.attempt, "snapshots");
   }
 
   async #observeAll(): Promise<readonly NodeObservation[]> {

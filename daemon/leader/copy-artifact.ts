@@ -2,11 +2,11 @@ import { status, type ServiceError } from "@grpc/grpc-js";
 import type { CopyResultsRequest } from "../../proto/gen/gpumesh/v1/CopyResultsRequest.ts";
 import type { KeepResultsReply__Output } from "../../proto/gen/gpumesh/v1/KeepResultsReply.ts";
 import type { Command } from "../../scheduler/model/command.ts";
+import { supports } from "../../scheduler/model/format.ts";
 import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
 import { RESULT_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
 import { holdersOf, logsOnNodes } from "../../scheduler/state/artifacts/catalogue.ts";
 import { sourcesOf, type DueCopy } from "../../scheduler/state/artifacts/plan.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import { resultSources } from "../mesh/members/preferred.ts";
@@ -41,7 +41,7 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
   if (encoding.kind === "folders") {
     const part = await copyResults(options, { ...encoding.part, holders: from }, one);
     if (part !== null) return { kind: "noteResultCopy", at: now(), part };
-    if (formatOf(store.view()) < 4) throw new Error("no node has them");
+    if (!supports(store.view(), "artifacts")) throw new Error("no node has them");
     // Retention has deleted them, or they are only on a lost node. With any record, the search is not repeated.
     const changes = [...from, to].map((node) => ({ id, node, isThere: false }));
     return { kind: "noteCopies", at: now(), changes };
@@ -72,7 +72,7 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
       ? peer.keepTree({ id, from, labelJson }, done)
       : peer.keepContent({ id, from: from[failures % from.length] ?? "" }, done),
   );
-  if (formatOf(store.view()) >= 4 || job === undefined)
+  if (supports(store.view(), "artifacts") || job === undefined)
     return { kind: "noteCopies", at: now(), changes: [{ id, node: to, isThere: true }] };
   return { kind: "noteCheckpoint", at: now(), job, change: { kind: "replicated", id, nodes: [...from, to] } };
 }
@@ -85,7 +85,7 @@ async function copyResults(
 ): Promise<ResultPart | null> {
   const { job, attempt, node, holders } = part;
   const request = { jobId: job, attempt, node, to };
-  const isOld = formatOf(store.view()) < 4;
+  const isOld = !supports(store.view(), "artifacts");
   // With any limit, the copy leaves some of the other disk free.
   const limit = isOld || why === "eager" ? RESULT_BYTES_MAX : Number.MAX_SAFE_INTEGER;
   const maxBytes = why === "repair" || part.atRisk === "keep" ? 0 : limit;

@@ -1,7 +1,7 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
+import { supports } from "../../scheduler/model/format.ts";
 import { isNewHang, type NoteHang } from "../../scheduler/model/job/hang.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
@@ -32,7 +32,7 @@ export function findHangs(
   sessions: HangsOptions["sessions"],
   at: number,
 ): readonly NoteHang[] {
-  if (formatOf(view) < 3) return [];
+  if (!supports(view, "hangs")) return [];
   return [...view.activeJobs()].flatMap((job) => {
     if (job.state.kind !== "running") return [];
     const { number: attempt, parts } = job.state.attempt;

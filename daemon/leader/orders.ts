@@ -1,3 +1,4 @@
+import { supports } from "../../scheduler/model/format.ts";
 import type { Attempt, JobRecord, JobState, Outcome, PartProgress } from "../../scheduler/model/job/job.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import { hasFailedSince, type PartReport } from "../../scheduler/model/job/part-report.ts";
@@ -7,7 +8,6 @@ import { withPoolVolumes } from "../../scheduler/model/job/volume.ts";
 import { endOf } from "../../scheduler/model/node/notice.ts";
 import { withoutSealed } from "../../scheduler/model/secrets/secret.ts";
 import { isGone } from "../../scheduler/state/finish.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
@@ -175,7 +175,10 @@ function savesItsWork(outcome: Outcome): boolean {
 export function startsWithReport(view: StateView, job: JobId, report: PartReport): boolean {
   const spec = view.jobs.get(job)?.spec;
   return (
-    report.kind === "prepared" && formatOf(view) >= 3 && spec?.nodeCount === 1 && spec.deadline === undefined
+    report.kind === "prepared" &&
+    supports(view, "directStart") &&
+    spec?.nodeCount === 1 &&
+    spec.deadline === undefined
   );
 }
 

@@ -1,4 +1,4 @@
-import { FORMAT } from "../../scheduler/model/format.ts";
+import { FORMAT, supports } from "../../scheduler/model/format.ts";
 import type { NodeId, Session } from "../../scheduler/model/ids.ts";
 import type { NodeFacts } from "../../scheduler/model/node/node.ts";
 import { parseNodeFacts } from "../../scheduler/model/schemas.ts";
@@ -61,7 +61,7 @@ export class Registrations {
       at: this.#now(),
       facts,
       ...(isForgotten && { readmitAs: member }),
-      ...(absentMs > 0 && formatOf({ mesh }) >= 4 && { absentMs }),
+      ...(absentMs > 0 && supports({ mesh }, "pause") && { absentMs }),
     } as const;
     this.#proposed.set(facts.id, command);
     const result = await this.#store.propose(command);

@@ -1,5 +1,5 @@
+import { supports } from "../../scheduler/model/format.ts";
 import { isUnreachable, type NodeRecord } from "../../scheduler/model/node/node.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 
 /**
@@ -13,7 +13,7 @@ export function wantedStandby(
   voters: readonly number[],
   learners: readonly number[],
 ): number | null {
-  if (voters.length !== 1 || formatOf(view) < 4) return null;
+  if (voters.length !== 1 || !supports(view, "standby")) return null;
   const isReady = (node: NodeRecord): boolean => node.state.kind === "ready" && !isUnreachable(node);
   const isLearner = ({ number }: NodeRecord): boolean => learners.includes(number);
   const cost = (node: NodeRecord): number =>

@@ -1,7 +1,7 @@
+import { supports } from "../../scheduler/model/format.ts";
 import { isUnreachable, type NodeRecord, type VoteWish } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Members } from "./members.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
 
 export interface WantedVotersOptions {
   readonly view: StateView;
@@ -58,7 +58,7 @@ export function wantedVoters(asked: WantedVotersOptions): readonly number[] {
   const options = withoutLeaving(asked);
   const { view, members, leader } = options;
   const candidates = candidatesOf(options);
-  const limitsSpot = formatOf(view) >= 4 && candidates.some(({ spot }) => !spot);
+  const limitsSpot = supports(view, "spotMinority") && candidates.some(({ spot }) => !spot);
   const mayVanish = ({ spot, preferred }: Candidate): boolean => limitsSpot && spot && !preferred;
   const isAlone = candidates.some(mayVanish) && candidates.filter((one) => !mayVanish(one)).length === 1;
   const seats = isAlone ? 1 : seatsFor(candidates, members.voters.length);

@@ -1,8 +1,8 @@
+import { supports } from "../../scheduler/model/format.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
 import { isUnreachable, type NodeRecord } from "../../scheduler/model/node/node.ts";
 import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
 
 /**
  * The names of the nodes that should be witnesses: they testify whether a node is heard. Pure: the same nodes and
@@ -26,7 +26,7 @@ export function wantedWitnesses(view: StateView, voters: readonly number[], now:
   });
   const dedicated = here.filter(({ facts }) => facts?.spot === false);
   const withVoters = here.filter((node) => dedicated.includes(node) || voters.includes(node.number));
-  const few = dedicated.length === 1 && formatOf(view) >= 4 ? withVoters : here;
+  const few = dedicated.length === 1 && supports(view, "spotMinority") ? withVoters : here;
   const left = new Set(dedicated.length >= 2 ? dedicated : few);
   const chosen: NodeRecord[] = [];
   while (chosen.length < WITNESSES_MAX && left.size > 0) {

@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud-command.ts";
 import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
@@ -11,7 +12,6 @@ import { GPU_START_MS } from "../state/cloud/probation.ts";
 import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
 import { canHold } from "../state/artifacts/placement.ts";
 import { stays } from "../state/files/results.ts";
-import { formatOf } from "../state/format.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 
@@ -181,7 +181,7 @@ function mustEvacuate(
   const { files, nodes, cloud } = view;
   if (cloud.plans.get(pool)?.leaving?.atOnce === true || nodes.get(name)?.state.kind !== "ready")
     return false;
-  const mayWait = formatOf(view) >= 4 || now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
+  const mayWait = supports(view, "artifacts") || now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
   if (mayWait && files.atRisk.has(name)) return true;
   // Machines that go together must not count on each other.
   const isSafe = (artifact: Artifact): boolean => {
@@ -192,5 +192,5 @@ function mustEvacuate(
       holders.some((node) => stays(view, node) && canHold(view, node))
     );
   };
-  return formatOf(view) >= 4 && !artifacts().values().every(isSafe);
+  return supports(view, "artifacts") && !artifacts().values().every(isSafe);
 }

@@ -1,9 +1,9 @@
+import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { locatePath } from "../model/job/locate-path.ts";
 import { retainedUntil } from "../model/job/retention.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { formatOf } from "../state/format.ts";
 import type { StateView } from "../state/state-view.ts";
 import { located } from "../state/artifacts/holders.ts";
 
@@ -43,7 +43,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
     nodes,
     lostNodes: nodes.filter((name) => view.nodes.get(nodeId(name))?.state.kind !== "ready"),
-    resumableUntilMs: isSingle && isTerminal(job.state) && formatOf(view) >= 3 ? until : 0,
+    resumableUntilMs: isSingle && isTerminal(job.state) && supports(view, "resume") ? until : 0,
   };
 }
 

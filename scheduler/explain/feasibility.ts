@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import { specBy, writtenNumber } from "../model/job/alternatives.ts";
 import type { Fault } from "../model/fault.ts";
 import { describeGpus } from "../model/job/gpu-kind.ts";
@@ -12,7 +13,6 @@ import { shape } from "../placement/filters/shape.ts";
 import { memoryRequestedBy } from "../state/capacity.ts";
 import { possibleNodes } from "../state/cloud/expected-node.ts";
 import { brokenDependency } from "../state/dependencies.ts";
-import { formatOf } from "../state/format.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import { describeRequestedKind, hasKind } from "../state/nodes/node-kind.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -58,7 +58,7 @@ export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): F
 /** The faults of the alternative that the spec goes by. */
 function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity[]): Fault[] {
   const { spec } = job;
-  if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && formatOf(view) < 2)
+  if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && !supports(view, "gpuAlternatives"))
     return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${UNTIL_UPGRADED}` }];
   const asked = gpusRequestedBy(spec);
   const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => asked > (gpus ?? Infinity));

@@ -1,9 +1,7 @@
 import type { Fault } from "../model/fault.ts";
+import { supports } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { StateView } from "../state/state-view.ts";
-
-/** Nodes of an older format would leave the results where they are. */
-const COPIES_FROM_FORMAT = 2;
 
 /** The faults of a job whose results could not be on as many nodes as it asks for. */
 export function faultsOfCopies(
@@ -15,8 +13,7 @@ export function faultsOfCopies(
     { path: "outputs.keep", found: String(keep), allowed },
   ];
   if (keep === 1) return [];
-  if ((mesh?.format ?? 0) < COPIES_FROM_FORMAT)
-    return fault("1 until all nodes have this version of gpumesh");
+  if (!supports({ mesh }, "keptResults")) return fault("1 until all nodes have this version of gpumesh");
   const count = [...nodes.values()].filter(({ leaving }) => leaving === undefined).length;
   return keep <= count ? [] : fault(`at most ${count}, the number of nodes in the mesh`);
 }

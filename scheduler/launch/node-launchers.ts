@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import { usesFramework, type NodeLauncher, type PythonScript } from "../model/job/toolkit.ts";
 import { accelerateCall } from "./accelerate.ts";
 import { deepspeedCall, deepspeedEnvironment } from "./deepspeed.ts";
@@ -58,7 +59,7 @@ export function launcherTask(
 function frameworkSettings(input: LaunchInput, launcher: NodeLauncher): Readonly<Record<string, string>> {
   const { parts, format = 0 } = input.attempt;
   if (usesFramework(launcher, "ray")) return rayEnvironment(input);
-  if (launcher.kind !== "everyNode" || format < 4) return {};
+  if (launcher.kind !== "everyNode" || !supports({ format }, "frameworks")) return {};
   if (launcher.framework === "jax") return jaxDetection(input);
   return parts.length > 1 || launcher.framework === "tensorflow" ? mirroredEnvironment(input) : {};
 }

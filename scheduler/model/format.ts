@@ -1,10 +1,82 @@
 /**
  * The newest format of commands, records and orders that this program understands. A release raises it by one if it
- * has a change that older daemons would miss or apply differently. Until `formatOf` returns that number, everything
+ * has a change that older daemons would miss or apply differently. Until `supports` says yes, everything
  * works as before the change.
  */
 export const FORMAT = 4;
 
+/** The format that each feature came with. Old log entries are applied by these numbers, so they never change. */
+const FEATURES = {
+  autoscaling: 2,
+  gpuAlternatives: 2,
+  gracePeriod: 2,
+  joinTerms: 2,
+  keptResults: 2,
+  notifications: 2,
+  partProgress: 2,
+  queueOrder: 2,
+  removal: 2,
+  skippedJobs: 2,
+  slotShares: 2,
+  uploads: 2,
+  usage: 2,
+  users: 2,
+  volumes: 2,
+  attemptFormat: 3,
+  backups: 3,
+  batchScripts: 3,
+  caRotation: 3,
+  directStart: 3,
+  environments: 3,
+  evacuation: 3,
+  gpuTime: 3,
+  hangs: 3,
+  jobChanges: 3,
+  maps: 3,
+  peerFailures: 3,
+  pipelines: 3,
+  poolSettings: 3,
+  probation: 3,
+  rdmaHistory: 3,
+  resume: 3,
+  sweepRules: 3,
+  timeLimitRequeue: 3,
+  trees: 3,
+  userIsolation: 3,
+  addressChanges: 4,
+  artifacts: 4,
+  availabilitySets: 4,
+  failingNodes: 4,
+  frameworks: 4,
+  goodput: 4,
+  gpuNumbers: 4,
+  heldSubmit: 4,
+  linkedEnvironments: 4,
+  literalValues: 4,
+  metricPatterns: 4,
+  nodeNames: 4,
+  pause: 4,
+  scratch: 4,
+  snapshots: 4,
+  spotMinority: 4,
+  standby: 4,
+  sweepSecrets: 4,
+} as const;
+
+export type Feature = keyof typeof FEATURES;
+
+interface Versioned {
+  readonly format?: number | undefined;
+}
+
+/** Whether all nodes understand the feature: now, given a view of the state, or when an attempt was placed. */
+export function supports(
+  subject: Versioned | { readonly mesh: Versioned | null },
+  feature: Feature,
+): boolean {
+  return (("mesh" in subject ? subject.mesh : subject)?.format ?? 0) >= FEATURES[feature];
+}
+
 /** Tells an operator that the daemon is older than the format of its mesh. */
 export const WHY_OUTDATED =
-  "this mesh uses what only a newer gpumesh understands: upgrade gpumesh on this machine, then start its daemon again";
+  "this gpumesh is too old for the mesh: upgrade gpumesh on this machine, then start its daemon again";

@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
@@ -30,7 +31,7 @@ export function withCheckpoint(
     step,
     // The attempt may yet turn out not to use it.
     all.find(
-      ({ name }) => attempt !== undefined && (attempt.format ?? 0) >= 4 && name === attempt.from?.name,
+      ({ name }) => attempt !== undefined && supports(attempt, "snapshots") && name === attempt.from?.name,
     ),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
@@ -136,7 +137,13 @@ function mayHoldNoSave(
   const { resumeArgs, toolkit } = job.spec;
   const wasTold = resumeArgs !== undefined || JSON.stringify(toolkit).includes("GPUMESH_RESUMED");
   // A user who has asked for another job's checkpoint does not want a start from scratch.
-  if (format < 4 || !wasTold || from === undefined || from.verdict !== undefined || from.attempt === 0)
+  if (
+    !supports({ format }, "snapshots") ||
+    !wasTold ||
+    from === undefined ||
+    from.verdict !== undefined ||
+    from.attempt === 0
+  )
     return false;
   const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
   const isSmall = earlier.every(({ parts }) => (parts[0]?.bytes ?? 0) < NO_SAVE_BYTES_MAX);

@@ -1,9 +1,9 @@
+import { supports } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { indexesOf } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
 import { isTerminal, isYetToStart, type Dependency, type JobRecord } from "../model/job/job.ts";
 import type { Sweep } from "../model/job/sweep.ts";
-import { formatOf } from "./format.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
 import { isOver, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
@@ -61,7 +61,7 @@ export function brokenDependency(view: StateView, after: readonly Dependency[] =
     const { array, index } = dependency.member ?? {};
     if (array !== undefined && view.job(dependency.job)?.spec.member?.array !== array)
       return `array ${array} has no member ${index}`;
-    if (view.sweeps.has(dependency.job) && formatOf(view) < 3)
+    if (view.sweeps.has(dependency.job) && !supports(view, "pipelines"))
       return `the older gpumesh on some nodes cannot wait for sweep ${dependency.job}: gpumesh mesh upgrade`;
     if (view.sweeps.has(dependency.job) && dependency.rule === "afterstart")
       return `afterstart takes a job or an array, and ${dependency.job} is a sweep`;
@@ -133,7 +133,7 @@ function goOn(state: State, { dependent, target, progress, at }: TargetProgress)
   const outcome = broken ?? pinBestTrials(state, asked);
   const isCancelled = typeof outcome === "string";
   const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
-  const why = { reason, ...(formatOf(state) >= 2 ? { skipped: true as const } : {}) };
+  const why = { reason, ...(supports(state, "skippedJobs") ? { skipped: true as const } : {}) };
   if (array !== undefined) {
     const { waitsFor: _, ...others } = array;
     state.putArray({

@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { Used } from "../model/job/day-sums.ts";
@@ -11,7 +12,6 @@ import type {
   PastAttempt,
 } from "../model/job/job.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
-import { formatOf } from "./format.ts";
 import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
@@ -101,7 +101,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...tally(job, outcome),
     ...items,
     ...(fallback && { steps: fallback.steps }),
-    ...(formatOf(state) >= 2 ? { ...spent, used: { ...used, ...goodput } } : {}),
+    ...(supports(state, "usage") ? { ...spent, used: { ...used, ...goodput } } : {}),
     spec: outcome.kind === "retry" ? specBy(job.spec) : job.spec,
     state: afterwards(outcome, at),
     history: remembered([...job.history, past]),

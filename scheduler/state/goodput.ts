@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import { sumGoodput, type Goodput } from "../model/metrics/goodput.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobRecord, Part } from "../model/job/job.ts";
@@ -17,7 +18,7 @@ export function goodputUntil(
   const { state, used } = job;
   if (!("attempt" in state)) return sumGoodput(used?.goodput);
   const { placedAt, restoreMs = 0, absences, parts, format = 0 } = state.attempt;
-  if (format < 4 || (used !== undefined && used.goodput === undefined)) return {};
+  if (!supports({ format }, "goodput") || (used !== undefined && used.goodput === undefined)) return {};
   const startedAt = (state.kind === "starting" ? null : state.startedAt) ?? at;
   const { pausedAt = at, pausedMs: overMs = 0, resumedAt = 0, lastMs = 0 } = absences ?? {};
   const ranMs = Math.max(0, at - startedAt);

@@ -1,9 +1,9 @@
 import type { SubmitJob } from "../model/command.ts";
+import { supports } from "../model/format.ts";
 import { confine, confinementOf } from "../model/users/confinement.ts";
 import { onFileServers } from "../model/data/file-server.ts";
 import { UNTRIED, type Dependency, type JobRecord, type JobSpec, type Submission } from "../model/job/job.ts";
 import { findDataSet } from "../model/data/data-set.ts";
-import { formatOf } from "./format.ts";
 import { nextJob } from "./numbering.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -27,7 +27,7 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
     const found = findDataSet(mesh, one.name, spec.workspace);
     if (found === undefined) return one;
     // A rerun comes with the version that the earlier job read.
-    if (formatOf({ mesh }) >= 3 && one.content !== undefined && one.content.id !== found.id) return one;
+    if (supports({ mesh }, "resume") && one.content !== undefined && one.content.id !== found.id) return one;
     const { id, bytes, nodes, tree } = found;
     return {
       ...one,

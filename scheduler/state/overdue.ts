@@ -1,4 +1,5 @@
 import type { ApplyResult, EndOverdue } from "../model/command.ts";
+import { supports } from "../model/format.ts";
 import type { JobSpec, Outcome } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { OVERDUE_EXIT_CODE, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
@@ -40,7 +41,7 @@ function overdueOutcome(
   if (onTimeLimit === "requeue")
     return { kind: "retry", cause: { kind: "timeLimit" }, reason: `time limit (${maxRunSeconds} s) reached` };
   // The reason is stored, so voters of all versions must word it alike.
-  return format >= 3
+  return supports({ format }, "timeLimitRequeue")
     ? fail(`time limit (${maxRunSeconds} s) exceeded (maxWallClockTime)`)
     : fail(`it ran for longer than the ${maxRunSeconds} s that it may (maxWallClockTime)`);
 }

@@ -1,4 +1,5 @@
 /** The rules for attempts whose nodes are away: see docs/internals/fencing.md. They hold for attempts of format 4 or later. */
+import { supports } from "../model/format.ts";
 import type { Absences, Attempt, JobRecord, JobSpec, JobState, Part } from "../model/job/job.ts";
 import { nodeTimeoutMs, pausedParts } from "../model/job/pause.ts";
 import type { NodeRecord } from "../model/node/node.ts";
@@ -81,7 +82,7 @@ export function isWorthWaiting({ spec }: JobRecord, current: Active): boolean {
 
 /** The shims of older attempts kill their ranks at the deadline. */
 function canPause({ format = 0 }: Attempt): boolean {
-  return format >= 4;
+  return supports({ format }, "pause");
 }
 
 /** The expiry that paused a part still proves that it does not run, because its node has not returned. */

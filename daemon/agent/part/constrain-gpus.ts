@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import type { LaunchInput } from "../../../scheduler/launch/launch-input.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import { cudaIndexes, isOn, type Gpu } from "../../../scheduler/model/node/inventory.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
@@ -32,7 +33,7 @@ export function constrainGpus(
   const deniedDevices = others.length > 0 && canConstrain(entry) ? others : [];
   const gpuIndexes = cudaIndexes(deniedDevices.length > 0 ? own : gpus, part?.gpus ?? []);
   // A MIG device has no number.
-  const mayNumber = (attempt.format ?? 0) >= 4 && !spec.gpuUuids && !gpuIndexes.includes(-1);
+  const mayNumber = supports(attempt, "gpuNumbers") && !spec.gpuUuids && !gpuIndexes.includes(-1);
   const isRenumbered =
     part?.gpuIndexes === undefined ? mayNumber && attempt.pool?.gpuIds === "index" : deniedDevices.length > 0;
   return {

@@ -6,7 +6,7 @@ import type { SetBackupSchedule } from "../../../scheduler/model/backup.ts";
 import {
   checkRequestId,
   freshStore,
-  needFormat,
+  needSupport,
   resultOf,
   storeOf,
   type ApiContext,
@@ -24,7 +24,7 @@ export async function setBackupSchedule(
   const { requestId } = request;
   checkRequestId(requestId);
   const schedule = parseSchedule(request);
-  needFormat(context, "take backups", 3);
+  needSupport(context, "backups", "take backups");
   await resultOf(
     storeOf(context).propose({ kind: "setBackupSchedule", at: context.now(), requestId, schedule }),
   );

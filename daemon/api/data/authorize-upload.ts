@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import type { HasContentReply__Output } from "../../../proto/gen/gpumesh/v1/HasContentReply.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
-import { formatOf } from "../../../scheduler/state/format.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
@@ -21,7 +21,7 @@ export async function authorizeUploads(
 ): Promise<void> {
   const view = storeOf(context).view();
   const workspace = workspaceOf(view.mesh, user);
-  if (workspace === null || view.mesh?.userIsolation !== true || formatOf(view) < 4) return;
+  if (workspace === null || view.mesh?.userIsolation !== true || !supports(view, "artifacts")) return;
   for (const {
     id,
     nodes: [node = ""],

@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { supports } from "../../../scheduler/model/format.ts";
 import { readersOfData } from "../../../scheduler/state/apply/data-set.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
@@ -11,7 +12,7 @@ import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import {
-  needFormat,
+  needSupport,
   checkName,
   checkRequestId,
   freshStore,
@@ -23,10 +24,6 @@ import { CallError } from "../../mesh/call-error.ts";
 import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
 import { located } from "../../../scheduler/state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
-
-/** Voters of an older format do not know the command, and nodes would start jobs without their data. */
-const DATA_FORMAT = 2;
-const TREE_FORMAT = 3;
 
 export async function setDataSet(
   context: ApiContext,
@@ -44,22 +41,21 @@ export async function setDataSet(
       "the content of the data set is not what PutContent returned",
     );
   const view = (await freshStore(context)).view();
-  const format = view.mesh?.format ?? 0;
-  if (format < DATA_FORMAT)
+  if (!supports(view, "uploads"))
     throw new CallError(
       status.FAILED_PRECONDITION,
       "some nodes run an older gpumesh, which has no data sets: upgrade them first",
     );
-  if (tree && format < TREE_FORMAT)
+  if (tree && !supports(view, "trees"))
     throw new CallError(
       status.FAILED_PRECONDITION,
       "some nodes run an older gpumesh, which reads no trees: upgrade them first",
     );
   const workspace = chooseWorkspace(view, request, by);
   await authorizeUploads(context, by, [code]);
-  if (workspace !== undefined) needFormat(context, "keep a data set for one workspace", 3);
+  if (workspace !== undefined) needSupport(context, "userIsolation", "keep a data set for one workspace");
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
-  const size = fileBytes !== undefined && format >= TREE_FORMAT && { fileBytes };
+  const size = fileBytes !== undefined && supports(view, "trees") && { fileBytes };
   const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
   const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by } as const;
   await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
@@ -75,7 +71,7 @@ export async function listDataSets(
   const isSeen = seenBy(view, user);
   const visibility = Visibility.forUser(view, user);
   return {
-    takesTrees: (view.mesh?.format ?? 0) >= TREE_FORMAT,
+    takesTrees: supports(view, "trees"),
     dataSets: [...readersOfData(view)]
       .filter(([{ workspace }]) => isSeen(workspace))
       .map(([set, jobs]) => [located(view, set), jobs] as const)

@@ -11,7 +11,7 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needFormat,
+  needSupport,
   resultOf,
   storeOf,
   type ApiContext,
@@ -26,7 +26,7 @@ export async function setFileServer(
   checkRequestId(requestId);
   checkName(name);
   const { nodes, mesh } = (await freshStore(context)).view();
-  needFormat(context, "serve files");
+  needSupport(context, "volumes", "serve files");
   const known = mesh?.fileServers?.map((server) => server.name) ?? [];
   if (node === "" && !known.includes(name))
     throw new CallError(status.NOT_FOUND, unknownName("file server", name, known));

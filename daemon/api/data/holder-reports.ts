@@ -7,7 +7,7 @@ import { holdersOf, logsOnNodes } from "../../../scheduler/state/artifacts/catal
 import { isServing, replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import type { Store } from "../../state-store/store.ts";
-import { freshStore, needFormat, resultOf, storeOf, type ApiContext } from "../api-context.ts";
+import { freshStore, needSupport, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { callingDaemon } from "../middleware/guard.ts";
 
 const EXPECTED_PER_PAGE = 2_000;
@@ -21,7 +21,7 @@ export function holderReportCalls(
   let index: { readonly untilMs: number; readonly find: ReturnType<typeof indexExpected> } | undefined;
   const openStore = async (): Promise<Store> => {
     const store = await freshStore(context);
-    needFormat(context, "record copies", 4);
+    needSupport(context, "artifacts", "record copies");
     return store;
   };
   return {

@@ -17,7 +17,7 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needFormat,
+  needSupport,
   resultOf,
   storeOf,
 } from "../api-context.ts";
@@ -33,7 +33,7 @@ export async function setSubscription(
   const { requestId, name } = request;
   checkRequestId(requestId);
   checkName(name);
-  needFormat(context, "send notices");
+  needSupport(context, "notifications", "send notices");
   const store = storeOf(context);
   const wish = request.way === "" ? null : wishOf(request, authorityKeyOf(store));
   await resultOf(store.propose({ kind: "setSubscription", at: context.now(), requestId, name, wish, by }));

@@ -12,7 +12,7 @@ import { findTarget } from "../../../scheduler/state/change-target.ts";
 import {
   checkRequestId,
   freshStore,
-  needFormat,
+  needSupport,
   resultOf,
   storeOf,
   type ApiContext,
@@ -26,7 +26,7 @@ type Request = ChangeJobRequest__Output;
 export async function changeJob(context: ApiContext, request: Request, by: string): Promise<ChangeJobReply> {
   const { requestId } = request;
   checkRequestId(requestId);
-  needFormat(context, "hold, release, update or requeue jobs", 3);
+  needSupport(context, "jobChanges", "hold, release, update or requeue jobs");
   const store = await freshStore(context);
   const change = await admitChange(context, request);
   const job = jobId(request.jobId);

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
@@ -26,8 +27,6 @@ import { withLiveReading } from "./present-trials.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
-/** Voters of an older format do not know this order: they would still give the job its grace period. */
-const KILLS_FROM_FORMAT = 2;
 const JOBS_LISTED_MAX = 1_000;
 /** After so long the list lets the daemon's other work have a turn. */
 const TURN_MS_MAX = 5;
@@ -47,7 +46,7 @@ export async function cancelJob(
   const job = jobId(request.jobId);
   const store = storeOf(context);
   const command = { kind: "cancelJob", at: context.now(), requestId, job, by: user } as const;
-  if (request.now === true && (store.view().mesh?.format ?? 0) < KILLS_FROM_FORMAT)
+  if (request.now === true && !supports(store.view(), "gracePeriod"))
     throw new CallError(
       status.FAILED_PRECONDITION,
       `job ${job} cannot be ended at once before all nodes have this version of gpumesh; without --now it is cancelled`,

@@ -6,7 +6,7 @@ import { ARRAY_OF_BATCHES, batchSize, countBatches } from "../../../scheduler/mo
 import type { JobArray } from "../../../scheduler/model/job/job-array.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
 import { isTerminal, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
-import { needFormat, type ApiContext } from "../api-context.ts";
+import { needSupport, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 type Request = Pick<SubmitJobRequest__Output, "array" | "items">;
@@ -25,7 +25,7 @@ export function requestedItems(
   spec: JobSpec,
 ): Pick<JobSpec, "items"> {
   if (!items) return {};
-  needFormat(context, "run a map", 3);
+  needSupport(context, "maps", "run a map");
   const parsed = jobSpec.shape.items.unwrap().safeParse(items);
   if (!parsed.success)
     throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));

@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { nodesOf, removableJobs, settledAmong } from "../../../scheduler/explain/removal.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/job/removal-command.ts";
 import type { FindEndedJobsReply } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
@@ -16,8 +17,6 @@ import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "
 import { CallError } from "../../mesh/call-error.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
-/** Voters of an older format do not know this command. */
-const REMOVES_FROM_FORMAT = 2;
 /** Shorter than the caller waits. A node that needs longer goes on by itself. */
 const NODE_MS_MAX = 3_500;
 
@@ -52,7 +51,7 @@ export async function removeJobs(
   const nodes = nodesOf(await Promise.all(found.map((job) => store.wholeJob(job))));
   if (!onlyCount) {
     checkRequestId(requestId);
-    if ((store.view().mesh?.format ?? 0) < REMOVES_FROM_FORMAT)
+    if (!supports(store.view(), "removal"))
       throw new CallError(
         status.FAILED_PRECONDITION,
         "jobs cannot be removed before all nodes have this version of gpumesh",

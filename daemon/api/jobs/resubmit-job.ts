@@ -14,7 +14,7 @@ import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { isConfined } from "../../../scheduler/model/users/confinement.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
-import { authorityKeyOf, checkRequestId, freshStore, needFormat, type ApiContext } from "../api-context.ts";
+import { authorityKeyOf, checkRequestId, freshStore, needSupport, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { findAny } from "./job-calls.ts";
 import { checkFeasibility, queue } from "./submit-calls.ts";
@@ -35,7 +35,7 @@ export function resumeJob(
   user: string,
 ): Promise<SubmitJobReply> {
   return rerun(context, request, user, ({ deadline, ...same }, { id, spec }) => {
-    needFormat(context, "resume a job", 3);
+    needSupport(context, "resume", "resume a job");
     if (spec.checkpoint === undefined) {
       const why = `job ${id} has no checkpoint: it was submitted without --checkpoint`;
       throw new CallError(

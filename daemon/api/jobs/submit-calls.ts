@@ -37,7 +37,7 @@ import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsRe
 import type { SubmitJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsRequest.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
+import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
@@ -206,13 +206,14 @@ async function parse(
     const spec = withSecrets(context, toJobSpec(placed(job)), secretValues, ofUser, requestId);
     if ("length" in spec) return { kind: "faults", faults: spec };
     const code = codeOf(context, request);
-    if (spec.setup !== undefined) needFormat(context, "set up what the code needs");
-    if (spec.volumes !== undefined) needFormat(context, "mount volumes");
+    if (spec.setup !== undefined) needSupport(context, "uploads", "set up what the code needs");
+    if (spec.volumes !== undefined) needSupport(context, "volumes", "mount volumes");
     if (
       [spec, ...(spec.alternatives ?? [])].some(({ shape }) => shape.kind === "share" && shape.slots % 1 > 0)
     )
-      needFormat(context, "give parts of slots");
-    if (spec.spot !== undefined) needFormat(context, "choose between spot machines and others");
+      needSupport(context, "slotShares", "give parts of slots");
+    if (spec.spot !== undefined)
+      needSupport(context, "autoscaling", "choose between spot machines and others");
     const map = requestedItems(context, request, spec);
     await authorizeUploads(context, user, [code.code, map.items?.content]);
     const resumes = await resolveResumeFrom(context, spec, user, array !== null);
@@ -237,7 +238,7 @@ export function codeOf(
   const parsed = jobSpec.shape.code.safeParse(code);
   if (!parsed.success || parsed.data === undefined)
     throw new CallError(status.INVALID_ARGUMENT, "the job's code is not what PutContent returned");
-  needFormat(context, "take a folder along");
+  needSupport(context, "uploads", "take a folder along");
   return { code: parsed.data };
 }
 
@@ -269,7 +270,7 @@ function linkJobs(context: ApiContext, verdicts: readonly Verdict[]): readonly V
     const all = [...faults, ...(knowsAllNames ? unknown.map(needsNumber).map(faultOfUnsupported) : [])];
     if (all.length > 0) return { kind: "faults", faults: all };
     if (links.length === 0) return job;
-    needFormat(context, "let the jobs of one submit name each other", 3);
+    needSupport(context, "pipelines", "let the jobs of one submit name each other");
     return { ...job, links };
   });
 }

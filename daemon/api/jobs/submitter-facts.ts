@@ -1,9 +1,10 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { uploadedEnvironment as uploadSchema } from "../../../scheduler/model/job/job-spec.ts";
-import { needFormat, storeOf, type ApiContext } from "../api-context.ts";
+import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 const submitterFactsSchema = z.object({
@@ -38,14 +39,14 @@ export function submitterFacts(
   const { git, pythonEnvironment, uploadedEnvironment } = parsed.data;
   const hasOwnEnvironment = container !== undefined || setup !== undefined;
   if (uploadedEnvironment) {
-    needFormat(context, "upload an environment", 3);
+    needSupport(context, "environments", "upload an environment");
     if (!pythonEnvironment || hasOwnEnvironment)
       throw new CallError(
         status.INVALID_ARGUMENT,
         "uploadedEnvironment: give it with pythonEnvironment, for a job without a container or setup",
       );
   }
-  if ((storeOf(context).view().mesh?.format ?? 0) < 3) return {};
+  if (!supports(storeOf(context).view(), "environments")) return {};
   return {
     ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),
     ...(pythonEnvironment && !hasOwnEnvironment && { pythonEnvironment }),

@@ -2,11 +2,11 @@ import { status } from "@grpc/grpc-js";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { retainedUntil, storedContents } from "../../../scheduler/model/job/retention.ts";
 import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
-import { formatOf } from "../../../scheduler/state/format.ts";
-import { needFormat, storeOf, type ApiContext } from "../api-context.ts";
+import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { withSecrets } from "./job-secrets.ts";
 import { codeOf } from "./submit-calls.ts";
@@ -21,7 +21,7 @@ export function sweepAttachments(
 ): Sweep["attached"] {
   const first = sweep.trial(0);
   if (first.kind === "faults") return undefined;
-  if (request.code) needFormat(context, "give trials a copy of a folder", 3);
+  if (request.code) needSupport(context, "sweepRules", "give trials a copy of a folder");
   const attached = { ...codeOf(context, request), ...submitterFacts(context, request, first.spec, user) };
   return Object.keys(attached).length > 0 ? attached : undefined;
 }
@@ -34,7 +34,8 @@ export function sweepSecrets(
 ): Sweep["secrets"] {
   const first = sweep.trial(0);
   const own = new Map(Object.entries(secrets));
-  if (first.kind === "faults" || own.size === 0 || formatOf(storeOf(context).view()) < 4) return undefined;
+  if (first.kind === "faults" || own.size === 0 || !supports(storeOf(context).view(), "sweepSecrets"))
+    return undefined;
   const spec = withSecrets(context, first.spec, new Map(), own, requestId);
   if ("length" in spec) throw new CallError(status.INVALID_ARGUMENT, spec.map(describeFault).join("; "));
   return secretsIn(spec).filter((secret) => "sealed" in secret);

@@ -22,7 +22,7 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
+import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
@@ -57,7 +57,7 @@ export async function createSweep(
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
   if (Object.keys(rules).length > 0)
-    needFormat(context, "use metric, earlyStopping or maxFailures in a sweep", 3);
+    needSupport(context, "sweepRules", "use metric, earlyStopping or maxFailures in a sweep");
   const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce, ...rules, ...attached } };
   const result = await resultOf(
     storeOf(context).propose({ kind: "submitSweep", at: context.now(), ...asked }),
@@ -86,9 +86,10 @@ async function faultsOfJobs(
     if (trial.kind === "faults") return trial.faults;
     const spec = { ...withSealed(trial.spec, secrets), ...attached };
     // Each later leader reads the sweep's file again.
-    if (sweep.hasShorthands) needFormat(context, "read command, nodes, gpus, time or image in a sweep", 3);
+    if (sweep.hasShorthands)
+      needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
     if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
-      needFormat(context, "give trials more than 7 days", 3);
+      needSupport(context, "sweepRules", "give trials more than 7 days");
     checkRights(context, spec, submittedBy);
     const [verdict] = await checkFeasibility(
       context,

@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
+import { supports } from "../../../scheduler/model/format.ts";
 import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
 import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { whyNotValid, whyUsedUp } from "../../../scheduler/model/tokens/join-token.ts";
@@ -17,8 +18,6 @@ import type { ApiContext } from "../api-context.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
-/** Voters of an older format would not note which nodes have such certificates. */
-const NUMBERED_FROM_FORMAT = 2;
 /** A new node is told the raft members and so many others. The leader tells it the rest when it registers. */
 const MEMBERS_TOLD_MAX = 32;
 const FORWARD_TIMEOUT_MS = 10_000;
@@ -68,7 +67,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   const daemonKey = await keyOf(request.certificateRequest);
   const { clientCertificateRequest } = request;
   const clientKey = clientCertificateRequest === "" ? null : await keyOf(clientCertificateRequest);
-  const numbered = (store.view().mesh?.format ?? 0) >= NUMBERED_FROM_FORMAT;
+  const numbered = supports(store.view(), "joinTerms");
   const result = await resultOf(
     store.propose({
       kind: "admitNode",

@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { supports } from "../../../scheduler/model/format.ts";
 import { nodeId, poolId } from "../../../scheduler/model/ids.ts";
 import {
   whyNotValid,
@@ -24,8 +25,6 @@ import { CallError } from "../../mesh/call-error.ts";
 const VALID_DEFAULT_MS = 3_600_000;
 const VALID_MAX_MS = 7 * 24 * 3_600_000;
 const USES_MAX = 10_000;
-/** Voters of an older format know only a token's secret and its end. */
-const TERMS_FROM_FORMAT = 2;
 
 export async function createJoinToken(
   context: ApiContext,
@@ -91,7 +90,7 @@ export async function revokeJoinToken(
 }
 
 function knowsTerms(store: Store): boolean {
-  return (store.view().mesh?.format ?? 0) >= TERMS_FROM_FORMAT;
+  return supports(store.view(), "joinTerms");
 }
 
 /** Throws a CallError if a value is not allowed. */

@@ -1,6 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
@@ -16,10 +17,6 @@ import { describeStep, votersAtHand } from "./voter-calls.ts";
 import { catalogue, type Artifact } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { mustMove } from "../../../scheduler/state/artifacts/emptying.ts";
 import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
-import { formatOf } from "../../../scheduler/state/format.ts";
-
-/** Voters of an older format do not know this command. */
-const REMOVES_FROM_FORMAT = 2;
 
 /** Begins the removal of a node, or reports how far it has come. */
 export async function removeNode(
@@ -40,7 +37,7 @@ export async function removeNode(
   const lost: Artifact[] = [];
   if (!hasBegun) {
     const refused = (why: string): CallError => new CallError(status.FAILED_PRECONDITION, why);
-    if ((at.view.mesh?.format ?? 0) < REMOVES_FROM_FORMAT)
+    if (!supports(at.view, "removal"))
       throw refused(`${id} cannot be removed before all nodes have this version of gpumesh`);
     const why = whyNotRemoved(at, known, context.now());
     if (why !== null) throw refused(why);
@@ -48,7 +45,7 @@ export async function removeNode(
     if (atOnce || isAway)
       lost.push(...lastCopies(at.view, catalogue(at.view, context.now(), [id]).values(), id));
     const needed = mustMove(at.view, lost, known);
-    if (!atOnce && needed.length > 0 && formatOf(at.view) >= 4)
+    if (!atOnce && needed.length > 0 && supports(at.view, "artifacts"))
       throw refused(
         `${id} does not answer, and has the last copy of ${summarize(needed)}: start it, or lose that with --now`,
       );

@@ -17,7 +17,7 @@ import type { VotersAtHand, VoterStep } from "../../voters/next-step.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
 import { whyNotWished } from "../../voters/wish.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
+import { checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { NODE_TIMEOUT_SECONDS_MAX } from "../../../scheduler/model/job/pause.ts";
 
@@ -132,8 +132,8 @@ export async function configureMesh(
   checkRequestId(request.requestId);
   const settings = settingsOf(request);
   const store = await freshStore(context);
-  if (settings.userIsolation !== undefined) needFormat(context, "isolate users", 3);
-  if (settings.nodeTimeoutMs !== undefined) needFormat(context, "pause jobs", 4);
+  if (settings.userIsolation !== undefined) needSupport(context, "userIsolation", "isolate users");
+  if (settings.nodeTimeoutMs !== undefined) needSupport(context, "pause", "pause jobs");
   const { requestId } = request;
   await resultOf(store.propose({ kind: "configureMesh", at: context.now(), requestId, ...settings }));
   return {};

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import type { PlanChange, PoolPlan as Plan, Range } from "../../../scheduler/model/pool/pool-plan.ts";
@@ -22,11 +23,8 @@ import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-
-/** Voters of an older format do not know machines that the mesh makes. */
-const PLANS_FROM_FORMAT = 2;
 
 const count = z.int().min(0).max(MACHINES_MAX);
 /** The settings of a pool that users may give; the names are those of the command line. */
@@ -180,7 +178,7 @@ export function presentPlan(
 
 export async function storeWithPlans(context: ApiContext): Promise<Store> {
   const store = await freshStore(context);
-  if ((store.view().mesh?.format ?? 0) >= PLANS_FROM_FORMAT) return store;
+  if (supports(store.view(), "autoscaling")) return store;
   throw new CallError(
     status.FAILED_PRECONDITION,
     "the mesh cannot make machines before all nodes have this version of gpumesh (see gpumesh node list)",
@@ -231,9 +229,10 @@ function mergeVmOptions(
 ): Pick<Plan, "vm"> {
   const vm = parse(vmOptions, withoutDefaults({ ...before.vm, ...given({ ...change }) }));
   if (Object.keys(vm).length === 0) return before.vm === undefined ? {} : { vm };
-  needFormat(context, "give a pool its own image, disk or network", 3);
-  if (vm.scratch !== undefined) needFormat(context, "give a pool a scratch folder", 4);
-  if (vm.availabilitySet !== undefined) needFormat(context, "give a pool an availability set", 4);
+  needSupport(context, "poolSettings", "give a pool its own image, disk or network");
+  if (vm.scratch !== undefined) needSupport(context, "scratch", "give a pool a scratch folder");
+  if (vm.availabilitySet !== undefined)
+    needSupport(context, "availabilitySets", "give a pool an availability set");
   if (vm.availabilitySet !== undefined && vm.scaleSet !== undefined)
     throw invalid("availabilitySet: a VM cannot also be in a scale set");
   const record = store.view().cloud.providers.get(before.provider);

@@ -10,7 +10,7 @@ import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPo
 import type { ApiContext } from "../api-context.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { presentPlan } from "./plan-calls.ts";
-import { checkName, checkRequestId, freshStore, needFormat, resultOf, storeOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
 
 export async function setPool(
@@ -22,11 +22,11 @@ export async function setPool(
   const parsed = parsePoolFile(poolFile);
   if (parsed.kind === "faults") return { faults: [...parsed.faults] };
   const { kind: _, ...settings } = parsed;
-  if (settings.volumes !== undefined) needFormat(context, "mount volumes");
-  if (settings.order !== undefined) needFormat(context, "choose the order of a queue");
-  if (settings.jobSettings?.gpuIds !== undefined) needFormat(context, "apply a pool's gpuIds", 4);
+  if (settings.volumes !== undefined) needSupport(context, "volumes", "mount volumes");
+  if (settings.order !== undefined) needSupport(context, "queueOrder", "choose the order of a queue");
+  if (settings.jobSettings?.gpuIds !== undefined) needSupport(context, "gpuNumbers", "apply a pool's gpuIds");
   if (settings.jobSettings !== undefined)
-    needFormat(context, `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`, 3);
+    needSupport(context, "poolSettings", `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`);
   const missing = missingFileServers(storeOf(context).view(), settings);
   if (missing.length > 0) return { faults: [...missing] };
   await resultOf(

@@ -12,7 +12,7 @@ import type { ListProvidersRequest__Output } from "../../../proto/gen/gpumesh/v1
 import type { SetProviderReply } from "../../../proto/gen/gpumesh/v1/SetProviderReply.ts";
 import type { SetProviderRequest__Output } from "../../../proto/gen/gpumesh/v1/SetProviderRequest.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkName, checkRequestId, freshStore, needFormat, resultOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { storeWithPlans } from "./plan-calls.ts";
 
@@ -31,8 +31,9 @@ export async function setProvider(
     );
   const store = await storeWithPlans(context);
   const provider = given === null ? null : recordOf(name, given);
-  if (given?.azure?.managedIdentity === true) needFormat(context, "use a managed identity", 3);
-  if (/^\/\w+Galleries\//i.test(given?.azure?.image ?? "")) needFormat(context, "use this gallery", 3);
+  if (given?.azure?.managedIdentity === true) needSupport(context, "poolSettings", "use a managed identity");
+  if (/^\/\w+Galleries\//i.test(given?.azure?.image ?? ""))
+    needSupport(context, "poolSettings", "use this gallery");
   await resultOf(store.propose({ kind: "setProvider", at: context.now(), requestId, name, provider }));
   return {};
 }

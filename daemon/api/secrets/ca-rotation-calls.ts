@@ -12,12 +12,10 @@ import {
 import { createSuccessor } from "../../security/ca.ts";
 import { answers } from "../../voters/members.ts";
 import { nameOf } from "../../voters/next-step.ts";
-import { freshStore, needFormat, resultOf, storeOf, type ApiContext } from "../api-context.ts";
+import { freshStore, needSupport, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { votersAtHand } from "../nodes/voter-calls.ts";
 import { resealSecrets } from "./reseal.ts";
-
-const ROTATES_FROM_FORMAT = 3;
 
 export async function getCaRotation(
   context: ApiContext,
@@ -52,7 +50,7 @@ export async function beginCaRotation(
   caller: string,
 ): Promise<CaRotation> {
   const { view, members, progress } = await votersAtHand(context);
-  needFormat(context, "replace the CA key", ROTATES_FROM_FORMAT);
+  needSupport(context, "caRotation", "replace the CA key");
   const { mesh } = view;
   if (mesh !== null && number !== mesh.rotation?.number) {
     const down = members.voters.find((voter) => !answers(progress.get(voter)));
@@ -72,7 +70,7 @@ export async function finishCaRotation(
   by: string,
 ): Promise<CaRotation> {
   const { view, members } = await votersAtHand(context);
-  needFormat(context, "replace the CA key", ROTATES_FROM_FORMAT);
+  needSupport(context, "caRotation", "replace the CA key");
   if (view.mesh?.rotation?.stage.kind === "rotating") {
     for (const node of pendingNodes(view)) {
       if (members.voters.includes(node.number))

@@ -12,7 +12,7 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needFormat,
+  needSupport,
   resultOf,
   storeOf,
 } from "../api-context.ts";
@@ -43,7 +43,7 @@ export async function setSecret(
       `${by} has a role for workspace ${only}, and secret ${name} does not belong to it`,
     );
   const workspace = given || (only ?? "");
-  if (workspace !== "") needFormat(context, "keep secrets for one workspace");
+  if (workspace !== "") needSupport(context, "users", "keep secrets for one workspace");
   const label = { owner: KEPT_OWNER, name };
   const sealed = value === undefined ? null : seal(authorityKeyOf(store), label, value);
   const command = {

@@ -7,6 +7,7 @@ import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/
 import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
 import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPersonRequest.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { USER_ROLES, type UserRecord, type UserRole } from "../../../scheduler/model/users/user.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
@@ -16,7 +17,7 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needFormat,
+  needSupport,
   resultOf,
   storeOf,
   type ApiContext,
@@ -29,8 +30,6 @@ import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 const DAY_MS = 86_400_000;
 const VALID_MAX_MS = 7 * DAY_MS;
-/** Voters of an older format do not know these commands. */
-const USERS_FROM_FORMAT = 2;
 
 export async function setPerson(
   context: ApiContext,
@@ -50,7 +49,7 @@ export async function setPerson(
   const store = storeOf(context);
   requireUserSupport(store);
   const account = parseAccount(request);
-  if (account !== undefined) needFormat(context, "map users to accounts", 3);
+  if (account !== undefined) needSupport(context, "userIsolation", "map users to accounts");
   const at = context.now();
   const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by, requestId }) : null;
   const role = roleNamed(request.role);
@@ -140,7 +139,7 @@ export function roleNamed(text: string): UserRole | undefined {
 }
 
 export function requireUserSupport(store: Store): void {
-  if ((store.view().mesh?.format ?? 0) >= USERS_FROM_FORMAT) return;
+  if (supports(store.view(), "users")) return;
   const why = "users can get roles once all nodes have this version of gpumesh (see gpumesh node list)";
   throw new CallError(status.FAILED_PRECONDITION, why);
 }

@@ -1,3 +1,4 @@
+import { supports } from "../format.ts";
 import type { NodeFacts } from "../node/node.ts";
 import type { JobSpec } from "./job.ts";
 
@@ -8,7 +9,7 @@ export function whyNotInEnvironment(
 ): string | null {
   if (uploaded === undefined) return null;
   // For an operator's job, a link stands in for the mount.
-  if (canMount === false && (confined === true || format < 4))
+  if (canMount === false && (confined === true || !supports({ format }, "linkedEnvironments")))
     return "cannot mount an environment, because its daemon is not root or may not mount";
   return architecture === undefined || architecture === uploaded.architecture
     ? null

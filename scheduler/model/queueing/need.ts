@@ -1,3 +1,4 @@
+import { supports } from "../format.ts";
 import type { PoolId } from "../ids.ts";
 import { priorityPoints, type JobRecord, type JobSpec } from "../job/job.ts";
 
@@ -13,7 +14,7 @@ export function orderOf(
   mesh: { readonly format?: number; readonly queueOrders?: QueueOrders } | null,
   pool: PoolId,
 ): QueueOrder {
-  return (mesh?.format ?? 0) < 2 ? "arrival" : (mesh?.queueOrders?.[pool] ?? "need");
+  return !supports({ mesh }, "queueOrder") ? "arrival" : (mesh?.queueOrders?.[pool] ?? "need");
 }
 
 /** How long a job should hold how much. */

@@ -1,4 +1,5 @@
 import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -15,7 +16,6 @@ import { withLinks, type Link } from "../../model/job/link.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { brokenDependency, letFollow, openDependencies } from "../dependencies.ts";
 import { settle, terminating } from "../finish.ts";
-import { formatOf } from "../format.ts";
 import { newJob, submissionOf } from "../new-job.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
@@ -154,7 +154,7 @@ export function cancel(
       const hasTime = job.state.graceMs !== 0;
       if (standing.kind !== "retry" && !(hasTime && now === true)) {
         // The option does nothing before format 2.
-        const canKill = hasTime && formatOf(state) >= 2;
+        const canKill = hasTime && supports(state, "gracePeriod");
         const nextStep = canKill ? `; to end it now: gpumesh job cancel ${id} --now` : "";
         return refused("impossible", alreadyEnding(job, standing) + nextStep);
       }

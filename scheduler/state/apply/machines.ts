@@ -1,3 +1,4 @@
+import { supports } from "../../model/format.ts";
 import type {
   AskMachine,
   ForgetMachine,
@@ -41,7 +42,7 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
       state: { kind: "asked", since: at },
       askedAt: at,
       idleSince: null,
-      ...(formatOf(state) >= 3 && { probation: job === undefined ? {} : { job } }),
+      ...(supports(state, "probation") && { probation: job === undefined ? {} : { job } }),
     },
   });
   return APPLIED;
@@ -80,7 +81,7 @@ export function noteMachine(state: State, { machine: name, is, cause = "", at }:
       if (plan !== undefined) {
         const { joinedAfterMs = [] } = plan;
         const took = machine.askedAt === undefined ? [] : [Math.max(0, at - machine.askedAt)];
-        const lacksGpus = formatOf(state) >= 3 && facts.inventory.gpus.length < expectedGpus(plan);
+        const lacksGpus = supports(state, "probation") && facts.inventory.gpus.length < expectedGpus(plan);
         const learnt = {
           ...(!lacksGpus && { seen: shapeSeen(plan, facts) }),
           joinedAfterMs: [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX),

@@ -1,4 +1,5 @@
 import type { AddJoinToken, AdmitNode, ApplyResult, InitialiseMesh } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import { session, type NodeId } from "../../model/ids.ts";
 import { machineNumber } from "../../model/pool/machine.ts";
 import { contains, lastOf } from "../../model/index-set.ts";
@@ -7,7 +8,6 @@ import type { RevokeJoinToken } from "../../model/node/membership-command.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { NO_WITNESSES } from "../../model/node/witnesses.ts";
 import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./voting.ts";
-import { formatOf } from "../format.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 
@@ -92,7 +92,7 @@ export function admitNode(state: State, command: AdmitNode): ApplyResult {
     );
   const usedUp = whyUsedUp(token);
   if (usedUp !== null) return forbidden(usedUp);
-  if (formatOf(state) >= 2) state.putToken({ ...token, used: (token.used ?? 0) + 1 });
+  if (supports(state, "joinTerms")) state.putToken({ ...token, used: (token.used ?? 0) + 1 });
   return admit(state, command);
 }
 

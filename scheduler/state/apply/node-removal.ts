@@ -1,4 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import { indexesOf, indexSet } from "../../model/index-set.ts";
 import type { ForgetNode, RemoveNode } from "../../model/node/membership-command.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -6,7 +7,6 @@ import { standing } from "../../model/node/witnesses.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
-import { formatOf } from "../format.ts";
 
 /**
  * Begins the removal of a node. Its gangs end as on a drained node whose deadline has passed, and start elsewhere. The
@@ -26,7 +26,7 @@ export function removeNode(state: State, { node: id, requestId, by, at, atOnce }
         "impossible",
         `without ${id} no node of the mesh is ready: join or start another one first; to end the mesh, stop its daemons and remove their data folders`,
       );
-    beginLeaving(state, node, { at, by, atOnce, holdsArtifacts: formatOf(state) >= 4 });
+    beginLeaving(state, node, { at, by, atOnce, holdsArtifacts: supports(state, "artifacts") });
     return APPLIED;
   });
 }

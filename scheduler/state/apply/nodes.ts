@@ -6,7 +6,7 @@ import type {
   NoteWait,
   RegisterNode,
 } from "../../model/command.ts";
-import { WHY_OUTDATED } from "../../model/format.ts";
+import { supports, WHY_OUTDATED } from "../../model/format.ts";
 import { session, type NodeId, type Session } from "../../model/ids.ts";
 import { whyLeftBehind } from "../../model/node/left-behind.ts";
 import { isOffered } from "../../model/node/inventory.ts";
@@ -50,8 +50,12 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (isOutdated) return refused("not-permitted", WHY_OUTDATED);
 
   const isSameBoot = node.facts?.bootId === facts.bootId;
-  const hasMoved = formatOf(state) >= 4 && node.facts?.address !== facts.address;
-  const known = withGpuHistory(formatOf(state) >= 3 ? withRdmaHistory(node, facts, at) : node, facts, at);
+  const hasMoved = supports(state, "addressChanges") && node.facts?.address !== facts.address;
+  const known = withGpuHistory(
+    supports(state, "rdmaHistory") ? withRdmaHistory(node, facts, at) : node,
+    facts,
+    at,
+  );
   if (node.state.kind === "ready" && isSameBoot) {
     const changed =
       placementFacts(node.facts) !== placementFacts(facts) || node.rdmaLoss?.since !== known.rdmaLoss?.since;
@@ -82,7 +86,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   else loseParts(state, node, at, "the machine was rebooted", "dead");
   state.putNode(returned);
   // A GPU may have failed while its parts were paused.
-  if (formatOf(state) >= 4) loseGpus(state, returned, at);
+  if (supports(state, "pause")) loseGpus(state, returned, at);
   if (hasMoved) loseAddress(state, returned, at);
   raiseFormat(state, at);
   return { kind: "node", number: node.number, session: opened };

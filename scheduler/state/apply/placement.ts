@@ -1,3 +1,4 @@
+import { supports } from "../../model/format.ts";
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ApplyResult, PlaceGang, PlannedPart, StartGang } from "../../model/command.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -79,7 +80,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         number: command.attempt,
         fence: { epoch: state.mesh?.recoveryEpoch ?? 0, index },
         placedAt: command.at,
-        ...(formatOf(state) >= 3 && { format: formatOf(state) }),
+        ...(supports(state, "attemptFormat") && { format: formatOf(state) }),
         parts,
         launch: command.launch,
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
@@ -137,7 +138,7 @@ function lossRuleOfMesh(state: State): NodeLossRule {
   const members = [...state.nodes.values()].filter(
     ({ facts, leftBehindAt, leaving }) => facts !== null && leftBehindAt === null && leaving === undefined,
   );
-  const areAlike = formatOf(state) < 4 || members[0]?.facts?.spot === members[1]?.facts?.spot;
+  const areAlike = !supports(state, "spotMinority") || members[0]?.facts?.spot === members[1]?.facts?.spot;
   return members.length === 2 && areAlike ? "wait" : "restart";
 }
 

@@ -1,9 +1,9 @@
 import type { ApplyResult, SetPool } from "../../model/command.ts";
 import { onFileServers } from "../../model/data/file-server.ts";
+import { supports } from "../../model/format.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import type { PoolsSettings, SetupTask } from "../../model/pool/pool.ts";
 import { kindOf, whyNotMounted } from "../nodes/node-kind.ts";
-import { formatOf } from "../format.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -31,7 +31,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
       ...(jobSettings && { jobSettings }),
     };
     const pools = { ...mesh.pools, [pool]: settings };
-    const isOrdered = order !== undefined && formatOf(state) >= 2;
+    const isOrdered = order !== undefined && supports(state, "queueOrder");
     const queueOrders = isOrdered ? { queueOrders: { ...mesh.queueOrders, [pool]: order } } : {};
     putPools(state, { ...mesh, pools, ...queueOrders });
     forgetFailures(state, pool);

@@ -1,11 +1,11 @@
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import { hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
 import { cutOffPart } from "../../model/node/network-survey.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { partHasTasks } from "../../model/job/ranks.ts";
 import type { Attempt, ReportedExit, JobRecord, JobState, Outcome, Part } from "../../model/job/job.ts";
 import { isGone, settle, terminating, withAttempt, withProgress, type ActiveState } from "../finish.ts";
-import { formatOf } from "../format.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
 import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
@@ -48,9 +48,9 @@ export function reportPart(state: State, command: ReportPart): ApplyResult {
   if (part.progress.kind === "lost") return stale(`the part of job ${job.id} on node ${part.node} was lost`);
 
   const { at } = command;
-  const sampled = formatOf(state) >= 3 ? { ...job, ...sumGpuTimes(job.gpuTime, command.gpuTime) } : job;
+  const sampled = supports(state, "gpuTime") ? { ...job, ...sumGpuTimes(job.gpuTime, command.gpuTime) } : job;
   const result = take({ state, job: sampled, current: job.state, part, at }, command.report);
-  if (command.thenStart === true && formatOf(state) >= 3)
+  if (command.thenStart === true && supports(state, "directStart"))
     startGang(state, { kind: "startGang", at, job: job.id, attempt: attempt.number });
   return result;
 }
@@ -100,7 +100,7 @@ export function noteCheckpoint(state: State, { job: id, at, step, change }: Note
     moveJob(state, changed);
     return APPLIED;
   }
-  if (step !== undefined && formatOf(state) >= 2) return takeStep(state, job, step, at);
+  if (step !== undefined && supports(state, "partProgress")) return takeStep(state, job, step, at);
   if (job.state.kind !== "running")
     return refused("impossible", `job ${id} is ${job.state.kind}: only one that runs has work to save`);
   moveJob(state, saved(state, job, job.state, at));
@@ -134,7 +134,7 @@ function saved(view: State, job: JobRecord, running: Running, at: number): JobRe
   return {
     ...job,
     state,
-    ...(formatOf(view) >= 2 && sums),
+    ...(supports(view, "partProgress") && sums),
     ...(gapMs < SAVE_GAP_MIN_MS ? {} : { saveGapMs: gapMs }),
   };
 }
@@ -144,7 +144,7 @@ function takeSaved(
   { at: savedAt, tookMs }: Report<"saved">,
 ): ApplyResult {
   if (current.kind !== "running") return APPLIED;
-  const isNewFormat = formatOf(state) >= 2;
+  const isNewFormat = supports(state, "partProgress");
   const timed = isNewFormat && tookMs !== undefined ? { ...job, saveMs: tookMs } : job;
   // Only what is copied is safe.
   const isSafe = job.spec.checkpoint === undefined || !isNewFormat;
@@ -162,7 +162,7 @@ function takeRefused({ state, job, current, part, at }: Context, report: Report<
   const attempt = { ...withProgress(current.attempt, part, { kind: "stopped", exits: [] }), ...network };
   if (current.kind === "terminating") {
     settle(state, job, withAttempt(current, attempt), at);
-  } else if (outage !== undefined && formatOf(state) >= 2) {
+  } else if (outage !== undefined && supports(state, "volumes")) {
     const outcome =
       (outage === "code" ? afterLostUpload(state, job) : null) ?? afterOutage(job, outage, part.node, reason);
     settle(state, job, terminating(current, attempt, outcome), at);
@@ -242,7 +242,9 @@ function endingStill(context: Context, attempt: Attempt, exits: readonly Reporte
   if (next.kind !== "terminating") return next;
   const { outcome } = next;
   const classified = outcome.kind === "succeed" ? (ownFailure(job, part.node, exits) ?? outcome) : outcome;
-  const excused = formatOf(state) >= 3 ? unlessPeerKilled(job, at, attempt, classified) : classified;
+  const excused = supports(state, "peerFailures")
+    ? unlessPeerKilled(job, at, attempt, classified)
+    : classified;
   return { ...next, outcome: unlessGpuFailed(context, attempt, excused) };
 }
 

@@ -1,4 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import { withSealed } from "../../model/secrets/secret.ts";
 import { confine, confinementOf } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
@@ -12,7 +13,6 @@ import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
-import { formatOf } from "../format.ts";
 import { updatedSpec } from "../../model/job/job-change.ts";
 
 /** The same request id always names the same sweep. */
@@ -24,7 +24,7 @@ export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
   const queuedFrom = Math.max(at, state.newestQueuedFrom);
   const asked = { id, requestId, submittedAt: at, queuedFrom, submittedBy };
   const confinement = confinementOf(state.mesh, submittedBy);
-  const naming = formatOf(state) >= 3 && { readableNames: true as const };
+  const naming = supports(state, "sweepRules") && { readableNames: true as const };
   state.putSweep({ ...asked, ...sweep, ...naming, ...confinement, next: 0, again: [], stopped: null });
   return { kind: "job", job: id };
 }

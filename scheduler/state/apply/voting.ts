@@ -1,11 +1,11 @@
 import type { ApplyResult, ConfigureMesh, RecoverMesh, SetVote } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import { jobFloorOfRecovery, machineFloorOfRecovery } from "../numbering.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { withUids } from "../uids.ts";
 import { resumeFromBackup } from "./backups.ts";
-import { formatOf } from "../format.ts";
 
 /** Long enough for a voter to reboot or upgrade. Short enough that a second voter is rarely lost in this time. */
 export const VOTER_REPLACE_AFTER_MS_DEFAULT = 5 * 60_000;
@@ -66,7 +66,7 @@ export function recoverMesh(state: State, command: RecoverMesh): ApplyResult {
     if (node !== null) state.putNode({ ...node, leftBehindAt: command.at, vote: "barred" });
   }
   const survivor = state.nodes.get(command.survivor);
-  const isWiped = command.restoreEpoch !== undefined && formatOf(state) >= 4;
+  const isWiped = command.restoreEpoch !== undefined && supports(state, "artifacts");
   if (survivor !== undefined) state.putNode({ ...survivor, vote: "automatic", ...(isWiped && { isWiped }) });
   return APPLIED;
 }

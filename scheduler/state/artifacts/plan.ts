@@ -1,7 +1,7 @@
+import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
 import { stays } from "../files/results.ts";
-import { formatOf } from "../format.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
 import {
@@ -111,8 +111,11 @@ function whyMoved({ nodes, cloud }: StateView, { node, atRisk }: ResultPart): Du
 function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId[]): boolean {
   const { id, kind, job, encoding, copies } = artifact;
   // Older formats can record the copies of inputs, and of the checkpoints of jobs that have not ended.
-  if (formatOf(view) < 4 && encoding.kind === "folders") return encoding.isInput;
-  if (formatOf(view) < 4 && !(kind === "checkpoint" && job !== undefined && view.files.readers.has(job)))
+  if (!supports(view, "artifacts") && encoding.kind === "folders") return encoding.isInput;
+  if (
+    !supports(view, "artifacts") &&
+    !(kind === "checkpoint" && job !== undefined && view.files.readers.has(job))
+  )
     return false;
   if (copies === 1 && !holders.some((node) => view.nodes.get(node)?.leaving?.holdsArtifacts)) return false;
   if (sourcesOf(view, artifact).length > 0) return true;

@@ -1,4 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
@@ -7,7 +8,6 @@ import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/jo
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
-import { formatOf } from "../format.ts";
 
 type View = Pick<PlanView, "jobs" | "array" | "arrays" | "bestTrialOf" | "files">;
 
@@ -69,9 +69,9 @@ export function noteResultsAtRisk(
   hasOnlyLogs: boolean,
 ): void {
   const isEager =
-    formatOf(state) >= 4 && past.outcome.kind !== "retry" && !hasOnlyLogs && state.nodes.size > 1;
+    supports(state, "artifacts") && past.outcome.kind !== "retry" && !hasOnlyLogs && state.nodes.size > 1;
   const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : isEager ? "eager" : "limited";
-  const hasUnknownCopy = atRisk === "keep" && formatOf(state) >= 4;
+  const hasUnknownCopy = atRisk === "keep" && supports(state, "artifacts");
   const machines = past.nodes.filter(
     (node) =>
       hasUnknownCopy ||
@@ -79,7 +79,7 @@ export function noteResultsAtRisk(
       (isEager && state.nodes.get(node)?.facts?.spot === true),
   );
   const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
-  if (formatOf(state) < 3 || machines.length === 0 || !hasOutput) return;
+  if (!supports(state, "evacuation") || machines.length === 0 || !hasOutput) return;
   const remembered = new Set(history.map(({ number }) => number));
   const earlier = state.files.copied.get(job)?.parts.filter(({ attempt }) => remembered.has(attempt)) ?? [];
   const added = machines.map((node): ResultPart => ({
@@ -97,7 +97,7 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
   const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
   const { parts = [] } = state.files.copied.get(job) ?? {};
   const isKnownJob =
-    formatOf(state) >= 4 && state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
+    supports(state, "artifacts") && state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
   const own = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
   const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
   if (known === undefined) return stale(`job ${job} has no results`);

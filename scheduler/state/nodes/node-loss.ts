@@ -1,3 +1,4 @@
+import { supports } from "../../model/format.ts";
 import type { Gpu } from "../../model/node/inventory.ts";
 import type { JobRecord, Part } from "../../model/job/job.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -11,7 +12,6 @@ import {
   withProgress,
   type ActiveState,
 } from "../finish.ts";
-import { formatOf } from "../format.ts";
 import { partToBlame } from "../outcome.ts";
 import { gpuFailure } from "./gpu-failure.ts";
 import { afterNodeLoss, interrupted } from "../interruption.ts";
@@ -64,7 +64,7 @@ function losePart(state: State, { job, current, part }: PlacedPart, at: number, 
   const keepsOutcome =
     current.kind === "terminating" &&
     !mayHaveCausedFailure(state, job, current, part) &&
-    !(formatOf(state) >= 3 && current.outcome.kind === "succeed" && replicatesOutputs(job.spec));
+    !(supports(state, "evacuation") && current.outcome.kind === "succeed" && replicatesOutputs(job.spec));
   const next = keepsOutcome
     ? withAttempt(current, attempt)
     : terminating(current, attempt, afterNodeLoss(job, current, at, part.node, reason));
@@ -117,7 +117,7 @@ function mayHaveCausedFailure(
   lost: Part,
 ): boolean {
   return (
-    formatOf(state) >= 3 &&
+    supports(state, "peerFailures") &&
     lost.progress.kind === "started" &&
     partToBlame(job, attempt, outcome) !== undefined
   );

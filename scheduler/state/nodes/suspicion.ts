@@ -1,7 +1,7 @@
+import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { isSuspect, SUSPICIONS_MAX, type NodeRecord, type Suspicion } from "../../model/node/node.ts";
-import { formatOf } from "../format.ts";
 import type { State } from "../state.ts";
 
 /**
@@ -29,7 +29,7 @@ export function learnFrom(state: State, job: JobRecord, nodes: readonly NodeId[]
 
 export function noteFailure(state: State, id: NodeId, job: JobId): void {
   const node = state.nodes.get(id);
-  if (node === undefined || formatOf(state) < 4 || node.failedJobs?.includes(job)) return;
+  if (node === undefined || !supports(state, "failingNodes") || node.failedJobs?.includes(job)) return;
   state.putNode({ ...node, failedJobs: [...(node.failedJobs ?? []), job].slice(-SUSPICIONS_MAX) });
 }
 

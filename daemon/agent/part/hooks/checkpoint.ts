@@ -5,6 +5,7 @@ import {
   isWithin,
   TMP_FOLDER_NAME,
 } from "../../../../scheduler/launch/layout.ts";
+import { supports } from "../../../../scheduler/model/format.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { isCodeLinked } from "../../output/job-files.ts";
 import type { CheckpointLocation } from "../job-storage.ts";
@@ -61,7 +62,7 @@ export function checkpointOf(
       const progress = { signal, onFetched: counter("fetches"), onWritten: counter("restores") };
       const beganMs = performance.now();
       const readiness = await checkpoints.restore(place, progress).finally(() => (activity = null));
-      const isTimed = readiness.kind === "prepared" && all > 0 && (entry.attempt.format ?? 0) >= 4;
+      const isTimed = readiness.kind === "prepared" && all > 0 && supports(entry.attempt, "goodput");
       return isTimed ? { ...readiness, restoreMs: Math.round(performance.now() - beganMs) } : readiness;
     },
     activity: () => activity,

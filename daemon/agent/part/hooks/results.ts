@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { isWithin, LOGS_FOLDER_NAME, USAGE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { supports } from "../../../../scheduler/model/format.ts";
 import { findArguments } from "../../../artifacts/results/find-files.ts";
 import type { WrittenFolder } from "../../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../../ledger.ts";
@@ -48,7 +49,7 @@ export function resultsOf(
 export async function hasNoResults(places: JobPlaces, entry: AssignedEntry): Promise<boolean> {
   const { dir, folders } = writtenFolders(places, entry);
   for (const folder of folders) if (await mayHaveResults(folder, dir)) return false;
-  return (entry.attempt.format ?? 0) >= 4;
+  return supports(entry.attempt, "artifacts");
 }
 
 /** Any other folder may be on a file system that hangs. */
