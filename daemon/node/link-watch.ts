@@ -38,13 +38,13 @@ interface LinkWatchOptions {
 export class LinkWatch {
   readonly #options: LinkWatchOptions;
   #whyUnreachable: string | null;
-  #site: number;
+  /** 0 until the node knows its own number. */
+  #site = 0;
   #rounds = 0;
 
   constructor(options: LinkWatchOptions) {
     this.#options = options;
     this.#whyUnreachable = readIfThere(options.folder.unreachableFile) || null;
-    this.#site = options.directory.byName(options.self)?.number ?? FIRST_SITE;
   }
 
   /** For a new node, this resolves after the first check, so that the mesh never counts on one that it cannot reach. */
@@ -66,7 +66,8 @@ export class LinkWatch {
       if (round >= FIRST_ROUNDS) await this.#checkInbound();
       signal.throwIfAborted();
       this.#report();
-      await sleep(round < FIRST_ROUNDS ? 1_000 : INTERVAL_MS, undefined, { signal });
+      const isMeasuring = this.#site !== FIRST_SITE && this.#rounds < FIRST_ROUNDS;
+      await sleep(round < FIRST_ROUNDS || isMeasuring ? 1_000 : INTERVAL_MS, undefined, { signal });
     }
   }
 
@@ -102,6 +103,8 @@ export class LinkWatch {
 
   async #measure(): Promise<void> {
     const { self, directory, peers } = this.#options;
+    this.#site ||= directory.byName(self)?.number ?? 0;
+    if (this.#site === 0) return;
     const others = directory.members().filter(({ name, address }) => name !== self && address !== "");
     const from = (this.#rounds++ * MEASURED_MAX) % Math.max(1, others.length);
     const sample = [...others.slice(from), ...others.slice(0, from)].slice(0, MEASURED_MAX);
@@ -111,7 +114,7 @@ export class LinkWatch {
       this.#site = Math.min(this.#site, number);
       // Later rounds open no further channels.
       if (this.#site !== FIRST_SITE && this.#rounds <= FIRST_ROUNDS)
-        this.#site = Math.min(this.#site, (await askToDial(peers, name, []))?.site ?? number);
+        this.#site = Math.min(this.#site, (await askToDial(peers, name, []))?.site || number);
     }
   }
 }

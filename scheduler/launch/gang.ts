@@ -13,7 +13,10 @@ export function partAt(attempt: Attempt, index: number): Part {
 
 /** The attempt with its nodes at the addresses over which the ranks communicate. */
 export function onItsNetwork(attempt: Attempt): Attempt {
-  const { interfaces, parts } = attempt;
+  const { parts } = attempt;
+  // A single node may advertise an address that it does not have.
+  const own = parts.length === 1 && !isOnLoopback(attempt) ? parts.map(({ network }) => network) : undefined;
+  const interfaces = attempt.interfaces ?? own;
   if (interfaces === undefined) return attempt;
   const moved = parts.map((part, index) => {
     const network = interfaces[index] ?? null;
