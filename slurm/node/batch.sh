@@ -18,13 +18,23 @@ gm_batch() {
   gm_copier=$!
   [ -z "$gm_time_signal" ] || until "$GPUMESH_BIN/slurm/time-limit" "$gm_time_signal"; do sleep 1; done 2>/dev/null &
 
-  trap : TERM
+  # Through pipes, because `echo >/dev/stderr` would empty a file.
+  mkfifo "$gm_dir/stdout" "$gm_dir/stderr" || exit
+  trap '' TERM
+  cat <"$gm_dir/stdout" >>"$gm_out" &
+  gm_writers=$! gm_err_pipe=$gm_dir/stdout
+  if [ "$gm_err" != "$gm_out" ]; then
+    cat <"$gm_dir/stderr" >>"$gm_err" &
+    gm_writers="$gm_writers $!" gm_err_pipe=$gm_dir/stderr
+  fi
+trap : TERM
   # In the foreground, because a background child ignores INT and QUIT.
   { (gm_become "$@"); gm_code=$?; } 3>&2 2>/dev/null
   rm -f "$gm_dir/script" "$gm_dir/slurm_script"
   # In the grace period, tasks may outlive the script.
   while [ -s "$GPUMESH_STOP_FILE" ] && gm_exists "$gm_dir"/*.step; do sleep 0.2; done 2>/dev/null
-  { kill -s USR1 "$gm_copier" && wait "$gm_copier"; } 2>/dev/null
+  for gm_writer in $gm_writers; do gm_drain "$gm_writer"; done
+{ kill -s USR1 "$gm_copier" && wait "$gm_copier"; } 2>/dev/null
   (trap '' TERM && gm_copy_output)
   # Programs exit with any code after a requeue. Taken for a crash, that would keep their last save out of the checkpoint.
   [ ! -e "$gm_dir/requeued" ] || exit 0
@@ -33,7 +43,7 @@ gm_batch() {
 
 gm_become() {
   exec 2>&3 3>&- 5<&- 6<&-
-  exec <"$gm_in" >>"$gm_out" 2>>"$gm_err"
+  exec <"$gm_in" >"$gm_dir/stdout" 2>"$gm_err_pipe"
   gm_enter_container
   [ -x "$(command -v -- "$1")" ] || gm_fail "$1 is missing on $GPUMESH_NODE or in the job's image: change the script's #! line"
   gm_check_host_name

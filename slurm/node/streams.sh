@@ -34,7 +34,7 @@ gm_in_lines() {
   } 4>&1 | gm_lines "$gm_label" "$gm_end_file"
 }
 
-# gm_in_pipes PATH COMMAND...: both streams of the command go through pipes, unchanged. Those of a remote command are files,
+# gm_in_pipes PATH COMMAND...: both streams of the command go through pipes, unchanged. The caller's may be files,
 # which `echo >/dev/stderr` would empty.
 gm_in_pipes() {
   gm_pipe=$1
@@ -52,7 +52,10 @@ gm_in_pipes() {
 
 # gm_drain PID: waits for a cat. A process that a task has left may keep its pipe open, so it is ended once it is idle.
 gm_drain() {
-  while sleep 0.5 && read -r _ _ gm_state _ <"/proc/$1/stat"; do [ "$gm_state" != S ] || kill -s KILL "$1"; done &
+  while sleep 0.5 && read -r _ _ gm_state _ <"/proc/$1/stat"; do
+    # A cat also sleeps while its reader or a network file system is slow.
+    [ "$gm_state" != S ] || grep -qE 'write|request|fuse|nfs|rpc' "/proc/$1/wchan" || kill -s KILL "$1"
+  done &
   until wait "$1" || ! kill -0 "$1"; do :; done
 } 2>/dev/null
 

@@ -57,7 +57,7 @@ copy_output() {
   read_bytes=0
   while
     before=$written
-    dd bs=65536 count="$1" 2>/dev/null
+    dd bs=65536 count="$1" 2>/dev/null >>"$base.out"
     written=$(stat -c %s "$base.out")
     [ "$written" -gt "$before" ]
   do

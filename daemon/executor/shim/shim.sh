@@ -13,6 +13,7 @@
 #   ending   why the guard ends the group: stopped, or deadline after too long a pause
 #   killed   the grace period is over, and the guard has killed the group
 #   returned the command has ended, and so has all that had a grace period; the guard is no longer needed
+#   out, err pipes between the command and the copiers of its output
 #   lost     the shim has been given up: nothing may start any more
 #   exit     code, ended by, started, ended, reason: made once, when nothing of the group is left
 #
@@ -61,6 +62,10 @@ main() {
   fi
 
   ensure_watcher 3<&-
+  start_copiers 3<&- >>"$out_file" 5>>"$err_file" || {
+    report 126 itself "$now" "$now" "cannot write $out_file as the job's user"
+    return
+  }
   # A signal that the shell traps has its default in the command. One that the shell ignores would be ignored there too.
   trap : TERM HUP INT
   # Ignored until the guard has its own trap, so that an early request to look cannot kill it.
@@ -72,7 +77,7 @@ main() {
   guard_start=$stat_start
 
   # In the foreground, because a background child ignores INT and QUIT, and so does all that it starts.
-  (command_child)
+  (command_child) 5>"$dir/out" 6>"$err_pipe"
   code=$?
 
   # A command that was told to stop may leave processes that still save their work. The guard gives them time, and marks
@@ -94,7 +99,8 @@ main() {
   reason=
   [ "$code" = 0 ] || look_for_limits
   clear_group || reason="processes of the command are left that cannot be killed"
-  [ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
+  await_copiers
+[ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
   read_clock
   report "$code" "$ended_by" "$started" "$now" "$reason"
   [ -n "$cgroup" ] || outstay
@@ -156,15 +162,43 @@ command_child() {
   until read_deadline && read_clock && [ "$deadline" -gt "$now" ] || [ -e "$part/ended" ]; do sleep 0.2; done
   if [ -e "$dir/lost" ] || [ -e "$part/ended" ]; then exit 126; fi
   cd -- "$work_dir" || exit 126
-  exec </dev/null >>"$out_file" 2>>"$err_file"
-  [ -z "$owner" ] || is_owners_output || exit 126
+  exec </dev/null >&5 2>&6 5>&- 6>&-
   run
 }
 
-# Root opened the files. The owner of their folder may have put links to files of others in their place.
-is_owners_output() {
-  for stream in 1 2; do
-    [ "$(stat -L -c %u "/proc/$stat_pid/fd/$stream")" = "$owner" ] || return
+# The command writes to pipes, because `>/dev/stdout` would empty a file. Their copiers are outside its group, so that a
+# kill loses no output. The files of stdout and stderr are open as 1 and 5.
+start_copiers() {
+  until mkfifo -m 600 "$dir/out" "$dir/err" || [ -p "$dir/err" ] || ! [ -d "$dir" ]; do sleep 0.5; done
+  if [ -n "$owner" ]; then
+    # Root opened the files. The owner of their folder may have put links to files of others in their place.
+    [ "$(stat -L --printf '%u ' "/proc/$$/fd/1" "/proc/$$/fd/5")" = "$owner $owner " ] || return
+    chown "$owner" "$dir/out" "$dir/err"
+  fi
+  copy <"$dir/out" 5>&- &
+  copiers=$!
+  err_pipe=$dir/out
+  [ "$err_file" != "$out_file" ] || return 0
+  err_pipe=$dir/err
+  copy <"$err_pipe" >&5 5>&- &
+  copiers="$copiers $!"
+}
+
+# While the file cannot be written, the command waits.
+copy() {
+  trap '' TERM HUP
+  until cat; do
+    until sleep 0.5 && printf '\n%s\n' "gpumesh: some output is missing here, because this file could not be written"; do
+      [ -d "$dir" ] && [ ! -e "$dir/exit" ] || return
+    done
+  done
+}
+
+# The wait has a limit, because a process that has left the group may keep a pipe open. Without a cgroup that is usual.
+await_copiers() {
+  tries=${cgroup:+2000}
+  for copier in $copiers; do
+    while read_stat "$copier" && [ $((tries = ${tries:-100} - 1)) -gt 0 ]; do sleep 0.005; done
   done
 }
 
