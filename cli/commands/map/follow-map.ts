@@ -24,7 +24,14 @@ export async function followMap(cli: Cli, options: GlobalOptions, mesh: Mesh, id
   const isClean = job.state === "succeeded" && items?.failed === 0;
   if (job.state !== "succeeded") note(cli, describeEnd(job));
   if (items) note(cli, describeItems(items));
-  if (!isClean) await noteFailures(cli, mesh, id);
+  if (!isClean) {
+    await noteFailures(cli, mesh, id);
+    const left = items ? items.total - items.done - items.failed : 0;
+    note(
+      cli,
+      `${left > 0 ? `${left} left. ` : ""}To run the incomplete batches again: gpumesh job rerun ${id} --failed`,
+    );
+  }
   note(
     cli,
     `To fetch the outputs${items?.failed ? ` and ${FAILED_ITEMS_NAME}` : ""}: gpumesh job files get ${id}`,

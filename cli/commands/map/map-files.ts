@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { rename } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME } from "../../../scheduler/model/job/items.ts";
+import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME, LEFT_ITEMS_NAME } from "../../../scheduler/model/job/items.ts";
 import { note, requireOwnProcess, type Cli } from "../../cli.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { jobName } from "../job/describe-job.ts";
@@ -11,7 +11,12 @@ import { saveFiles, someAtOnce, type Saved, type SaveOptions } from "../job/save
 import { describeItems } from "./describe-items.ts";
 
 /** All tasks' files of these names are joined into one. */
-const JOINED: readonly string[] = [ITEMS_STDOUT_NAME, FAILED_ITEMS_NAME];
+const JOINED = new Map([
+  [ITEMS_STDOUT_NAME, "the commands' stdout is"],
+  [FAILED_ITEMS_NAME, "the failed items are"],
+  [LEFT_ITEMS_NAME, "the items that unfinished tasks left are"],
+]);
+const ITEM_LISTS = new Set([`work/${FAILED_ITEMS_NAME}`, `work/${LEFT_ITEMS_NAME}`]);
 
 export interface TaskFile extends JobFile {
   readonly jobId: number;
@@ -27,15 +32,19 @@ export interface MapFiles {
   readonly isWhole: boolean;
 }
 
-/** The outputs of the tasks that have succeeded, and all lists of failed items. Null if the job is no map. */
+/** The outputs of the tasks that have succeeded, and all lists of failed and left items. Null if the job is no map. */
 export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<MapFiles | null> {
   const { array, state } = await mesh.job(id);
   const items = array?.items;
   if (!items) return null;
   requireOwnProcess(cli);
   note(cli, describeItems(items));
-  const { jobs } = await mesh.jobs({ array: id, states: ["succeeded", "failed"] });
-  const tasks = jobs.filter((task) => task.state === "succeeded" || task.member?.failedItems).toReversed();
+  const { jobs } = await mesh.jobs({ array: id, states: ["succeeded", "failed", "cancelled"] });
+  const tasks = jobs
+    .filter(
+      ({ state, attempts }) => state === "succeeded" || attempts.some(({ startedAtMs }) => startedAtMs > 0),
+    )
+    .toReversed();
   const lists: (readonly TaskFile[])[] = [];
   let isWhole = state === "succeeded";
   await someAtOnce(tasks.entries(), async ([nth, task]) => {
@@ -46,7 +55,8 @@ export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<Ma
     const origin = { jobId: task.id, firstItem: (task.member?.index ?? 0) * items.batch };
     lists[nth] = files
       .filter(
-        (file) => file.path === `work/${FAILED_ITEMS_NAME}` || (task.state === "succeeded" && isOutput(file)),
+        (file) =>
+          (ITEM_LISTS.has(file.path) && file.size > 0) || (task.state === "succeeded" && isOutput(file)),
       )
       .map((file) => ({ ...file, ...origin }));
   });
@@ -68,17 +78,14 @@ export async function saveMapFiles(
 ): Promise<Saved> {
   const saved = await saveFiles(cli, mesh, id, placeOutputs(files, options.to), options);
   const paths = [...saved.paths];
-  for (const name of JOINED) {
+  for (const [name, subject] of JOINED) {
     const pieces = files.filter(({ path }) => path === `work/${name}`);
     if (pieces.length === 0) continue;
     const [path, draft] = [pathBelow(options.to, name), pathBelow(options.to, `.${name}.part`)];
     await pipeline(joinFiles(mesh, pieces), createWriteStream(draft));
     await rename(draft, path);
     paths.push(path);
-    note(
-      cli,
-      `${name === FAILED_ITEMS_NAME ? "the failed items are" : "the commands' stdout is"} in ${join(options.to, name)}`,
-    );
+    note(cli, `${subject} in ${join(options.to, name)}`);
   }
   return { ...saved, paths };
 }
@@ -96,7 +103,7 @@ function placeOutputs(files: readonly TaskFile[], folder: string): readonly Plac
       const extension = extname(path);
       const number = String(file.firstItem).padStart(6, "0");
       const numbered = `${path.slice(0, path.length - extension.length)}.${number}${extension}`;
-      const isTaken = versions.length > 1 || JOINED.includes(path);
+      const isTaken = versions.length > 1 || JOINED.has(path);
       return { file, jobId: file.jobId, path: pathBelow(folder, isTaken ? numbered : path) };
     }),
   );

@@ -114,8 +114,10 @@ function failedTasks(store: Store, id: number): Original {
   const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
   const failed = tasks.filter(({ state }) => state.kind === "failed");
   const isHalted = Math.max(failed.length, found.tally?.failed ?? 0) > (found.maxFailures ?? Infinity);
+  const takesCancelled = isHalted || found.spec.items !== undefined;
   const again = tasks.filter(
-    ({ state }) => state.kind === "failed" || (isHalted && state.kind === "cancelled"),
+    ({ state, failedItems = 0 }) =>
+      state.kind === "failed" || failedItems > 0 || (takesCancelled && state.kind === "cancelled"),
   );
   const [last] = again.toSorted((a, b) => retainedUntil(b) - retainedUntil(a));
   if (last === undefined)

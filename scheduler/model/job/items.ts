@@ -8,6 +8,8 @@ export const OFFSET_BYTES = 6;
 
 /** In a task's folder `work`: its failed items, one on each line, and the stdout of its successful runs. */
 export const FAILED_ITEMS_NAME = "failed-items.txt";
+/** Beside it, for a task that has not succeeded: its other items. */
+export const LEFT_ITEMS_NAME = "left-items.txt";
 export const ITEMS_STDOUT_NAME = "stdout.txt";
 
 interface Batching {

@@ -5,7 +5,7 @@
 # The file `items` beside it has a line for each item, as the inside of a word in single quotes. Variables begin with an
 # underscore, because the command would see a change to one that the job has exported.
 set -eu
-_shell=$1 _line=$2 _prefix=$3 _first=$4 _size=$5 _failures_max=$6 _stdout=$7 _failed=$8
+_shell=$1 _line=$2 _prefix=$3 _first=$4 _size=$5 _failures_max=$6 _stdout=$7 _failed=$8 _left=${8%/*}/left-items.txt
 _own=${0%/*} _folder=$PWD _failures=0 _status=1
 _newline='
 '
@@ -24,9 +24,28 @@ run() {
   _status=126
   if [ $# -gt 1 ] && ! /bin/sh -c : "$_line" "$@" 2>/dev/null; then return; fi
   _status=0
-  GPUMESH_MAP_RUN=$_run "$_shell" -c "$_line" sh "$@" </dev/null >"$_own/stdout" || _status=$?
+  # Through a pipe, because `>/dev/stdout` would empty a file.
+  rm -f "$_own/pipe" && mkfifo "$_own/pipe"
+  cat <"$_own/pipe" >"$_own/stdout" &
+  GPUMESH_MAP_RUN=$_run "$_shell" -c "$_line" sh "$@" </dev/null >"$_own/pipe" || _status=$?
+  drain "$!" 2>/dev/null
   if [ "$_status" = 0 ]; then tee -a "$_stdout" <"$_own/stdout"; else cat "$_own/stdout" >&2; fi
 }
+
+# drain PID: waits for a cat. A process that the command has left may keep its pipe open, so it is ended once it is idle.
+drain() {
+  while read -r _ _ _state _ <"/proc/$1/stat" && [ "$_state" != Z ]; do
+    [ "$_state" != S ] || kill -s KILL "$1" || :
+    sleep 0.01
+  done
+  wait "$1" || [ "$?" = 137 ]
+}
+
+# names FROM COUNT: prints these items, one on each line.
+names() (
+  _prefix='' _newline='\n'
+  eval "printf '%s\n' $(words "$1" "$2")"
+)
 
 remove_folder() {
   cd "$_own"
@@ -63,8 +82,9 @@ collect_outputs() {
 
 # Records the item at this position. The task fails if it has too many such items, or no others.
 fail_item() {
-  _item=$(_prefix='' _newline='\n' && eval "printf %s $(words "$1" 1)")
+  _item=$(names "$1" 1)
   printf '%s\n' "$_item" >>"$_failed"
+  names 0 "$_size" | LC_ALL=C grep -vxFf "$_failed" >"$_left" || :
   _failures=$((_failures + 1))
   # The command's last words stay last, as the reason of the task.
   if [ "$_failures" -gt "$_failures_max" ] || [ "$_failures" = "$_size" ]; then
@@ -95,11 +115,14 @@ if [ "$(wc -l <"$_own/items")" -ne "$_size" ]; then
   echo "gpumesh: the stored batch does not have $_size items" >&2
   exit 1
 fi
+# A task that is killed has no time to name its items.
+names 0 "$_size" >"$_left"
 [ "$_size" = 1 ] || cp -a "$_folder" "$_own/before"
 run 0 "$_size"
-[ "$_status" != 0 ] || exit 0
-
-mkdir "$_own/outputs"
-bisect 0 "$_size"
-remove_folder
-mv "$_own/outputs" "$_folder"
+if [ "$_status" != 0 ]; then
+  mkdir "$_own/outputs"
+  bisect 0 "$_size"
+  remove_folder
+  mv "$_own/outputs" "$_folder"
+fi
+rm "$_left"
