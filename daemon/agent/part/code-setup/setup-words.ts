@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { JobId } from "../../../../scheduler/model/ids.ts";
 import type { JobSpec, ReportedExit } from "../../../../scheduler/model/job/job.ts";
-import { findOpaquePiece } from "./opaque-piece.ts";
+import { parseSetup } from "./parse-setup.ts";
 
 const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
 
@@ -16,7 +16,8 @@ export function setupWords(
   own: readonly string[],
 ): readonly string[] {
   const variables = environment.map(({ name }) => name).join(" ");
-  const inputs = [container?.image ?? "", setup, findOpaquePiece(setup) ?? "", variables];
+  const { opaque, words } = parseSetup(setup);
+  const inputs = [container?.image ?? "", setup, words.join("\n"), opaque ?? "", variables];
   return ["/bin/sh", "-c", SCRIPT, "setup", results, ...inputs, ...own];
 }
 

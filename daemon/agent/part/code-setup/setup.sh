@@ -1,9 +1,9 @@
 # Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
-#     setup.sh RESULTS IMAGE TEXT OPAQUE VARIABLES COMMAND...
+#     setup.sh RESULTS IMAGE TEXT WORDS OPAQUE VARIABLES COMMAND...
 #
-# RESULTS is the cache, IMAGE the container's image or empty, and TEXT the setup as the user wrote it. OPAQUE is the piece
-# of TEXT whose inputs cannot be known, or empty. VARIABLES are the names of the job's own variables.
+# RESULTS is the cache, IMAGE the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
+# come from parse-setup.ts. VARIABLES are the names of the job's own variables.
 #
 # Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
 # on top of that folder's result. The folder holds:
@@ -14,8 +14,8 @@
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
 set -u
-results=$1 image=$2 text=$3 opaque=$4 variables=$5
-shift 5
+results=$1 image=$2 text=$3 words=$4 opaque=$5 variables=$6
+shift 6
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 for list in key stamp files covered; do : >"$work/$list"; done
@@ -38,12 +38,18 @@ case $here/ in "$attempt"/code/*) copy=$attempt/code ;; *) copy= ;; esac
 checkpoint=$(resolve "${GPUMESH_CHECKPOINT_DIR:-/dev/null}")
 [ "$checkpoint" != "$here" ] || checkpoint=
 
-# Adds the files and variables that the words on stdin name to the inputs, and those that these files name in turn.
-# Comments and the targets of redirections are no inputs.
+# Like `note`, for a list or script on stdin, which only the node has. Each word counts whole, and in its parts.
+note_content() (
+  content=$(sed '/^ *#/d; s/ [12]*>>* *[^ ;&$]*/ /g' | tr -s " \t\r\"'" '\n')
+  printf '%s\n' "$content" | grep '[=,:[]' | note "$1" ""
+  printf '%s\n' "$content" | tr -s '=,;:()<>|&][' '\n' | note "$@"
+)
+
+# Adds the files and variables that the lines of stdin name to the inputs, and those that these files name in turn.
 # $1: the folder of relative paths; $2: "folders" if the words may name folders too
 note() (
   word= base=$1 IFS=
-  { sed '/^ *#/d; s/ [12]*>>* *[^ ;&$]*/ /g' && echo; } | tr -s ' \t\r\n"=,;:()<>|&'"'][" '\n' | while last=$word && IFS= read -r word; do
+  while last=$word && IFS= read -r word; do
     case $word in -[rce]?*) last=${word%"${word#??}"} word=${word#??} ;; '~/'*) word=${HOME-}/${word#??} ;; esac
     case $word in *'$'*) word=$(expand "$word") ;; esac
     case $word in '' | -* | "$link" | "$link"/*) continue ;; /*) at= ;; *) at=$base/ ;; esac
@@ -51,6 +57,7 @@ note() (
       [ ! -d "$at$word" ] || base=$at$word
     else
       for path in "$at"$word; do note_path "$path" "$2"; done
+      [ "$path" = "$at$word" ] || note_path "$at$word" "$2"
     fi
   done
 )
@@ -66,11 +73,11 @@ note_path() {
     case $last:$1 in
       *.txt | *.in | -[rc]:* | --requirement:*)
         # pip finds nested lists beside the file, and packages in the working directory.
-        note "${1%/*}" folders <"$1"
-        [ "${1%/*}" = . ] || note . folders <"$1"
+        note_content "${1%/*}" folders <"$1"
+        [ "${1%/*}" = . ] || note_content . folders <"$1"
         ;;
-      *.yml | *.yaml | *.toml) note "${1%/*}" "" <"$1" ;;
-      *.sh) note "$base" "" <"$1"; note "${1%/*}" "" <"$1" ;;
+      *.yml | *.yaml | *.toml) note_content "${1%/*}" "" <"$1" ;;
+      *.sh) note_content "$base" "" <"$1"; note_content "${1%/*}" "" <"$1" ;;
     esac
   elif [ -d "$1" ]; then
     case $last:$2:$word in
@@ -120,8 +127,8 @@ cover() {
 }
 
 note_inputs() {
-  printf '%s\n' "$text" | note . folders
-  echo pyproject.toml setup.py setup.cfg uv.lock poetry.lock pdm.lock Pipfile Pipfile.lock environment.yml | note . ""
+  printf '%s\n' "$words" | note . folders
+  printf '%s\n' pyproject.toml setup.py setup.cfg uv.lock poetry.lock pdm.lock Pipfile Pipfile.lock environment.yml | note . ""
   # These install the project itself as an editable package.
   case $text in *'uv sync'* | *'poetry install'*) note_folder stamp . ;; esac
   for name in $(printf '%s\n' $variables | grep -xE "$BUILD_VARIABLES"); do note_variable key "$name"; done

@@ -70,6 +70,17 @@ it("runs again only after a change of its command or of a file that it reads", (
   expect(setUp(`${INSTALL}; :`, 4).stdout).toContain("-r more.txt\n");
 });
 
+it.each(["epoch=3.ckpt", "a,b:c", "my model (1)", "w[0]", "$HOME"])(
+  "runs again after a change of the file %s",
+  (name) => {
+    const line = `cp '${name}' "$GPUMESH_SETUP_DIR/w"`;
+    for (const job of [1, 2]) {
+      writeFileSync(join(project, name), `of job ${job}`);
+      expect(readFileSync(join(setUp(line, job).link, "w"), "utf8")).toBe(`of job ${job}`);
+    }
+  },
+);
+
 it("runs again after a change in a folder that it installs", () => {
   const line = `: ./package; ${INSTALL}`;
   setUp(line, 1);
