@@ -79,6 +79,7 @@ if wants_all; then
   want samba command -v smbd
   want sshfs command -v sshfs
   want tmux command -v tmux
+  want environment-modules test -d /usr/share/modules
   want chromium command -v chromium
   want openssh-sftp-server test -x /usr/lib/openssh/sftp-server
 fi

@@ -9,6 +9,7 @@ import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { instant, span } from "../output/times.ts";
 import { visibleLines } from "../output/visible.ts";
+import { writeToStdout } from "../output/write-result.ts";
 import { spanOf } from "./time-flags.ts";
 import { wholeNumber } from "./whole-number.ts";
 
@@ -39,12 +40,12 @@ function addBackupCommand(group: Command, bind: Bind): void {
   const command = group
     .command("backup")
     .description("save the mesh's state and key in a file, encrypted with a passphrase")
-    .argument("<file>", "the file to write on this machine")
+    .argument("<file>", "the file to write on this machine; - for stdout")
     .option(...PASSPHRASE_OPTION)
     .option("--force", "replace the file if it exists");
   bind<PassphraseFlags & { readonly force?: true }>(command, async (cli, options, [file = ""]) => {
     requireOwnProcess(cli);
-    const existing = await lstat(file).catch(() => null);
+    const existing = file === "-" ? null : await lstat(file).catch(() => null);
     if (existing?.isFile() === false)
       throw new CliError(`${file} is not a regular file: name the file to write`, EXIT.usage);
     if (existing !== null && options.force !== true)
@@ -52,6 +53,7 @@ function addBackupCommand(group: Command, bind: Bind): void {
     const passphrase = await askPassphrase(cli, options);
     return withMesh(cli, options, async (mesh) => {
       const bytes = await mesh.backup(passphrase);
+      if (file === "-") return writeToStdout(cli, bytes);
       await writeDurably(file, bytes).catch((error: unknown) => {
         throw new CliError(`cannot write ${file}: ${errorMessage(error)}`, EXIT.failed);
       });

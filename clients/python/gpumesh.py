@@ -139,7 +139,7 @@ class Mesh:
         if "after" in job:
             job["after"] = [word if ":" in str(word) else f"afterok:{word}" for word in job["after"]]
         if env:
-            job["environmentVariables"] = dict(env)
+            job["environmentVariables"] = [{"name": name, "value": value, "literal": True} for name, value in env.items()]
         names = [secret["name"] for secret in job.get("secrets", []) if isinstance(secret, dict) and len(secret) == 1]
         attached: dict[str, Any] = {"secrets": {name: os.environ[name] for name in names if name in os.environ}}
         if workdir is not None:
@@ -154,10 +154,14 @@ class Mesh:
 
     def metrics(self, job: int | str, name: str) -> list[float]:
         """The values that the job's newest attempt has printed so far, as in `loss=0.31` or `'loss': 0.31`."""
-        pattern = re.compile(rf"""(?<![\w./-]){re.escape(name)}["']?\s*[=:]\s*["']?(?:[\w.]+\(\[*)?({_NUMBER})""")
+        start = r"(?<![\w./-])" + re.escape(name)
+        history = re.compile(start + r"""["']?\s*[=:]\s*\[([^][]*,[^][]*)]""")
+        assigned = re.compile(start + rf"""["']?\s*[=:]\s*["']?(?:[\w.]+\()?\[*({_NUMBER})""")
+        spaced = re.compile(rf"(?<![bB]est ){start}[ \t|│]+({_NUMBER})")
         for stream in ("stdout", "stderr"):
-            lines = self.logs(job, stream=stream, follow=False)
-            values = [float(text) for line in lines for text in pattern.findall(line)]
+            text = "\n".join(self.logs(job, stream=stream, follow=False))
+            listed = re.findall(rf"(?:^|,)\s*(?:[\w.]+\()?({_NUMBER})", "".join(history.findall(text)[-1:]))
+            values = [float(number) for number in listed or assigned.findall(text) or spaced.findall(text)]
             if values:
                 return values
         return []
@@ -291,7 +295,7 @@ class Mesh:
         if kind is None:
             return {}
         nodes = [one["name"] for one in self.call("ListNodes")["nodes"] if one["pool"] == pool and one["state"] != "lost"]
-        if nodes and not self.call("FindFolder", path=sys.prefix + "/bin", nodes=nodes[:64])["lacking"]:
+        if nodes and not self.call("FindFolder", path=sys.prefix + "/bin", nodes=nodes[:64], listsSilent=True)["lacking"]:
             return {"pythonEnvironment": {"kind": kind, "prefix": sys.prefix}}
         warnings.warn(f"the job does not use {sys.prefix}, which its nodes may lack: give setup or image", stacklevel=3)
         return {}

@@ -83,7 +83,9 @@ export async function* decryptBackup(
 /** Refuses another kind of file after its first bytes, however large it is. */
 async function readBackup(path: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
+  for await (const chunk of (path === "-"
+    ? process.stdin
+    : createReadStream(path)) as AsyncIterable<Buffer>) {
     if (chunks.push(chunk) > 1) continue;
     if (!MAGIC.startsWith(chunk.toString("latin1", 0, MAGIC.length)))
       throw new BackupError(

@@ -154,7 +154,10 @@ interface DevOptions {
 
 async function dev(options: DevOptions): Promise<void> {
   if (options.stop) {
-    const stopped = await stopDevMesh(options.data, ({ executor }) => PartFolder.abandonAll(executor));
+    const stopped = await stopDevMesh(options.data, ({ executor }) => {
+      PartFolder.abandonAll(executor);
+      return PartFolder.untilAllEnded(executor);
+    });
     process.stdout.write(
       `Stopped ${stopped.length === 0 ? "nothing: no daemon was running" : stopped.join(", ")}.\n`,
     );
@@ -257,7 +260,7 @@ program.parseAsync().catch((error: unknown) => {
   // The message of a system error, such as EACCES, already names the operation and the file.
   const fromSystem = error instanceof Error && "syscall" in error;
   const told = [SetupError, ChannelError, LogError].some((kind) => error instanceof kind);
-  const expected = error instanceof Error && (told || fromSystem);
+  const expected = error instanceof Error && (told || fromSystem || isRefusal(error));
   process.stderr.write(
     `${NAME.split(" ", 1)[0]}: ${expected ? error.message : String(error instanceof Error ? error.stack : error)}\n`,
   );

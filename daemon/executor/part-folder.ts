@@ -33,7 +33,10 @@ import {
   type PartSetup,
 } from "./executor.ts";
 import { limitMark } from "./processes/tagged-processes.ts";
-import { isGone } from "./processes/processes.ts";
+import { isAlive, isGone } from "./processes/processes.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const END_MS_MAX = 10_000;
 
 export interface PartRecord extends PartHandle {
   readonly deadlineFile: string;
@@ -68,6 +71,16 @@ export class PartFolder {
   /** For a node that ends for good. Its jobs would otherwise wait for the next daemon. */
   static abandonAll(stateDir: string): void {
     for (const { path } of PartFolder.list(stateDir)) writeFileSync(join(path, "abandoned"), "");
+  }
+
+  /** Resolves once the shims have ended their commands, or after a time in which they should have. */
+  static async untilAllEnded(stateDir: string): Promise<void> {
+    const shims = PartFolder.list(stateDir).flatMap((part) =>
+      part.commands().flatMap((command) => command.shim() ?? []),
+    );
+    const until = performance.now() + END_MS_MAX;
+    while (shims.some(({ pid, startTime }) => isAlive(pid, startTime)) && performance.now() < until)
+      await sleep(50);
   }
 
   create(record: PartRecord): void {

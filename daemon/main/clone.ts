@@ -1,7 +1,8 @@
+import { loadMesh } from "../../proto/load.ts";
 import { whyCloneIsRefused } from "../../scheduler/model/node/clone.ts";
 import { readBootId } from "../executor/boot-clock.ts";
 import { whoAnswers } from "../mesh/members/who-answers.ts";
-import { openChannel } from "../mesh/tls/channels.ts";
+import { openChannel, unusedCredentials } from "../mesh/tls/channels.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import type { DaemonConfig, DataFolder } from "../setup/data-folder.ts";
 import { NodeRefused } from "./refusal.ts";
@@ -22,6 +23,12 @@ export async function refuseClone(
   if (address === "" || isSameMachine) return;
   const channel = openChannel({ address, peerName: name, identity });
   const there = await whoAnswers(address, channel, CALL_TIMEOUT_MS).catch(() => null);
+  // So that doctor can say why this machine is missing.
+  if (there === name)
+    await new Promise((done) => {
+      const original = new (loadMesh().Peer)(address, unusedCredentials, { channelOverride: channel });
+      original.dial({ cloneAddress: advertise }, { deadline: Date.now() + CALL_TIMEOUT_MS }, done);
+    });
   channel.close();
   if (there === name) throw new NodeRefused(whyCloneIsRefused(name, address));
 }

@@ -207,7 +207,7 @@ function peerService(options: ServersOptions): PeerHandlers {
       );
     },
     ResetOwnGpus: (call, callback) => callback(null, options.gpuResets.answer(call.request)),
-    Dial: unary(({ request }) => options.links.answer(request.addresses)),
+    Dial: unary(({ request }) => options.links.answer(request)),
     Probe: (call) => serveProbe(context.peers, call),
   };
 }

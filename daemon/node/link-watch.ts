@@ -1,4 +1,5 @@
 import { rm, writeFile } from "node:fs/promises";
+import type { DialRequest__Output } from "../../proto/gen/gpumesh/v1/DialRequest.ts";
 import { FIRST_SITE } from "../../scheduler/model/node/node.ts";
 import { readIfThere } from "../executor/part-folder.ts";
 import { askToDial, dial } from "../mesh/dial.ts";
@@ -15,6 +16,7 @@ const FIRST_ROUNDS = 3;
 const SITE_ROUND_TRIP_MS_MAX = 10;
 const MEASURED_MAX = 8;
 const DIALS_MAX = 32;
+const CLONE_KEPT_MS = 86_400_000;
 
 export interface Links {
   /** Why other nodes cannot connect to this one; null unless that is proven. */
@@ -41,6 +43,7 @@ export class LinkWatch {
   /** 0 until the node knows its own number. */
   #site = 0;
   #rounds = 0;
+  #clone = { address: "", until: 0 };
 
   constructor(options: LinkWatchOptions) {
     this.#options = options;
@@ -55,9 +58,15 @@ export class LinkWatch {
     this.#watch(signal).catch(() => undefined);
   }
 
-  async answer(addresses: readonly string[]): Promise<DialReply> {
+  async answer({ addresses, cloneAddress }: DialRequest__Output): Promise<DialReply> {
+    if (cloneAddress !== "")
+      this.#clone = { address: cloneAddress, until: performance.now() + CLONE_KEPT_MS };
     const results = await Promise.all(addresses.slice(0, DIALS_MAX).map(dial));
-    return { faults: results.map(({ fault }) => fault), site: this.#site };
+    return {
+      faults: results.map(({ fault }) => fault),
+      site: this.#site,
+      cloneAddress: this.#clone.until > performance.now() ? this.#clone.address : "",
+    };
   }
 
   async #watch(signal: AbortSignal): Promise<void> {

@@ -18,6 +18,6 @@ it("also stops a daemon that did not serve in time when its mesh was started", a
   const [, afterName = ""] = readFileSync(`/proc/${daemon.pid}/stat`, "utf8").split(") ");
   writeFileSync(join(dir, "dev2/lock"), `${daemon.pid} ${afterName.split(" ")[19]}\n`);
   const ended = once(daemon, "exit");
-  expect(await stopDevMesh(dir, () => {})).toEqual(["dev2"]);
+  expect(await stopDevMesh(dir, async () => {})).toEqual(["dev2"]);
   expect(await ended).toEqual([null, "SIGTERM"]);
 });

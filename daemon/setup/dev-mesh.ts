@@ -140,7 +140,7 @@ async function untilWelcomed(daemons: readonly DevDaemon[]): Promise<void> {
  */
 export async function stopDevMesh(
   dir: string,
-  endJobs: (folder: DataFolder) => void,
+  endJobs: (folder: DataFolder) => Promise<void>,
 ): Promise<readonly string[]> {
   const names = existsSync(dir) ? readdirSync(dir).filter((name) => /^dev\d+$/.test(name)) : [];
   if (names.length === 0) throw new SetupError(`no development mesh was started in ${resolve(dir)}`);
@@ -148,7 +148,7 @@ export async function stopDevMesh(
   const stop = async (parent: string, name: string): Promise<void> => {
     const folder = new DataFolder(join(parent, name));
     if (await stopDaemon(folder)) stopped.push(name);
-    endJobs(folder);
+    await endJobs(folder);
   };
   for (const name of names) await stop(dir, name);
   // Now nobody can start another machine.

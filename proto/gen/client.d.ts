@@ -1533,6 +1533,16 @@ interface UploadedEnvironment__Output {
    */
   'importPaths': (string)[];
 }
+interface FindFolderReply__Output {
+  /**
+   * The first of those nodes on which the folder is missing, or closed to the user.
+   */
+  'lacking': (string)[];
+  /**
+   * Those that did not answer, if the request asks for them apart.
+   */
+  'silent': (string)[];
+}
 /**
  * The GPUs that one attempt held on one node.
  */
@@ -2130,6 +2140,10 @@ interface ContentCalls {
   putContent(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<Content__Output>;
   /** The space that artifacts take, and those that lack a copy. */
   storage(): Promise<Storage__Output>;
+  /** Like `nodesWithout`, but lists the nodes that did not answer apart. */
+  findFolder(folder: string, nodes: readonly string[], options?: {
+    readonly runAs?: string;
+  }): Promise<FindFolderReply__Output>;
   /** The first of these nodes, up to 64, that do not have the folder or do not let jobs enter it. */
   nodesWithout(folder: string, nodes: readonly string[], options?: {
     readonly runAs?: string;

@@ -110,7 +110,9 @@ function countFaults(
 
 /** `such node` where the job asks for a kind of node, because only nodes of that kind are counted. */
 function nodeOf(spec: JobSpec): string {
-  return describeRequestedKind(spec) === "" && spec.nodeLabels === undefined ? "node" : "such node";
+  return describeRequestedKind(spec) === "" && (spec.nodeLabels ?? spec.nodeNames) === undefined
+    ? "node"
+    : "such node";
 }
 
 /**
@@ -144,6 +146,14 @@ function kindFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
       allowed: `${spot === "only" ? "never" : "only"}: all machines of pool ${pool} are ${spot === "only" ? "dedicated" : "spot machines"}`,
     });
   if (faults.length > 0) return faults;
+  if (spec.nodeNames !== undefined)
+    return [
+      {
+        path: "nodeNames",
+        found: "a choice that leaves no suitable node",
+        allowed: listed(nodes.map(({ record }) => record.id)),
+      },
+    ];
   const labelled = [...nodeLabels, ...(sameLabel === undefined ? [] : [sameLabel])];
   const path = nodeLabels.length > 0 ? "nodeLabels" : "sameLabel";
   const allowed = `what one node of pool ${pool} has together${asked === "" ? "" : ` with ${asked}`}`;

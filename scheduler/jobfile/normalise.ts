@@ -118,7 +118,8 @@ function shapeOf(
 
 export function environmentOf(given: NativeProperties["environmentVariables"]): readonly NamedValue[] {
   if (given === undefined) return [];
-  if (Array.isArray(given)) return given.map(({ name, value }) => ({ name, value }));
+  if (Array.isArray(given))
+    return given.map(({ name, value, literal }) => ({ name, value, ...(literal === true && { literal }) }));
   return Object.entries(given).map(([name, value]) => ({ name, value }));
 }
 

@@ -45,6 +45,8 @@ function specOf(job: NormalisedJob): JobSpec {
     gpuIds: job.gpuIds === "index" ? job.gpuIds : undefined,
     gpuUuids: job.gpuIds === "uuid" || undefined,
     nodeLabels: labelsOf(job),
+    nodeNames: job.nodeNames && defined(job.nodeNames),
+    hold: job.hold || undefined,
     // A job with whole nodes shares them with no other job.
     spread: job.wholeNodes ? undefined : job.spread,
     limits: given(job.resources, limitsOf),

@@ -1,6 +1,6 @@
 import { dataVariable } from "../model/data/data-set.ts";
 import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
-import { expander } from "../model/text/expand.ts";
+import { expander, toDefinition } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
@@ -256,8 +256,7 @@ function directoryVariables({ spec, attempt }: LaunchInput): readonly string[] {
 
 /** The user's variables and the job's folders, which may refer to each other. */
 function definitionsOf({ spec, attempt }: LaunchInput, layout: Layout): ReadonlyMap<string, Definition> {
-  const definitions = new Map<string, Definition>();
-  for (const { name, value } of spec.environment) definitions.set(name, { template: value, as: "value" });
+  const definitions = new Map(spec.environment.map(toDefinition));
   const folder = (name: string, template: string): void => {
     definitions.set(name, { template, as: "path" });
     definitions.set(name.replace("AZ_BATCHAI_", "GPUMESH_"), { template, as: "path" });

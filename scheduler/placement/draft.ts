@@ -39,8 +39,8 @@ export class Draft {
     return this.#nodes.nodes();
   }
 
-  groups(): Iterable<NodeGroup> {
-    return this.#nodes.groups();
+  groups(spec?: JobSpec): Iterable<NodeGroup> {
+    return this.#nodes.groups(spec);
   }
 
   /** The loss to others if this job goes to a node where it fits: see `Losses`. */

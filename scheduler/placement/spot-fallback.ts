@@ -6,7 +6,7 @@ import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import { startsBefore, stopGraceMs } from "../model/job/time-limits.ts";
 import { expectedNode } from "../state/cloud/expected-node.ts";
 import { representatives } from "../state/indexes/order-index.ts";
-import { kindOf, suits } from "../state/nodes/node-kind.ts";
+import { allowsName, kindOf, suits } from "../state/nodes/node-kind.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { Draft } from "./draft.ts";
 
@@ -126,7 +126,8 @@ function canLeave(view: PlanView, { spec }: JobRecord): boolean {
 
 /** Whether the pool has, or may have, enough machines of the kind that the job asks for, if nothing else ran there. */
 function hasSuch(view: PlanView, spec: JobSpec): boolean {
-  const there = Iterator.from(new Draft(view).groups())
+  const there = Iterator.from(new Draft(view).groups(spec))
+    .filter(({ traits }) => allowsName(spec, traits.name))
     .filter(({ traits }) => traits.pool === spec.pool && traits.kind !== null && suits(traits.kind, spec))
     .reduce((sum, { size }) => sum + size, 0);
   return there + furtherMachines(view, spec) >= spec.nodeCount;
@@ -137,7 +138,8 @@ function furtherMachines(view: PlanView, spec: JobSpec): number {
   const plan = view.cloud.plans.get(spec.pool);
   const isSpot = spec.spot === "only";
   const { facts = null } = plan === undefined ? {} : expectedNode(plan, nodeId("~"), isSpot);
-  if (plan === undefined || facts === null || !suits(kindOf(facts), spec)) return 0;
+  if (plan === undefined || facts === null || !allowsName(spec, null) || !suits(kindOf(facts), spec))
+    return 0;
   const joined = view.cloud.machines
     .values()
     .filter(

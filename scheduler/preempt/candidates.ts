@@ -57,7 +57,7 @@ export class PreemptionCandidates {
     this.#job = job;
     this.#seenOfDraft = this.#draft.changed.length;
     this.#seenOfReleases = this.#pendingReleases.changed.length;
-    for (const group of this.#draft.groups()) {
+    for (const group of this.#draft.groups(job.spec)) {
       if (isOpenTo(group.traits, job)) for (const node of group.nodes()) this.#put(node);
     }
   }

@@ -128,7 +128,7 @@ export class JobReservations {
   #wait(job: JobRecord, by = Infinity): JobReservation | null {
     const { nodeCount, shape, sameLabel } = job.spec;
     const places: { readonly node: FreeCapacity; readonly traits: Traits; readonly freeAt: number }[] = [];
-    for (const group of this.#draft.groups()) {
+    for (const group of this.#draft.groups(job.spec)) {
       if (!isOpenTo(group.traits, job)) continue;
       for (const node of group.nodes()) {
         const freeAt = this.#freeAt(node, shape);
@@ -202,7 +202,7 @@ export class JobReservations {
   #freeBeside(job: JobRecord, reserved: readonly ReservedPart[]): number {
     const fits = ({ traits }: Pick<FreeCapacity, "traits">): boolean => firstObjection(traits, job) === null;
     const own = reserved.flatMap(({ node }) => this.#draft.node(node) ?? []).filter(fits);
-    const groups = [...this.#draft.groups()].filter(fits);
+    const groups = [...this.#draft.groups(job.spec)].filter(fits);
     return groups.reduce((sum, { size }) => sum + size, 0) - own.length;
   }
 
@@ -228,9 +228,10 @@ export class JobReservations {
    * newer job came first because it needs less, an older one may preempt more, and gets offers of its own.
    */
   #offersFor(job: JobRecord): PreemptionCandidates {
-    const { pool, priority, shape, gpu, spot, nodeLabels, sameLabel, workspace, alternatives } = job.spec;
+    const { pool, priority, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, workspace, alternatives } =
+      job.spec;
     // How late a job stands in the queue depends on the pool that it prefers.
-    const nodes = [pool, shape, gpu, spot, nodeLabels, sameLabel, alternatives?.[0]?.pool];
+    const nodes = [pool, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, alternatives?.[0]?.pool];
     const key = JSON.stringify([nodes, priority, workspace, job.submittedBy]);
     const known = this.#offers.get(key);
     const offers =

@@ -93,7 +93,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const items = tallyItems(state, job, next.attempt, past);
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);
-  const used = usedAfter(job, past);
+  const used = usedAfter(job, past, fallback !== null && supports(state, "snapshots"));
   const spent = spentBy(job, used, outcome);
   const goodput = goodputUntil(state, { ...job, state: next }, at, unsavedFrom(job, past, spent));
   moveJob(state, {
@@ -138,10 +138,12 @@ function spentBy(
     : { used, lostRunMs: Math.max(lostRunMs, ranMs - savedRunMs) };
 }
 
-function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt): Used {
+/** @param hasCrashed the attempt failed, and is repeated only because its checkpoint may be the cause */
+function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt, hasCrashed: boolean): Used {
   const { runSeconds = 0, gpuSeconds = 0, slotSeconds = 0, evictions = 0 } = job.used ?? {};
   const spent = spentInAttempt(job, endedAt);
   const isEvicted =
+    !hasCrashed &&
     outcome.kind === "retry" &&
     startedAt !== null &&
     !["failure", "timeLimit", "hang", "requeue"].includes(outcome.cause.kind);

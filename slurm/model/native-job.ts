@@ -1,4 +1,4 @@
-import { defined } from "../../scheduler/model/defined.ts";
+import { defined, given } from "../../scheduler/model/defined.ts";
 import { describeFault, type Fault } from "../../scheduler/model/fault.ts";
 import { formatInstant } from "../../scheduler/model/text/instant.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
@@ -6,6 +6,7 @@ import { ALTERNATIVES_MAX } from "../../scheduler/jobfile/limits.ts";
 import { NODE_OPTIONS } from "./allocation.ts";
 import type { PlannedScript } from "./container/job-container.ts";
 import { SlurmError } from "./getopt.ts";
+import { expandHostlist } from "./hostlist.ts";
 import { INSTANT_FORMATS, parseSlurmInstant } from "./instant.ts";
 import { nativeName } from "./job-name.ts";
 import type { Options } from "./options.ts";
@@ -32,6 +33,7 @@ export function nativeJob({ path, arguments: words, options, container }: Planne
   return defined({
     ...queueProperties(options, now),
     array: options.text("array"),
+    hold: options.has("hold") || undefined,
     onNodeLost: options.has("no-requeue") ? "fail" : undefined,
     stopGrace: signal && `${clamp(signal.seconds, GRACE_SECONDS_MIN, STOP_GRACE_SECONDS_MAX)}s`,
     savesOnNotice: signal && true,
@@ -49,9 +51,9 @@ export function nativeJob({ path, arguments: words, options, container }: Planne
 
 /** The properties that say where and when a job runs. Throws a SlurmError. */
 export function queueProperties(options: Options, now: number) {
-  for (const name of ["nodelist", "exclude"])
-    if (options.text(name))
-      throw options.error(name, "a job cannot choose nodes by name: use --partition, or drain a faulty node");
+  const [only, except] = ["nodelist", "exclude"].map((name) =>
+    given(options.text(name) || undefined, expandHostlist),
+  );
   const seconds = options.parsed("time", parseTimeLimit, TIME_FORMATS) ?? Infinity;
   const [begin, deadline] = ["begin", "deadline"].map((name) => {
     const at = options.parsed(name, (text) => parseSlurmInstant(text, now), INSTANT_FORMATS);
@@ -63,13 +65,14 @@ export function queueProperties(options: Options, now: number) {
     "a whole number",
   );
   const pools = options.text("partition")?.split(",") ?? [undefined];
-  const [preferred, ...others] = shapes(options).flatMap((shape) =>
+  const [preferred, ...others] = shapes(options, only).flatMap((shape) =>
     pools.map((pool) => defined({ pool, ...shape })),
   );
   const after = readDependencies(options).filter((one) => one !== SINGLETON);
   return defined({
     name: nativeName(options.text("job-name") ?? ""),
     ...preferred,
+    nodeNames: (only ?? except) && defined({ only, except }),
     alternatives: others.length === 0 ? undefined : others.slice(0, ALTERNATIVES_MAX),
     time: seconds === Infinity ? undefined : `${seconds / 60}m`,
     priority: nice && clamp(-nice, -PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX),
@@ -80,20 +83,24 @@ export function queueProperties(options: Options, now: number) {
 }
 
 /** All nodes of a gang are equal, so each gets what the one with the most tasks needs. */
-function shapes(options: Options) {
+function shapes(options: Options, listed: readonly string[] | undefined) {
   const asked = readResources(options);
   const isExclusive = options.text("exclusive") === "";
-  return nodeCounts(asked).map((nodeCount) => {
-    const tasks = Math.ceil((taskCount(asked, nodeCount) ?? nodeCount) / nodeCount);
-    const { cpus, gpus = 0, memoryMiB } = nodeNeeds(asked, nodeCount, tasks);
-    return {
-      nodeCount,
-      ...(isExclusive ? { wholeNodes: true } : { slotsPerNode: cpus }),
-      ...(gpus > 0 && { gpusPerNode: gpus, gpu: asked.gpuType }),
-      ...((gpus > 0 || isExclusive) && { gpuIds: "index" }),
-      ...(memoryMiB > 0 && { resources: { memory: `${memoryMiB}MiB`, bestEffort: true } }),
-    };
-  });
+  // Without --nodes, a job has all nodes of --nodelist (sbatch(1)).
+  const most = new Set(listed).size;
+  return nodeCounts({ ...asked, nodes: asked.nodes ?? (listed && { least: most, most }) }).map(
+    (nodeCount) => {
+      const tasks = Math.ceil((taskCount(asked, nodeCount) ?? nodeCount) / nodeCount);
+      const { cpus, gpus = 0, memoryMiB } = nodeNeeds(asked, nodeCount, tasks);
+      return {
+        nodeCount,
+        ...(isExclusive ? { wholeNodes: true } : { slotsPerNode: cpus }),
+        ...(gpus > 0 && { gpusPerNode: gpus, gpu: asked.gpuType }),
+        ...((gpus > 0 || isExclusive) && { gpuIds: "index" }),
+        ...(memoryMiB > 0 && { resources: { memory: `${memoryMiB}MiB`, bestEffort: true } }),
+      };
+    },
+  );
 }
 
 export const SINGLETON = "singleton";
@@ -125,7 +132,8 @@ export function readDependencies(options: Options): readonly string[] {
 /** The options from which a native property comes, the likeliest first. */
 const SOURCES: readonly (readonly [path: RegExp, options: string])[] = [
   [/pool|cluster/, "partition"],
-  [/nodeCount/, "nodes ntasks gpus"],
+  [/nodeNames/, "nodelist exclude"],
+  [/nodeCount/, "nodes nodelist ntasks gpus"],
   [/slots/, "cpus-per-task cpus-per-gpu ntasks-per-node ntasks mincpus"],
   [/gpu/, "gpus-per-node gres gpus-per-task gpus"],
   [/memory/, "mem mem-per-cpu mem-per-gpu"],

@@ -1,6 +1,7 @@
 import { quote } from "../../scheduler/model/text/shell-word.ts";
 import { jobTasks, jobVariables } from "../model/allocation.ts";
 import { defaultOutput } from "../model/file-pattern.ts";
+import { callsModule, moduleHomes } from "../model/modules.ts";
 import { Options } from "../model/options.ts";
 import { unpackScript } from "../model/submitted.ts";
 import type { Call } from "./call.ts";
@@ -25,6 +26,11 @@ const MPI_SETTINGS = [
     "I_MPI_HYDRA_BOOTSTRAP_EXEC",
   ].map((name) => `${name}="$GPUMESH_BIN/slurm/rsh"`),
 ];
+
+/** On Slurm this function comes from the submitter's shell, which here may be on a laptop. A profile also sets MODULEPATH. */
+const DEFINE_MODULE = `for gm_init in /etc/profile.d/*{lmod,modules}.sh {${moduleHomes('"${MODULESHOME-}"').join()}}/init/bash; do
+  type module >/dev/null 2>&1 || [ ! -r "$gm_init" ] || SLURM_NODELIST= . "$gm_init"
+done`;
 
 /** The answer to `batch OPTIONS -- PATH ARGUMENTS`, the command of a job that sbatch has made. */
 export function batchCode(call: Call): string {
@@ -58,7 +64,11 @@ export function batchCode(call: Call): string {
       '"$GPUMESH_HOSTFILE.mpich"',
     ),
     `${printCode(script.text, SCRIPT)} && chmod +x ${SCRIPT} && cd -- ${quote(options.text("chdir") ?? ".")} || exit 1`,
-    ...(/(?:^|\s)(?:-\w{0,9}l|--login)/.test(rest) ? [keepPathCode(environment["BASH_ENV"])] : []),
+    profileCode(environment["BASH_ENV"], [
+      // In a login shell, Debian's /etc/profile replaces PATH, and srun would be gone.
+      ...(/(?:^|\s)(?:-\w{0,9}l|--login)/.test(rest) ? ["PATH=$GPUMESH_BIN/slurm/bin:$PATH"] : []),
+      ...(callsModule(script.text) ? [DEFINE_MODULE] : []),
+    ]),
     assign({
       gm_rank: 0,
       gm_node_id: 0,
@@ -73,8 +83,9 @@ export function batchCode(call: Call): string {
   ].join("\n");
 }
 
-/** In a login shell, Debian's /etc/profile replaces PATH, and srun would be gone. bash reads BASH_ENV after it. */
-function keepPathCode(own: string | undefined): string {
+/** Has bash run these lines before the script, and after any profile. */
+function profileCode(own: string | undefined, lines: readonly string[]): string {
+  if (lines.length === 0) return "";
   const then = own ? `BASH_ENV=${quote(own)}; [ ! -r "$BASH_ENV" ] || . "$BASH_ENV"` : "unset BASH_ENV";
-  return `export BASH_ENV="$gm_dir/profile"; ${printCode(`PATH=$GPUMESH_BIN/slurm/bin:$PATH; ${then}\n`, '"$BASH_ENV"')}`;
+  return `export BASH_ENV="$gm_dir/profile"; ${printCode(`${[then, ...lines].join("\n")}\n`, '"$BASH_ENV"')}`;
 }

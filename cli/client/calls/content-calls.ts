@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { FindFolderReply__Output } from "../../../proto/gen/gpumesh/v1/FindFolderReply.ts";
+import type { FindFolderRequest } from "../../../proto/gen/gpumesh/v1/FindFolderRequest.ts";
 import type { PutContentInput } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput__Output } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
 import type { TreeFile } from "../../../transfer/upload-tree.ts";
@@ -49,6 +50,12 @@ export interface ContentCalls {
   ): Promise<Content__Output>;
   /** The space that artifacts take, and those that lack a copy. */
   storage(): Promise<Storage__Output>;
+  /** Like `nodesWithout`, but lists the nodes that did not answer apart. */
+  findFolder(
+    folder: string,
+    nodes: readonly string[],
+    options?: { readonly runAs?: string },
+  ): Promise<FindFolderReply__Output>;
   /** The first of these nodes, up to 64, that do not have the folder or do not let jobs enter it. */
   nodesWithout(
     folder: string,
@@ -96,18 +103,10 @@ export function contentCalls(connection: Connection): ContentCalls {
     putContent: (open, onProgress) =>
       upload((report) => put(connection, open(), connection.signalWith(undefined), report), onProgress),
     storage: () => connection.unary<Storage__Output>((api, call, done) => api.getStorage({}, call, done)),
-    async nodesWithout(path, nodes, { runAs = "" } = {}) {
-      const request = { path, runAs, nodes: [...nodes] };
-      try {
-        const reply = await connection.unary<FindFolderReply__Output>((api, call, done) =>
-          api.findFolder(request, call, done),
-        );
-        return reply.lacking;
-      } catch (error) {
-        // A daemon of an older version cannot find out, and takes no folder along either.
-        if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return [];
-        throw error;
-      }
+    findFolder: (path, nodes, options) =>
+      findFolder(connection, { path, nodes: [...nodes], ...options, listsSilent: true }),
+    async nodesWithout(path, nodes, options) {
+      return (await findFolder(connection, { path, nodes: [...nodes], ...options })).lacking;
     },
   };
 }
@@ -167,5 +166,20 @@ async function put(
     answered.resolve();
     call?.cancel();
     received.catch(() => undefined);
+  }
+}
+
+async function findFolder(
+  connection: Connection,
+  request: FindFolderRequest,
+): Promise<FindFolderReply__Output> {
+  try {
+    return await connection.unary<FindFolderReply__Output>((api, call, done) =>
+      api.findFolder(request, call, done),
+    );
+  } catch (error) {
+    // A daemon of an older version cannot find out, and takes no folder along either.
+    if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return { lacking: [], silent: [] };
+    throw error;
   }
 }

@@ -7,6 +7,7 @@ import { EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { table } from "../../output/table.ts";
 import { visible } from "../../output/visible.ts";
+import { writeToStdout } from "../../output/write-result.ts";
 import { askMachine } from "../doctor/ask-machine.ts";
 import { examineMesh } from "../../../scheduler/explain/examine-mesh.ts";
 import { withoutSecrets } from "./without-secrets.ts";
@@ -31,6 +32,7 @@ export async function writeBundle(
   const file = given ?? `gpumesh-debug-${time}.tar.gz`;
   const found = [...(await pagesOfMesh(cli, options)), ...(await pagesOfMachine(options.data))];
   const pages = found.map((page) => ({ ...page, text: withoutSecrets(page.text) }));
+  if (file === "-") return writeToStdout(cli, await packed(pages));
   await writeFile(file, await packed(pages), { mode: 0o600, flag: "wx" });
   const rows = pages.map((page) => [page.name, formatBytes(Buffer.byteLength(page.text)), page.about]);
   const remark =

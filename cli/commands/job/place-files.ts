@@ -32,7 +32,7 @@ export function placeFiles(files: readonly JobFile[], folder: string, merge: boo
 export function pathBelow(folder: string, name: string): string {
   const root = resolve(folder);
   const path = join(root, name);
-  if (!path.startsWith(`${root}${sep}`)) throw new CliError(`${name} is no name for a file`, EXIT.failed);
+  if (!path.startsWith(join(root, sep))) throw new CliError(`${name} is no name for a file`, EXIT.failed);
   return path;
 }
 

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { count } from "../../../scheduler/explain/demand.ts";
 import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
@@ -127,7 +128,7 @@ async function shown(cli: Cli, options: GlobalOptions, mesh: Mesh, name: string)
 
 function describePool(pool: Pool__Output): string {
   const { plan, machines } = pool;
-  const own = `${pool.ready} of ${pool.nodes} ready, with ${pool.gpus} GPUs`;
+  const own = `${pool.ready} of ${pool.nodes} ready, with ${count(pool.gpus, "GPU")}`;
   if (plan === null)
     return facts([
       ["pool", pool.name],

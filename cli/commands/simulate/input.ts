@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { buffer } from "node:stream/consumers";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
 import { describeFault, TraceFault } from "../../../scheduler/simulate/traces/trace-fault.ts";
@@ -6,7 +7,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 
 /** Reads a file with `parse`. A fault names the file, the line, the column, and what was expected. */
 export async function readInput<T>(file: string, parse: (text: string) => T): Promise<T> {
-  const bytes = await readFile(file).catch((error: unknown) => {
+  const bytes = await (file === "-" ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
     const reason = errorMessage(error);
     throw new CliError(`cannot read ${file}: ${reason}`, EXIT.usage);
   });

@@ -1,3 +1,4 @@
+import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { isWithin } from "../../../scheduler/launch/layout.ts";
@@ -5,7 +6,7 @@ import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { isCatchAll } from "../submit/code/folder-need.ts";
-import { areSharing, findCandidates, type JobNodes } from "../submit/code/node-folders.ts";
+import { countSharing, findCandidates, type JobNodes } from "../submit/code/node-folders.ts";
 import { requestFromOptions, type PlaceRequest } from "../submit/code/working-directory.ts";
 import { filePath } from "../submit/file-path.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
@@ -50,7 +51,13 @@ export async function requestFolder(
  */
 async function isSharedFolder(mesh: Mesh, nodes: JobNodes, folder: string): Promise<boolean> {
   const { names, unknown } = await findCandidates(mesh, nodes);
-  return names.length >= (unknown === null ? 1 : 2) && areSharing(mesh, names, nodes.runAs, folder);
+  const sharing = await countSharing(mesh, names, nodes.runAs, folder);
+  if (sharing === null) return false;
+  if (sharing < Math.min(2, names.length))
+    throw new SlurmError(
+      `too few nodes answered whether they share ${folder}: try again, or give --upload or --no-upload`,
+    );
+  return sharing >= (unknown === null ? 1 : 2);
 }
 
 /** For a job on several nodes whose folder travels. */

@@ -5,12 +5,14 @@ import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { errorOfFaults, nativeJob, readDependencies, SINGLETON } from "../../../slurm/model/native-job.ts";
 import type { Options } from "../../../slurm/model/options.ts";
+import { callsModule, moduleHomes } from "../../../slurm/model/modules.ts";
 import { defaultPartition } from "../../../slurm/model/partition.ts";
 import { nodeCounts, readResources } from "../../../slurm/model/resources.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "../submit/after-names.ts";
+import { findCandidates, probeFolder, type JobNodes } from "../submit/code/node-folders.ts";
 import { variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
 import { withOptions, withPlace } from "../submit/over-file.ts";
@@ -23,9 +25,6 @@ export interface ScriptSubmission extends Submission {
   readonly isInPlace: boolean;
 }
 
-/** A job that is to be held is submitted with this begin time, so that it cannot start before the hold. */
-const UNTIL_HELD = "9999-01-01T00:00:00Z";
-
 /**
  * Queues a batch script. Throws a SlurmError.
  *
@@ -37,19 +36,9 @@ export async function submitScript(
   script: BatchScript,
   flags: SubmitFlags = {},
 ): Promise<{ readonly jobId: number; readonly isInPlace: boolean }> {
-  const isHeld = script.options.has("hold");
-  const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, {
-    ...flags,
-    ...(isHeld && { begin: UNTIL_HELD }),
-  });
+  const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, flags);
   const submitted = await mesh.submit(jobFile, attached);
   if (submitted.kind === "faults") throw errorOfFaults(submitted.faults, script.options);
-  if (isHeld) {
-    await mesh.holdJob(submitted.jobId);
-    await mesh.updateJob(submitted.jobId, {
-      begin: flags.begin ?? nativeJob(script, Date.now()).begin ?? "now",
-    });
-  }
   return { jobId: submitted.jobId, isInPlace };
 }
 
@@ -66,6 +55,7 @@ export async function prepareScript(
   // Before anything is uploaded, this finds the faults of the options.
   const { container, warnings } = planContainer(script, cli.environment, cli.cwd);
   for (const warning of warnings) note(cli, `warning: ${warning}`);
+  if (container === undefined) await warnOfMissingModules(cli, mesh, nodes, script.text);
   const planned = { ...script, container };
   const { name, image, after = [] } = nativeJob(planned, Date.now());
   const variables = packSubmitted(planned, cli.environment);
@@ -99,6 +89,17 @@ export async function prepareScript(
   };
   const placed = withPlace(JSON.parse(await withOptions(JSON.stringify(job), flags)) as typeof job, place);
   return { jobFile: await withJobNumbers(mesh, JSON.stringify(placed)), ...attached, isInPlace };
+}
+
+async function warnOfMissingModules(cli: Cli, mesh: Mesh, nodes: JobNodes, text: string): Promise<void> {
+  if (!callsModule(text)) return;
+  const { names } = await findCandidates(mesh, nodes);
+  for (const home of moduleHomes(cli.environment["MODULESHOME"]))
+    if ((await probeFolder(mesh, names, nodes.runAs, `${home}/init`)).missing === null) return;
+  note(
+    cli,
+    "warning: the script calls module, but not all nodes have Lmod or Environment Modules in a usual place. Set MODULESHOME, or activate a Python environment instead",
+  );
 }
 
 /** Sets the default partition if there is none. A script from another site usually names one that this mesh lacks. */

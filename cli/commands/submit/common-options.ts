@@ -12,7 +12,8 @@ export interface CommonFlags {
   readonly name?: string;
   readonly workspace?: string;
   readonly priority?: Priority;
-  readonly env?: readonly string[];
+  /** As typed; `withCallerValues` turns each bare name into its variable. */
+  readonly env?: readonly (string | NamedValue)[];
   readonly set?: readonly string[];
   /** A node runs a setup again once for each value, so all jobs of one call have the same. */
   readonly setupRefresh?: string;
@@ -133,9 +134,10 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
 /** The options with the caller's value for each `--env NAME`. */
 export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli, flags: Flags): Flags {
   const env = flags.env?.map((word) => {
-    if (word.includes("=")) return word;
+    if (typeof word !== "string" || word.includes("=")) return word;
     const value = environment[word];
-    if (typeof value === "string") return `${word}=${value}`;
+    if (typeof value === "string")
+      return { name: word, value, ...(value.includes("$") && { literal: true }) };
     throw new CliError(
       `--env ${JSON.stringify(word)}: your environment has no such variable; export it, or give NAME=VALUE`,
       EXIT.usage,
@@ -146,6 +148,7 @@ export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli
 
 export function variablesOfOptions({ env = [], setupRefresh }: CommonFlags): readonly NamedValue[] {
   return (setupRefresh === undefined ? env : [...env, `SETUP_REFRESH=${setupRefresh}`]).map((pair) => {
+    if (typeof pair !== "string") return pair;
     const at = pair.indexOf("=");
     if (at < 1) throw new CliError(`--env ${JSON.stringify(pair)}: give NAME=VALUE`, EXIT.usage);
     return { name: pair.slice(0, at), value: pair.slice(at + 1) };

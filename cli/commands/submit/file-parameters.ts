@@ -2,11 +2,12 @@ import { glob, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { z } from "zod";
 import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
+import { literalParameter } from "../../../scheduler/jobfile/sweep/literal-values.ts";
 import { readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 const sweepFile = z.looseObject({ parameters: z.record(z.string(), z.unknown()) });
-const fileParameter = z.strictObject({ files: z.string() });
+const fileParameter = z.strictObject({ files: z.string(), literal: z.boolean().optional() });
 
 /**
  * The sweep file, with each pattern replaced by the paths of the files of this machine that match it. Relative patterns
@@ -26,7 +27,7 @@ export async function expandFileParameters(text: string, folder: string): Promis
       const pattern = resolve(folder, data.files);
       throw new CliError(`parameters.${name}.files: no file of this machine matches ${pattern}`, EXIT.usage);
     }
-    parameters[name] = { values };
+    parameters[name] = data.literal === false ? { values } : literalParameter(values);
     found += values.length;
   }
   if (found === 0) return text;

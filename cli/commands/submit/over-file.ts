@@ -67,6 +67,11 @@ export function withPlace(job: Entries, place: WorkingDirectory): Entries {
 /** A job file has its variables as a list or as a map. */
 function withVariables(given: unknown, own: readonly NamedValue[]): unknown {
   if (own.length === 0) return given;
+  if (isObject(given) && own.some(({ literal }) => literal))
+    return withVariables(
+      Object.entries(given).map(([name, value]) => ({ name, value })),
+      own,
+    );
   if (isObject(given))
     return { ...given, ...Object.fromEntries(own.map(({ name, value }) => [name, value])) };
   const names: ReadonlySet<unknown> = new Set(own.map(({ name }) => name));

@@ -1,4 +1,5 @@
 import { Option, type Command } from "commander";
+import { isPattern } from "../../../scheduler/model/metrics/output-reader.ts";
 import type { Job, Mesh, Sweep } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -43,7 +44,11 @@ export function addBestCommand(group: Command, bind: Bind): void {
       if (own && (options.metric ?? own.name) === own.name)
         return options.pick === "last" && (goal ?? own.goal) === own.goal
           ? printRanking(cli, options, mesh, sweep)
-          : rankByOutput(cli, options, mesh, { id, metric: own.name, goal: goal ?? own.goal });
+          : rankByOutput(cli, options, mesh, {
+              id,
+              metric: isPattern(own.name) ? new RegExp(own.name) : own.name,
+              goal: goal ?? own.goal,
+            });
       if (typed !== undefined) return rankByOutput(cli, options, mesh, { id, metric: typed, goal });
       throw new CliError(
         `sweep ${id} has no metric: give one, such as --metric val_loss --minimize`,

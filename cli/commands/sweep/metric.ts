@@ -3,7 +3,7 @@ import { OutputReader } from "../../../scheduler/model/metrics/output-reader.ts"
 import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { describeLoss } from "../job/copy-logs.ts";
-import { PatternReader, type Reading } from "./pattern-reader.ts";
+import { PatternReader, SlowPattern, type Reading } from "../../../runtime/pattern-reader.ts";
 
 export const PICKS = ["last", "mean", "min", "max"] as const;
 export type MetricPick = (typeof PICKS)[number];
@@ -13,7 +13,7 @@ export type Metric = string | RegExp;
 
 /** No name is a useful pattern, because its match would not be a number. */
 export function parseMetric(text: string): Metric {
-  if (/^[\p{L}_][\p{L}\w ./@-]*$/u.test(text)) return text;
+  if (/^[\p{L}_][\p{L}\w ./@-]*(?:\([\p{L}%][\w %-]*\))?$/u.test(text)) return text;
   try {
     return new RegExp(text);
   } catch (error) {
@@ -42,7 +42,7 @@ export async function measureAll(
   let warning: string | undefined;
   const measure = async ({ id }: Job): Promise<Measured> => {
     const values: number[] = [];
-    const take = (reading: Reading): void => {
+    const take = (reading: Omit<Reading, "line">): void => {
       values.push(reading.value);
       warning ??= reading.warning;
     };
@@ -63,7 +63,9 @@ export async function measureAll(
   const worker = async (): Promise<void> => {
     for (const [nth, job] of left) results[nth] = [job, await measure(job)];
   };
-  await Promise.all(Array.from({ length: LOGS_AT_ONCE }, worker));
+  await Promise.all(Array.from({ length: LOGS_AT_ONCE }, worker)).catch((error: unknown) => {
+    throw error instanceof SlowPattern ? new CliError(error.message, EXIT.usage) : error;
+  });
   return { results, warning };
 }
 

@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { literalParameter } from "../../../scheduler/jobfile/sweep/literal-values.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { another } from "../submit/common-options.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -27,7 +27,7 @@ export function addSweepOptions(command: Command): Command {
         .argParser(another)
         .conflicts(["array", "after", "inputsFrom"]),
     )
-    .option("--metric <name>", "with --param: rank the trials by this metric of their output")
+    .option("--metric <name or pattern>", "with --param: rank the trials by this metric of their output")
     .addOption(new Option("--minimize", "the lowest value of the metric is the best").conflicts("maximize"))
     .option("--maximize", "the highest value of the metric is the best")
     .option(
@@ -64,7 +64,7 @@ export function parseSweepOptions(flags: SweepFlags): TypedSweep | null {
   for (const [name, values] of typed) {
     if (nameInFile(name) in parameters)
       throw usage(`--param ${name} is given twice: list all its values once, with commas between them`);
-    parameters[nameInFile(name)] = { values };
+    parameters[nameInFile(name)] = literalParameter(values);
   }
   return { settings: { parameters, ...settings }, parameters: new Map(typed) };
 }
@@ -87,37 +87,21 @@ export function withFirstValues(text: string, { parameters }: TypedSweep): strin
   return text.replace(PLACEHOLDER, (typed, name: string) => parameters.get(name)?.[0] ?? typed);
 }
 
-const SHELL_PROPERTIES = new Set(["commandLine", "commandLineArgs", "arguments", "resumeArgs", "setup"]);
-
 /** The job with the sweep file's form of each declared `{name}`. */
 export function withPlaceholders(job: Entries, { parameters }: TypedSweep): Entries {
-  const convert = (value: unknown, property: string): unknown => {
-    if (Array.isArray(value)) return value.map((item) => convert(item, property));
-    if (isObject(value)) return convertAll(value);
-    if (typeof value !== "string") return value;
-    return value.replace(PLACEHOLDER, (typed, name: string, offset: number) => {
-      const values = parameters.get(name);
-      if (values === undefined) return typed;
-      return SHELL_PROPERTIES.has(property) && values.some((one) => shellWord(one) !== one)
-        ? expandAfter(value.slice(0, offset), `PARAM_${nameInFile(name)}`)
-        : `parameters['${nameInFile(name)}']`;
-    });
-  };
-  const convertAll = (entries: Entries): Entries =>
-    Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, convert(value, key)]));
-  return convertAll(job);
-}
-
-/** Shell text that gives the variable's value unchanged, whichever quotation mark `before` leaves open. */
-function expandAfter(before: string, variable: string): string {
-  const [open = ""] = before.replace(/^(?:[^\\'"]|\\.?|'[^']*'|"(?:[^\\"]|\\.)*")*/s, "");
-  return `${open}"$${variable}"${open}`;
+  const convert = (typed: string, name: string): string =>
+    parameters.has(name) ? `parameters['${nameInFile(name)}']` : typed;
+  return JSON.parse(JSON.stringify(job).replace(PLACEHOLDER, convert)) as Entries;
 }
 
 function parseParameter(text: string): readonly [name: string, values: readonly string[]] {
   const [, name, list = ""] = /^([A-Za-z_][\w.-]*)=(.*)$/s.exec(text) ?? [];
   const values = splitValues(list);
   if (name !== undefined && !values.includes("")) return [name, values];
+  if (name !== undefined && list !== "")
+    throw usage(
+      `--param ${JSON.stringify(text)} has an empty value: remove the extra comma, or list "" in a sweep file`,
+    );
   throw usage(`--param ${JSON.stringify(text)}: give a name and its values, such as lr=1e-4,1e-3`);
 }
 

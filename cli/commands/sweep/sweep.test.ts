@@ -6,7 +6,7 @@ import { TestBench, type Ran } from "../../cli.fixture.ts";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import { attempt, failure, job } from "../../client/test-mesh.fixture.ts";
 import { pickFrom } from "./metric.ts";
-import { PatternReader, type Reading } from "./pattern-reader.ts";
+import { PatternReader, type Reading } from "../../../runtime/pattern-reader.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());

@@ -10,11 +10,11 @@ import {
   type MetricPoint,
   type MetricReading,
 } from "../../../scheduler/model/metrics/metric.ts";
-import { OutputReader } from "../../../scheduler/model/metrics/output-reader.ts";
 import { findFiles } from "../../artifacts/results/find-files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
 import { readScalars, RECORD_BYTES_MAX } from "./event-file.ts";
+import { metricReader, type MetricReader } from "./metric-reader.ts";
 
 const LOOK_EVERY_MS = 500;
 const SEARCH_PAUSE_MS_MIN = 2_000;
@@ -45,7 +45,7 @@ export interface MetricWatchOptions {
 
 interface Source {
   readonly curve: LearningCurve;
-  readonly reader?: OutputReader;
+  readonly reader?: MetricReader;
 }
 
 interface Output extends Required<Source> {
@@ -81,7 +81,7 @@ export class MetricWatch {
         path,
         curve,
         decoder: new TextDecoder(),
-        reader: new OutputReader(metric, (point) => curve.add(point)),
+        reader: metricReader(metric, (point) => curve.add(point)),
       };
     });
   }
@@ -113,8 +113,11 @@ export class MetricWatch {
    */
   finish(isWhole: boolean): Promise<MetricReading> {
     return this.#looks.run(async () => {
-      await this.#readOutputs().catch(this.#onError);
-      if (isWhole) for (const { reader } of this.#outputs) reader.end();
+      await this.#readOutputs()
+        .finally(() => {
+          if (isWhole) for (const { reader } of this.#outputs) reader.end();
+        })
+        .catch(this.#onError);
       this.#nextSearchMs = 0;
       await this.#readEvents().catch(this.#onError);
       await this.#publish();

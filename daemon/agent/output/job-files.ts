@@ -22,7 +22,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { isLink } from "../part/job-folder.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
-import { findFiles } from "../../artifacts/results/find-files.ts";
+import { findFiles, isShown } from "../../artifacts/results/find-files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 const PIECE_BYTES = 262_144;
@@ -105,7 +105,8 @@ export async function* listJobFiles(places: JobPlaces, entry: AssignedEntry): As
   if (inPlace !== "") yield { inPlace };
   for (const folder of folders) {
     if ((await files.look(folder.path)) === null) continue;
-    for await (const found of findFiles(folder, user, { prefix: `${folder.name}/` })) yield { files: found };
+    for await (const found of findFiles(folder, user, { prefix: `${folder.name}/` }))
+      yield { files: found.filter(isShown) };
   }
 }
 

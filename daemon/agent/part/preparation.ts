@@ -4,6 +4,7 @@ import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { linkCompileCache } from "./hooks/compile-cache.ts";
 import { linkFolders } from "./hooks/links.ts";
+import { trackTree } from "./hooks/tree-changes.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
@@ -60,6 +61,7 @@ export class Preparation {
       [linkCode(plan, this.#volumes)],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan), linkFolders(context, plan)],
+      [trackTree(plan)],
       [checkpointOf(context, plan), linkCompileCache(plan)],
       [commands],
       // The cache of a setup must not take up the files that other nodes write.

@@ -5,6 +5,7 @@ import { status } from "@grpc/grpc-js";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { ResultPart } from "../../../scheduler/model/job/results.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
+import { LIST_TREE, TREE_CHANGES_NAME } from "../../artifacts/results/find-files.ts";
 import type { WantedInput } from "../part/job-storage.ts";
 import { runScript } from "../part/hooks/run-script.ts";
 import { READY, readyUnless, type Readiness } from "../part/hooks/hook.ts";
@@ -31,7 +32,13 @@ const TAKE_PART = `rm -rf "$1/part" && mv -T "$3/code" "$1/part"`;
 /** The newest version wins: after a restore, each node also has old versions of the files that other nodes rewrite. */
 const MERGE_PART = `${OVERLAY} --update "$1/part" "$1/all"`;
 const HAS_FILES = `[ -n "$(ls -A "$1/all")" ]`;
-const FINISH = `${OVERLAY} "$1/all" "$2"`;
+const FINISH = `cd "$2" || exit
+if [ -f "$1/all/${TREE_CHANGES_NAME}" ]; then
+  sort -z "$1/all/${TREE_CHANGES_NAME}" >"$1/changes" && rm "$1/all/${TREE_CHANGES_NAME}" || exit
+  ${LIST_TREE} | comm -z -12 - "$1/changes" | sort -zr | cut -zc2- | xargs -0r rm -df 2>/dev/null
+  sed -zn 's/^+//p' "$1/changes" | xargs -0r mkdir -p -- || exit
+fi
+${OVERLAY} "$1/all" "$2"`;
 
 /** Lays the files that another job wrote into its working directory, on all of its nodes, over the folder. */
 export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortSignal): Promise<Readiness> {

@@ -295,9 +295,21 @@ async function admitJobs(
   const known = new Map<string, readonly Fault[]>();
   const faultsOf = async (spec: JobSpec): Promise<readonly Fault[]> => {
     if (growing) return [];
-    const { workspace, pool, nodeCount, shape, gpu, spot, nodeLabels, sameLabel, after } = spec;
+    const { workspace, pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, after } = spec;
     const others = spec.alternatives?.map((one) => ({ ...one, toolkit: null }));
-    const asked = [workspace, pool, nodeCount, shape, gpu, spot, nodeLabels, sameLabel, after, others];
+    const asked = [
+      workspace,
+      pool,
+      nodeCount,
+      shape,
+      gpu,
+      spot,
+      nodeLabels,
+      nodeNames,
+      sameLabel,
+      after,
+      others,
+    ];
     const demand = JSON.stringify(asked);
     const before = known.get(demand);
     if (before !== undefined) return before;

@@ -7,6 +7,7 @@ import {
   parseSweepFile,
   type ParsedSweep,
 } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { isPattern } from "../../../scheduler/model/metrics/output-reader.ts";
 import { withSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
@@ -58,6 +59,9 @@ export async function createSweep(
   const { name, trials, atOnce, rules } = parsed;
   if (Object.keys(rules).length > 0)
     needSupport(context, "sweepRules", "use metric, earlyStopping or maxFailures in a sweep");
+  if (parsed.hasLiterals) needSupport(context, "literalValues", "read literal or lower-case parameters");
+  if (isPattern(rules.metric?.name ?? ""))
+    needSupport(context, "metricPatterns", "read a metric by a regular expression");
   const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce, ...rules, ...attached } };
   const result = await resultOf(
     storeOf(context).propose({ kind: "submitSweep", at: context.now(), ...asked }),

@@ -1,4 +1,5 @@
 import { randomInt } from "node:crypto";
+import { RECENTLY } from "../../../scheduler/explain/findings/outcomes.ts";
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import { isUnreachable, type NodeRecord } from "../../../scheduler/model/node/node.ts";
 import { askToDial } from "../../mesh/dial.ts";
@@ -17,28 +18,39 @@ export async function peerFindings(peers: Peers, all: readonly NodeRecord[]): Pr
   const nodes = [...awake.slice(from), ...awake.slice(0, from)]
     .slice(0, NODES_MAX)
     .map(({ id, facts }) => ({ id, address: facts?.address ?? "" }));
+  const clones: Finding[] = [];
   const cuts = await Promise.all(
     nodes.map(async (caller) => {
       const others = nodes.filter((other) => other !== caller);
-      const { faults = [] } =
+      const { faults = [], cloneAddress = "" } =
         (await askToDial(
           peers,
           caller.id,
           others.map(({ address }) => address),
         )) ?? {};
+      if (cloneAddress !== "")
+        clones.push({
+          grade: "note",
+          what: `${RECENTLY}, the machine at ${cloneAddress} started with a copy of the data folder of ${caller.id}, as a cloned VM does`,
+          why: "it was refused",
+          cure: "delete the data folder on that machine, then run there: gpumesh join TOKEN --name NAME",
+        });
       return others.flatMap((to, nth) => (faults[nth] ? { from: caller.id, to, fault: faults[nth] } : []));
     }),
   );
-  return [...Map.groupBy(cuts.flat(), ({ to }) => to)].map(([{ id, address }, failed]) => {
-    const names = failed
-      .slice(0, NAMED_MAX)
-      .map((cut) => cut.from)
-      .join(", ");
-    return {
-      grade: "warning",
-      what: `${names}${failed.length > NAMED_MAX ? " and more" : ""} cannot connect to ${id} at ${address} (${failed[0]?.fault})`,
-      why: "gangs and copies between them may fail",
-      cure: `check the daemon of ${id}, and the routes and firewalls between them`,
-    };
-  });
+  const unreachable = [...Map.groupBy(cuts.flat(), ({ to }) => to)].map(
+    ([{ id, address }, failed]): Finding => {
+      const names = failed
+        .slice(0, NAMED_MAX)
+        .map((cut) => cut.from)
+        .join(", ");
+      return {
+        grade: "warning",
+        what: `${names}${failed.length > NAMED_MAX ? " and more" : ""} cannot connect to ${id} at ${address} (${failed[0]?.fault})`,
+        why: "gangs and copies between them may fail",
+        cure: `check the daemon of ${id}, and the routes and firewalls between them`,
+      };
+    },
+  );
+  return [...unreachable, ...clones];
 }

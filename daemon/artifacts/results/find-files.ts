@@ -7,6 +7,16 @@ import type { WrittenFolder } from "./made-results.ts";
 const SILENT_MS_MAX = 60_000;
 const RECORD = /(\d+) (\d+) (-?[\d.]+) ([^\0]*)\0([^\0]*)\0/gy;
 
+/** Prints each entry of the working directory after the letter of its type, sorted. */
+export const LIST_TREE = String.raw`find . -printf '%y%p\0' | sort -z`;
+/** Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, and its empty folders after a `+`. */
+export const TREE_CHANGES_NAME = ".gpumesh-tree";
+
+/** Users do not see that list. */
+export function isShown({ path }: { readonly path?: string }): boolean {
+  return path !== `code/${TREE_CHANGES_NAME}`;
+}
+
 export interface FoundFile {
   readonly path: string;
   readonly size: number;

@@ -22,7 +22,7 @@ export function restoreCommand(
 ): Command {
   return command
     .description("after the loss of all voters, make this machine the only one, from a backup")
-    .argument("<file>", "from gpumesh mesh backup")
+    .argument("<file>", "from gpumesh mesh backup; - for stdin")
     .option(...PASSPHRASE_OPTION)
     .option("--dry-run", "only check the file and the passphrase, and show what would come back", false)
     .action(async (file: string, options: RestoreOptions) => {

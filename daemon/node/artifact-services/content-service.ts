@@ -73,10 +73,11 @@ export function contentCalls(
       }
       const { confined, account = "" } = confinementOf(call);
       const request = { path, runAs: runAs || account, confined };
-      const asked = nodes.map(async (name) => ((await isThere(peers, name, request)) ? [] : [name]));
-      void Promise.all(asked).then((lacking) =>
-        callback(null, { lacking: lacking.flat().slice(0, LACKING_NAMED_MAX) }),
-      );
+      void Promise.all(nodes.map((name) => isThere(peers, name, request))).then((answers) => {
+        const silent = nodes.filter((_, nth) => call.request.listsSilent && answers[nth] === undefined);
+        const lacking = nodes.filter((name, nth) => !answers[nth] && !silent.includes(name));
+        callback(null, { lacking: lacking.slice(0, LACKING_NAMED_MAX), silent });
+      });
     },
   };
 }
@@ -136,14 +137,15 @@ export function contentPeerCalls(
   };
 }
 
-function isThere(peers: Peers, name: string, request: LookForFolderRequest): Promise<boolean> {
+/** Undefined if the node does not answer. */
+function isThere(peers: Peers, name: string, request: LookForFolderRequest): Promise<boolean | undefined> {
   const line = peers.connection(name);
-  if (line === null) return Promise.resolve(false);
+  if (line === null) return Promise.resolve(undefined);
   const deadline = Date.now() + LOOK_MS_MAX;
   return new Promise((resolve) => {
     line.peer.lookForFolder(request, { deadline }, (error, reply) => {
       // A daemon of an older version cannot say. Its jobs start in the folder, as they always did.
-      resolve(error?.code === status.UNIMPLEMENTED || reply?.found === true);
+      resolve(error?.code === status.UNIMPLEMENTED || reply?.found);
     });
   });
 }

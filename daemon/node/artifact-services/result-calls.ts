@@ -4,6 +4,7 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import type { ApiContext } from "../../api/api-context.ts";
+import { isShown } from "../../artifacts/results/find-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { files as fileSystems } from "../../guarded-fs/files.ts";
@@ -25,7 +26,7 @@ export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall
       stream(call, async function* () {
         const pages = await results.list(call.request);
         if (pages === null) throw noCopy();
-        for await (const files of pages) yield { files };
+        for await (const files of pages) yield { files: files.filter(isShown) };
       }),
     ReadKeptFile: (call) =>
       stream(call, () => results.read(call.request, call.request.path, call.request.offset)),

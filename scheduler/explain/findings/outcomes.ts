@@ -55,6 +55,8 @@ interface Incident {
 
 function findRestarts({ id: job, history }: JobRecord): readonly Incident[] {
   return history.flatMap(({ outcome, nodes, startedAt, endedAt: at }) => {
+    if (outcome.kind === "fail" && startedAt === null)
+      return { kind: "failed start", at, job, node: findNamed(nodes, outcome.reason), cause: outcome.reason };
     if (outcome.kind !== "retry" || !["interruption", "outage", "hang"].includes(outcome.cause.kind))
       return [];
     const node = outcome.node ?? findNamed(nodes, outcome.reason);
@@ -70,7 +72,10 @@ function findPause(
 ): readonly Incident[] {
   if (kind !== "job.resumed" || job === undefined) return [];
   const before = events.findLast((one, index) => index < nth && one.job === job);
-  const cause = before?.kind === "job.paused" ? before.text : text;
+  const cause =
+    before?.kind === "job.paused"
+      ? before.text.replace(/^.*? because |; it resumes.*/g, "").replace(" is ", " was ")
+      : text;
   return [{ kind: "pause", at, job, node: findNamed(nodes, cause), cause }];
 }
 
@@ -95,7 +100,7 @@ function incidentFindings({ view, now }: Examined, incidents: readonly Incident[
     return {
       grade: isOdd ? "warning" : "note",
       what: `${RECENTLY}, jobs${node ? ` on ${node}` : ""} had ${kinds.join("; ")}`,
-      why: "they took longer",
+      why: "they were delayed, or failed",
       cure: `gpumesh job show ${all[0]?.job}${isOdd ? `; after a repair: gpumesh node clear ${node} --reason TEXT` : ""}`,
     };
   });

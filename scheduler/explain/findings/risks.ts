@@ -124,8 +124,10 @@ function lossFindings(
         {
           grade: "note",
           what: texts.join("; "),
-          why: "these are the costliest losses now",
-          cure: "save more often, and fetch results or keep them with outputs.keep",
+          why: "these machines matter most now",
+          cure: worst[0]?.stops
+            ? "keep three voters running, and schedule backups"
+            : "save more often, and fetch results or keep them with outputs.keep",
         },
       ];
 }

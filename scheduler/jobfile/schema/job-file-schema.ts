@@ -31,6 +31,7 @@ import {
   inputDirectories,
   mountVolumes,
   nativeContainerSettings,
+  nativeEnvironmentList,
   nativeSecrets,
   outputDirectories,
   secretList,
@@ -214,6 +215,16 @@ const nativeOnlyShape = {
   nodeLabels: z
     .record(labelWord, labelWord, "a map of labels that each node has, such as {zone: a}")
     .describe("Labels that each of the job's nodes must have, such as `{zone: a, disk: nvme}`.")
+    .optional(),
+  nodeNames: record({
+    only: list(text("a node's name")).describe("The job runs on no other nodes.").optional(),
+    except: list(text("a node's name")).describe("The job never runs on these.").optional(),
+  })
+    .describe("Chooses nodes by their names.")
+    .optional(),
+  hold: z
+    .boolean("true or false")
+    .describe("The job waits for `gpumesh job release`. Default: false.")
     .optional(),
   sameLabel: z
     .string(LABEL_KEY)
@@ -446,7 +457,7 @@ export const nativeJobFile = record({
   nodeCount: nodeCount.describe("Nodes that the job runs on, all at once. Default: 1.").optional(),
   stdOutErrPathPrefix: stdOutErrPathPrefix.optional(),
   environmentVariables: z
-    .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
+    .union([nativeEnvironmentList, environmentMap], "a list of {name, value} or a map of names to values")
     .describe("Variables of the job's commands. See docs/jobs/environment.md.")
     .optional(),
   containerSettings: nativeContainerSettings.optional(),

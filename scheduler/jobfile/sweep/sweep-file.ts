@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isPattern } from "../../model/metrics/output-reader.ts";
 import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec, NamedValue } from "../../model/job/job.ts";
@@ -13,6 +14,7 @@ import { meantByJobFile, parseJobDocument, type ParsedJob } from "../parse-job-f
 import { readDocument, type ReadDocument } from "../text/read-document.ts";
 import { faultsOfIssues, refused } from "../schema/schema-faults.ts";
 import { record, resourceName, text, wholeNumber } from "../schema/schema-parts.ts";
+import { PLACEHOLDER, withLiteralsByVariable } from "./literal-values.ts";
 import {
   gridsOf,
   parametersAt,
@@ -40,7 +42,7 @@ const TRIALS_CHECKED_MAX = 150;
 
 const value = z.union([text("text or a number"), z.number("text or a number")], "text or a number");
 const NAME = "letters A to Z, digits and _, not starting with a digit";
-const parameterName = z.string(NAME).regex(/^[A-Z_][A-Z0-9_]*$/, NAME);
+const parameterName = z.string(NAME).regex(/^[A-Za-z_]\w*$/, NAME);
 const finite = z.number("a number");
 
 const parameter = record({
@@ -48,6 +50,12 @@ const parameter = record({
     .array(value, "a list of values")
     .min(1, "one value or more")
     .describe("The values, one by one.")
+    .optional(),
+  literal: z
+    .boolean("true or false")
+    .describe(
+      "Each value is one word in a command, and `$NAME` in it stays as it is. Default: true only for files.",
+    )
     .optional(),
   files: text("a pattern of paths")
     .describe("A glob pattern. The absolute path of each matching file is a value.")
@@ -76,9 +84,15 @@ const PRINTED_NAME = "a name as the trial prints it, such as val_loss: at most 1
 const printedName = z.string(PRINTED_NAME).regex(/^(?!\s)[^=\p{Cc}]{1,100}(?<![\s:])$/u, PRINTED_NAME);
 
 const metricProperty = record({
-  name: printedName.describe(
-    "Its name in the output, as in `val_loss=0.31`, or its tag in TensorBoard's event files.",
-  ),
+  name: z
+    .string(PRINTED_NAME)
+    .refine(
+      (name) => printedName.safeParse(name).success || (name.length <= 100 && isPattern(name)),
+      PRINTED_NAME,
+    )
+    .describe(
+      "Its name in the output, as in `val_loss=0.31`, its tag in TensorBoard's event files, or a regular expression whose first group is the value.",
+    ),
   goal: z
     .enum(METRIC_GOALS, "minimize or maximize")
     .describe("Whether the lowest or the highest value is the best."),
@@ -111,7 +125,7 @@ export const sweepFile = record({
     .describe("The sweep's name. Trials are named after it and their parameters."),
   parameters: z
     .record(parameterName, parameter, "a map of names to parameters")
-    .describe("The parameters, by names in upper case. Each has values, files, sets, or start and end."),
+    .describe("The parameters, by name. Each has values, files, sets, or start and end."),
   search: z
     .enum(["grid", "random"], "grid or random")
     .describe("Try every combination, or draw trials at random. Default: grid.")
@@ -153,6 +167,8 @@ export interface ParsedSweep {
   readonly rules: SweepRules;
   /** Its job has a property that daemons before format 3 cannot read. */
   readonly hasShorthands: boolean;
+  /** It has a parameter that is literal or named in lower case, which daemons before format 4 cannot read. */
+  readonly hasLiterals: boolean;
   /** A selection of the trials. It contains each value of each parameter at least once, up to a limit. */
   trialsToCheck(): Iterable<number>;
   /** The trial as the job that it becomes, or its faults. */
@@ -242,8 +258,15 @@ export function parseSweepFile(
   if (trials > TRIALS_EVER) return tooMany(`${trials} trials`, `at most ${TRIALS_EVER} trials`);
   if (trials > TRIALS_MAX && found.allowManyTrials !== true)
     return tooMany(`${trials} trials`, `at most ${TRIALS_MAX} trials, or allowManyTrials: true`);
+  const isLiteral = (key: string): boolean =>
+    (found.parameters[key] ?? found.parameters[key.split("__")[0] ?? ""])?.literal === true;
+  const job = withLiteralsByVariable(found.job, isLiteral);
   return {
     kind: "sweep",
+    hasLiterals: Object.entries(found.parameters).some(
+      ([key, { literal, sets = [] }]) =>
+        literal !== undefined || /[a-z]/.test(key + sets.flatMap(Object.keys).join()),
+    ),
     name: found.name,
     trials,
     atOnce: found.atOnce ?? AT_ONCE_DEFAULT,
@@ -259,7 +282,7 @@ export function parseSweepFile(
       const name = readableNames
         ? trialName(found.name, index, parameters)
         : `${found.name}_${hashOf(parameters)}`;
-      return trialOf(found, name, parameters);
+      return trialOf(job, name, parameters, isLiteral);
     },
   };
 }
@@ -282,9 +305,10 @@ export function rulesOfTrial(
 }
 
 function trialOf(
-  { job }: SweepFile,
+  job: SweepFile["job"],
   name: string,
   parameters: TrialParameters,
+  isLiteral: (key: string) => boolean,
 ): ReturnType<ParsedSweep["trial"]> {
   const document = { ...(fillIn(job, parameters) as object), name };
   const parsed = parseJobDocument(document);
@@ -294,7 +318,11 @@ function trialOf(
   const spec = toJobSpec(parsed.job);
   const own = new Set(spec.environment.map((variable) => variable.name));
   const added = Object.entries(parameters)
-    .map(([key, one]): NamedValue => ({ name: `PARAM_${key}`, value: String(one) }))
+    .map(([key, one]): NamedValue => ({
+      name: `PARAM_${key.toUpperCase()}`,
+      value: String(one),
+      ...(isLiteral(key) && { literal: true }),
+    }))
     .filter((variable) => !own.has(variable.name));
   const environment = [...spec.environment, ...added];
   const tooMuch = faultOfEnvironment(environment);
@@ -312,14 +340,13 @@ export function faultsOfTrial(parameters: TrialParameters, faults: readonly Faul
   }));
 }
 
-const PLACEHOLDER = /parameters\['([A-Z0-9_]+)'\]/g;
-
 /** Replaces `parameters['NAME']` by the values. If it is the whole property, a number stays a number. */
 export function fillIn(document: unknown, parameters: TrialParameters): unknown {
   if (typeof document === "string") {
     const [whole] = document.matchAll(PLACEHOLDER);
-    const only = whole?.[0] === document ? parameters[whole[1] ?? ""] : undefined;
-    return only ?? document.replace(PLACEHOLDER, (text, key: string) => String(parameters[key] ?? text));
+    const find = (key = "") => (Object.hasOwn(parameters, key) ? parameters[key] : undefined);
+    const only = whole?.[0] === document ? find(whole[1]) : undefined;
+    return only ?? document.replace(PLACEHOLDER, (text, key: string) => String(find(key) ?? text));
   }
   if (Array.isArray(document)) return document.map((item) => fillIn(item, parameters));
   if (typeof document !== "object" || document === null) return document;
@@ -353,6 +380,9 @@ function faultsOfSweep({
     void faults.push({ path, found, allowed });
   const names = Object.keys(parameters);
   if (names.length === 0) report("parameters", "none", "one parameter or more");
+  for (const same of Map.groupBy(names, (name) => name.toUpperCase()).values())
+    if (same.length > 1)
+      report("parameters", same.join(" and "), "names that differ in more than letter case");
   if (earlyStopping !== undefined && metric === undefined)
     report("metric", "nothing", "a metric for earlyStopping, such as {name: val_loss, goal: minimize}");
   if ("name" in job)
@@ -362,6 +392,7 @@ function faultsOfSweep({
       report(`job.${name}`, "jobs to wait for", "nothing: create the sweep when they have ended");
   if ("resumeFrom" in job)
     report("job.resumeFrom", "a job to resume", "nothing: only one job at a time can continue a run");
+  if ("hold" in job) report("job.hold", "a hold", "nothing: hold the sweep with gpumesh job hold");
   if ("array" in job) report("job.array", "an array", "nothing: each trial is one job");
   if (search === "random" && trials === undefined)
     report("trials", "nothing", "how many trials to draw at random");

@@ -113,7 +113,11 @@ const nodeLimits: z.ZodType<NodeLimits> = z.object({
   bestEffort: z.literal(true).exactOptional(),
 });
 
-const namedValue: z.ZodType<NamedValue> = z.object({ name: text, value: text });
+const namedValue: z.ZodType<NamedValue> = z.object({
+  name: text,
+  value: text,
+  literal: z.literal(true).exactOptional(),
+});
 
 const [sealed, kept] = [z.object({ sealed: text }), z.object({ kept: text })];
 const secretValue: z.ZodType<SecretValue> = z.union([sealed, kept]);
@@ -219,6 +223,12 @@ export const alternative = z.object({
   gpuUuids: z.literal(true).exactOptional(),
   /** Labels that each of its nodes must have: `key=value`, sorted; absent for any. */
   nodeLabels: listOf(name).exactOptional(),
+  /** Only from format 4 on. */
+  nodeNames: z
+    .object({ only: listOf(name).exactOptional(), except: listOf(name).exactOptional() })
+    .exactOptional(),
+  /** Only in a submit, which turns it into the job's hold. Only from format 4 on. */
+  hold: z.literal(true).exactOptional(),
   /** The key of a label that has the same value on all of its nodes; absent if any nodes will do. */
   sameLabel: name.exactOptional(),
   /** Only machines that their cloud may take away, or only others; absent for any. */

@@ -50,6 +50,8 @@ export interface NodeLimits {
 }
 
 export interface NamedValue {
+  /** `$NAME` in its value stays as it is. Only from format 4 on. */
+  readonly literal?: true;
   readonly name: string;
   readonly value: string;
 }

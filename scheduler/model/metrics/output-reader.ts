@@ -13,6 +13,10 @@ const DIGITS = String.raw`(?:${THOUSANDS}(?:\.\d*)?|\d+(?:\.\d*|,\d+)?|\.\d+)(?:
 const NUMBER = String.raw`[-+−]?(?:${DIGITS}|(?:[nN][aA][nN]|[iI]nf(?:inity)?|INF)\b)`;
 /** Also takes `'loss': '0.31'`, `loss=tensor([0.31])` and `loss: np.float32(0.31)`. */
 const ASSIGNED = String.raw`["']?\s*[=:]\s*["']?(?:[A-Za-z][\w.]{0,19}\()?\[*(${NUMBER})`;
+/** `val loss 2.1` as nanoGPT prints it, and `| loss | 0.31 |` as in the tables of Lightning and Stable Baselines. */
+const SPACED = String.raw`(?:\s*[|│]\s*|\s+)(${NUMBER})(?![\w/]|\.\d)`;
+const LISTED = String.raw`["']?\s*[=:]\s*\[([^[\]]*,[^[\]]*)\]`;
+const LIST_ITEM = new RegExp(String.raw`^\s*["']?(?:[A-Za-z][\w.]{0,19}\()?(${NUMBER})`);
 const ANY_METRIC = new RegExp(String.raw`${NAME_START}([A-Za-z][\w./@-]{0,63})${ASSIGNED}`, "g");
 const HAS_THOUSANDS = new RegExp(`^[-+]?${THOUSANDS}`);
 
@@ -24,6 +28,10 @@ const HAS_THOUSANDS = new RegExp(`^[-+]?${THOUSANDS}`);
  */
 export class OutputReader {
   readonly #value: RegExp;
+  readonly #list: RegExp;
+  /** Undefined after the first assigned value, since prose has that form too. */
+  #spaced: RegExp | undefined;
+  #last: number | undefined;
   readonly #heading: RegExp;
   readonly #steps: readonly RegExp[];
   readonly #onPoint: (point: MetricPoint) => void;
@@ -36,6 +44,8 @@ export class OutputReader {
 
   constructor({ name, step }: Pick<Metric, "name" | "step">, onPoint: (point: MetricPoint) => void) {
     this.#value = new RegExp(NAME_START + literal(name) + ASSIGNED);
+    this.#list = new RegExp(NAME_START + literal(name) + LISTED);
+    this.#spaced = new RegExp(`${NAME_START}(?<![bB]est )${literal(name)}${SPACED}`);
     this.#heading = stepPattern(literal(step ?? "epoch"));
     this.#steps = [
       this.#heading,
@@ -73,17 +83,40 @@ export class OutputReader {
   #read(raw: string, isOverwritten: boolean): void {
     if (raw.length < "a=1".length) return;
     const line = raw.replaceAll(ESCAPE_SEQUENCE, "");
-    const [, value] = this.#value.exec(line) ?? [];
+    const [, assigned] = this.#value.exec(line) ?? [];
+    if (assigned !== undefined) this.#spaced = undefined;
+    const value = assigned ?? this.#spaced?.exec(line)?.[1];
     if (value === undefined) return this.#readOther(line);
     const own = this.#steps.map((pattern) => pattern.exec(line)?.[2]).find((step) => step !== undefined);
     if (own !== undefined) this.#step = parseNumber(own);
-    const step = this.#step ?? this.#count + 1;
-    if (this.#pending?.step !== step) this.#commit();
-    this.#pending = { step, value: parseNumber(value), ...(this.#step === undefined && { isCounted: true }) };
+    const [, list] = this.#list.exec(line) ?? [];
+    if (list !== undefined) return this.#readHistory(list);
+    this.#note(parseNumber(value));
     // A nested bar of tqdm writes a line break, and moves the cursor up again.
     const isRedrawn =
       isOverwritten || raw.includes(CURSOR_UP) || (own !== undefined && /%\|.*\]\s*$/.test(line.slice(-500)));
     if (!isRedrawn) this.#commit();
+  }
+
+  #note(value: number): void {
+    const step = this.#step ?? this.#count + 1;
+    if (this.#pending?.step !== step) this.#commit();
+    this.#pending = { step, value, ...(this.#step === undefined && { isCounted: true }) };
+    this.#last = value;
+  }
+
+  /** A list holds all values so far, as Keras's `history.history` does. Only those that are new count. */
+  #readHistory(list: string): void {
+    this.#commit();
+    const values = list
+      .split(",")
+      .flatMap((item) => LIST_ITEM.exec(item)?.[1] ?? [])
+      .map(parseNumber);
+    const known = values.at(-1) === this.#last ? values.length : values.length - 1;
+    for (const value of values.slice(Math.min(this.#count, known))) {
+      this.#note(value);
+      this.#commit();
+    }
   }
 
   #readOther(line: string): void {
@@ -107,6 +140,15 @@ export class OutputReader {
     this.#count += 1;
     this.#onPoint(this.#pending);
     this.#pending = undefined;
+  }
+}
+
+/** Whether a metric's name is a regular expression. `mAP50(B)` is none, because its group could match no number. */
+export function isPattern(name: string): boolean {
+  try {
+    return /\(.*[\\[*+].*\)|\\d/.test(new RegExp(name).source.replaceAll(String.raw`\/`, "/"));
+  } catch {
+    return false;
   }
 }
 

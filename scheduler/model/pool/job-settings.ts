@@ -36,7 +36,8 @@ export function withPoolEnvironment(spec: JobSpec, { env }: JobSettings = {}): J
   if (path !== undefined && spec.pythonEnvironment !== undefined)
     values.set("PATH", `${spec.pythonEnvironment.prefix}/bin:${path}`);
   for (const own of spec.environment) values.set(own.name, overlay(own, values.get(own.name)));
-  return { ...spec, environment: [...values].map(([name, value]) => ({ name, value })) };
+  const literals = new Map(spec.environment.filter(({ literal }) => literal).map((one) => [one.name, one]));
+  return { ...spec, environment: [...values].map(([name, value]) => literals.get(name) ?? { name, value }) };
 }
 
 function overlay({ name, value }: NamedValue, below: string | undefined): string {

@@ -1,4 +1,4 @@
-import { expander } from "./expand.ts";
+import { expander, toDefinition } from "./expand.ts";
 import type { Fault } from "../fault.ts";
 import type { NamedValue } from "../job/job.ts";
 
@@ -18,7 +18,7 @@ export function faultOfEnvironment(environment: readonly NamedValue[]): Fault | 
   const fault = (found: string, allowed: string): Fault => ({ path: "environmentVariables", found, allowed });
   if (environment.length > VARIABLES_MAX)
     return fault(`${environment.length} variables`, `at most ${VARIABLES_MAX}`);
-  const definitions = environment.map(({ name, value }) => [name, { template: value, as: "value" }] as const);
+  const definitions = environment.map(toDefinition);
   const expand = expander({}, new Map(definitions));
   let length = 0;
   for (const { name } of environment) {

@@ -1,3 +1,5 @@
+import type { NamedValue } from "../job/job.ts";
+
 interface Refused {
   readonly kind: "refused";
   readonly reason: string;
@@ -10,9 +12,13 @@ export interface Definition {
   readonly template: string;
   /**
    * `path`: an unknown name is a fault. `value`: an unknown name stays as written, because the user may mean a plain
-   * `$`.
+   * `$`. `literal`: all names stay as written.
    */
-  readonly as: "path" | "value";
+  readonly as: "path" | "value" | "literal";
+}
+
+export function toDefinition({ name, value, literal }: NamedValue): readonly [string, Definition] {
+  return [name, { template: value, as: literal ? "literal" : "value" }];
 }
 
 export interface Expander {
@@ -79,7 +85,7 @@ function expand(
   let end = 0;
   for (const match of template.matchAll(REFERENCE)) {
     const name = match.groups?.["braced"] ?? match.groups?.["plain"];
-    const found = name === undefined ? null : lookUp(name);
+    const found = name === undefined || as === "literal" ? null : lookUp(name);
     if (found?.kind === "refused") return found;
     if (found === null && as === "path") {
       return refused(

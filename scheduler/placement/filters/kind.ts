@@ -1,5 +1,5 @@
 import { describeGpus } from "../../model/job/gpu-kind.ts";
-import { describeRequestedKind, hasKind, suits } from "../../state/nodes/node-kind.ts";
+import { allowsName, describeRequestedKind, hasKind, suits } from "../../state/nodes/node-kind.ts";
 import type { Filter } from "../filter.ts";
 
 /**
@@ -8,8 +8,9 @@ import type { Filter } from "../filter.ts";
  */
 export const kind: Filter = {
   name: "kind",
-  check: (node, { spec }) => node.kind === null || suits(node.kind, spec),
-  explain: ({ traits: { kind: found } }, { spec }) => {
+  check: (node, { spec }) => allowsName(spec, node.name) && (node.kind === null || suits(node.kind, spec)),
+  explain: ({ traits: { name, kind: found } }, { spec }) => {
+    if (!allowsName(spec, name)) return "is excluded by the job";
     const { nodeLabels = [], sameLabel, spot } = spec;
     if (found === null) return "is not known yet";
     const { gpus, labels, domains } = found;

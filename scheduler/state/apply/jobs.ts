@@ -36,7 +36,9 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
     if (source === null) return stale(`a job that ${command.spec.name} waits for was not queued`);
     links.push({ ...link, source });
   }
-  const spec = pinBestTrials(state, withLinks(command.spec, links));
+  const { hold, ...asked } = command.spec;
+  const held = hold && { by: command.submittedBy };
+  const spec = pinBestTrials(state, withLinks(asked, links));
   if (typeof spec === "string") return refused("impossible", spec);
   const { array, resource } = command;
   const taken = resource === undefined ? null : whyNotNew(state, resource);
@@ -47,8 +49,20 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
   const waitsFor = openDependencies(state, spec.after);
   const waits = waitsFor === undefined ? {} : { waitsFor };
   if (array === undefined)
-    enterJob(state, { ...newJob(submission, waits), ...inheritedCheckpoints(state, spec) });
-  else state.putArray({ ...submission, ...array, ...waits, together: array.indexes, cancelled: null });
+    enterJob(state, {
+      ...newJob(submission, waits),
+      ...inheritedCheckpoints(state, spec),
+      ...(held && { held }),
+    });
+  else
+    state.putArray({
+      ...submission,
+      ...array,
+      ...waits,
+      together: array.indexes,
+      cancelled: null,
+      ...(held && { holds: [{ held, indexes: array.indexes }] }),
+    });
   if (resource !== undefined) nameJob(state, resource, submission.id, command.at);
   return { kind: "job", job: submission.id };
 }

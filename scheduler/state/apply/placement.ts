@@ -13,7 +13,7 @@ import { formatOf } from "../format.ts";
 import { areTogether } from "../nodes/domains.ts";
 import { nodeToLeave } from "../nodes/drain.ts";
 import { backoffUntil } from "../interruption.ts";
-import { kindOf, suits } from "../nodes/node-kind.ts";
+import { allowsName, kindOf, suits } from "../nodes/node-kind.ts";
 import { nextAttempt } from "../numbering.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import { reservedForOthers } from "../reservation.ts";
@@ -157,7 +157,8 @@ function verifyPart(state: State, job: JobRecord, planned: PlannedPart): Part | 
   }
   if (node.placeable !== planned.placeable) return `node ${node.id} has changed since the plan was made`;
   if (node.facts.pool !== spec.pool) return `node ${node.id} is in pool ${node.facts.pool}, not ${spec.pool}`;
-  if (!suits(kindOf(node.facts), spec)) return `node ${node.id} is not of the kind that the job asks for`;
+  if (!suits(kindOf(node.facts), spec) || !allowsName(spec, node.id))
+    return `node ${node.id} is not of the kind that the job asks for`;
 
   const freeCapacity = state.freeCapacityOf(node.id);
   if (freeCapacity === null) throw new Error(`node ${node.id} is not in the index`);

@@ -26,6 +26,7 @@ export type ResourceRequest = Pick<
   | "gpu"
   | "spot"
   | "nodeLabels"
+  | "nodeNames"
   | "sameLabel"
   | "volumes"
   | "maxRunSeconds"
@@ -211,8 +212,9 @@ export function requestOf(request: ResourceRequest): string {
   const each = shape.kind === "share" ? `${shape.gpus} ${shape.slots}${gpus}` : `whole ${shape.gpusAtLeast}`;
   const isAny = (gpu ?? spot ?? nodeLabels ?? sameLabel) === undefined;
   const kind = isAny ? "" : JSON.stringify([gpu, spot, nodeLabels, sameLabel]);
+  const names = request.nodeNames === undefined ? "" : JSON.stringify(request.nodeNames);
   const others = alternatives === undefined ? "" : ` of ${alternatives.map(requestOf).join(", ")}`;
   const kinds = new Set(volumes?.map((volume) => volume.kind));
   const mounts = kinds.size === 0 ? "" : ` ${[...kinds].toSorted().join(",")}`;
-  return `${pool} ${nodeCount} ${each} ${shape.memoryMiB ?? 0} ${kind}${mounts}${others}`;
+  return `${pool} ${nodeCount} ${each} ${shape.memoryMiB ?? 0} ${kind}${names}${mounts}${others}`;
 }

@@ -1,5 +1,6 @@
 import sortedBTree from "sorted-btree";
-import type { NodeId } from "../../model/ids.ts";
+import { nodeId, type NodeId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import type { Traits, FreeCapacity } from "../planning/free-capacity.ts";
 
 const { default: BTree } = sortedBTree;
@@ -38,8 +39,17 @@ export class NodeIndex {
     return this.#byName.values();
   }
 
-  groups(): Iterable<NodeGroup> {
-    return this.#groups.values();
+  /** Each node that the job names is a group of its own. */
+  groups({ nodeNames }: Pick<JobSpec, "nodeNames"> = {}): Iterable<NodeGroup> {
+    if (nodeNames === undefined) return this.#groups.values();
+    const { only = [], except = [] } = nodeNames;
+    const named = [...new Set([...only, ...except])].flatMap((name) => this.get(nodeId(name)) ?? []);
+    const others = this.copy();
+    for (const { record } of named) others.remove(record.id);
+    return [
+      ...others.groups(),
+      ...named.map((node) => ({ traits: node.traits, size: 1, nodes: () => [node] })),
+    ];
   }
 
   /** Replaces what the index knows of this node. */
@@ -64,7 +74,7 @@ export class NodeIndex {
   #groupToChange({ group: key, traits }: FreeCapacity): Group {
     const known = this.#groups.get(key);
     if (known !== undefined && this.#own.has(known)) return known;
-    const group = known?.copy() ?? new Group(traits);
+    const group = known?.copy() ?? new Group({ ...traits, name: null });
     this.#groups.set(key, group);
     this.#own.add(group);
     return group;

@@ -59,6 +59,11 @@ export function suits(
   );
 }
 
+/** @param name null for any node that the job does not name */
+export function allowsName({ nodeNames }: Pick<JobSpec, "nodeNames">, name: string | null): boolean {
+  return (nodeNames?.only?.includes(name ?? "") ?? true) && !nodeNames?.except?.includes(name ?? "");
+}
+
 /** Why the node cannot mount all of these volumes, as the end of a sentence that begins with its name; null if it can. */
 export function whyNotMounted({ missing }: NodeKind, volumes?: readonly Volume[]): string | null {
   if (missing.size === 0 || volumes === undefined) return null;

@@ -1,5 +1,5 @@
 import { covers, describeGpuPart, type GpuPart } from "../../model/job/gpu-part.ts";
-import type { PoolId } from "../../model/ids.ts";
+import type { NodeId, PoolId } from "../../model/ids.ts";
 import { isOffered, type Gpu } from "../../model/node/inventory.ts";
 import { isReady, keepsFailing, type NodeRecord } from "../../model/node/node.ts";
 import { freeCapacity, offersAllGpus, withAllocation, type Allocation, type FreePart } from "../capacity.ts";
@@ -25,6 +25,8 @@ export interface FreeCapacity {
 
 /** Everything that the choice of nodes may depend on. Nodes with equal traits are equal to every job. */
 export interface Traits {
+  /** Null for a group, whose nodes the job does not name: see `NodeIndex.groups`. */
+  readonly name: NodeId | null;
   /** Null for a node that has never registered. */
   readonly pool: PoolId | null;
   /** What jobs may ask of it besides its pool; null if `pool` is. */
@@ -115,6 +117,7 @@ function describe(
   const heads = holders.reduce((sum, { rendezvousPort }) => sum + (rendezvousPort === null ? 0 : 1), 0);
   const kind = facts === null ? null : kindOf(facts);
   const traits: Traits = {
+    name: record.id,
     pool: facts?.pool ?? null,
     kind,
     isReady: isReady(record),
@@ -130,7 +133,11 @@ function describe(
     canBeHead: heads < RENDEZVOUS_PORTS_MAX,
   };
   const parts = traits.parts.map(describeGpuPart);
-  return { ...node, traits, group: Object.values({ ...traits, kind: kind?.key, parts }).join(" ") };
+  return {
+    ...node,
+    traits,
+    group: Object.values({ ...traits, name: null, kind: kind?.key, parts }).join(" "),
+  };
 }
 
 const NO_PARTS: readonly GpuPart[] = [];

@@ -31,6 +31,24 @@ const OF_STEPS = {
   NTasks: 8,
 };
 
+/** The other fields of Slurm 22.05 and 24.05 (sacct(1)). gpumesh does not record them. */
+const UNRECORDED =
+  `AdminComment AssocID AveCPUFreq AveDiskRead AveDiskWrite AvePages BlockID Constraints ConsumedEnergy
+  ConsumedEnergyRaw Container DBIndex Extra FailedNode Flags GID Group Layout Licenses MaxPages McsLabel MinCPU Planned
+  PlannedCPU PlannedCPURAW QOSRAW ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin Reservation ReservationId Reserved
+  ResvCPU ResvCPURAW StdErr StdIn StdOut SubmitLine Suspended SystemComment SystemCPU UID UserCPU WCKey WCKeyID`
+    .split(/\s+/)
+    .concat(
+      ["MaxDiskRead", "MaxDiskWrite", "MaxPages", "MaxRSS", "MaxVMSize", "MinCPU"].flatMap((name) => [
+        `${name}Node`,
+        `${name}Task`,
+      ]),
+      ["Ave", "Max", "MaxNode", "MaxTask", "Min", "MinNode", "MinTask", "Tot"].flatMap((end) => [
+        `TRESUsageIn${end}`,
+        `TRESUsageOut${end}`,
+      ]),
+    );
+
 /** The widths are those of Slurm's src/sacct/sacct.c. An abbreviation means the first name that it fits. */
 const FIELDS: readonly Field[] = [
   // Snakemake takes the account of an earlier job, and stops unless sacctmgr confirms it (`get_account` in slurm_submit.py).
@@ -73,6 +91,9 @@ const FIELDS: readonly Field[] = [
   ["User", 9, ({ job }) => job.submittedBy],
   ["WorkDir", 20, (row) => row.directory],
   ...Object.entries(OF_STEPS).map(([name, width]): Field => [name, width, () => ""]),
+  ["DerivedExitCode", 15, (row) => row.exitCode],
+  ["Eligible", 19, ({ job }) => instant(job.submittedAtMs)],
+  ...UNRECORDED.map((name): Field => [name, Math.max(10, name.length), () => ""]),
 ];
 
 export async function sacct(words: readonly string[], cluster: Cluster): Promise<string> {

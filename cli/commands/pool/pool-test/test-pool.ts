@@ -53,6 +53,8 @@ export async function testPool(
   pool: string,
 ): Promise<number> {
   const settings = parseSettings(cli, options);
+  if (options.report === "-")
+    throw new CliError("--report takes a file; for JSON on stdout, give --output json", EXIT.usage);
   if (options.report !== undefined) checkWritable(options.report);
   return withMesh(cli, options, async (mesh) => {
     const pools = (await mesh.pools()).map(({ name }) => name);

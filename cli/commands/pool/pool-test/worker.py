@@ -13,7 +13,6 @@ import sys
 import time
 import uuid
 
-
 THREADS = 256
 BLOCKS = 256
 # Thread i stores i * i. The driver compiles this for any GPU from Maxwell on.

@@ -43,47 +43,65 @@ export async function findCandidates(mesh: Mesh, { pools }: JobNodes): Promise<C
   return { names: nodes.filter(({ state }) => state !== "lost").map(({ name }) => name), unknown };
 }
 
-/** Names some of these nodes that lack the folder; null if none does. */
-export async function whyMissing(
+interface Probe {
+  /** Names some nodes that lack the folder; null if none has said so. */
+  readonly missing: string | null;
+  /** These did not answer, which proves nothing. */
+  readonly silent: readonly string[];
+}
+
+export async function probeFolder(
   mesh: Mesh,
   names: readonly string[],
   runAs: string,
   folder: string,
-): Promise<string | null> {
+): Promise<Probe> {
+  const silent: string[] = [];
   for (let first = 0; first < names.length; first += NODES_ASKED_MAX) {
-    const lacking = await mesh.nodesWithout(folder, names.slice(first, first + NODES_ASKED_MAX), { runAs });
+    const { lacking, ...reply } = await mesh.findFolder(folder, names.slice(first, first + NODES_ASKED_MAX), {
+      runAs,
+    });
+    silent.push(...reply.silent);
     if (lacking.length > 0)
-      return `${lacking.slice(0, NODES_NAMED_MAX).join(", ")} ${lacking.length === 1 ? "does" : "do"} not have ${folder}`;
+      return {
+        missing: `${lacking.slice(0, NODES_NAMED_MAX).join(", ")} ${lacking.length === 1 ? "does" : "do"} not have ${folder}`,
+        silent,
+      };
   }
-  return null;
+  return { missing: null, silent };
 }
 
-/** `areSharing` for every node of the job. Lost nodes and future machines cannot be asked. */
+/** `countSharing` for every node of the job. Lost nodes and future machines cannot be asked. */
 export async function isShared(mesh: Mesh, nodes: JobNodes, path: string): Promise<boolean> {
   const { names, unknown } = await findCandidates(mesh, nodes);
-  return unknown === null && names.length > 0 && areSharing(mesh, names, nodes.runAs, path);
+  return (
+    unknown === null &&
+    names.length > 0 &&
+    (await countSharing(mesh, names, nodes.runAs, path)) === names.length
+  );
 }
 
 /**
- * Whether these nodes see this machine's `path`, and let the job write there. A folder of the same name proves nothing, so
- * the nodes must find a new one with a random name.
+ * How many of these nodes see this machine's `path`, and let the job write there; null if one does not. A folder of the same
+ * name proves nothing, so the nodes must find a new one with a random name.
  */
-export async function areSharing(
+export async function countSharing(
   mesh: Mesh,
   names: readonly string[],
   runAs: string,
   path: string,
-): Promise<boolean> {
+): Promise<number | null> {
   let parent = path;
   while (!existsSync(parent)) parent = dirname(parent);
   const probe = await mkdtemp(join(parent, ".gpumesh-probe-")).catch(() => null);
-  if (probe === null) return false;
+  if (probe === null) return null;
   try {
     // Nodes tell only whether the job's user may enter. So only those may enter who may write to the parent.
     const { mode } = await stat(parent);
     // Some file systems have no modes.
     await chmod(probe, 0o700 | ((mode & 0o022) >> 1)).catch(() => undefined);
-    return (await whyMissing(mesh, names, runAs, probe)) === null;
+    const { missing, silent } = await probeFolder(mesh, names, runAs, probe);
+    return missing === null ? names.length - silent.length : null;
   } finally {
     await rmdir(probe);
   }

@@ -13,7 +13,7 @@ import { filePath, shownPath } from "../file-path.ts";
 import { startsIn } from "../folder-of-files.ts";
 import { withSettings } from "../settings.ts";
 import { findFolderNeed, type FolderNeed } from "./folder-need.ts";
-import { findCandidates, isShared, whyMissing, type JobNodes } from "./node-folders.ts";
+import { findCandidates, isShared, probeFolder, type JobNodes } from "./node-folders.ts";
 import { sendCode, type CodeRequest } from "./send-code.ts";
 
 /** Everything about a job that decides where it starts. */
@@ -127,8 +127,9 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   const withoutCopy: Start = isGuess ? { kind: "anywhere" } : inPlace;
   if (!mayCopy) return withoutCopy;
   if (request.environment !== undefined) return copy();
-  const { names, unknown } = await findCandidates(mesh, nodes);
-  const missing = await whyMissing(mesh, names, nodes.runAs, folder);
+  const { names, unknown: absent } = await findCandidates(mesh, nodes);
+  const { missing, silent } = await probeFolder(mesh, names, nodes.runAs, folder);
+  const unknown = absent ?? (silent.length > 0 ? `${silent[0]} did not answer, and` : null);
   const isOnKnownNodes = missing === null && names.length > 0;
   if (missing === null && unknown === null)
     return isOnKnownNodes && request.triesFolder !== true ? inPlace : withoutCopy;

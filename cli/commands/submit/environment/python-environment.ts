@@ -4,7 +4,7 @@ import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { programsIn } from "../folder-of-files.ts";
-import { findCandidates, whyMissing, type JobNodes } from "../code/node-folders.ts";
+import { findCandidates, probeFolder, type JobNodes } from "../code/node-folders.ts";
 
 export type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
 
@@ -46,7 +46,7 @@ export async function chooseEnvironment(
   const { names } = await findCandidates(mesh, nodes);
   const why =
     (await whyUnknown(mesh, nodes)) ??
-    (await whyMissing(mesh, names, nodes.runAs, join(active.prefix, "bin")));
+    (await probeFolder(mesh, names, nodes.runAs, join(active.prefix, "bin"))).missing;
   if (why === null) return { pythonEnvironment: active };
   if (isUsed) warn(cli, active, why);
   return {};

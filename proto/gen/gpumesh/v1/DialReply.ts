@@ -10,6 +10,10 @@ export interface DialReply {
    * The called node's site.
    */
   'site'?: (number);
+  /**
+   * Of the last clone that called within a day; empty if none did.
+   */
+  'cloneAddress'?: (string);
 }
 
 export interface DialReply__Output {
@@ -21,4 +25,8 @@ export interface DialReply__Output {
    * The called node's site.
    */
   'site': (number);
+  /**
+   * Of the last clone that called within a day; empty if none did.
+   */
+  'cloneAddress': (string);
 }

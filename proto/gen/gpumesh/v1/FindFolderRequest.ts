@@ -11,6 +11,11 @@ export interface FindFolderRequest {
    * The nodes to ask; at most 64.
    */
   'nodes'?: (string)[];
+  /**
+   * Otherwise a node that does not answer is listed as lacking.
+   */
+  'listsSilent'?: (boolean);
+  '_listsSilent'?: "listsSilent";
 }
 
 export interface FindFolderRequest__Output {
@@ -23,4 +28,9 @@ export interface FindFolderRequest__Output {
    * The nodes to ask; at most 64.
    */
   'nodes': (string)[];
+  /**
+   * Otherwise a node that does not answer is listed as lacking.
+   */
+  'listsSilent'?: (boolean);
+  '_listsSilent'?: "listsSilent";
 }

@@ -1,14 +1,16 @@
 import { runInNewContext } from "node:vm";
-import { CliError, EXIT } from "../../exit-code.ts";
 
 /** In characters. Only the end of a longer line is searched. */
 const LINE_LENGTH_MAX = 16 * 1024 * 1024;
-/** The time limit for the lines of one piece of a log. A pattern with nested repetition may need years for one line. */
-const SEARCH_MS_MAX = 1_000;
+/** A search may also take too long because its process stalls. */
+const SEARCH_TRIES = 3;
 const NUMBER_LENGTH_MAX = 40;
 const NUMBER = /(?:(?<!\w)-)?(?:\d+(?:\.\d+|\.(?=e[-+]))?|(?<![\w.])\.\d+)(?:e[-+]?\d+)?/gi;
 
+export class SlowPattern extends Error {}
+
 export interface Reading {
+  readonly line: string;
   readonly value: number;
   /** Present if the pattern matched only a part of a number. */
   readonly warning?: string;
@@ -18,22 +20,26 @@ export interface Reading {
 export class PatternReader {
   readonly #pattern: RegExp;
   readonly #onReading: (reading: Reading) => void;
+  readonly #searchMsMax: number;
+  #hasGivenUp = false;
   #rest: string[] = [];
   #restLength = 0;
 
-  constructor(pattern: RegExp, onReading: (reading: Reading) => void) {
+  /** @param searchMsMax for the lines of one piece. A pattern with nested repetition may need years for one line. */
+  constructor(pattern: RegExp, onReading: (reading: Reading) => void, searchMsMax = 1_000) {
+    this.#searchMsMax = searchMsMax;
     this.#pattern = new RegExp(pattern, "dg");
     this.#onReading = onReading;
   }
 
-  /** Throws a CliError for a pattern that takes too long. */
+  /** Throws SlowPattern once, and reads nothing after that. */
   push(text: string): void {
     const [first = "", ...lines] = text.split(/[\r\n]/);
     this.#rest.push(first);
     this.#restLength += first.length;
     const last = lines.pop();
     if (last !== undefined) {
-      for (const match of search([this.#rest.join(""), ...lines], this.#pattern)) {
+      for (const match of this.#search([this.#rest.join(""), ...lines])) {
         const reading = read(match);
         if (reading !== null) this.#onReading(reading);
       }
@@ -45,17 +51,24 @@ export class PatternReader {
   end(): void {
     this.push("\n");
   }
-}
 
-function search(lines: readonly string[], pattern: RegExp): readonly RegExpExecArray[] {
-  const matchAll = (): RegExpExecArray[] =>
-    lines.flatMap((line) => [...line.matchAll(pattern)].filter(([text, group]) => group ?? text));
-  try {
-    return runInNewContext("matchAll()", { matchAll }, { timeout: SEARCH_MS_MAX }) as RegExpExecArray[];
-  } catch (error) {
-    if ((error as { readonly code?: unknown }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+  #search(lines: readonly string[]): readonly RegExpExecArray[] {
+    if (this.#hasGivenUp) return [];
+    const matchAll = (): RegExpExecArray[] =>
+      lines.flatMap((line) => [...line.matchAll(this.#pattern)].filter(([text, group]) => group ?? text));
+    for (let tries = 0; tries < SEARCH_TRIES; tries++)
+      try {
+        return runInNewContext(
+          "matchAll()",
+          { matchAll },
+          { timeout: this.#searchMsMax },
+        ) as RegExpExecArray[];
+      } catch (error) {
+        if ((error as { readonly code?: unknown }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+      }
+    this.#hasGivenUp = true;
     const cure = "write it without a repetition inside a repetition, such as (a+)+";
-    throw new CliError(`--metric ${pattern.source} takes too long: ${cure}`, EXIT.usage);
+    throw new SlowPattern(`--metric ${this.#pattern.source} takes too long: ${cure}`);
   }
 }
 
@@ -63,13 +76,14 @@ function search(lines: readonly string[], pattern: RegExp): readonly RegExpExecA
 function read({ input: line, indices }: RegExpExecArray): Reading | null {
   const [start, end] = indices?.[1] ?? indices?.[0] ?? [0, 0];
   const text = line.slice(start, end).trim();
-  if (/^[-+]?nan$/i.test(text)) return { value: NaN };
+  if (/^[-+]?nan$/i.test(text)) return { line, value: NaN };
   const whole = numberAround(line, start, end) ?? text;
   const value = Number(/e/i.test(whole) ? whole : text);
   if (text === "" || !Number.isFinite(value)) return null;
-  if (whole === text) return { value };
+  if (whole === text) return { line, value };
   const cure = "give the metric's name, or use ([-+.0-9eE]+)";
   return {
+    line,
     value,
     warning: `--metric matches only ${text}, a part of the number ${whole}, which counts as ${value}; ${cure}`,
   };

@@ -1,0 +1,48 @@
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
+import { LIST_TREE, TREE_CHANGES_NAME } from "../../../artifacts/results/find-files.ts";
+import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { runScript } from "./run-script.ts";
+
+// $1 is the job's copy of its code, $2 the list of its entries at the start, $3 its mark, and $4 its path in the job.
+const BEGIN = `cd "$1" && ${LIST_TREE} >"$2.part" && mv "$2.part" "$2"`;
+const SAVE = String.raw`cd "$1" || exit
+find . ! -type d ! -cnewer "$3" -printf '%y%p\0' | sort -z | comm -z -13 "$2" - | cut -zc2- | xargs -0r touch -ah
+find . -type l -cnewer "$3" -lname '/*' -exec sh -c 'for link; do
+  to=$(readlink "$link")
+  case $to/ in "$0"/*) ln -sfn -- "$(realpath -ms --relative-to="$0/$(dirname "$link")" "$to")" "$link" ;; esac
+done' "$4" {} +
+{
+  ${LIST_TREE} | comm -z -23 "$2" -
+  find . -type d -empty -printf 'd%p\0' | sort -z | comm -z -13 "$2" - | sed -z 's/^d/+/'
+} >"$2.part"
+[ ! -s "$2.part" ] || mv "$2.part" ${TREE_CHANGES_NAME}`;
+
+/**
+ * Results are the files that have changed. This makes them carry the job's other changes too: files in a renamed folder
+ * count as changed, links into the job's own folder become relative, and one file lists removed entries and empty folders.
+ */
+export function trackTree({ handle: { dir }, setup: { user }, jobLaunch }: PartPlan): PreparationHook {
+  const workingDirectory = jobLaunch.kind === "refused" ? dir : jobLaunch.workingDirectory;
+  const folder = join(dir, CODE_FOLDER_NAME);
+  const list = `${folder}.entries`;
+  const run = (script: string, signal: AbortSignal) =>
+    runScript(script, [folder, list, unpackedMark(folder), workingDirectory], user, signal);
+  return {
+    begin: async (entry, signal) => {
+      const isOwn = hasCodeFolder(entry.spec) && entry.spec.items === undefined && !isCodeLinked(entry, dir);
+      return isOwn && existsSync(folder) && !existsSync(list) ? readyUnless(await run(BEGIN, signal)) : READY;
+    },
+    save: async () => {
+      // A job may have removed or locked its folder, which is no failure.
+      if (existsSync(list)) await run(SAVE, new AbortController().signal);
+      return null;
+    },
+    end: async () =>
+      void (await Promise.all([list, `${list}.part`].map((path) => rm(path, { force: true })))),
+  };
+}
