@@ -131,10 +131,7 @@ export async function withMesh<T>(
     unansweredForMs: (options.timeout ?? timeouts.unanswered) * 1_000,
     onTrouble: (remainingMs) => {
       const seconds = Math.ceil(remainingMs / 1_000);
-      note(
-        cli,
-        `No daemon has carried this out yet. Trying for ${seconds} s more; if that fails, the reasons follow.`,
-      );
+      note(cli, `Still waiting for the mesh, for up to ${seconds} s more.`);
     },
   });
   try {

@@ -125,7 +125,11 @@ describe("a gang", () => {
       { path: "sameLabel", found: "block", allowed: "disk; rack: what pool default has" },
     ]);
     expect(feasibility(state, testSpec({ nodeLabels: ["disk=ssd"], sameLabel: "rack" }))).toEqual([
-      { path: "nodeLabels", found: "disk=ssd, rack", allowed: "what one node of pool default has together" },
+      {
+        path: "nodeLabels",
+        found: "disk=ssd, rack",
+        allowed: "labels that a single node of pool default has",
+      },
     ]);
   });
 

@@ -12,7 +12,7 @@ describe("what a failed call says", () => {
     ["Name resolution failed for target dns:nowhere:7480", /host name/, false, false],
     [`${unconnected}self-signed certificate in certificate chain`, /another mesh/, false, true],
     [`${unconnected}certificate has expired`, /has expired/, false, true],
-    [`${unconnected}write EPROTO: wrong version number`, /no gpumesh daemon/, false, true],
+    [`${unconnected}write EPROTO: wrong version number`, /not a gpumesh daemon/, false, true],
     [
       "No connection established. Last error: Failed to connect (2026-05-01T12:00:00.000Z). Resolution note: ",
       /^the daemon closed the connection; its log says why/,

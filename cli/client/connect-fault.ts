@@ -41,23 +41,23 @@ const RULES: readonly Rule[] = [
   {
     pattern:
       /certificate required|alert unknown ca|alert bad certificate|alert certificate (?:expired|revoked)/i,
-    error: "the daemon does not take this context's certificate: it is expired, or of another mesh",
+    error: "the daemon rejects your certificate: it has expired, or is for another mesh",
     permanent: true,
   },
   {
     pattern:
       /self-signed certificate|unable to verify|unable to get (?:local )?issuer|certificate signature failure/,
-    error: "what answers there belongs to another mesh",
+    error: "that daemon belongs to another mesh",
     permanent: true,
   },
   {
     pattern: /ALTNAME_INVALID|does not match certificate's altnames/,
-    error: "what answers there is not a daemon of the mesh",
+    error: "that server is not a daemon of this mesh",
     permanent: true,
   },
   {
     pattern: /EPROTO|wrong version number|packet length too long/i,
-    error: "what listens there is no gpumesh daemon",
+    error: "that server is not a gpumesh daemon",
     permanent: true,
   },
   {
@@ -83,7 +83,7 @@ export function callFaultOf(details: string): CallFault {
   const line = details.split("\n", 1)[0]?.trim() ?? "";
   if (SILENT_REFUSAL.test(line)) {
     const error =
-      "the daemon closed the connection; its log says why: most likely it does not take this context";
+      "the daemon closed the connection; its log says why: most likely it rejects your credentials";
     return { error, answered: false, permanent: false };
   }
   const unconnected = /^(?:No connection established|Failed to connect|Channel closed)/.test(line);

@@ -159,7 +159,7 @@ function singleJob(job: Job): Job {
   if (job.array === null) return job;
   const [first = "0"] = /^\d+/.exec(job.array.indexes) ?? [];
   const cure = `name one, e.g. job ${job.id}_${first}`;
-  throw new ApiError("FAILED_PRECONDITION", `job ${job.id} is an array; its members have the logs: ${cure}`);
+  throw new ApiError("FAILED_PRECONDITION", `job ${job.id} is an array; each task has its own log: ${cure}`);
 }
 
 /** Whether the set-up is all that has run of the attempt. */

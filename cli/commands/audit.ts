@@ -38,10 +38,7 @@ export function addAuditCommand(program: Command, bind: Bind): void {
         table(["TIME", "WHO", "FROM", "WHAT", "ON", "RESULT"], rows),
       );
       if (silentNodes.length > 0)
-        note(
-          cli,
-          `What was done through these nodes is missing, because they do not answer: ${silentNodes.join(", ")}`,
-        );
+        note(cli, `These nodes do not answer, so their entries are missing: ${silentNodes.join(", ")}`);
       return EXIT.ok;
     });
   });

@@ -19,7 +19,7 @@ export function addMeshCommands(program: Command, bind: Bind): void {
   addVotersCommand(group, bind);
   addWishCommand(group, bind, {
     name: "promote",
-    about: "let a node vote, before all others that could",
+    about: "make a node a preferred voter",
     wish: "preferred",
     done: "will vote",
   });

@@ -23,7 +23,7 @@ export const ROLES =
   "reader: sees everything; contributor: also runs jobs; operator: also changes nodes, pools and quotas; owner: also " +
   "machines and users";
 
-export const WORKSPACE = "the only workspace whose jobs, secrets and pools it is for; left out: all";
+export const WORKSPACE = "limit the role to this workspace (default: all workspaces)";
 
 /** `gpumesh user create|set|list|remove` */
 export function addUserCommands(program: Command, bind: Bind): void {

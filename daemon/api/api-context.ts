@@ -77,7 +77,7 @@ export function storeOf(context: Pick<ApiContext, "store">): Store {
 export function authorityKeyOf(store: Store): string {
   const key = store.view().mesh?.authority.privateKeyPem;
   if (key !== undefined) return key;
-  throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+  throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
 }
 
 /** Throws a CallError while some nodes are too old for the feature: they would miss it. */

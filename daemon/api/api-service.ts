@@ -230,7 +230,7 @@ function isRefusedConnection(error: unknown): boolean {
 function userOf(call: IncomingCall, store: ApiContext["store"]): string {
   const identity = peerIdentity(call);
   if (identity === null)
-    throw new CallError(status.UNAUTHENTICATED, "the call shows no certificate of this mesh");
+    throw new CallError(status.UNAUTHENTICATED, "the caller has no certificate of this mesh");
   const forwarded = forwardedUser(call.metadata);
   if (forwarded === null) return identity.name;
   if (identity.role === "daemon") {

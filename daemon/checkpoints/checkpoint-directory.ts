@@ -332,7 +332,7 @@ export class CheckpointDirectory {
     while (!existsSync(existing)) existing = dirname(existing);
     const resolved = realpathSync(existing) + folder.slice(existing.length);
     if (resolved.startsWith(`${realpathSync(attemptDir)}/`)) return resolved;
-    const cure = "name a folder inside the working directory that is no link";
+    const cure = "name a folder inside the working directory, and not a link";
     throw new Error(`the checkpoint directory leads to ${resolved}, which gpumesh has not created: ${cure}`);
   }
 

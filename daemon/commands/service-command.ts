@@ -227,7 +227,7 @@ async function leaveMesh(installation: Installation, folder: DataFolder): Promis
   rmSync(context, { recursive: true, force: true });
   if (code !== 0 && !/was removed from this mesh|there is no node/.test(told))
     throw new SetupError(
-      `the mesh has not let ${name} go, so nothing was changed. To uninstall it all the same, add --force`,
+      `${name} could not be removed from the mesh, so nothing was changed. To uninstall it anyway, add --force`,
     );
 }
 

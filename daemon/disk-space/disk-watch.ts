@@ -108,7 +108,7 @@ export class DiskWatch {
     onChange(what);
     this.#isExplained = true;
     await user.end(
-      `this node's disk was full, and the job had written ${amount} to it since it came: let it write less, or to another disk`,
+      `this node's disk was full, and the job had written ${amount} to it: write less, or to another disk`,
       () => this.#reserve.giveUp(),
     );
   }

@@ -122,7 +122,7 @@ export class Retention {
         () => later(everyMs),
         (error: unknown) => {
           const why = String(error);
-          if (why !== told) log(`the files of ended jobs cannot be looked at: ${why}`, "warn");
+          if (why !== told) log(`the files of ended jobs cannot be inspected: ${why}`, "warn");
           told = why;
           later(AGAIN_MS);
         },

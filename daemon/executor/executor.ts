@@ -309,7 +309,7 @@ export function checkCommand(command: CommandSpec): void {
   }
   const strings = [...command.argv, ...Object.entries(variables).flat(), command.cwd];
   if ([...strings, command.stdoutPath, command.stderrPath].some((text) => text.includes("\0"))) {
-    refuse("a NUL character stands in its arguments, environment or paths");
+    refuse("there is a NUL character in its arguments, environment or paths");
   }
 }
 

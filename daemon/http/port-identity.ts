@@ -61,7 +61,7 @@ function readKey(pem: string, path: string): KeyObject {
     return createPrivateKey(pem);
   } catch {
     throw new Error(
-      `${path} is not a private key in PEM. Restore it, or remove it: join lines that were printed before then end`,
+      `${path} is not a private key in PEM. Restore it, or remove it: removing it invalidates earlier join commands`,
     );
   }
 }

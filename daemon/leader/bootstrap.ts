@@ -29,7 +29,7 @@ export function startBootstrap({ store, commands, log }: BootstrapOptions): () =
   const run = (): void => {
     found().catch((error: unknown) => {
       if (stopped) return;
-      log(`the mesh is not founded yet; trying again: ${String(error)}`, "warn");
+      log(`the mesh is not created yet; trying again: ${String(error)}`, "warn");
       retry = setTimeout(run, RETRY_DELAY_MS);
     });
   };

@@ -478,7 +478,7 @@ export class Daemon {
       this.#options.folder.writeWelcomedBoot(readBootId());
     } catch (error) {
       this.#options.log(
-        `after a restart, this daemon cannot testify until a leader accepts it: ${String(error)}`,
+        `after a restart, this daemon cannot act as a witness until a leader accepts it: ${String(error)}`,
         "warn",
       );
     }

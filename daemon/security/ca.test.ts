@@ -125,7 +125,7 @@ v+EG
   it("refuses an invalid name", async () => {
     expect(await issue({ name: "GPU 01" })).toEqual({
       kind: "fault",
-      message: expect.stringMatching(/^no certificate for "GPU 01": a name has small letters/),
+      message: expect.stringMatching(/^no certificate for "GPU 01": a name may have only lower-case/),
     });
   });
 });

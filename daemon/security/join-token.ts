@@ -103,6 +103,6 @@ function isAddress(address: string): boolean {
 function fault(why: string): JoinTokenResult {
   return {
     kind: "fault",
-    message: `this is no join token: ${why}; copy the whole token again, or make a new one on a daemon of the mesh`,
+    message: `this is not a join token: ${why}; copy the whole token again, or make a new one on a daemon of the mesh`,
   };
 }

@@ -170,7 +170,7 @@ export class RaftStore implements Store {
 const NEXT_STEP: Readonly<Record<StoreErrorCode, string>> = {
   "not-leader": "ask the leader",
   unavailable: "nothing was done: try again",
-  "unknown-outcome": "it may still be done: retry with the same request id",
+  "unknown-outcome": "it may still take effect: retry with the same request id",
   "too-large": "make it smaller",
   impossible: "ask for something else",
 };

@@ -117,7 +117,7 @@ export class MountedVolume {
       if (!isMounted(place.target)) return null;
       const done = await attempt(["sync", "--file-system", place.target], stallMsMax);
       if (done?.code === 0) return null;
-      return `volume ${path} did not take all that was written: ${done?.said ?? "it does not answer"}`;
+      return `volume ${path} failed to store some writes: ${done?.said ?? "it does not answer"}`;
     }
     const saving = new SaveProgress(path, performance.now());
     for (;;) {

@@ -141,7 +141,7 @@ function versionFindings(nodes: readonly Node[]): readonly Finding[] {
     {
       grade: "warning",
       what: `the nodes run different versions: ${counts.join(", ")}`,
-      why: "what is new waits for the oldest",
+      why: "new features are off until all nodes are upgraded",
       cure: "gpumesh mesh upgrade",
     },
   ];

@@ -126,7 +126,7 @@ describe("feasibility", () => {
       {
         path: "nodeLabels",
         found: "zone=a",
-        allowed: "what one node of pool default has together with T4",
+        allowed: "labels that a single node of pool default has with T4",
       },
     ]);
     expect(feasibility(c.state, testSpec({ gpu, nodeCount: 2 }))).toEqual([

@@ -156,7 +156,7 @@ function kindFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
     ];
   const labelled = [...nodeLabels, ...(sameLabel === undefined ? [] : [sameLabel])];
   const path = nodeLabels.length > 0 ? "nodeLabels" : "sameLabel";
-  const allowed = `what one node of pool ${pool} has together${asked === "" ? "" : ` with ${asked}`}`;
+  const allowed = `labels that a single node of pool ${pool} has${asked === "" ? "" : ` with ${asked}`}`;
   return [{ path, found: labelled.join(", "), allowed }];
 }
 

@@ -31,9 +31,7 @@ function partsOf(view: StateView, pool: PoolId, now: number): readonly string[] 
   const { dedicated, spot } = machineHeadroom(plan, view);
   if (trouble !== "") parts.push(trouble);
   else if (dedicated + spot === 0 && number === 0)
-    parts.push(
-      `pool ${pool} has all ${count(plan.dedicated.most + plan.spot.most, "machine")} that it may have`,
-    );
+    parts.push(`pool ${pool} is at its limit of ${count(plan.dedicated.most + plan.spot.most, "machine")}`);
   return parts;
 }
 

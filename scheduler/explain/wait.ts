@@ -222,7 +222,7 @@ function hasReservation({ state }: JobRecord): boolean {
 
 function waitsForSiblings(view: StateView, { spec: { member } }: JobRecord): WaitReason {
   const atOnce = member === undefined ? null : view.array(member.array)?.atOnce;
-  const summary = `needs another member of array ${member?.array} to end: at most ${atOnce} run at one time`;
+  const summary = `needs another task of array ${member?.array} to end: at most ${atOnce} run at one time`;
   return { kind: "array", summary };
 }
 

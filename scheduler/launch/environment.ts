@@ -278,7 +278,7 @@ function absolute(found: Expanded | null, what: string): Expanded {
   if (found === null) throw new Error(`The folder ${what} was defined`);
   if (found.kind === "refused") return found;
   if (!found.text.startsWith("/")) {
-    const reason = `${what} becomes ${JSON.stringify(found.text)}, which is no absolute path: start it with "/"`;
+    const reason = `${what} becomes ${JSON.stringify(found.text)}, which is not an absolute path: start it with "/"`;
     return { kind: "refused", reason };
   }
   const segments = found.text.split("/").filter((segment) => segment !== "" && segment !== ".");

@@ -91,7 +91,7 @@ function whyStray(word: string): string {
   if (/^(?:hetjob|packjob)$/i.test(word))
     return "heterogeneous jobs are not supported: submit each component as a job of its own";
   if (/^[\u2010-\u2015\u2212]/.test(word)) return `${word} begins with a typographic dash: write --`;
-  return `${word} is no option: write --NAME=VALUE without spaces around =, and quote a value that has spaces`;
+  return `${word} is not an option: write --NAME=VALUE without spaces around =, and quote a value that has spaces`;
 }
 
 /** As `get_argument` in Slurm's src/sbatch/opt.c: quotes and backslashes protect, and `#` begins a comment anywhere. */

@@ -64,7 +64,7 @@ it.each([
   ["-N4", "Only allocated 3 nodes asked for 4"],
   ["-n13", "More processors requested than permitted"],
   ["--gres=gpu:3", "Invalid generic resource"],
-  ["-w n4", "n4 is no node of this job"],
+  ["-w n4", "n4 is not a node of this job"],
   ["-w n[1-", "Invalid hostlist"],
   ["-n99999 -O", "at most 512 tasks"],
 ])("refuses srun %s", (line, message) => {

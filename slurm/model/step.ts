@@ -119,7 +119,10 @@ function candidates(
     hosts("nodelist").map((host) => {
       const node = byHost.get(host);
       if (node !== undefined) return node;
-      throw options.error("nodelist", `${host} is no node of this job; scontrol show hostnames lists them`);
+      throw options.error(
+        "nodelist",
+        `${host} is not a node of this job; scontrol show hostnames lists them`,
+      );
     }),
   );
   const excluded = new Set(hosts("exclude").map((host) => byHost.get(host)));

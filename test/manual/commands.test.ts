@@ -91,7 +91,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
   [/confirm-dead/, /Make sure that the machine is off/],
   [/mesh upgrade/, /Upgrade one machine first/],
-  [/pool history/, /the mesh makes no machines for pool h100/],
+  [/pool history/, /pool h100 is not autoscaled/],
 ];
 
 /** Changes that another page would notice, and the commands that undo them when the page ends. */

@@ -66,7 +66,7 @@ export function membershipCalls(connection: Connection): MembershipCalls {
       if (made.kept === null && (pool || spot || uses || node))
         throw new ApiError(
           "FAILED_PRECONDITION",
-          "the leader of the mesh is of an older version, which only makes join tokens without limits: upgrade it first",
+          "the leader runs an older version, which cannot limit join tokens: upgrade it first",
         );
       return made;
     },

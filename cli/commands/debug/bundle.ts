@@ -53,7 +53,7 @@ async function pagesOfMesh(cli: Cli, options: GlobalOptions): Promise<readonly P
     return await withMesh(cli, options, askMesh, TIMEOUTS);
   } catch (error) {
     const why = errorMessage(error);
-    note(cli, `The mesh is missing in the file: ${why}`);
+    note(cli, `The file lacks the mesh's state: ${why}`);
     return [{ name: "mesh-error.txt", about: "why the mesh could not be asked", text: `${why}\n` }];
   }
 }

@@ -46,7 +46,7 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   }
   if (started.length === 1) return "";
   const { directory, shared, savedAtMs } = checkpoint;
-  if (shared) return `attempt ${number} finds ${directory} as the one before left it`;
+  if (shared) return `attempt ${number} finds ${directory} as the previous attempt left it`;
   const scratch = `attempt ${number} begins from scratch`;
   if (directory === "")
     return `${scratch}, unless the job saves to shared storage; to keep its progress, submit it with --checkpoint DIR`;

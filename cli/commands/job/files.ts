@@ -156,7 +156,10 @@ function oneFile({ kind, id, list }: Listing, path: string): { readonly id: numb
   const leadsTo = posix.join(posix.dirname(file.path), file.link);
   const target = list.find((one) => one.node === file.node && one.path === leadsTo);
   if (target === undefined)
-    throw new CliError(`${file.path} is a link to ${file.link}, which is no file of the job`, EXIT.failed);
+    throw new CliError(
+      `${file.path} is a link to ${file.link}, which is not among the job's files`,
+      EXIT.failed,
+    );
   return { id, file: target };
 }
 
@@ -177,7 +180,7 @@ async function listed(cli: Cli, mesh: Mesh, word: string | undefined, options: F
   const { node, checkpoint = false } = options;
   if (checkpoint && (node ?? options.attempt) !== undefined)
     throw new CliError(
-      "--checkpoint is the newest one, of all nodes: leave out --attempt and --node",
+      "--checkpoint always takes the newest checkpoint from all nodes: leave out --attempt and --node",
       EXIT.usage,
     );
   const id = await jobNamed(mesh, word);

@@ -47,7 +47,8 @@ export async function saveFiles(
 ): Promise<Saved> {
   const colliding = collidingPaths(files.map(({ path }) => path));
   const whyNameless = ({ file, path }: PlacedFile): string | null => {
-    if (colliding.has(path)) return "a Mac takes its name for another file's; fetch it alone, with --to";
+    if (colliding.has(path))
+      return "on a Mac its name collides with another file's; fetch it alone, with --to";
     return file.path.includes("\uFFFD") ? "its name is not valid UTF-8" : null;
   };
   const named = files.filter((one) => whyNameless(one) === null);

@@ -67,7 +67,7 @@ function describeLeftovers(leftovers: Leftovers | null): string {
   const { jobs, bytes, outputBytes } = leftovers;
   const whose = jobs === 1 ? "1 job" : `${jobs} jobs`;
   return (
-    `${formatBytes(bytes)} on its disk, of ${whose}, ${formatBytes(outputBytes)} of it output texts; ` +
+    `${formatBytes(bytes)} on its disk, of ${whose}, ${formatBytes(outputBytes)} of it logs; ` +
     "to free it: gpumesh job remove --ended-before 30d"
   );
 }

@@ -77,7 +77,7 @@ export function addDrainFlags(command: Command): Command {
 
 export function drainOptions({ reason = "", deadline, move = false }: DrainFlags): DrainOptions {
   if (move && deadline !== undefined)
-    throw new CliError("--move is now and --deadline is later: give one of them", EXIT.usage);
+    throw new CliError("--move acts now, and --deadline later: give one of them", EXIT.usage);
   if (move) return { reason, deadlineAfterMs: 1 };
   if (deadline === undefined) return { reason };
   const now = Date.now();

@@ -97,7 +97,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
       await present(cli, options, { name: pool }, () => "");
       note(
         cli,
-        `Its machines go ${options.now === true ? "now" : "as soon as their jobs have ended"}: gpumesh pool show ${pool}`,
+        `Its machines will be deleted ${options.now === true ? "now" : "as soon as their jobs have ended"}: gpumesh pool show ${pool}`,
       );
       return EXIT.ok;
     }),
@@ -195,7 +195,7 @@ function rangeOf(flag: string, text: string | undefined): readonly [number?, num
   const [, least, most = least] = /^\s*(\d{1,6})\s*(?:(?:-|–|\.\.)\s*(\d{1,6})\s*)?$/.exec(text) ?? [];
   if (least === undefined)
     throw new CliError(
-      `${flag} ${JSON.stringify(text)}: give a number such as 2, or fewest and most such as 0-4`,
+      `${flag} ${JSON.stringify(text)}: give a number such as 2, or a range such as 0-4`,
       EXIT.usage,
     );
   return [Number(least), Number(most)];

@@ -40,7 +40,7 @@ export function addPlanCommands(group: Command, bind: Bind): void {
     });
   });
 
-  const drain = named("drain", "let a pool take no new jobs and get no machines; those that no job uses go");
+  const drain = named("drain", "stop new jobs and machines in a pool, and delete its idle machines");
   bind<DrainFlags>(addDrainFlags(drain), async (cli, options, [pool = ""]) => {
     const asked = drainOptions(options);
     return withMesh(cli, options, async (mesh) => {
@@ -52,7 +52,7 @@ export function addPlanCommands(group: Command, bind: Bind): void {
   });
 
   bind(
-    named("resume", "let a pool go on after a drain or after failed machines"),
+    named("resume", "resume a pool after a drain or after failed machines"),
     async (cli, options, [pool = ""]) =>
       withMesh(cli, options, async (mesh) => {
         const nodes = await mesh.resumePool(pool);

@@ -208,7 +208,7 @@ describe("the job of a command line", () => {
     [{ processes: "4" }, "--processes is for --mpi"],
     [{ everyNode: true, mpi: true }, "--every-node and --mpi: give one of the two"],
     [{ nodes: "two" }, '--nodes "two": give a whole number'],
-    [{ nodes: "2-4" }, "the fewest and the most: 2:4"],
+    [{ nodes: "2-4" }, "a range such as 2:4"],
     [{ nodes: "4:2" }, "--nodes 4:2: give the fewest first, 2:4"],
     [{ gpus: "-1" }, "--gpus"],
     [{ env: ["NAME"] }, '--env "NAME": give NAME=VALUE'],

@@ -58,10 +58,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .description("submit a command, show its output, and exit with its exit code")
     .argument("<command...>", "the command; a single word is run as a shell command line")
     .passThroughOptions()
-    .option(
-      "--nodes <number>",
-      "number of nodes, which start together, or the fewest and the most: 2:4 (default: 1)",
-    )
+    .option("--nodes <number>", "number of nodes, which start together, or a range such as 2:4 (default: 1)")
     .addOption(
       new Option("--launcher <framework>", "run the command in a cluster of this framework")
         .choices(COMMAND_LAUNCHERS)
@@ -145,7 +142,7 @@ async function runJob(
     return printFaults(cli, { output }, { jobId: 0, faults });
   }
   if (triesFolder)
-    note(cli, `it runs in place, in ${cli.cwd} where a node has that folder, else in an empty one`);
+    note(cli, `it runs in place, in ${cli.cwd} if its node has that folder, and otherwise in an empty one`);
   notePlace(cli, place);
   await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
   noteIdleNodes(cli, job);

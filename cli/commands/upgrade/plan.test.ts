@@ -56,7 +56,9 @@ it("takes a build for each kind of processor", () => {
   const machines = [machine("a", runs("0.9.0-111")), machine("b", runs("0.8.0-222", arm))];
   expect(planned(machines)).toEqual([
     "a runs 0.9.0",
-    expect.stringMatching(/^b left: no machine with its processor .* gpumesh-0\.9\.0-linux-arm64\.tar\.gz$/),
+    expect.stringMatching(
+      /^b left: no machine with its architecture .* gpumesh-0\.9\.0-linux-arm64\.tar\.gz$/,
+    ),
   ]);
   expect(planned([...machines, machine("c", runs("0.9.0-333", arm))])).toContain("b gets 0.9.0 from c");
 });
@@ -77,14 +79,14 @@ it("says what to do where it cannot upgrade a machine", () => {
     `b left: install.sh has not set it up. Type there: ${line}`,
     `c left: its daemon is not root, and cannot install programs. Type there: ${line}`,
     "d left: it is lost. When it is back, type this command again",
-    "e left: it does not say what it runs: no answer",
+    "e left: it does not report its version: no answer",
   ]);
   expect(planned([machine("b", { kind: "by hand", arch: "x64" })])).toEqual([
     expect.stringContaining("Upgrade one machine first"),
   ]);
 });
 
-it("leaves an excepted node alone, and refuses one that keeps no way back open", () => {
+it("leaves an excepted node alone, and refuses one that cannot be used for a rollback", () => {
   const old = runs("0.9.0-111");
   const machines = [
     machine("a", runs("0.10.0-222")),

@@ -77,7 +77,7 @@ export function planUpgrade(
   if (except.length > 0 && !machines.some(keepsOld))
     return {
       kind: "unclear",
-      why: `--except ${except.join(", ")}: a node that is lost or already runs ${version} keeps no way back open. Name one that runs the old version: gpumesh node list`,
+      why: `--except ${except.join(", ")}: a node that is lost or already runs ${version} cannot be used for a rollback. Name one that runs the old version: gpumesh node list`,
     };
   return { kind: "plan", version, origins, steps };
 }
@@ -95,12 +95,12 @@ function stepOf(
 ): UpgradeAction {
   const left = (why: string): UpgradeAction => ({ kind: "left", name, why });
   if (state === "lost") return left("it is lost. When it is back, type this command again");
-  if (look.kind === "unknown") return left(`it does not say what it runs: ${look.why}`);
+  if (look.kind === "unknown") return left(`it does not report its version: ${look.why}`);
   const arch = look.kind === "installed" ? look.installed.arch : look.arch;
   const origin = origins.get(arch);
   if (origin === undefined)
     return left(
-      `no machine with its processor (${arch}) runs ${version}. Type there: sudo sh install.sh upgrade, ` +
+      `no machine with its architecture (${arch}) runs ${version}. Type there: sudo sh install.sh upgrade, ` +
         `from the archive gpumesh-${version}-linux-${arch}.tar.gz`,
     );
   const byHand = `Type there: ${lineFor(origin.installer)}`;

@@ -146,7 +146,7 @@ export class Upgrade {
     const machine = machines.find((each) => fits(each) && !each.leader) ?? machines.find(fits);
     if (machine === undefined)
       throw new CliError(
-        `${path}: no machine of this mesh can get it from here. Unpack it on one with a processor of ${arch}, and type there: sudo sh install.sh upgrade`,
+        `${path}: no machine of this mesh can get it from here. Unpack it on one with the architecture ${arch}, and type there: sudo sh install.sh upgrade`,
         EXIT.failed,
       );
     const { name } = machine;
@@ -213,7 +213,7 @@ export class Upgrade {
         note(
           this.#cli,
           `On ${name}, look at the daemon's log: journalctl -u gpumesh, or daemon.log in its data folder. ` +
-            "When the machine is well, type this command again.",
+            "When the machine is healthy, type this command again.",
         );
       }
     }
@@ -226,7 +226,7 @@ export class Upgrade {
     if (interruptions.length > 0)
       note(
         this.#cli,
-        "Until all nodes can pause jobs, these survive a daemon's restart of at most 6 s. If other nodes are as busy, press Ctrl-C, and drain each before its upgrade.",
+        "Until all nodes are upgraded, a daemon restart of more than 4 s may interrupt jobs. To avoid that, press Ctrl-C, and drain each node before its upgrade.",
       );
   }
 

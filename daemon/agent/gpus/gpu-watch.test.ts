@@ -107,7 +107,7 @@ describe("the GPUs of an attempt", () => {
         kind: "known",
         users: [bob, { ...bob, kind: "part", attempt: "3.1", who: "python (pid 8) of attempt 3.1" }],
       },
-      "used by python (pid 8) of attempt 3.1, which was not given it",
+      "used by python (pid 8) of attempt 3.1, to which it is not allocated",
     ],
   ])("are in quarantine when %s", async (_, users, reason) => {
     const { machine, watch, changes } = node();

@@ -374,7 +374,7 @@ function whyWithheld(uuid: string, users: GpuUsers, sharers: ReadonlySet<string>
   }
   const parts = here.filter(({ kind }) => kind === "part");
   if (parts.length > 0)
-    return { kind: "quarantined", reason: `used by ${names(parts)}, which was not given it` };
+    return { kind: "quarantined", reason: `used by ${names(parts)}, to which it is not allocated` };
   return { kind: "foreign", reason: `used by ${names(here)}` };
 }
 

@@ -57,7 +57,7 @@ export class JobFilesService {
   #entry({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): AssignedEntry {
     const part = this.#agent.part(jobId(job), attempt);
     if (part === undefined || (part.entry.kind === "stopped" && this.#isWiped(part.entry)))
-      throw new Error(`this node has nothing of attempt ${attempt} of job ${job}`);
+      throw new Error(`this node has no files of attempt ${attempt} of job ${job}`);
     return part.entry;
   }
 }

@@ -45,6 +45,6 @@ export class FailedRank {
     if (typeof this.#exception !== "string" || this.#lookedAt - this.#saidAt < this.#silenceMs) return null;
     const since = formatInstant(Math.round(clockStart + this.#saidAt));
     const seen = `the last output, at ${since}, is ${this.#exception}`;
-    return `a rank seems to have failed and the others to wait for it: ${seen}; with python3 -m mpi4py before the script all end at once`;
+    return `a rank seems to have failed, and the others wait for it: ${seen}; to end all ranks on an exception, use python3 -m mpi4py SCRIPT`;
   }
 }

@@ -104,7 +104,7 @@ it("reports a failed rank of an MPI job if mpirun goes on after an exception", a
     .toMatchObject({
       rankFailed: true,
       text: expect.stringMatching(
-        /the last output, at \S+Z, is ValueError: no data; with python3 -m mpi4py /,
+        /the last output, at \S+Z, is ValueError: no data; .* use python3 -m mpi4py /,
       ) as string,
     });
   appendFileSync(files.stderrPath, "but it goes on\n");

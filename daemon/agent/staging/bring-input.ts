@@ -76,7 +76,7 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
     return READY;
   } catch (error) {
     return readyUnless(
-      `the inputs from job ${job} cannot be laid over the working directory: ${errorMessage(error)}`,
+      `the inputs from job ${job} cannot be copied into the working directory: ${errorMessage(error)}`,
     );
   } finally {
     await runScript(`rm -rf "$1"`, [staging], user);

@@ -39,7 +39,7 @@ export function serveTunnel(
   };
   const enter = async ({ open }: TunnelInput__Output): Promise<void> => {
     if (open && open.node !== "") {
-      if (!open.command) throw new Error("only commands run on a node itself: name a job to reach a port");
+      if (!open.command) throw new Error("ports can only be forwarded to a job: name one");
       const wanted = parseUserCommand(open.command);
       const place = await commands.node.place(wanted.id, open.attempt > 0);
       return attach(place, wanted, { attempt: 1, rank: 0 }, "on the node itself");

@@ -35,7 +35,7 @@ export async function setFileServer(
   if (node !== "" && (!path.startsWith("/") || /[\0\n]/.test(path)))
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `${JSON.stringify(path)} is no folder of a node: give an absolute path, such as /srv/team`,
+      `${JSON.stringify(path)} is not a valid folder: give an absolute path, such as /srv/team`,
     );
   const place = node === "" ? null : { node, path: posix.join(path, ".").replace(/\/$/, "") };
   const command = { kind: "setFileServer", at: context.now(), requestId, name, place, by } as const;

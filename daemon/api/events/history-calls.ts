@@ -27,7 +27,7 @@ export const historyCalls = (trail: Pick<EventTrail, "all">) => {
       if (nodes.length > NODES_MAX)
         throw new CallError(
           status.INVALID_ARGUMENT,
-          `these are ${nodes.length} nodes: ask for at most ${NODES_MAX} at a time`,
+          `${nodes.length} nodes are too many: ask for at most ${NODES_MAX} at a time`,
         );
       const view = (await freshStore(context)).view();
       const query = { nodes: new Set(nodes.map(nodeId)), isSeen: seenBy(view, user) };
@@ -43,10 +43,7 @@ export const historyCalls = (trail: Pick<EventTrail, "all">) => {
       const pool = poolId(request.pool);
       const view = (await freshStore(context)).view();
       if (!view.cloud.plans.has(pool))
-        throw new CallError(
-          status.NOT_FOUND,
-          `the mesh makes no machines for pool ${pool}; see gpumesh pool list`,
-        );
+        throw new CallError(status.NOT_FOUND, `pool ${pool} is not autoscaled; see gpumesh pool list`);
       const isSeen = seenBy(view, user);
       const events = trail.all().filter(({ workspace }) => isSeen(workspace));
       return poolHistory(view, events, { pool, ...covered(request.sinceMs, context.now()) });

@@ -88,7 +88,7 @@ function shownOf(way: SubscriptionWay, place: string): string {
     }
     case "mail":
       if (/^[^\s<>,;:"@]+@[\w.-]+$/.test(place)) return place;
-      throw unfit(`${JSON.stringify(place)} is no address: give one such as ops@example.com`);
+      throw unfit(`${JSON.stringify(place)} is not an address: give one such as ops@example.com`);
     case "command":
       if (place.trim() !== "") return "";
       throw unfit("give a command line, such as /usr/local/bin/page-me");

@@ -60,7 +60,7 @@ describe("get and cancel", () => {
   it("end a job at once only if all nodes understand that order", async () => {
     await submit("request-1");
     const cancel = { jobId: 1, requestId: "cancel-1", now: true };
-    await expect(cancelJob(contextOf(store), cancel, "bob")).rejects.toThrow("without --now it is cancelled");
+    await expect(cancelJob(contextOf(store), cancel, "bob")).rejects.toThrow("leave out --now");
     expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({ state: "queued" });
     await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 2 } });
     await cancelJob(contextOf(store), cancel, "bob");

@@ -49,7 +49,7 @@ export async function cancelJob(
   if (request.now === true && !supports(store.view(), "gracePeriod"))
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `job ${job} cannot be ended at once before all nodes have this version of gpumesh; without --now it is cancelled`,
+      `job ${job} cannot be ended at once until all nodes are upgraded: leave out --now`,
     );
   await resultOf(store.propose(request.now === true ? { ...command, now: true } : command));
   return {};

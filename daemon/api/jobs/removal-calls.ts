@@ -54,7 +54,7 @@ export async function removeJobs(
     if (!supports(store.view(), "removal"))
       throw new CallError(
         status.FAILED_PRECONDITION,
-        "jobs cannot be removed before all nodes have this version of gpumesh",
+        "jobs cannot be removed until all nodes have this version of gpumesh",
       );
     const jobs = jobIds.map(jobId);
     await resultOf(store.propose({ kind: "removeJobs", at: context.now(), requestId, jobs, by }));
@@ -81,7 +81,7 @@ export async function settledJobs(
 
 export function getLeftovers({ peers }: ApiContext, { node }: LeftoversRequest__Output): Promise<Leftovers> {
   const line = peers.connection(node);
-  const late = `what ended jobs take on node ${node} was not counted in time`;
+  const late = `node ${node} did not measure the files of ended jobs in time`;
   return new Promise((resolve, reject) => {
     if (line === null) return reject(new CallError(status.NOT_FOUND, `no address of node ${node} is known`));
     return line.peer.countLeftovers({ node }, { deadline: Date.now() + NODE_MS_MAX }, (error, reply) => {

@@ -284,7 +284,7 @@ async function admitJobs(
 ): Promise<readonly Verdict[]> {
   const view = store.view();
   if (view.mesh === null)
-    throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+    throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
   const now = context.now();
   const joinedAfter = now - REGISTRATION_MS_MAX;
   // `feasibility` already counts the machines that the mesh makes, by their pool's size.

@@ -66,7 +66,7 @@ export function authorizeCommand({ id, specJson = "", submittedBy, isolated }: J
   const why =
     confined === true
       ? `job ${Number(id)} belongs to ${submittedBy}`
-      : `job ${Number(id)} of ${submittedBy} may run with the rights of the machine`;
+      : `job ${Number(id)} of ${submittedBy} may have root rights`;
   throw new CallError(
     status.PERMISSION_DENIED,
     `${why}, so a command in it needs the role operator for the whole mesh`,

@@ -62,7 +62,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
     );
   const store = await freshStore(context);
   if (store.view().tokens.size === 0)
-    throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+    throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
   checkToken(store.view(), request, nodeId(name.data), context.now());
   const daemonKey = await keyOf(request.certificateRequest);
   const { clientCertificateRequest } = request;
@@ -81,7 +81,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   );
   if (result.kind !== "node") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   const { mesh, tokens } = store.view();
-  if (mesh === null) throw new Error("a join token was taken before the mesh was made");
+  if (mesh === null) throw new Error("a join token was requested before the mesh existed");
   const grant = { meshId: mesh.id, name: name.data, days: CERTIFICATE_DAYS, now: new Date(context.now()) };
   const member = numbered ? { member: result.number } : {};
   const issue = async (role: Role, key: Uint8Array): Promise<string> =>

@@ -83,7 +83,7 @@ describe("a join token", () => {
     const context = contextOf(await storeOfMesh());
     const wanted = { ...request, uses: 1 };
     await expect(createJoinToken(context, wanted, "alice")).rejects.toThrow(
-      /before all nodes have this version/,
+      /until all nodes have this version/,
     );
     await expect(revokeJoinToken(context, { id: "t1" }, "alice")).rejects.toThrow(/cannot be revoked before/);
   });

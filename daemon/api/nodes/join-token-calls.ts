@@ -123,6 +123,6 @@ function invalid(message: string): CallError {
 function tooOld(what: string): CallError {
   return new CallError(
     status.FAILED_PRECONDITION,
-    `a join token cannot ${what} before all nodes have this version of gpumesh (see gpumesh node list)`,
+    `a join token cannot ${what} until all nodes have this version of gpumesh (see gpumesh node list)`,
   );
 }

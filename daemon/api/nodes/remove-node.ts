@@ -38,7 +38,7 @@ export async function removeNode(
   if (!hasBegun) {
     const refused = (why: string): CallError => new CallError(status.FAILED_PRECONDITION, why);
     if (!supports(at.view, "removal"))
-      throw refused(`${id} cannot be removed before all nodes have this version of gpumesh`);
+      throw refused(`${id} cannot be removed until all nodes have this version of gpumesh`);
     const why = whyNotRemoved(at, known, context.now());
     if (why !== null) throw refused(why);
     const isAway = !isServing(known);
@@ -47,7 +47,7 @@ export async function removeNode(
     const needed = mustMove(at.view, lost, known);
     if (!atOnce && needed.length > 0 && supports(at.view, "artifacts"))
       throw refused(
-        `${id} does not answer, and has the last copy of ${summarize(needed)}: start it, or lose that with --now`,
+        `${id} does not answer, and has the last copy of ${summarize(needed)}: start the node, or add --now to accept the loss`,
       );
     const command = { kind: "removeNode", at: context.now(), requestId, node: id, by } as const;
     await resultOf(storeOf(context).propose(atOnce ? { ...command, atOnce } : command));
@@ -98,5 +98,5 @@ function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string
     const step = describeStep(at, nextStep(at, wantedVoters({ view, members, leader, now })));
     return `${id} gives up its vote${step === "" ? "" : `: ${step}`}`;
   }
-  return members.joint ? "the voters change" : `${id} is struck off the holders of artifacts`;
+  return members.joint ? "the voters change" : `${id} no longer counts as holding copies`;
 }

@@ -89,7 +89,7 @@ export async function renewFrom(view: StateView, certificatePem: string, now: nu
 
 function issuedCertificate(view: StateView, certificatePem: string) {
   if (view.mesh === null)
-    throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+    throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
   const { mesh } = view;
   const present = readIssued(trustedAuthorities(mesh), certificatePem);
   if (present !== null) return { present, mesh };
@@ -107,6 +107,6 @@ function refusalOfClient(endedAt: Date, now: number): string | null {
 
 function refusalOfNode(view: StateView, { name }: Identity): string | null {
   const node = view.nodes.get(nodeId(name));
-  if (node === undefined) return `${name} is no node of this mesh; join it again with a token`;
+  if (node === undefined) return `${name} is not a node of this mesh; join it again with a token`;
   return node.leftBehindAt === null ? null : whyLeftBehind(node.id, node.leftBehindAt);
 }

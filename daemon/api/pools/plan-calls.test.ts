@@ -25,7 +25,7 @@ const useFormat = (format: number): Promise<void> =>
   propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
 
 it("makes no pool before all nodes know what it is", async () => {
-  await expect(create(shape)).rejects.toThrow("before all nodes have this version");
+  await expect(create(shape)).rejects.toThrow("until all nodes have this version");
   await useFormat(2);
   await create(shape);
   await create(shape);
@@ -42,7 +42,7 @@ it("names what is missing or wrong in a plan", async () => {
   await useFormat(2);
   await expect(create({ dedicatedMost: 1 })).rejects.toThrow("--cpus and --memory");
   await expect(create({ ...shape, dedicatedLeast: 3 })).rejects.toThrow(
-    "--dedicated 3-2: the fewest are more",
+    "--dedicated 3-2: the minimum is above",
   );
   await expect(create({ ...shape, dedicatedMost: 0 })).rejects.toThrow("say how many machines");
   await expect(create({ ...shape, provider: "locl" })).rejects.toThrow("local");

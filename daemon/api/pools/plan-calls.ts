@@ -181,7 +181,7 @@ export async function storeWithPlans(context: ApiContext): Promise<Store> {
   if (supports(store.view(), "autoscaling")) return store;
   throw new CallError(
     status.FAILED_PRECONDITION,
-    "the mesh cannot make machines before all nodes have this version of gpumesh (see gpumesh node list)",
+    "the mesh cannot make machines until all nodes have this version of gpumesh (see gpumesh node list)",
   );
 }
 
@@ -193,7 +193,7 @@ export function planNamed(store: Store, pool: string, visibility = new Visibilit
   throw new CallError(
     status.NOT_FOUND,
     known.length === 0
-      ? `the mesh makes no machines for pool ${pool}: gpumesh pool create ${pool}`
+      ? `pool ${pool} is not autoscaled: gpumesh pool create ${pool}`
       : unknownName("pool that was created", pool, known.toSorted()),
   );
 }
@@ -205,7 +205,7 @@ function providerOf({ ownProviders }: ApiContext, store: Store, named: string | 
   if (only === undefined)
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "nobody makes machines for this mesh yet: gpumesh provider set NAME FOLDER, see docs/operating/providers.md",
+      "this mesh has no provider of machines yet: gpumesh provider set NAME FOLDER, see docs/operating/providers.md",
     );
   if (named === undefined && known.length > 1)
     throw invalid(`say who makes the machines: --provider ${known.join(" or ")}`);
@@ -258,7 +258,7 @@ function checkRanges({ dedicated, spot }: Pick<Plan, "dedicated" | "spot">): voi
     ["--dedicated", dedicated],
     ["--spot", spot],
   ] as const)
-    if (least > most) throw invalid(`${name} ${least}-${most}: the fewest are more than the most`);
+    if (least > most) throw invalid(`${name} ${least}-${most}: the minimum is above the maximum`);
 }
 
 function invalid(message: string): CallError {

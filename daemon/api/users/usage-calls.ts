@@ -31,7 +31,7 @@ export async function getUsage(
   if (lines.length > LINES_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `these are ${lines.length} sums, and ${LINES_MAX} is the most: ask for a shorter time, or add up by less`,
+      `${lines.length} rows exceed the limit of ${LINES_MAX}: ask for a shorter time, or group by fewer fields`,
     );
   return {
     lines: lines.map(({ gpuSeconds, slotSeconds, gpuTime, by: values, ...counts }) => ({
@@ -48,8 +48,5 @@ function wordOf(text: string): UsageWord {
   const word = USAGE_WORDS.find((known) => known === text);
   if (word !== undefined) return word;
   const shown = JSON.stringify(text.slice(0, 40));
-  throw new CallError(
-    status.INVALID_ARGUMENT,
-    `nothing is added up by ${shown}: give ${USAGE_WORDS.join(", ")}`,
-  );
+  throw new CallError(status.INVALID_ARGUMENT, `cannot group by ${shown}: give ${USAGE_WORDS.join(", ")}`);
 }

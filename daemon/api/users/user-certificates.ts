@@ -43,7 +43,8 @@ export function userCertificates(
 
 async function issue(context: ApiContext, request: IssueToUserRequest__Output): Promise<IssueToUserReply> {
   const { mesh } = (await freshStore(context)).view();
-  if (mesh === null) throw new CallError(status.UNAVAILABLE, "the mesh is being made; try again shortly");
+  if (mesh === null)
+    throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
   const issued = await issueCertificate(mesh.authority, {
     meshId: mesh.id,
     role: "client",

@@ -71,7 +71,7 @@ export class BlobStore {
           yield { wanted };
         } else if (data) {
           const expected = asked.shift();
-          if (expected === undefined) throw new WrongContent("a chunk came that was not asked for");
+          if (expected === undefined) throw new WrongContent("received a chunk that was not requested");
           await this.#store.put(expected, data);
           receipts.add(nameOf(expected));
         } else if (complete === true) {

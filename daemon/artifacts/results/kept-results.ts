@@ -50,10 +50,7 @@ export class KeptResults {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     const { bavail, bsize } = await statfs(this.#folder);
     if (bavail * bsize < freeBytesMin)
-      throw new CallError(
-        status.RESOURCE_EXHAUSTED,
-        "the node that should take them has too little free disk space",
-      );
+      throw new CallError(status.RESOURCE_EXHAUSTED, "the receiving node has too little free disk space");
     const draft = join(this.#folder, `${part.jobId}.new-${part.attempt}.${part.node}`);
     if (this.#drafts.has(draft)) throw new CallError(status.UNAVAILABLE, "it is fetching them already");
     this.#drafts.add(draft);

@@ -39,7 +39,7 @@ export function describeRestore(backup: Backup, self: NodeRecord, now: number): 
       "to end it: gpumesh join-token revoke ID",
     ),
     "",
-    "These wait for you, because they may have ended or changed after the backup:",
+    "These are held until you release them, because they may have ended or changed after the backup:",
     row("held jobs", unended === 0 ? [] : [unended], "see gpumesh job list, then: gpumesh job release ID"),
     row(
       "held sweeps",

@@ -35,7 +35,7 @@ export function mustBeUnused(folder: DataFolder): void {
   const path = shellWord(folder.path);
   throw new SetupError(
     `${folder.path} already holds a node, and nothing was changed. A voter's own state is newer than a backup: gpumesh mesh recover --data ${path}. ` +
-      `To restore all the same, stop its daemon and move the folder away`,
+      `To restore anyway, stop its daemon and move the folder away`,
   );
 }
 

@@ -64,7 +64,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
   const before = clusterOf(known);
   const changed = (["vmSize", "vmPriority"] as const).find((one) => before[one] !== properties[one]);
   if (changed === undefined) return rescale(asked, known, properties.scaleSettings);
-  const message = `The ${changed} of the cluster '${name}' is ${before[changed]} and stays so: delete the cluster first`;
+  const message = `The ${changed} of the cluster '${name}' is ${before[changed]} and cannot change: delete the cluster first`;
   throw new RequestFault(409, "PropertyChangeNotAllowed", message, { target: `properties.${changed}` });
 }
 

@@ -44,7 +44,7 @@ export async function answerLink(
   const [what = "", signature = ""] = asked.slice(LINKS_PATH.length).split("/", 1)[0]?.split(".") ?? [];
   const [own, shown] = [Buffer.from(signatureOf(context, what)), Buffer.from(signature)];
   if (own.length !== shown.length || !timingSafeEqual(own, shown))
-    return textResponse(403, "this link is not whole: list the output files again");
+    return textResponse(403, "this link is incomplete: list the output files again");
   const [jobId, attempt, node, path, expiresAt] = linked.parse(
     JSON.parse(Buffer.from(what, "base64url").toString("utf8")),
   );

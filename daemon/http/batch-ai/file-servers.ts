@@ -65,7 +65,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
     known?.node ??
     view.nodes.values().find((one) => isReady(one) && !isMade(one) && one.facts?.spot === false)?.id;
   if (node === undefined)
-    throw new RequestFault(409, "AllocationFailed", "no node that stays can serve files at the moment");
+    throw new RequestFault(409, "AllocationFailed", "no permanent node can serve files at the moment");
   const path = known?.path ?? (await makeFolder(asked, node, `${name}-${requestId.slice(-MARK_LENGTH)}`));
   const resource = { id, key, uid: requestId, body, node, path };
   await resultOf(store.propose({ kind: "putResource", at: context.now(), requestId, resource }));

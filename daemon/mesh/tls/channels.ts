@@ -256,7 +256,7 @@ function verifiedAuthority(
   if (leaf === undefined || authority === undefined || identityOf(leaf)?.role !== "daemon") {
     throw new ChannelError(
       "other-mesh",
-      `the daemon at ${address} answers with another mesh's certificate than the join token names; check the address, or make a new token on a daemon of the mesh`,
+      `the daemon at ${address} belongs to another mesh than the join token; check the address, or make a new token on a daemon of the mesh`,
     );
   }
   if (leaf.validToDate < now) throw channelErrorOf(new Error("CERT_HAS_EXPIRED"), address);

@@ -50,7 +50,7 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
     findings.push({
       grade: "warning",
       what: "no time service keeps the clock right",
-      why: "certificates and the times of jobs will be wrong one day",
+      why: "certificates and the times of jobs go wrong as it drifts",
       cure: "apt-get install chrony, or timedatectl set-ntp true",
     });
   if (isOlder(kernel))
@@ -65,7 +65,7 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
       const [what = "", ...next] = problem.split("; ");
       findings.push({
         grade: "warning",
-        what: `the driver does not show all of this machine's NVIDIA GPUs well: ${what}`,
+        what: `the driver reports problems with this machine's NVIDIA GPUs: ${what}`,
         why: "jobs do not get them",
         cure: next.join("; ") || "gpumesh node probe says more",
       });

@@ -36,7 +36,7 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
     findings.push({
       grade: "error",
       what: `the daemon of ${name} does not run`,
-      why: "the mesh has no use of this machine",
+      why: "the mesh cannot use this machine",
       cure: node.startCommand,
     });
   else if (!answers)
@@ -61,7 +61,7 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
   if (LOCAL.test(advertise) && others.some(({ address }) => !LOCAL.test(address)))
     findings.push({
       grade: "error",
-      what: `the address of this node, ${advertise}, means every machine itself`,
+      what: `the address of this node, ${advertise}, is not reachable from other machines`,
       why: "no other machine reaches it",
       cure: "write this machine's address into daemon.json (advertise), and start the daemon again",
     });

@@ -13,7 +13,10 @@ it.each([
   ["", "hosts.txt names no machine"],
   ["gpu-1\ngpu-1 --spot", "hosts.txt, line 2: gpu-1 is there twice"],
   ["-oProxyCommand=x", "hosts.txt, line 1: -oProxyCommand=x is no machine for ssh"],
-  ["gpu-1 gpu-2", "hosts.txt, line 1: behind the machine come only options such as --pool h100, not gpu-2"],
+  [
+    "gpu-1 gpu-2",
+    "hosts.txt, line 1: after the machine's name, give only options such as --pool h100, not gpu-2",
+  ],
 ])("refuses %j with the line and the cure", (text, message) => {
   expect(() => parseHosts(text, "hosts.txt")).toThrow(message);
 });

@@ -22,7 +22,7 @@ export function parseHosts(text: string, path: string): readonly SshHost[] {
       throw new SetupError(`${where}: ${target} is there twice`);
     if (options[0]?.startsWith("-") === false)
       throw new SetupError(
-        `${where}: behind the machine come only options such as --pool h100, not ${options[0]}`,
+        `${where}: after the machine's name, give only options such as --pool h100, not ${options[0]}`,
       );
     hosts.push({ target, options });
   }

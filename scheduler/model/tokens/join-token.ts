@@ -35,7 +35,7 @@ export function whyNotValid(token: JoinToken, node: NodeId, at: number): string 
   const { id, expiresAt, revoked } = token;
   if (revoked !== undefined)
     return `join token ${id} was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${NEXT}`;
-  if (token.person !== undefined) return `token ${id} is for a user, who types: gpumesh login TOKEN`;
+  if (token.person !== undefined) return `token ${id} is for a user; log in with: gpumesh login TOKEN`;
   if (at >= expiresAt) return `join token ${id} has expired (${formatInstant(expiresAt)}); ${NEXT}`;
   if (token.node !== undefined && token.node !== node)
     return `join token ${id} is only for node ${token.node}: join with --name ${token.node}, or ${NEXT}`;
@@ -48,7 +48,7 @@ export function whyNotForLogin(
   at: number,
 ): string | null {
   if (user === undefined)
-    return `token ${id} is for machines: join with it, or ask an owner of the mesh for one of yours`;
+    return `token ${id} is for machines: join with it, or ask an owner of the mesh for a login token`;
   const more = `ask an owner of the mesh: gpumesh user create ${user.name}`;
   if (revoked !== undefined)
     return `this token was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${more}`;

@@ -22,7 +22,7 @@ export const kind: Filter = {
         : [`has ${describeGpus(gpus)}, the job asks for ${describeRequestedKind(spec)}`]),
       ...(spot === undefined || (spot === "only") === found.spot
         ? []
-        : [found.spot ? "is a spot machine" : "is no spot machine"]),
+        : [found.spot ? "is a spot machine" : "is not a spot machine"]),
       ...missing.map((label) => `has no label ${label}`),
     ].join("; ");
   },

@@ -24,7 +24,7 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
     if (mesh.people?.some((user) => user.name === name) === true)
       return refused("already-exists", `${name} is a user of this mesh; choose another name for the token`);
     if (valid.length >= API_TOKENS_MAX)
-      return refused("impossible", `${API_TOKENS_MAX} tokens are valid, no more can be kept: revoke one`);
+      return refused("impossible", `${API_TOKENS_MAX} tokens are valid, which is the limit: revoke one`);
     const apiTokens = [...valid, { ...token, at }].toSorted((a, b) => (a.name < b.name ? -1 : 1));
     state.setMesh(withUids({ ...mesh, apiTokens }, at));
     return APPLIED;

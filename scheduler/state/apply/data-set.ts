@@ -31,10 +31,7 @@ export function setDataSet(
       return APPLIED;
     }
     if (others.length >= DATA_SETS_MAX)
-      return refused(
-        "impossible",
-        `the mesh has ${DATA_SETS_MAX} data sets, as many as it keeps: remove one`,
-      );
+      return refused("impossible", `the mesh has ${DATA_SETS_MAX} data sets, which is the limit: remove one`);
     const dataSets = [
       ...others,
       { ...content, name, ...(workspace !== undefined && { workspace }), putBy: by, putAt: at },

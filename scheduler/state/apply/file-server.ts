@@ -17,7 +17,7 @@ export function setFileServer(state: State, { requestId, name, place, by, at }: 
     if (place === null && others.length === before.length)
       return refused("not-found", `the mesh has no file server ${name}`);
     if (place !== null && others.length >= FILE_SERVERS_MAX)
-      return refused("impossible", `the mesh has ${FILE_SERVERS_MAX} file servers, as many as it keeps`);
+      return refused("impossible", `the mesh has ${FILE_SERVERS_MAX} file servers, which is the limit`);
     const fileServers = place === null ? others : [...others, { name, ...place, madeBy: by, madeAt: at }];
     state.setMesh({ ...mesh, fileServers: fileServers.toSorted((a, b) => (a.name < b.name ? -1 : 1)) });
     return APPLIED;

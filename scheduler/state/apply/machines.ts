@@ -22,10 +22,10 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
   const { mesh, cloud, nodes } = state;
   const plan = cloud.plans.get(pool);
   if (mesh === null || plan === undefined || plan.leaving !== undefined)
-    return stale(`the mesh makes no machines for pool ${pool}`);
+    return stale(`pool ${pool} is not autoscaled`);
   const { most } = spot ? plan.spot : plan.dedicated;
   const has = cloud.machines.values().filter((one) => one.pool === pool && one.spot === spot);
-  if (has.toArray().length >= most) return stale(`pool ${pool} has all machines that it may have`);
+  if (has.toArray().length >= most) return stale(`pool ${pool} is at its limit of machines`);
   // Google Cloud refuses a name that begins with a digit.
   const stem = formatOf(state) >= 3 && /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
   let number = (mesh.newestMachine ?? 0) + 1;

@@ -49,7 +49,7 @@ export function addJoinToken(state: State, command: AddJoinToken): ApplyResult {
     if (expired.length === 0) {
       return refused(
         "impossible",
-        `${JOIN_TOKENS_MAX} join tokens are valid, no more can be kept; use one of them`,
+        `${JOIN_TOKENS_MAX} join tokens are valid, which is the limit; use one of them`,
       );
     }
     for (const token of expired) state.removeToken(token.id);

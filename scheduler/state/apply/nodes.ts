@@ -133,7 +133,7 @@ export function confirmDead(state: State, command: ConfirmDead): ApplyResult {
       return refused("impossible", `node ${id} has never registered, so nothing runs there`);
     }
     if (node.state.kind === "ready" && node.state.silence === null) {
-      const next = "stop its daemon, or drain it; a machine that is off is missed within 10 s";
+      const next = "stop its daemon, or drain it; a machine that is off is declared lost within 10 s";
       return refused("impossible", `node ${id} still renews its lease, so it is not dead: ${next}`);
     }
     lose(state, node, { at, reason: `confirmed dead by ${by}` }, "dead");

@@ -120,5 +120,5 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
 }
 
 function noPlan(pool: PoolId): ApplyResult {
-  return refused("not-found", `the mesh makes no machines for pool ${pool}: gpumesh pool create ${pool}`);
+  return refused("not-found", `pool ${pool} is not autoscaled: gpumesh pool create ${pool}`);
 }

@@ -102,7 +102,7 @@ export function noteCheckpoint(state: State, { job: id, at, step, change }: Note
   }
   if (step !== undefined && supports(state, "partProgress")) return takeStep(state, job, step, at);
   if (job.state.kind !== "running")
-    return refused("impossible", `job ${id} is ${job.state.kind}: only one that runs has work to save`);
+    return refused("impossible", `job ${id} is ${job.state.kind}: only a running job can save a checkpoint`);
   moveJob(state, saved(state, job, job.state, at));
   return APPLIED;
 }

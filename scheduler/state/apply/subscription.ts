@@ -16,9 +16,12 @@ export function setSubscription(state: State, command: SetSubscription, index: n
     const before = mesh.subscriptions ?? [];
     const others = before.filter((subscription) => subscription.name !== name);
     if (wish === null && others.length === before.length)
-      return refused("not-found", `the mesh sends no notices named ${name}`);
+      return refused("not-found", `there is no notification named ${name}`);
     if (wish !== null && others.length >= SUBSCRIPTIONS_MAX)
-      return refused("impossible", `the mesh sends notices to ${SUBSCRIPTIONS_MAX} places: remove one first`);
+      return refused(
+        "impossible",
+        `the limit of ${SUBSCRIPTIONS_MAX} notifications is reached: remove one first`,
+      );
     put(state, wish === null ? others : [...others, { ...wish, name, setBy, setAt, told: `${index}.0` }]);
     return APPLIED;
   });
@@ -27,7 +30,7 @@ export function setSubscription(state: State, command: SetSubscription, index: n
 export function noteTold(state: State, { name, at, result }: NoteTold): ApplyResult {
   const all = state.mesh?.subscriptions ?? [];
   const known = all.find((subscription) => subscription.name === name);
-  if (known === undefined) return refused("not-found", `the mesh sends no notices named ${name}`);
+  if (known === undefined) return refused("not-found", `there is no notification named ${name}`);
   const { trouble, ...rest } = known;
   const next =
     "told" in result

@@ -90,7 +90,7 @@ export function resubmitSweep(state: State, command: ResubmitSweep): ApplyResult
     if (ending > 0)
       return refused(
         "impossible",
-        `${ending} trials of sweep ${sweep.id} are being stopped: try again when they are`,
+        `${ending} trials of sweep ${sweep.id} are being stopped: try again when they have ended`,
       );
     const failed = newest.filter(([, { state }]) => state.kind === "failed" || state.kind === "cancelled");
     if (failed.length === 0 && sweep.again.length === 0 && sweep.stopped === null)

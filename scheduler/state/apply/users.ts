@@ -39,7 +39,7 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
 export function removePerson(state: State, { requestId, name, at, by }: RemovePerson): ApplyResult {
   return once(state, requestId, () => {
     const known = state.mesh?.people?.find((user) => user.name === name);
-    if (known === undefined) return refused("not-found", `the mesh has given access to nobody named ${name}`);
+    if (known === undefined) return refused("not-found", `the mesh has no user named ${name}`);
     if (known.removed !== undefined) return APPLIED;
     endTokensOf(state, name);
     return put(state, { ...known, removed: { at, by } }, at);

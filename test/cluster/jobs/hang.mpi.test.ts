@@ -65,7 +65,7 @@ describe("an MPI job of two nodes", () => {
     const id = await mesh.submit({ nodeCount: 2, hangAfter: "PT4S", customMpiSettings });
     const reason = async (): Promise<string> => (await mesh.client.job(id)).reason;
     await mesh.until(async () => (await reason()).includes("AssertionError: no data"), "the failed rank");
-    expect(await reason()).toMatch(/^a rank seems to have failed and the others to wait for it: /);
+    expect(await reason()).toMatch(/^a rank seems to have failed, and the others wait for it: /);
     await mesh.client.cancel(id);
     await mesh.client.wait(id);
   });

@@ -116,7 +116,7 @@ describe("jobs on the command line", () => {
   it.each([
     [["show", "12", "--state", "queued"], "leave out 12, or else --state and --user"],
     [["cancel", "25-20"], "25-20: give the lower number first"],
-    [["logs", "20-25"], "20-25 are several jobs, and this is for one: give one number"],
+    [["logs", "20-25"], "20-25 names several jobs, but this command takes one: give one number"],
   ])("are refused before anything is asked: %j", async (words, message) => {
     expect(await gpumesh(...words)).toEqual({ exitCode: 2, stdout: "", stderr: `gpumesh: ${message}\n` });
   });

@@ -32,7 +32,7 @@ export function jobWord(text: string): JobWord {
 /** Throws a usage error unless the word can name one job. */
 export function checkOneJob(text = ""): void {
   if (jobWord(text).kind === "range")
-    throw new CliError(`${text} are several jobs, and this is for one: give one number`, EXIT.usage);
+    throw new CliError(`${text} names several jobs, but this command takes one: give one number`, EXIT.usage);
 }
 
 /** The number of the job that a word names: `12`, `12_7`, or the name of the caller's newest job of that name. */

@@ -168,7 +168,8 @@ class FolderWalk {
         return;
       }
     }
-    if (!exists) throw this.#refusal(path, `leads to ${text}, outside the folder, where there is nothing`);
+    if (!exists)
+      throw this.#refusal(path, `leads to ${text}, which is outside the folder and does not exist`);
     if (!follows)
       throw this.#refusal(
         path,

@@ -9,7 +9,7 @@ import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 const IN_PLACE =
-  "inputs are only laid over a copy, and the job runs in place: submit it without a working directory";
+  "inputs need an uploaded working directory, but the job runs in place: submit it without a working directory";
 
 /** Lays the results of other jobs over the working directory. */
 export function inputsOf(
