@@ -8,7 +8,7 @@ import { withHangVariables } from "./hang.ts";
 import { layoutOf } from "./layout.ts";
 import { isOnLoopback, onItsNetwork, partAt } from "./gang.ts";
 import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
-import { emptyGraphFile } from "./nccl.ts";
+import { emptyGraphFile, oldNcclWords } from "./nccl.ts";
 import { launcherTask } from "./node-launchers.ts";
 import { programLine } from "./program-line.ts";
 import { activationWords, environmentCheck } from "./python.ts";
@@ -54,7 +54,12 @@ export function launchPart(given: LaunchInput): LaunchResult {
     check: checks.length === 0 ? null : checks.join("\n"),
     ports: portsOf(input),
     environment: node.environment,
-    activation: [...activationWords(input.spec), ...exclusionWords(input.spec), ...gpuNumberWords(input)],
+    activation: [
+      ...activationWords(input.spec),
+      ...exclusionWords(input.spec),
+      ...gpuNumberWords(input),
+      ...oldNcclWords(input),
+    ],
     directories: [...own, ...shared, node.logDirectory, ...node.outputs, ...checkpoints],
     files: [
       ...hostFiles(input),

@@ -74,3 +74,23 @@ function rdmaSettings(ports: GangInterface["rdma"]): Readonly<Record<string, str
   if (names === "") return { NCCL_IB_DISABLE: "1", NCCL_IBEXT_DISABLE: "1" };
   return { NCCL_IB_HCA: `=${names}`, UCX_NET_DEVICES: names };
 }
+
+/**
+ * Words in front of a command that give NCCL before 2.21 its GID index on RoCE. NVIDIA's images have the version in a
+ * variable, and PyTorch's wheels in the name of a package.
+ */
+export function oldNcclWords({ attempt, partIndex }: LaunchInput): readonly string[] {
+  return attempt.interfaces?.[partIndex]?.gidIndex === undefined
+    ? []
+    : ["/bin/sh", "-c", OLD_NCCL_SCRIPT, "sh"];
+}
+
+const OLD_NCCL_SCRIPT = `is_old() (
+  python=$(command -v python3 || command -v python) version=$NCCL_VERSION
+  for found in "\${python%/bin/*}"/lib/python3*/*-packages/nvidia_nccl_*-info; do
+    [ ! -e "$found" ] || version=\${found##*/nvidia_nccl_cu??-}
+  done
+  case $version in 2.?.* | 2.1?.* | 2.20.*) ! grep -qs ^NCCL_IB_GID_INDEX /etc/nccl.conf ;; *) false ;; esac
+)
+if is_old; then export NCCL_IB_GID_INDEX="\${NCCL_IB_GID_INDEX-$GPUMESH_ROCE_GID_INDEX}"; fi
+exec "$@"`;

@@ -59,10 +59,10 @@ it("interruptions are no longer counted as in a row once a step was saved betwee
   }
 });
 
-/** Runs a job with snapshots of format 3. Each attempt saves some, and then is interrupted or fails. */
-function withSnapshots() {
+/** Runs a job with snapshots. Each attempt saves some, and then is interrupted or fails. */
+function withSnapshots(format = 3) {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format: 3 });
+  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format });
   const job = cluster.submit(spec);
   const run = (saves: Record<string, "quiet" | "marked" | "minor">, code = 0): string | undefined => {
     cluster.skip(400_000);
@@ -108,4 +108,11 @@ it.each([
   run({ a: kind, b: kind });
   run(saves, 1);
   expect(record().state.kind).toBe("failed");
+});
+
+it("does not count a crash after a resume as an eviction", () => {
+  const { run, record } = withSnapshots(4);
+  run({ a: "quiet", b: "quiet" });
+  run({}, 1);
+  expect(record()).toMatchObject({ state: { kind: "queued" }, used: { evictions: 1 } });
 });

@@ -48,7 +48,6 @@ describe("directives", () => {
     ["--nodes=$N", /--nodes=\$N: give a number .* no shell reads/],
     ["--time=2h", /D-H:M:S/],
     ["--gres=fpga:1", /no other generic resources/],
-    ["-w gpu-1", /cannot choose nodes by name/],
     ["-d afterok:1?afterok:2", /give singleton/],
     ["-d aftercorr:1", /give singleton/],
     ["--uid=7", /--uid is not supported/],

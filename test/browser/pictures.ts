@@ -5,7 +5,7 @@ import { repositoryRoot } from "../machine.ts";
 import { launchChromium } from "./chromium.ts";
 import { startDashboard } from "./dashboard.ts";
 
-// Takes pictures of this checkout's dashboard on the mesh of `npm run demo`.
+// Takes pictures of this checkout's dashboard on the mesh of `npm run sample-mesh`.
 //
 //   npm run pictures                                renews docs/images
 //   npm run pictures -- --out DIR overview job/1    whole pages, at two sizes and in both themes
@@ -28,7 +28,8 @@ const { values, positionals: places } = parseArgs({
   options: { out: { type: "string", default: "." }, look: { type: "string", multiple: true } },
 });
 const context = process.env["GPUMESH_CONTEXT"];
-if (context === undefined) throw new Error("start `npm run demo`, and run the export line that it prints");
+if (context === undefined)
+  throw new Error("start `npm run sample-mesh`, and run the export line that it prints");
 const dashboard = await startDashboard(context);
 process.once("exit", () => dashboard.stop());
 const browser = await launchChromium();

@@ -92,6 +92,8 @@ it("nodes behind mapped ports run MPI over routed subnets, for a user with one f
   await third.does("sudo ln -s /srv/gpumesh/bin/gpumesh /usr/local/bin");
   await third.does(`${login} --address 127.0.0.1:9001`);
   expect(await third.does(ALL_REDUCE)).toContain("sum 2");
+  const alone = `gpumesh run --set 'nodeNames.only=["host-2"]' --every-node -- printenv MASTER_ADDR`;
+  expect(await third.does(alone)).toContain("10.78.0.2\n");
   expect(await third.does("gpumesh node list >/dev/null; cat ~/.config/gpumesh/context.json")).not.toContain(
     "10.7",
   );
@@ -111,4 +113,19 @@ it("a gang restarts when all its machines get new addresses that their host name
   expect(await log()).toContain("gpumesh mesh find");
   await head.does("gpumesh mesh find 10.77.0.11");
   await eventually(log).toContain("on 10.77.0.11,10.77.0.12");
+});
+
+it("doctor names a machine that was cloned from a node", async () => {
+  await worker.does(await init());
+  const copy = await worker.does(
+    "sudo tar -czC /var/lib --exclude raft --exclude 'reserve*' --exclude bin --exclude lock gpumesh | base64 -w0",
+  );
+  third.copyIn(archive, "/srv/gpumesh");
+  const { output } = await third.type(
+    `echo ${copy} | base64 -d | sudo tar -xzC /var/lib && sudo timeout 60 /srv/gpumesh/bin/gpumeshd run`,
+  );
+  expect(output).toContain("as after cloning a VM");
+  expect(await doctor()).toContain(
+    `the machine at ${third.address}:7480 started with a copy of the data folder of host-2`,
+  );
 });

@@ -84,7 +84,7 @@ describe("gpumesh run --param", () => {
     ["--param x=1 --minimize", "needs a metric"],
     ["--param x=1 --early-stopping 5", "needs a metric"],
     ["--metric loss --maximize", "--metric is for a sweep"],
-    ["--param x=1,,2", "give a name and its values"],
+    ["--param x=1,,2", "has an empty value"],
     ["--param x=1 --param X=2", "given twice"],
     ["--param x=1 --array 0-3", "cannot be used with"],
     ["--param x=1 --no-upload --checkpoint out", "all trials would share the checkpoint directory out"],

@@ -110,7 +110,7 @@ describe("a faulty sweep", () => {
   it.each([
     ["parameters: {}", "parameters", "one parameter or more"],
     ["parameters: {X: {values: []}}", "parameters.X.values", "one value or more"],
-    ["parameters: {x: {values: [1]}}", "parameters.x", "letters A to Z"],
+    ["parameters: {1x: {values: [1]}}", "parameters.1x", "letters A to Z"],
     ["parameters: {X: {}}", "parameters.X", "one of values, files, sets, or start and end"],
     ["parameters: {X: {files: /data/*}}", "parameters.X.files", "values; gpumesh sweep create makes"],
     ["parameters: {X: {start: 2, end: 1, count: 2}}", "parameters.X", "a start below the end"],
@@ -149,7 +149,7 @@ describe("a faulty sweep", () => {
   it.each([
     ["earlyStopping: {firstRung: 5}", "metric"],
     ["metric: {name: loss}", "metric.goal"],
-    ["metric: {name: 'loss=(.*)', goal: minimize}", "metric.name"],
+    ["metric: {name: 'loss=', goal: minimize}", "metric.name"],
   ])("refuses %s", (line, path) => {
     expect(parseSweepFile(`name: s\nparameters: {X: {values: [1]}}\n${line}\n${JOB}`)).toMatchObject({
       faults: [{ path }],

@@ -12,7 +12,7 @@ const THOUSANDS = String.raw`[1-9]\d{0,2}(?:,\d{3})+(?!\d)`;
 const DIGITS = String.raw`(?:${THOUSANDS}(?:\.\d*)?|\d+(?:\.\d*|,\d+)?|\.\d+)(?:[eEdD][-+]?\d+)?`;
 const NUMBER = String.raw`[-+−]?(?:${DIGITS}|(?:[nN][aA][nN]|[iI]nf(?:inity)?|INF)\b)`;
 /** Also takes `'loss': '0.31'`, `loss=tensor([0.31])` and `loss: np.float32(0.31)`. */
-const ASSIGNED = String.raw`["']?\s*[=:]\s*["']?(?:[A-Za-z][\w.]{0,19}\()?\[*(${NUMBER})`;
+const ASSIGNED = String.raw`["']?\s*[=:]\s*\[?["']?(?:[A-Za-z][\w.]{0,19}\()?\[*(${NUMBER})`;
 /** `val loss 2.1` as nanoGPT prints it, and `| loss | 0.31 |` as in the tables of Lightning and Stable Baselines. */
 const SPACED = String.raw`(?:\s*[|│]\s*|\s+)(${NUMBER})(?![\w/]|\.\d)`;
 const LISTED = String.raw`["']?\s*[=:]\s*\[([^[\]]*,[^[\]]*)\]`;

@@ -80,6 +80,17 @@ describe("setting a machine up", () => {
     ]);
   });
 
+  it("leaves no process of a job after the stop of a development mesh", async () => {
+    await gpumeshd(["dev", "--dev", "1", "--data", data]);
+    const mesh = await connectMesh({ context: join(data, "context") });
+    await mesh.submit(JSON.stringify({ command: `trap '' TERM; echo $$ >${data}/pid; exec sleep 600` }));
+    mesh.close();
+    const pid = () => readFileSync(join(data, "pid"), "utf8").trim();
+    await expect.poll(pid, { timeout: 30_000 }).toMatch(/\d/);
+    await gpumeshd(["dev", "--stop", "--data", data]);
+    expect(existsSync(`/proc/${pid()}`)).toBe(false);
+  });
+
   it("restarts all daemons of a development mesh, even if fewer are asked for", async () => {
     const runs = { code: 0, output: expect.stringContaining("2 daemons run") };
     expect(await gpumeshd(["dev", "--dev", "2", "--data", data])).toMatchObject(runs);

@@ -73,7 +73,7 @@ it("runs again only after a change of its command or of a file that it reads", (
 it.each(["epoch=3.ckpt", "a,b:c", "my model (1)", "w[0]", "$HOME"])(
   "runs again after a change of the file %s",
   (name) => {
-    const line = `cp '${name}' "$GPUMESH_SETUP_DIR/w"`;
+    const line = `mkdir -p "$GPUMESH_SETUP_DIR"; cp '${name}' "$GPUMESH_SETUP_DIR/w"`;
     for (const job of [1, 2]) {
       writeFileSync(join(project, name), `of job ${job}`);
       expect(readFileSync(join(setUp(line, job).link, "w"), "utf8")).toBe(`of job ${job}`);

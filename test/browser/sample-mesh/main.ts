@@ -8,7 +8,7 @@ import { writeFakeGpus } from "../../../daemon/setup/fake-gpus.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 import { cliProgram } from "../../programs.ts";
 
-// `npm run demo` runs a busy mesh with fake GPUs until Ctrl-C, for work on the dashboard.
+// `npm run sample-mesh` runs a busy mesh with fake GPUs until Ctrl-C, for work on the dashboard.
 
 const TRAIN = "sh train.sh --epochs 20000 --pause 4";
 const SEARCH =
