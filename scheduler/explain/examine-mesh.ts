@@ -13,7 +13,12 @@ export interface MeshPicture {
   };
   readonly nodes: readonly Node[];
   readonly voters: {
-    readonly members: readonly { readonly name?: string; readonly role?: string; readonly state?: string }[];
+    readonly members: readonly {
+      readonly name?: string;
+      readonly role?: string;
+      readonly state?: string;
+      readonly leader?: boolean;
+    }[];
     readonly doing: string;
   };
 }
@@ -41,6 +46,7 @@ export function examineMesh(
 ): readonly Finding[] {
   const found = [
     ...voterFindings(voters),
+    ...leaderClockFindings(voters, nodes),
     ...nodes.flatMap(nodeFindings),
     ...versionFindings(nodes),
     ...more,
@@ -143,6 +149,21 @@ function versionFindings(nodes: readonly Node[]): readonly Finding[] {
       what: `the nodes run different versions: ${counts.join(", ")}`,
       why: "new features are off until all nodes are upgraded",
       cure: "gpumesh mesh upgrade",
+    },
+  ];
+}
+
+/** Nodes compare their clocks with the leader's, so its own fault shows as theirs. */
+function leaderClockFindings({ members }: MeshPicture["voters"], nodes: readonly Node[]): readonly Finding[] {
+  const leader = members.find((one) => one.leader)?.name;
+  const { length } = nodes.filter(({ reason }) => reason.includes("its clock is "));
+  if (leader === undefined || 2 * length <= nodes.length) return [];
+  return [
+    {
+      grade: "warning",
+      what: `the clock of the leader ${leader} differs from those of ${length} nodes`,
+      why: "it is probably the wrong one",
+      cure: `let chronyd or systemd-timesyncd set the clock of ${leader}`,
     },
   ];
 }

@@ -58,7 +58,10 @@ export async function runExecSession(
 
 export function inputOf(command: UserCommand): Writable {
   return new Writable({
-    write: (data: Buffer, _, done) => void command.write(data).then(() => done()),
+    // Each message has a cost of its own, and ssh delivers 32 KiB at a time.
+    highWaterMark: 262_144,
+    writev: (pieces, done) =>
+      void command.write(Buffer.concat(pieces.map(({ chunk }) => chunk as Buffer))).then(() => done()),
     final(done) {
       command.end();
       done();
