@@ -224,13 +224,13 @@ describe("join", () => {
 
   const cut = (text: string): string => text.slice(0, -1);
   const refusals: readonly [string, () => Partial<JoinOptions>, RegExp][] = [
-    ["a token that was cut", () => ({ token: cut(token) }), /no join token/],
+    ["a token that was cut", () => ({ token: cut(token) }), /not a join token/],
     [
       "another secret",
       () => ({ token: `${token.slice(0, -22)}${"A".repeat(22)}` }),
       /secret in this join token is wrong/,
     ],
-    ["another mesh's digest", () => ({ token: otherDigest(token) }), /another mesh's certificate/],
+    ["another mesh's digest", () => ({ token: otherDigest(token) }), /belongs to another mesh/],
     ["a name that is taken", () => ({ name: "first" }), /already has a node named first/],
     ["an invalid name", () => ({ name: "-x-" }), /name "-x-" cannot be used/],
     ["an invalid pool", () => ({ pool: "a/b" }), /pool "a\/b" cannot be used/],

@@ -1,4 +1,3 @@
-import { Duplex } from "node:stream";
 interface Content__Output {
   /**
    * SHA-256 of the digests of all chunks, in hexadecimal.
@@ -2925,8 +2924,12 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
    * Connects a port of this machine to one on the node of a job's rank, even after the job has started again elsewhere.
    */
   forward(id: number, options: ForwardOptions): Promise<Forward>;
-  /** Carries one stream to and from a port on the node of a job's first rank. Resolves when it is closed. */
-  connectPort(id: number, port: number, stream: Duplex): Promise<void>;
+  /**
+   * Carries one stream to and from a port on the node of a job's first rank. Resolves when it is closed.
+   *
+   * @param stream a Duplex of node:stream, which is not named here so that callers need no types of Node
+   */
+  connectPort(id: number, port: number, stream: AsyncIterable<Uint8Array>): Promise<void>;
   /** Runs a command beside a rank of a running job, with the user, environment, folder, GPUs and limits of the rank. */
   exec(id: number, options: ExecOptions): UserCommand;
   /** Runs a command on a node itself, outside its jobs, as the user of its daemon. */

@@ -3,6 +3,7 @@ import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud
 import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
+import { mustMove } from "../state/artifacts/emptying.ts";
 import { lastHolders } from "./spared.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
@@ -179,8 +180,14 @@ function mustEvacuate(
   now: number,
 ): boolean {
   const { files, nodes, cloud } = view;
-  if (cloud.plans.get(pool)?.leaving?.atOnce === true || nodes.get(name)?.state.kind !== "ready")
-    return false;
+  const node = nodes.get(name);
+  if (cloud.plans.get(pool)?.leaving?.atOnce === true || node === undefined) return false;
+  // A lost machine may only be cut off.
+  if (node.state.kind !== "ready")
+    return (
+      supports(view, "artifacts") &&
+      mustMove(view, artifacts().values(), node).some(({ kind }) => kind !== "logs")
+    );
   const mayWait = supports(view, "artifacts") || now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
   if (mayWait && files.atRisk.has(name)) return true;
   // Machines that go together must not count on each other.
@@ -189,7 +196,7 @@ function mustEvacuate(
     return (
       artifact.kind === "results" ||
       !holders.includes(name) ||
-      holders.some((node) => stays(view, node) && canHold(view, node))
+      holders.some((other) => stays(view, other) && canHold(view, other))
     );
   };
   return supports(view, "artifacts") && !artifacts().values().every(isSafe);

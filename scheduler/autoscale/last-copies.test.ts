@@ -106,3 +106,12 @@ it("does not pay for ever for a machine whose files cannot be moved", () => {
   expect(survivors()).toEqual([]);
   expect(dueResults(cluster)).toMatchObject([{ part, why: "orphan" }]);
 });
+
+it("keeps a lost machine only if it has the last copy of a data set", () => {
+  cluster.register("n1", { format: 4 });
+  for (const name of [first, second]) cluster.register(name, { format: 4, pool });
+  const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes: [first] };
+  cluster.must({ kind: "setDataSet", at: cluster.now, requestId: "put", name: "set", content, by: "ann" });
+  for (const name of [first, second]) cluster.expire(name);
+  expect(survivors()).toEqual([first]);
+});

@@ -9,7 +9,17 @@ import { repositoryRoot } from "../machine.ts";
  * @param version the version that the daemon reports
  */
 export function install(folder: string, version: string): string {
-  for (const name of ["cli", "daemon", "package", "proto", "runtime", "scheduler", "slurm", "transfer"])
+  for (const name of [
+    "cli",
+    "clients",
+    "daemon",
+    "package",
+    "proto",
+    "runtime",
+    "scheduler",
+    "slurm",
+    "transfer",
+  ])
     cpSync(join(repositoryRoot, name), join(folder, name), { recursive: true });
   const description = readFileSync(join(repositoryRoot, "package.json"), "utf8");
   writeFileSync(join(folder, "package.json"), JSON.stringify({ ...JSON.parse(description), version }));

@@ -98,5 +98,8 @@ it("leaves an excepted node alone, and refuses one that cannot be used for a rol
     steps: ["runs it", "excepted", "upgrade", "left"].map((kind) => ({ kind })),
   });
   for (const name of ["a", "d"])
-    expect(planUpgrade(machines, [], [name])).toHaveProperty("why", expect.stringContaining("no way back"));
+    expect(planUpgrade(machines, [], [name])).toHaveProperty(
+      "why",
+      expect.stringContaining("for a rollback"),
+    );
 });

@@ -85,7 +85,7 @@ describe("a join token", () => {
     await expect(createJoinToken(context, wanted, "alice")).rejects.toThrow(
       /until all nodes have this version/,
     );
-    await expect(revokeJoinToken(context, { id: "t1" }, "alice")).rejects.toThrow(/cannot be revoked before/);
+    await expect(revokeJoinToken(context, { id: "t1" }, "alice")).rejects.toThrow(/cannot be revoked until/);
   });
 
   it("is listed with its terms until it is revoked, has expired or is used up", async () => {

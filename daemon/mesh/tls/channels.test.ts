@@ -208,7 +208,7 @@ describe("fetchAuthority", () => {
     const other = await createAuthority("mesh-1");
     await expect(fetchAuthority(to.address, other.spkiDigest)).rejects.toMatchObject({
       code: "other-mesh",
-      message: expect.stringContaining(`the daemon at ${to.address} answers with another mesh's certificate`),
+      message: expect.stringContaining(`the daemon at ${to.address} belongs to another mesh`),
     });
   });
 

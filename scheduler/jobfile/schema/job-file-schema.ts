@@ -367,7 +367,7 @@ const nativeOnlyShape = {
   onNodeLost: z
     .enum(NODE_LOSS_RULES, NODE_LOSS_RULES.join(", "))
     .describe(
-      "The rule for a running job that loses a node. Default: restart; wait in a mesh of two nodes. See docs/jobs/retries.md.",
+      "The rule for a running job that loses a node. Default: restart; wait in a mesh of two nodes, unless exactly one is spot. See docs/jobs/retries.md.",
     )
     .optional(),
   nodeTimeout: z

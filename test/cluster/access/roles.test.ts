@@ -57,7 +57,6 @@ it.each(accesses)("so may a token with %o over HTTPS", async (access) => {
     if (code !== 403 && code !== 501) permitted.push(name);
   }
   const notOverHttp = new Set([
-    "PutContent",
     "PutTree",
     "GrantJobFiles",
     "Tunnel",
@@ -91,6 +90,7 @@ it("a role for one workspace reaches no job, secret or pool of another, and the 
     ["SubmitJob", job({ workspace: "speech" }), "the job"],
     ["SubmitJob", job({ secrets: { KEY: { secret: "SPEECH_KEY" } } }), "secret SPEECH_KEY"],
     ["SubmitJob", job({ pool: "speech-gpus" }), "pool speech-gpus"],
+    ["SubmitJob", job({ checkpoint: "out", resumeFrom: String(jobId) }), `job ${jobId}`],
     ["GetPoolHistory", { pool: "speech-gpus" }, "pool speech-gpus"],
     ["PlanPool", { pool: "speech-gpus" }, "pool speech-gpus"],
   ] as const;
