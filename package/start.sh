@@ -4,5 +4,6 @@ bin=$(readlink -f -- "$0")
 bin=${bin%/*}
 case ${0##*/} in
   gpumeshd) exec "$bin/node" "$bin/../lib/daemon/main.js" "$@" ;;
-  *) exec "$bin/node" "$bin/../lib/cli/main.cjs" "$@" ;;
+  # Without the dashes, Node takes the --env-file of a job for its own.
+  *) exec "$bin/node" -- "$bin/../lib/cli/main.cjs" "$@" ;;
 esac

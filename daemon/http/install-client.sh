@@ -30,7 +30,7 @@ main() {
 export GPUMESH_CLIENT_UPDATE=$(quote "$home/update.sh")
 node=$(quote "$node")
 [ -x "\$node" ] || node=node
-exec "\$node" $(quote "$home/package/cli/main.cjs") "\$@"
+exec "\$node" -- $(quote "$home/package/cli/main.cjs") "\$@"
 END
   chmod +x "$command.next"
   mv "$command.next" "$command"

@@ -31,6 +31,7 @@ describe("the unpacked archive", () => {
       readonly version: string;
     };
     expect(await gpumesh("--version")).toBe(`${version}\n`);
+    expect(await gpumesh("--version", "--env-file", "missing")).toBe(`${version}\n`);
     expect(readFileSync(join(archive, "build"), "utf8")).toMatch(new RegExp(`^${version} [0-9a-f]{12}\n$`));
     const started = await gpumesh("up", "--dev", "1", "--fake-gpus", "8", "--data", data);
     try {
