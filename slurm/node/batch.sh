@@ -27,14 +27,14 @@ gm_batch() {
     cat <"$gm_dir/stderr" >>"$gm_err" &
     gm_writers="$gm_writers $!" gm_err_pipe=$gm_dir/stderr
   fi
-trap : TERM
+  trap : TERM
   # In the foreground, because a background child ignores INT and QUIT.
   { (gm_become "$@"); gm_code=$?; } 3>&2 2>/dev/null
   rm -f "$gm_dir/script" "$gm_dir/slurm_script"
   # In the grace period, tasks may outlive the script.
   while [ -s "$GPUMESH_STOP_FILE" ] && gm_exists "$gm_dir"/*.step; do sleep 0.2; done 2>/dev/null
   for gm_writer in $gm_writers; do gm_drain "$gm_writer"; done
-{ kill -s USR1 "$gm_copier" && wait "$gm_copier"; } 2>/dev/null
+  { kill -s USR1 "$gm_copier" && wait "$gm_copier"; } 2>/dev/null
   (trap '' TERM && gm_copy_output)
   # Programs exit with any code after a requeue. Taken for a crash, that would keep their last save out of the checkpoint.
   [ ! -e "$gm_dir/requeued" ] || exit 0

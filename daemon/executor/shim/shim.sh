@@ -100,7 +100,7 @@ main() {
   [ "$code" = 0 ] || look_for_limits
   clear_group || reason="processes of the command are left that cannot be killed"
   await_copiers
-[ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
+  [ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
   read_clock
   report "$code" "$ended_by" "$started" "$now" "$reason"
   [ -n "$cgroup" ] || outstay

@@ -1,4 +1,5 @@
 import {
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -91,14 +92,17 @@ function readCall(record: string): string {
   const environment = read("environment", "\0");
   const valueOf = (name: string): string =>
     environment.find((text) => text.startsWith(`${name}=`))?.slice(name.length + 1) ?? "";
-  const [cwd, ...outputs] = read("places", "\n");
-  expect(cwd).toBe(valueOf("GPUMESH_ATTEMPT_DIR"));
+  expect(read("cwd", "\n")).toEqual([valueOf("GPUMESH_ATTEMPT_DIR")]);
 
   const node = Number(valueOf("GPUMESH_NODE_INDEX")) + 4;
-  // mpirun writes the output of ranks on other nodes together with its own.
-  const [stdout, stderr] = outputs.map((path, index) =>
-    basename(path).replace(/^rsh-.*/, index === 0 ? "stdout.txt" : "stderr.txt"),
+  const [stdout, stderr] = ["stdout", "stderr"].map((stream) =>
+    findLogs(`${stream} of ${basename(record)}`).join(" and "),
   );
+  // These nodes share the ports of one machine, so TensorFlow gets others than Batch AI's.
+  const addresses = [valueOf("AZ_BATCHAI_PS_HOSTS"), valueOf("AZ_BATCHAI_WORKER_HOSTS")]
+    .flatMap((list) => list.split(","))
+    .filter((address) => address !== "");
+  const hosts = addresses.map((address) => address.replace(/:\d+$/, ""));
   const call = describeCall(
     [basename(program), ...words].join(" "),
     `10.0.0.${node}: ${stdout}, ${stderr}`,
@@ -112,6 +116,10 @@ function readCall(record: string): string {
     [`AZ_BATCH_NODE_ID=${valueOf("GPUMESH_NODE")}`, `AZ_BATCH_NODE_ID=10.0.0.${node}`],
     [`job_prep-${valueOf("GPUMESH_NODE")}.`, `job_prep-10.0.0.${node}.`],
     [`:${valueOf("MASTER_PORT")}`, ":29400"],
+    ...addresses.map((address, index) => {
+      const earlier = hosts.slice(0, index).filter((host) => host === hosts[index]);
+      return [address, `${hosts[index]}:${2_222 + earlier.length}`] as const;
+    }),
     ...valueOf("GPUMESH_HOST_LIST")
       .split(",")
       .map((host, index) => [host, `10.0.0.${index + 4}`] as const),
@@ -120,4 +128,11 @@ function readCall(record: string): string {
       .map((uuid, index) => [uuid, `GPU-${index}`] as const),
   ];
   return names.reduce((text, [from, to]) => text.replaceAll(from, to), call);
+}
+
+/** The names of the log files, on any node, that have this line. */
+function findLogs(line: string): readonly string[] {
+  const paths = globSync(join(mesh.dir, "**/std{out,err}*.txt"));
+  const found = paths.filter((path) => readFileSync(path, "utf8").includes(line));
+  return [...new Set(found.map((path) => basename(path)))];
 }

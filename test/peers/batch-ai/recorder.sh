@@ -6,8 +6,9 @@ bin=$(dirname "$0")
 record=$(mktemp -d "$bin/.record-XXXXXX")
 cp /proc/$$/cmdline "$record/arguments"
 cp /proc/$$/environ "$record/environment"
-places=$(readlink /proc/$$/cwd /proc/$$/fd/1 /proc/$$/fd/2) # Without a redirection, which would change the result.
-echo "$places" >"$record/places"
+readlink /proc/$$/cwd >"$record/cwd"
+echo "stdout of record-${record##*-}"
+echo "stderr of record-${record##*-}" >&2
 mv "$record" "$bin/record-${record##*-}"
 case $0 in
 */python3 | */cntk) while [ ! -e "$bin/finish" ]; do sleep 0.05; done ;;
