@@ -6,8 +6,7 @@ import { SlurmError } from "../../slurm/model/getopt.ts";
 import { nativeJob } from "../../slurm/model/native-job.ts";
 import { Options } from "../../slurm/model/options.ts";
 
-const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
-const rows = read("../../../shared/data/sbatch/sbatch-survey.tsv")
+const rows = readFileSync(new URL("../../../shared/data/sbatch/sbatch-survey.tsv", import.meta.url), "utf8")
   .trimEnd()
   .split("\n")
   .slice(1)
@@ -32,15 +31,10 @@ function isAccepted(directives: string, steps: string): boolean {
   }
 }
 
-it("accepts the options of as many public scripts as the manual says", () => {
-  const filledIn = rows.filter(([, , , directives = "", steps = ""]) =>
-    isAccepted(directives.replaceAll(PLACEHOLDER, "1"), steps),
+it("accepts the options of all public scripts, once their placeholders are filled in", () => {
+  const refused = rows.filter(
+    ([, , , directives = "", steps = ""]) => !isAccepted(directives.replaceAll(PLACEHOLDER, "1"), steps),
   );
-  const templates = filledIn.filter(([, , , directives = "", steps = ""]) => !isAccepted(directives, steps));
-  const page = read("../../docs/from-slurm.md").replaceAll("\n", " ");
-  const said = /(\d+) of (\d+) public scripts.*? (\d+) of them are templates/
-    .exec(page)
-    ?.slice(1)
-    .map(Number);
-  expect(said).toEqual([filledIn.length, rows.length, templates.length]);
+  expect(rows).toHaveLength(97);
+  expect(refused).toEqual([]);
 });

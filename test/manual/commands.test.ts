@@ -84,7 +84,7 @@ const goOn: readonly (readonly [RegExp, RegExp])[] = [
 /** Commands for a situation that this mesh is not in, and how it says so. */
 const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/files get .*--checkpoint/, /has no replicated checkpoint/],
-  [/shell --gpus/, /no node of pool default has any/],
+  [/shell .*--gpus/, /no node of pool default has any/],
   [/shell --gpu /, /pool research has no node yet/],
   [/simulate queue/, /has no job that ran on GPUs/],
   [/job rerun .*--resume/, /submitted without --checkpoint/],
@@ -126,6 +126,7 @@ const files: Readonly<Record<string, string>> = {
   "home/prompts.txt": "a cat\n",
   "home/passphrase.txt": "a long passphrase\n",
   "home/key.txt": "key",
+  "home/.ssh/config": "",
   "home/id_ed25519.pub": "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",
   "home/mnist/digits": "0123",
   "home/nodes.csv": "sn,cpu_milli,memory_mib,gpu,model\na,64000,262144,2,P100\n",

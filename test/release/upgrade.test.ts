@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
-import { WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import { install } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
@@ -63,7 +62,7 @@ it.each(releases)("an upgrade from %s keeps jobs, client programs and stored dat
   await last.stop();
   await last.start().catch(() => undefined);
   await mesh.until(() => last.hasEnded, "the release's daemon to end");
-  expect(last.log()).toContain(WHY_OUTDATED);
+  expect(last.log()).toContain("upgrade gpumesh on this machine, then start its daemon again");
 });
 
 async function start(released: Release): Promise<void> {

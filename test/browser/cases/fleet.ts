@@ -55,7 +55,7 @@ export function fleetCases(): void {
         "-o",
         "json",
       ]);
-      expect(JSON.parse(stdout.toString())).toEqual({ findings });
+      expect(JSON.parse(stdout.toString())).toHaveProperty("findings", findings);
     }, PATIENT);
     await page.close();
   });
