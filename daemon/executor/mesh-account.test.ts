@@ -13,6 +13,10 @@ it("an account of the mesh comes before the node's --run-as, and has nothing of 
   expect(asUser(user, [])).toContain("--clear-groups");
 });
 
+it("it cannot use sudo or setuid programs, whether or not the node can mount", () => {
+  expect(asUser(user, [])).toContain("--no-new-privs");
+});
+
 it("its uid alone is enough to clean up its files", () => {
   expect(findUser(String(uid))).toMatchObject({ uid, isOfMesh: true });
 });

@@ -69,7 +69,8 @@ export function asUser(user: User, argv: readonly string[]): readonly string[] {
 /** The words of `asUser` for a process that has none of the daemon's files open. */
 export function dropPrivileges(user: User): readonly string[] {
   const setpriv = needProgram("setpriv", "util-linux");
-  return [setpriv, "--reuid", String(user.uid), "--regid", String(user.gid), groupsOption(user), "--"];
+  const ids = ["--reuid", String(user.uid), "--regid", String(user.gid), groupsOption(user)];
+  return [setpriv, ...ids, ...(user.isOfMesh === true ? ["--no-new-privs"] : []), "--"];
 }
 
 /** The option of setpriv(1) for the user's supplementary groups; null is root. */
