@@ -74,6 +74,14 @@ describe("a quota", () => {
     ]);
   });
 
+  it("refuses a job on a whole node that has more GPUs than the quota", () => {
+    const cluster = clusterWith({ gpus: 4 });
+    const spec = testSpec({ workspace: "vision", shape: { kind: "wholeNode", gpusAtLeast: 0 } });
+    expect(feasibility(cluster.state, spec)).toMatchObject([{ found: "8 GPUs on whole nodes" }]);
+    setQuota(cluster, { gpus: 8 });
+    expect(feasibility(cluster.state, spec)).toEqual([]);
+  });
+
   it("keeps the limit that is not named, and is removed with its last limit", () => {
     const cluster = clusterWith({ gpus: 4 });
     const limits = (): unknown => [...cluster.state.quotas.values()].map(({ gpus, jobs }) => [gpus, jobs]);

@@ -60,12 +60,8 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
   const { spec } = job;
   if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && !supports(view, "gpuAlternatives"))
     return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${UNTIL_UPGRADED}` }];
-  const asked = gpusRequestedBy(spec);
-  const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => asked > (gpus ?? Infinity));
-  if (exceeded !== undefined) {
-    const allowed = `at most ${exceeded.gpus}: the quota of ${describeHolder(exceeded)} in pool ${spec.pool}`;
-    return [{ path: "gpusPerNode", found: `${asked} GPUs in all`, allowed }];
-  }
+  const aboveQuota = quotaFaults(view, job, gpusRequestedBy(spec), "in all");
+  if (aboveQuota.length > 0) return aboveQuota;
   const nodes = registered.filter((node) => node.record.facts?.pool === spec.pool);
   if (nodes.length === 0) return [noPool(view, job, registered)];
 
@@ -76,7 +72,18 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
   const capable = suitable.filter((node) => shape.check(node.traits, anyone));
   if (capable.length === 0) return [...countFaults(view, suitable, spec, ""), ...shapeFaults(suitable, spec)];
   const each = describeShape(spec);
-  return countFaults(view, capable, spec, each === "" ? "" : ` with ${each}`);
+  const tooFew = countFaults(view, capable, spec, each === "" ? "" : ` with ${each}`);
+  if (tooFew.length > 0 || spec.shape.kind !== "wholeNode") return tooFew;
+  const smallest = capable.map(({ traits }) => traits.freeGpus).toSorted((a, b) => a - b);
+  const held = smallest.slice(0, spec.nodeCount).reduce((sum, gpus) => sum + gpus, 0);
+  return quotaFaults(view, job, held, "on whole nodes");
+}
+
+function quotaFaults(view: StateView, job: Asker, held: number, where: string): Fault[] {
+  const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => held > (gpus ?? Infinity));
+  if (exceeded === undefined) return [];
+  const allowed = `at most ${exceeded.gpus}: the quota of ${describeHolder(exceeded)} in pool ${job.spec.pool}`;
+  return [{ path: "gpusPerNode", found: `${count(held, "GPU")} ${where}`, allowed }];
 }
 
 const UNTIL_UPGRADED = "until all nodes run 0.2.0 or later: gpumesh mesh upgrade";
