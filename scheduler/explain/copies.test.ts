@@ -255,6 +255,23 @@ it("keeps the code and checkpoint of an ended job for the retention period", () 
   expect([kindsAfter(0), kindsAfter(RETENTION_MS)]).toEqual([["code", "checkpoint", "logs"], ["logs"]]);
 });
 
+it("moves the last whole save off a node that leaves, although forced snapshots are newer", () => {
+  const world = meshOfThree();
+  const { cluster } = world;
+  const job = cluster.submit({ checkpoint: { path: "out", savedBy: "firstNode" } });
+  cluster.run(job, "a");
+  const whole = world.upload([nodeId("b")]);
+  for (const [generation, part] of [whole, world.upload([nodeId("a")])].entries()) {
+    cluster.skip(1_000);
+    const snapshot = { generation, kind: part === whole ? "quiet" : "forced" } as const;
+    const step = { name: String(generation), at: cluster.now, attempt: 1, parts: [part], snapshot };
+    cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
+  }
+  world.remove(nodeId("b"));
+  world.settle();
+  expect(world.holders(whole.id).toSorted()).toEqual(["a", "c"]);
+});
+
 it("looks at no artifact of an ended job while the nodes stay the same", () => {
   const world = meshOfThree();
   for (let count = 0; count < 100; count++) world.runJob(nodeId("a"), [nodeId("a"), nodeId("b")]);

@@ -68,7 +68,7 @@ export function isProgress({ snapshot }: CheckpointRecord): boolean {
   return snapshot?.kind !== "minor";
 }
 
-function isWhole(step: CheckpointRecord): boolean {
+export function isWhole(step: CheckpointRecord): boolean {
   return isProgress(step) && step.snapshot?.kind !== "forced";
 }
 

@@ -5,6 +5,7 @@ import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 import { retainedUntil } from "../../model/job/retention.ts";
 import { hasTrialsLeft } from "../../model/job/sweep.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
+import { isWhole } from "../checkpoints.ts";
 import { neededInputs, resultParts } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
 
@@ -167,13 +168,10 @@ function* ofJob(job: JobRecord, now: number): Generator<Artifact> {
   const { id, spec, steps = [] } = job;
   if (retainedUntil(job) <= now) return;
   yield* ofSpec(id, spec);
-  // The newest, the one with which the job would go on if it has passed that over, and those that are kept for the user.
+  // The newest, the one with which the job would go on, the last whole save, and those that are kept for the user.
+  const usable = steps.filter(({ verdict }) => verdict !== "skipped");
   const unused = steps.filter(({ unusedBy }) => unusedBy !== undefined);
-  for (const step of new Set([
-    steps.at(-1),
-    steps.findLast(({ verdict }) => verdict !== "skipped"),
-    ...unused,
-  ]))
+  for (const step of new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused]))
     for (const part of step?.parts ?? []) {
       const content = { ...part, ...(step?.snapshot !== undefined && { tree: true as const }) };
       yield stored(content, "checkpoint", `the checkpoint of job ${id}`, {
