@@ -57,6 +57,29 @@ describe("a job that does not fit", () => {
     }
   });
 
+  it.each([
+    [20, 1],
+    [200, 12],
+  ])("waits for saves that take %d s to replicate at most %d times", (lagSeconds, savesMax) => {
+    const cluster = clusterOf("dev1");
+    const victim = runFor(cluster, MINUTE, gpus(8, { priority: "low" }), "dev1");
+    const saveAgain = (): void => {
+      cluster.skip(5 * MINUTE);
+      cluster.must(cluster.report(victim, "dev1", { kind: "saved", at: cluster.now - lagSeconds * 1_000 }));
+    };
+    saveAgain();
+    saveAgain();
+    cluster.skip(MINUTE);
+    cluster.submit(gpus(8, { priority: "high", maxRunSeconds: 24 * 3_600 }));
+    expect(step(cluster)).toEqual(["job 2 takes the place of nobody on dev1"]);
+    cluster.skip(-MINUTE);
+    for (let saves = 0; saves < savesMax; saves++) {
+      saveAgain();
+      if (step(cluster).includes("job 2 takes the place of 1 on dev1")) break;
+    }
+    expect(cluster.job(victim).state.kind).toBe("terminating");
+  });
+
   it("ends whole gangs, and no job that could as well stay", () => {
     const cluster = clusterOf("dev1", "dev2", "dev3");
     runFor(cluster, MINUTE, gpus(2, { priority: "low" }), "dev1");

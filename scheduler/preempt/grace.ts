@@ -9,6 +9,8 @@ import type { Planning } from "./candidates.ts";
  */
 const GRACE_SHARE = 0.02;
 const GRACE_MAX_MS = 3_600_000;
+/** A save counts once it is replicated, so it is never brand new. In this share of the time to the next, it is as good as new. */
+const FRESH_SHARE = 0.2;
 /** What it costs that a GPU is waited for, relative to what it costs that a GPU has worked in vain. */
 const COST_OF_WAITING = 0.03;
 
@@ -22,7 +24,9 @@ export function savedBy(
   { now, price }: Pick<Planning, "now" | "price">,
 ): number | null {
   const longestMs = Math.max(now - queuedFrom, (spec.maxRunSeconds ?? 0) * 1_000);
-  const latest = now + Math.min(GRACE_MAX_MS, longestMs * GRACE_SHARE);
+  // Each cycle decides anew. No wait crosses a full hour in the queue, so that a series of waits ends too.
+  const leftOfHourMs = GRACE_MAX_MS - (Math.max(0, now - queuedFrom) % GRACE_MAX_MS);
+  const latest = now + Math.min(leftOfHourMs, longestMs * GRACE_SHARE);
   const costAt = (at: number): number =>
     leaving.reduce(
       (sum, cost) => sum + price(savesWithin(cost, now, at) ? afterSaving(cost) : cost, at),
@@ -35,8 +39,9 @@ export function savedBy(
   return costAt(best) < costAt(now) ? best : null;
 }
 
-function savesWithin({ savesNext }: PreemptionCost, now: number, until: number): boolean {
-  return savesNext !== null && savesNext > now && savesNext <= until;
+function savesWithin({ since, savesNext }: PreemptionCost, now: number, until: number): boolean {
+  if (since === null || savesNext === null) return false;
+  return now - since >= (savesNext - since) * FRESH_SHARE && savesNext > now && savesNext <= until;
 }
 
 function afterSaving(cost: PreemptionCost): PreemptionCost {
