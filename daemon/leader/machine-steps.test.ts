@@ -232,6 +232,21 @@ function listAsStopped(cluster: TestCluster, isCreating: boolean, more: Partial<
       if (step.kind === "propose") cluster.must(step.command);
 }
 
+it("keeps a stopped machine only if it has the last copy of a data set", () => {
+  const cluster = new TestCluster();
+  const [at, pool] = [cluster.now, poolId("gpus")];
+  cluster.register("n1", { format: 4 });
+  cluster.must({ kind: "createPool", at, requestId: "create", plan: testPlan() });
+  for (let count = 0; count < 2; count++) cluster.must({ kind: "askMachine", at, pool, spot: false });
+  const names = [...cluster.state.cloud.machines.keys()];
+  for (const name of names) cluster.register(name, { format: 4, pool });
+  const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes: names.slice(0, 1) };
+  cluster.must({ kind: "setDataSet", at, requestId: "put", name: "set", content, by: "ann" });
+  listAsStopped(cluster, false);
+  const areGivenUp = [...cluster.state.cloud.machines.values()].map(({ state }) => state.kind === "unwanted");
+  expect(areGivenUp).toEqual([false, true]);
+});
+
 it("leaves the verdict to a creation that still runs", () => {
   const cluster = meshWithOrder("gpus");
   listAsStopped(cluster, true);

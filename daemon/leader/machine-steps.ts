@@ -1,5 +1,8 @@
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
+import { supports } from "../../scheduler/model/format.ts";
+import { catalogue } from "../../scheduler/state/artifacts/catalogue.ts";
+import { lastCopies } from "../../scheduler/state/artifacts/plan.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
 import { failsByVanishing } from "../../scheduler/state/cloud/probation.ts";
@@ -10,7 +13,7 @@ export type MachineStep =
   | { readonly kind: "propose"; readonly command: NoteMachine | GiveUpMachine | ForgetMachine };
 
 export interface Look {
-  readonly view: Pick<StateView, "mesh" | "cloud" | "nodes">;
+  readonly view: StateView;
   /** The provider's name. */
   readonly provider: string;
   readonly listed: readonly ListedMachine[];
@@ -77,6 +80,8 @@ function withMachine(
   }
   if (state.kind === "asked") return propose({ kind: "noteMachine", at, machine: name, is: "made" });
   if (there.state === "starting" || there.state === "running") return [];
+  // Its disk is intact, and it may be started again. The autoscaler gives it up once it has no last copy.
+  if (there.state === "stopped" && hasLastCopy(view, machine, at)) return [];
   const { problem } = there;
   // A shortage passes by itself, so it must not count towards stopping the pool.
   const isShortage = problem?.kind === "capacity" || problem?.kind === "quota";
@@ -88,6 +93,13 @@ function withMachine(
     ...(isShortage ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
   });
+}
+
+function hasLastCopy(view: StateView, { name }: Machine, now: number): boolean {
+  if (!view.nodes.has(name) || !supports(view, "artifacts")) return false;
+  return lastCopies(view, catalogue(view, now).values(), name).some(
+    ({ kind, copies }) => kind !== "logs" && copies > 1,
+  );
 }
 
 function withoutMachine({ listedAt, settleMs, missed }: Look, machine: Machine): readonly MachineStep[] {
