@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { PlanScaling } from "../../../scheduler/explain/decision.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
@@ -23,6 +23,32 @@ const create = (plan: PoolPlan__Output, requestId = "create-cloud"): Promise<unk
   createPool(context, { requestId, pool: "cloud", plan });
 const useFormat = (format: number): Promise<void> =>
   propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+
+it("deletes no pool whose machine may vote, because that machine would stay for ever", async () => {
+  await useFormat(2);
+  await create(shape);
+  await propose(store, { kind: "askMachine", at: NOW, pool: poolId("cloud"), spot: false });
+  const [name = ""] = store.view().cloud.machines.keys();
+  await propose(store, {
+    kind: "addJoinToken",
+    at: NOW,
+    id: "token",
+    secretHash: "hash",
+    expiresAt: NOW + 1,
+  });
+  const admission = { requestId: "admit", node: nodeId(name), tokenId: "token", secretHash: "hash" };
+  await propose(store, { kind: "admitNode", at: NOW, ...admission });
+  await propose(store, {
+    kind: "setVote",
+    at: NOW,
+    requestId: "vote",
+    node: nodeId(name),
+    vote: "automatic",
+  });
+  await expect(
+    deletePool(context, { requestId: "delete-cloud", pool: "cloud", atOnce: true }),
+  ).rejects.toThrow(`gpumesh mesh demote ${name}`);
+});
 
 it("makes no pool before all nodes know what it is", async () => {
   await expect(create(shape)).rejects.toThrow("until all nodes have this version");

@@ -130,6 +130,12 @@ export async function deletePool(
   const { pool: id } = planNamed(store, pool);
   const view = store.view();
   const going = [...view.cloud.machines.values()].flatMap((one) => (one.pool === id ? one.name : []));
+  const kept = going.find((name) => (view.nodes.get(name)?.vote ?? "barred") !== "barred");
+  if (kept !== undefined)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `cannot delete pool ${id}: its node ${kept} may vote. First run: gpumesh mesh demote ${kept}`,
+    );
   const lost = atOnce ? lastCopies(view, catalogue(view, context.now(), going).values(), ...going) : [];
   await resultOf(store.propose({ kind: "deletePool", at: context.now(), requestId, pool: id, atOnce }));
   return { lost: nameLosses(lost) };
