@@ -33,6 +33,10 @@ describe("unsavedFiles", () => {
     expect(await unsavedFiles(cache)).toEqual([{ path: "run 1/new.pt", copy, bytes: 7 }]);
   });
 
+  it("rejects if grep cannot start, so that the files do not count as saved", async () => {
+    await expect(unsavedFiles("x".repeat(200_000))).rejects.toThrow("E2BIG");
+  });
+
   it("names nothing if rclone has not made its folders", async () => {
     expect(await unsavedFiles(cache)).toEqual([]);
   });

@@ -1,7 +1,13 @@
 import { execFile } from "node:child_process";
 import { mkdir, rename, stat } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { errorMessage } from "../../runtime/errors.ts";
 import { systemPath } from "../executor/processes/system-programs.ts";
+
+/** A node that is short of memory or processes may not start grep for a while. */
+const TRIES_MAX = 5;
+const RETRY_MS = 500;
 
 export interface UnsavedFile {
   /** The path in the volume. */
@@ -54,14 +60,28 @@ export async function setAsideDoubtfulFiles(cache: string): Promise<void> {
   }
 }
 
-/** The file names may contain anything but NUL. */
-function filesWithout(text: string, folder: string): Promise<readonly string[]> {
-  const words = ["-rLZF", "--", text, folder];
+/** The file names may contain anything but NUL. Rejects if grep cannot finish, because no names would mean "all saved". */
+async function filesWithout(text: string, folder: string): Promise<readonly string[]> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await grep(["-rLZF", "--", text, folder]);
+    } catch (error) {
+      if (tries === TRIES_MAX)
+        throw new Error(`cannot look for unsaved files in ${folder}: ${errorMessage(error)}`, {
+          cause: error,
+        });
+      await sleep(RETRY_MS);
+    }
+  }
+}
+
+function grep(words: readonly string[]): Promise<readonly string[]> {
   const options = { env: { PATH: systemPath }, maxBuffer: 2 ** 28, encoding: "utf8" } as const;
-  return new Promise((resolve) => {
-    // It also fails if no file has the text, or if a file is removed while it reads.
-    execFile("grep", words, options, (_error, stdout) =>
-      resolve(stdout.split("\0").filter((name) => name !== "")),
-    );
+  return new Promise((resolve, reject) => {
+    execFile("grep", words, options, (error, stdout) => {
+      // It exits with 1 if no file has the text, and with 2 if a file is removed while it reads.
+      if (error !== null && error.code !== 1 && error.code !== 2) reject(error);
+      else resolve(stdout.split("\0").filter((name) => name !== ""));
+    });
   });
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import type { PartVolumes, VolumeMounts } from "../agent/part/hooks/volumes.ts";
 import { readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
@@ -90,7 +91,9 @@ export class Volumes implements VolumeMounts {
 
   async save(wanted: PartVolumes): Promise<string | null> {
     await keepOutputs(wanted);
-    const faults = await Promise.all((await this.#of(wanted)).map((mounted) => mounted.save()));
+    const faults = await Promise.all(
+      (await this.#of(wanted)).map((mounted) => mounted.save().catch(errorMessage)),
+    );
     return faults.find((fault) => fault !== null) ?? null;
   }
 
