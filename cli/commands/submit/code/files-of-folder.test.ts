@@ -1,5 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -206,5 +214,17 @@ describe("a file that changes", () => {
     await expect(pieces.forEach(() => put("model.pt", ""))).rejects.toThrow(
       "model.pt cannot be read: it changed during the upload",
     );
+  });
+
+  it("may grow while it is read, but not be written again with more", async () => {
+    const packWhile = (change: () => void): Promise<void> => {
+      put("model.pt", Buffer.alloc(8_000_000));
+      let count = 0;
+      return Readable.from(packFolder(folder, filesOfFolder(folder).files)).forEach(() => {
+        if (++count === 3) change();
+      });
+    };
+    await packWhile(() => appendFileSync(join(folder, "model.pt"), "more"));
+    await expect(packWhile(() => put("model.pt", Buffer.alloc(9_000_000, 1)))).rejects.toThrow("changed");
   });
 });

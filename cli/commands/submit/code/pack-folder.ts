@@ -2,6 +2,7 @@ import { open, type FileHandle } from "node:fs/promises";
 import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { crc32 } from "node:zlib";
 import { pack, type Pack } from "tar-stream";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -71,15 +72,26 @@ async function* readContent(
   { size, mtimeMs }: Stats,
 ): AsyncGenerator<Buffer> {
   if (size === 0) return;
-  const content = file.createReadStream({ end: size - 1, autoClose: false });
+  const read = (): AsyncIterable<Buffer> =>
+    file.createReadStream({ start: 0, end: size - 1, autoClose: false }).iterator({ destroyOnReturn: false });
   try {
-    yield* content.iterator({ destroyOnReturn: false });
+    let [bytes, sum] = [0, 0];
+    for await (const piece of read()) {
+      [bytes, sum] = [bytes + piece.length, crc32(piece, sum)];
+      yield piece;
+    }
     const now = await file.stat();
-    if (content.bytesRead < size || (now.size <= size && now.mtimeMs !== mtimeMs))
-      throw new Error("it changed during the upload");
+    const isSame = now.size > size ? (await checksum(read())) === sum : now.mtimeMs === mtimeMs;
+    if (bytes < size || !isSame) throw new Error("it changed during the upload");
   } catch (error) {
     throw unreadable(path, error);
   }
+}
+
+async function checksum(pieces: AsyncIterable<Buffer>): Promise<number> {
+  let sum = 0;
+  for await (const piece of pieces) sum = crc32(piece, sum);
+  return sum;
 }
 
 function unreadable(path: string, error: unknown): CliError {
