@@ -191,6 +191,14 @@ it("begins anew for a variable of the build, runs on top for any other, and name
   );
 });
 
+it("runs from scratch after a change of a variable for builds that a secret or the pool sets", () => {
+  const outputs = ["one", "one", "two"].map((index, job) => {
+    const { program, words, options } = call(INSTALL, job);
+    return spawnSync(program, words, { ...options, env: { ...options.env, PIP_INDEX_URL: index } }).stdout;
+  });
+  expect(outputs.map((output) => output.includes("-r more.txt"))).toEqual([true, false, true]);
+});
+
 it("runs from scratch if it cannot run on top of its own result", () => {
   const files = { install: 'mkdir build && mkdir "$GPUMESH_SETUP_DIR"' };
   const first = upload("sh install", 1, files);
