@@ -175,6 +175,8 @@ export interface CommandSpec {
   readonly secrets?: Readonly<Record<string, string>>;
   /** In a container, these count as variables of the image: `env` overrides them, and may refer to them. */
   readonly imageEnv?: Readonly<Record<string, string>>;
+  /** The variables of `env` that refer to none of the image. */
+  readonly literals?: readonly string[];
   readonly cwd: string;
   /** Output is appended. Both may name the same file. */
   readonly stdoutPath: string;

@@ -32,3 +32,15 @@ it.each([automatic("../out"), automatic("$GPUMESH_ATTEMPT_DIR"), marked("/nfs/ou
     expect(launch(spec).kind).toBe("refused");
   },
 );
+
+it("the job's variables may name the checkpoint directory and the working directory, unless they are literal", () => {
+  const value = "$GPUMESH_CHECKPOINT_DIR/m:$GPUMESH_WORKING_DIRECTORY";
+  const environment = [
+    { name: "SAVE", value },
+    { name: "TEXT", value, literal: true as const },
+  ];
+  expect(launch({ ...automatic("out"), environment })).toMatchObject({
+    environment: { SAVE: "/g/n1/7-3/code/out/m:/g/n1/7-3/code", TEXT: value },
+    literals: ["TEXT"],
+  });
+});

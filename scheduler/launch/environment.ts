@@ -105,13 +105,6 @@ function assemble(
   previous: Readonly<Record<string, string>>,
 ): NodeEnvironment | LaunchRefused {
   const { spec } = input;
-  const user: Record<string, string> = {};
-  for (const { name } of spec.environment) {
-    const found = expand.value(name);
-    if (found === null) throw new Error(`The variable ${name} was defined`);
-    if (found.kind === "refused") return found;
-    user[name] = found.text;
-  }
   const directories: Record<string, string> = {};
   for (const name of directoryVariables(input)) {
     const found = absolute(expand.value(name), name);
@@ -129,6 +122,20 @@ function assemble(
 
   const checkpoint = checkpointFolder(input, workingDirectory.text, expand);
   if (checkpoint?.kind === "refused") return checkpoint;
+  const places = {
+    GPUMESH_WORKING_DIRECTORY: workingDirectory.text,
+    AZ_BATCHAI_JOB_WORK_DIR: workingDirectory.text,
+    ...(checkpoint && { GPUMESH_CHECKPOINT_DIR: checkpoint.path }),
+  };
+
+  const withPlaces = expander({ ...settings, ...facts, ...places }, definitionsOf(input, layoutOf(input)));
+  const user: Record<string, string> = {};
+  for (const { name } of spec.environment) {
+    const found = withPlaces.value(name);
+    if (found === null) throw new Error(`The variable ${name} was defined`);
+    if (found.kind === "refused") return found;
+    user[name] = found.text;
+  }
 
   const folders = { ...directories, ...previous };
   const length = Object.values({ ...user, ...folders }).reduce((sum, text) => sum + text.length, 0);
@@ -146,9 +153,7 @@ function assemble(
     ...pythonPath(input, user),
     ...facts,
     ...(Object.fromEntries(both) as Record<string, string>),
-    GPUMESH_WORKING_DIRECTORY: workingDirectory.text,
-    AZ_BATCHAI_JOB_WORK_DIR: workingDirectory.text,
-    ...(checkpoint && { GPUMESH_CHECKPOINT_DIR: checkpoint.path }),
+    ...places,
   };
   return {
     kind: "environment",

@@ -70,6 +70,8 @@ export interface PartLaunch {
   readonly ports: readonly number[];
   /** The node's environment. Commands that start here through the remote shell have exactly this one. */
   readonly environment: Readonly<Record<string, string>>;
+  /** The variables in whose values `$` is plain text. */
+  readonly literals: readonly string[];
   /** Words in front of every command, which adapt its environment to the node's files; empty if variables suffice. */
   readonly activation: readonly string[];
   /** Folders to create before the start, with their parents, in this order. */

@@ -54,6 +54,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
     check: checks.length === 0 ? null : checks.join("\n"),
     ports: portsOf(input),
     environment: node.environment,
+    literals: input.spec.environment.flatMap(({ name, literal }) => (literal ? name : [])),
     activation: [
       ...activationWords(input.spec),
       ...exclusionWords(input.spec),

@@ -25,6 +25,7 @@ export async function toCommandSpec(
       ...(await withoutAbsentOutputs(environment, setup.view)),
     },
     ...(imageEnv && { imageEnv }),
+    literals: jobLaunch.literals,
     // That command writes its environment to the disk.
     secrets: name === IMAGE_STARTUP ? {} : secrets.values,
     cwd: jobLaunch.workingDirectory,

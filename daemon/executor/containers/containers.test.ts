@@ -38,3 +38,8 @@ it("a variable's value may refer to variables of the image", () => {
     PRICE: "$5 $OTHER",
   });
 });
+
+it("a literal value stays as it is", () => {
+  const own = { A: "$A:a$PATH" };
+  expect(environmentInside({ environment: { PATH: "/bin" } }, own, ["A"])).toMatchObject(own);
+});

@@ -161,10 +161,11 @@ export function entrance({ pid, groups }: Inside, user: User | null): readonly s
   return [setpriv, "--no-new-privs", ...gids, "--", ...nsenter, "--setuid", String(user.uid), "--"];
 }
 
-/** The image's environment and `own`, which may refer to the image's variables. */
+/** The image's environment and `own`, which may refer to the image's variables, except in `literals`. */
 export function environmentInside(
   { environment }: Pick<Inside, "environment">,
   own: Readonly<Record<string, string>>,
+  literals: readonly string[] = [],
 ): Readonly<Record<string, string>> {
   const fill = (text: string): string =>
     text.replaceAll(
@@ -176,6 +177,11 @@ export function environmentInside(
     text.startsWith(`$${name}:`) ? text.slice(`$${name}:`.length) : text;
   return {
     ...environment,
-    ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name, trim(name, fill(value))])),
+    ...Object.fromEntries(
+      Object.entries(own).map(([name, value]) => [
+        name,
+        literals.includes(name) ? value : trim(name, fill(value)),
+      ]),
+    ),
   };
 }

@@ -151,7 +151,7 @@ function becomeInside(part: PartHandle, command: CommandSpec, inside: Inside): r
   const environment = { ...inside.environment, ...command.imageEnv };
   const { exports, others } = variables(
     part,
-    environmentInside({ environment }, command.env),
+    environmentInside({ environment }, command.env, command.literals),
     command.secrets,
   );
   const words = [...(others.length === 0 ? [] : ["/usr/bin/env", ...others]), ...command.argv.map(quote)];
