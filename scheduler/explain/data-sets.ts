@@ -3,7 +3,7 @@ import { activeAttempt, type Code, type JobSpec } from "../model/job/job.ts";
 import { specsInUse } from "../state/apply/data-set.ts";
 import type { StateView } from "../state/state-view.ts";
 import { retainedUntil, storedContents } from "../model/job/retention.ts";
-import { hasTrialsLeft } from "../model/job/sweep.ts";
+import { hasTrialsLeft, sweepUploads } from "../model/job/sweep.ts";
 
 /** A fault for each data set of the job that its workspace cannot read. */
 export function missingDataSets(
@@ -35,8 +35,8 @@ export function contentsInUse(
   const isKeeper = ({ id, nodes }: Code): boolean =>
     nodes.includes(keeper) || view.files.copies.get(id)?.added.some((node) => node === keeper) === true;
   for (const [, spec] of specsInUse(view)) for (const { id } of storedContents(spec)) note(id);
-  for (const { attached = {} } of view.sweeps.values().filter(hasTrialsLeft))
-    for (const { id } of storedContents(attached)) note(id);
+  for (const sweep of view.sweeps.values().filter(hasTrialsLeft))
+    for (const { id } of storedContents(sweepUploads(sweep))) note(id);
   for (const job of view.jobs.values()) {
     if (retainedUntil(job) <= now) continue;
     const { spec, steps = [] } = job;

@@ -60,6 +60,7 @@ const FEATURES = {
   snapshots: 4,
   spotMinority: 4,
   standby: 4,
+  sweepData: 4,
   sweepSecrets: 4,
 } as const;
 

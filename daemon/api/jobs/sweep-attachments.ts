@@ -4,7 +4,7 @@ import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts
 import { describeFault } from "../../../scheduler/model/fault.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { retainedUntil, storedContents } from "../../../scheduler/model/job/retention.ts";
-import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
+import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -43,7 +43,7 @@ export function sweepSecrets(
 
 /** Throws a CallError if the mesh no longer keeps the uploads that further trials of the sweep would need. */
 export function checkUploadsKept(context: ApiContext, sweep: Sweep): void {
-  if (hasTrialsLeft(sweep) || storedContents(sweep.attached ?? {}).length === 0) return;
+  if (hasTrialsLeft(sweep) || storedContents(sweepUploads(sweep)).length === 0) return;
   const trials = storeOf(context).view().trialsOf(sweep.id).values();
   if (trials.some((job) => retainedUntil(job) > context.now())) return;
   throw new CallError(

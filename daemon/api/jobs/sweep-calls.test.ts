@@ -62,6 +62,15 @@ describe("a sweep", () => {
     expect(rest).toMatchObject({ sweeps: [{ id: 1, name: "search", trials: 2 }], more: 0, cursor: 0 });
   });
 
+  it("is made once for each user who sends the same file and request id", async () => {
+    const sweepFile = `{name: s, parameters: {X: {values: [1]}}, job: {slotsPerNode: 1, customToolkitSettings: {commandLine: x}}}`;
+    const request = { requestId: "sweep-search", secrets: {}, sweepFile };
+    const ids = [];
+    for (const user of ["alice", "bob", "alice", "bob"])
+      ids.push((await createSweep(contextOf(store), request, user)).jobId);
+    expect(ids).toEqual([1, 2, 1, 2]);
+  });
+
   it("counts a trial that will be submitted again as not yet submitted", async () => {
     await create("{values: [1, 2]}", "slotsPerNode: 1");
     for (const index of [0, 1]) await submitTrial(store, 1, index);

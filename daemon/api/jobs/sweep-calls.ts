@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { WALL_CLOCK_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
@@ -42,8 +43,9 @@ export async function createSweep(
   request: CreateSweepRequest__Output,
   submittedBy: string,
 ): Promise<SubmitJobReply> {
-  const { requestId, sweepFile } = request;
-  checkRequestId(requestId);
+  const { sweepFile } = request;
+  checkRequestId(request.requestId);
+  const requestId = ownRequestId(storeOf(context).view(), request.requestId, submittedBy);
   const kept = fileToKeep(sweepFile, workspaceOf(storeOf(context).view().mesh, submittedBy) ?? undefined);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
   const { file } = kept;
@@ -69,6 +71,13 @@ export async function createSweep(
   if (result.kind !== "job") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   const submittedAt = storeOf(context).view().sweeps.get(result.job)?.submittedAt;
   return { jobId: result.job, faults: [], ageMs: context.now() - (submittedAt ?? context.now()) };
+}
+
+/** The CLI makes the id from the file, so two users may send the same. */
+function ownRequestId(view: StateView, requestId: string, user: string): string {
+  const known = view.madeByRequest(requestId);
+  const maker = known === null ? user : view.sweeps.get(known)?.submittedBy;
+  return maker === user ? requestId : hash("sha256", `${user} ${requestId}`);
 }
 
 /**

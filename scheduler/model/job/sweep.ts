@@ -50,6 +50,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly readableNames?: true;
   /** Every trial gets these from the submitter. Only from format 3 on. */
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
+  /** The version of each data set that the first trial with it got, and all later ones get. Only from format 4 on. */
+  readonly data?: NonNullable<JobSpec["data"]>;
   /** The submitter's own values for secrets of the trials. Only from format 4 on. */
   readonly secrets?: readonly SealedSecret[];
   /** Applies to each further trial. Only from format 3 on. */
@@ -59,4 +61,9 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
 /** Whether some trials have not been submitted yet. */
 export function hasTrialsLeft({ stopped, again, next, trials }: Sweep): boolean {
   return stopped === null && (again.length > 0 || next < trials);
+}
+
+/** The stored files that further trials need, as the fields of a job. */
+export function sweepUploads({ attached, data = [] }: Sweep): Partial<JobSpec> {
+  return { ...attached, data };
 }

@@ -4,7 +4,9 @@ import { withSealed } from "../../model/secrets/secret.ts";
 import { confine, confinementOf } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
 import { indexesOf, indexSet, without } from "../../model/index-set.ts";
-import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { defined } from "../../model/defined.ts";
+import { isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import type { Sweep } from "../../model/job/sweep.ts";
 import { cancel } from "./jobs.ts";
 import { letFollow } from "../dependencies.ts";
 import { newJob, withVersions } from "../new-job.ts";
@@ -45,10 +47,8 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const earlier = state.trialsOf(sweep.id).get(trial.index);
   const requestId = `${sweep.requestId}/${trial.index}/${earlier?.id ?? 0}`;
   const { submittedBy, queuedFrom } = sweep;
-  const whole = confine(
-    withVersions(state, updatedSpec(withSealed(spec, sweep.secrets), sweep.update)),
-    sweep,
-  );
+  const updated = updatedSpec(withSealed(spec, sweep.secrets), sweep.update);
+  const whole = confine(withVersions(state, withPinnedData(updated, sweep)), sweep);
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
   // A trial enters each rung once, however often it is submitted.
@@ -57,8 +57,21 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
     ...(earlier?.reading && { reading: { rungs: earlier.reading.rungs } }),
   });
   const next = sweep.again.length > 0 ? sweep.next : sweep.next + 1;
-  state.putSweep({ ...sweep, next, again: without(sweep.again, first) });
+  const { data: pinned = [] } = sweep;
+  const added = whole.data?.filter(({ name }) => !pinned.some((one) => one.name === name));
+  const data = supports(state, "sweepData") && added !== undefined && { data: [...pinned, ...added] };
+  state.putSweep({ ...sweep, ...data, next, again: without(sweep.again, first) });
   return { kind: "job", job: submission.id };
+}
+
+/** Trials that read different versions of a data set could not be compared. */
+function withPinnedData(spec: JobSpec, { data: pinned }: Sweep): JobSpec {
+  if (pinned === undefined || spec.data === undefined) return spec;
+  const data = spec.data.map((use) => {
+    const { content, isPrivate } = pinned.find(({ name }) => name === use.name) ?? {};
+    return { ...use, ...defined({ content, isPrivate }) };
+  });
+  return { ...spec, data };
 }
 
 /**

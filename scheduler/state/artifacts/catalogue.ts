@@ -3,7 +3,7 @@ import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import { activeAttempt, type Code, type JobRecord, type JobSpec } from "../../model/job/job.ts";
 import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 import { retainedUntil } from "../../model/job/retention.ts";
-import { hasTrialsLeft } from "../../model/job/sweep.ts";
+import { hasTrialsLeft, sweepUploads } from "../../model/job/sweep.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { isWhole } from "../checkpoints.ts";
 import { neededInputs, resultParts } from "../files/results.ts";
@@ -146,9 +146,9 @@ function* ofMesh(view: StateView): Generator<Artifact> {
   const sweeps = [...view.sweeps.values()].filter(
     (sweep) => hasTrialsLeft(sweep) || view.openTrialsOf(sweep.id) > 0,
   );
-  for (const { id, attached = {} } of sweeps) {
-    const [trial] = view.trialsOf(id).values();
-    yield* ofSpec(id, { ...attached, workspace: trial?.spec.workspace ?? "" });
+  for (const sweep of sweeps) {
+    const [trial] = view.trialsOf(sweep.id).values();
+    yield* ofSpec(sweep.id, { ...sweepUploads(sweep), workspace: trial?.spec.workspace ?? "" });
   }
   // A lost node would otherwise take away a sweep's result before anybody could use it.
   const winners = sweeps.flatMap(({ id }) => view.bestTrialOf(id) ?? []);
