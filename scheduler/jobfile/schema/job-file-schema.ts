@@ -350,7 +350,7 @@ const nativeOnlyShape = {
   savesOnNotice: z
     .boolean("true or false")
     .describe(
-      "The job saves its work within its grace period, so it is preempted before others. Default: false. See docs/jobs/preemption.md.",
+      "The job saves its work within its grace period, so preemption counts at most that time as lost work. Default: false. See docs/jobs/preemption.md.",
     )
     .optional(),
   onPreempt: filledText("a command line to run on each node before SIGTERM")

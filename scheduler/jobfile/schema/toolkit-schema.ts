@@ -66,7 +66,7 @@ const tensorFlowSettings = record({
   parameterServerCommandLineArgs: commandLineArgs.optional(),
   workerCount: wholeNumber(1, PROCESS_COUNT_MAX).describe("Default: nodeCount.").optional(),
   parameterServerCount: wholeNumber(0, NODE_COUNT_MAX)
-    .describe("At most nodeCount. Default: 1 on several nodes, 0 on one.")
+    .describe("At most nodeCount. Default: 1 with several nodes or workers, else 0.")
     .optional(),
 }).describe("TensorFlow job: parameter servers and workers; worker 0 is the master.");
 
