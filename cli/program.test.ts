@@ -30,7 +30,7 @@ describe("gpumesh job list and show", () => {
     expect(ran.stdout).toMatch(
       /^ID  NAME {5}STATE {3}PRIORITY  NODES  TOOLKIT {8}AGE +REASON\n2 {3}\\x1b\[2J  queued .* needs 4 nodes\\x0aof 2\n$/,
     );
-    expect(ran).toMatchObject({ exitCode: 0, stderr: "7 older ones are not shown: add --limit all\n" });
+    expect(ran).toMatchObject({ exitCode: 0, stderr: "7 older entries are not shown: add --limit all\n" });
   });
 
   it("say how many jobs are left out, even after several pages", async () => {
@@ -41,7 +41,7 @@ describe("gpumesh job list and show", () => {
       },
     });
     const { stderr } = await gpumesh("job", "list", "--limit", "2");
-    expect(stderr).toBe("4 older ones are not shown: add --limit all\n");
+    expect(stderr).toBe("4 older entries are not shown: add --limit all\n");
   });
 
   it("print the API's documents as JSON, and nothing else", async () => {
@@ -139,7 +139,7 @@ describe("gpumesh node list and status", () => {
     const { stdout } = await gpumesh("status");
     expect(stdout).toContain("leader     a (term 3)\n");
     expect(stdout).toContain("nodes      1 idle, 1 lost\n");
-    expect(stdout).toMatch(/\n\nNext: gpumesh node show b {3}for why it is lost\n$/);
+    expect(stdout).toMatch(/\n\nTo see why b is lost: gpumesh node show b\n$/);
     expect(context()).toMatch(both);
   });
 
@@ -233,7 +233,7 @@ describe("gpumesh job submit of several files", () => {
       stdout: "",
       stderr:
         `${paths()[1]}: nodeCount: found 0; allowed: 1 to 10000\n` +
-        "1 of 2 job files have faults; no job was queued.\n",
+        "1 of 2 job files have errors; no job was queued.\n",
     });
   });
 });

@@ -33,7 +33,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     // The client for laptops sets this variable.
     const update = cli.environment["GPUMESH_CLIENT_UPDATE"];
     if (update && hasErrorCode(error, "UNIMPLEMENTED", "commander.unknownCommand", "commander.unknownOption"))
-      note(cli, `This client is ${version()}. To get the mesh's version: sh ${shellWord(update)}`);
+      note(cli, `This client is ${version()}. To update it to the mesh's version: sh ${shellWord(update)}`);
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const message = errorMessage(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";

@@ -47,7 +47,7 @@ export async function downloadFiles<D extends Download>(
     let data: Buffer;
     try {
       data = await reply;
-      if (data.length !== length) throw new Error("the job has changed it meanwhile");
+      if (data.length !== length) throw new Error("the job changed the file during the download");
     } catch (error) {
       if (error instanceof Interrupted) throw error;
       refused.add(download);

@@ -12,7 +12,7 @@ export function toFault(error: unknown): Fault {
   if (code !== "ENOSPC" && code !== "EDQUOT") return { name, message };
   return {
     name: "DiskFull",
-    message: "the disk is full: free space there, for example with gpumesh job remove",
+    message: "the disk is full: free some space, for example with gpumesh job remove",
   };
 }
 

@@ -89,7 +89,7 @@ function* parseFrames(onFrame: (frame: Frame) => void): Generator<Buffer, never>
     yield lengths;
     const [headBytes, dataBytes] = [lengths.readUInt32BE(0), lengths.readUInt32BE(4)];
     if (headBytes > HEAD_BYTES_MAX || dataBytes > BLOCK_BYTES)
-      throw new Error("it sent a frame that is too long");
+      throw new Error("received a frame that is too long");
     const [head, data] = [Buffer.allocUnsafe(headBytes), takeBuffer(dataBytes)];
     yield head;
     yield data;

@@ -72,7 +72,7 @@ export class TransferStream {
     signal.addEventListener("abort", cancel);
     socket.on("connect", () => socket.setTimeout(stallMs));
     socket.on("timeout", () => {
-      if (this.#waiting.length > 0) this.close(`it sent nothing for ${(socket.timeout ?? 0) / 1_000} s`);
+      if (this.#waiting.length > 0) this.close(`no data received for ${(socket.timeout ?? 0) / 1_000} s`);
     });
     socket.on("error", (error: Error) => this.close(error.message));
     socket.on("close", () => {

@@ -53,7 +53,7 @@ export function runInAgent(
   function onClose(): void {
     if (!isSent) return finish({ kind: "absent" });
     cli.stderr.write(
-      "gpumesh: the CLI agent ended during this command, which may have taken effect. Jobs continue; to see them: gpumesh job list\n",
+      "gpumesh: the background CLI agent ended during this command. The command may have taken effect, and jobs keep running. To check: gpumesh job list\n",
     );
     finish({ kind: "exit", code: 1 });
   }

@@ -40,7 +40,7 @@ export function callErrorOf(error: unknown, shape: "unary" | "stream"): unknown 
       return new BrokenCall(code, details);
     case "DEADLINE_EXCEEDED":
       return new BrokenCall(code, details, {
-        error: "it took the call, but did not answer in time",
+        error: "the daemon accepted the request, but did not answer in time",
         answered: false,
         permanent: false,
       });

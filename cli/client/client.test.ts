@@ -95,13 +95,13 @@ describe("a call", () => {
       { address: dead, error: "nothing listens there (connection refused)", answered: false },
       {
         address: silent.address,
-        error: expect.stringMatching(/^no answer to a connection within \d\.\d s$/),
+        error: expect.stringMatching(/^the connection attempt got no answer within \d\.\d s$/),
         answered: false,
       },
     ]);
     expect(error.forMs).toBeGreaterThanOrEqual(1_000);
     expect(error.message).toMatch(
-      /test-mesh could not be reached for 1\.\d s:\n {2}.*\n {2}.*\nStart a daemon/,
+      /test-mesh could not be reached for 1\.\d s:\n {2}.*\n {2}.*\nIf a daemon is down, start it/,
     );
   });
 
@@ -109,7 +109,7 @@ describe("a call", () => {
     const { address } = await start(leaderless);
     const error = await failureOf((await client([address], 300)).job(7));
     expect(error.tried).toEqual([{ address, error: "no leader is known", answered: true }]);
-    expect(error.message).toContain("no daemon could carry out the call");
+    expect(error.message).toContain("no daemon could handle the request");
   });
 
   it("gives up at once if another mesh answers", async () => {

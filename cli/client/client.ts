@@ -364,7 +364,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     watch: (id, { signal } = {}) => watch(id, signal),
     async wait(id, { signal } = {}) {
       for await (const current of watch(id, signal)) if (hasEnded(current)) return current;
-      throw new Error(`the watch of job ${id} ended before the job`);
+      throw new Error(`the status stream closed before job ${id} ended`);
     },
     logs: (id, options = {}) => readJobLogs(connection, () => job(id), id, options),
     lastLines: (id, command, count) => readLastLines(connection, id, command, count),

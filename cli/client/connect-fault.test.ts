@@ -15,7 +15,7 @@ describe("what a failed call says", () => {
     [`${unconnected}write EPROTO: wrong version number`, /not a gpumesh daemon/, false, true],
     [
       "No connection established. Last error: Failed to connect (2026-05-01T12:00:00.000Z). Resolution note: ",
-      /^the daemon closed the connection; its log says why/,
+      /^the daemon closed the connection, most likely .*; see the daemon's log/,
       false,
       false,
     ],

@@ -18,13 +18,13 @@ interface Rule {
 const RULES: readonly Rule[] = [
   {
     pattern: /ENOTFOUND|EAI_AGAIN|Name resolution failed/,
-    error: "the host name is not known here",
+    error: "the host name cannot be resolved",
     permanent: false,
   },
   { pattern: /ECONNREFUSED/, error: "nothing listens there (connection refused)", permanent: false },
   {
     pattern: /EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|ENETDOWN/,
-    error: "there is no route to it",
+    error: "there is no route to the host",
     permanent: false,
   },
   { pattern: /ETIMEDOUT/, error: "the connection timed out", permanent: false },
@@ -83,7 +83,7 @@ export function callFaultOf(details: string): CallFault {
   const line = details.split("\n", 1)[0]?.trim() ?? "";
   if (SILENT_REFUSAL.test(line)) {
     const error =
-      "the daemon closed the connection; its log says why: most likely it rejects your credentials";
+      "the daemon closed the connection, most likely because it rejects your credentials; see the daemon's log";
     return { error, answered: false, permanent: false };
   }
   const unconnected = /^(?:No connection established|Failed to connect|Channel closed)/.test(line);

@@ -319,7 +319,7 @@ export class Connection {
     this.#lines.get(address)?.close();
     this.#lines.delete(address);
     const seconds = ((performance.now() - begun) / 1_000).toFixed(1);
-    const error = `no answer to a connection within ${seconds} s`;
+    const error = `the connection attempt got no answer within ${seconds} s`;
     return new BrokenCall("UNAVAILABLE", error, { error, answered: false, permanent: false });
   }
 

@@ -34,20 +34,20 @@ describe("a context", () => {
 
   it("that does not exist gives an error that says how to get one", async () => {
     await expect(readContext(join(folder, "none"))).rejects.toThrow(
-      /none holds no context of a mesh; .*"gpumesh init".*"gpumesh join TOKEN"/,
+      /none holds no context \(a mesh's addresses and your credentials\)\. .*"gpumesh init".*"gpumesh join TOKEN"/,
     );
   });
 
   it.each([
-    ["client.key", null, "it is missing"],
-    ["context.json", null, "it is missing"],
-    ["context.json", "{", "it is not JSON"],
-    ["context.json", '{"meshId":"m","addresses":[]}', "addresses: "],
-    ["context.json", '{"meshId":"m","addresses":["nowhere"]}', "addresses.0: each is host:port"],
-    ["context.json", '{"meshId":"m"}', "addresses: "],
-    ["ca.pem", "x", "it is not a certificate in PEM"],
-    ["client.pem", "x", "it is not a certificate in PEM"],
-    ["client.key", "x", "it is not a private key in PEM"],
+    ["client.key", null, "the file is missing"],
+    ["context.json", null, "the file is missing"],
+    ["context.json", "{", "not valid JSON"],
+    ["context.json", '{"meshId":"m","addresses":[]}', "addresses must be a list"],
+    ["context.json", '{"meshId":"m","addresses":["nowhere"]}', "addresses.0 must be host:port"],
+    ["context.json", '{"meshId":"m"}', "addresses must be a list"],
+    ["ca.pem", "x", "not a certificate in PEM"],
+    ["client.pem", "x", "not a certificate in PEM"],
+    ["client.key", "x", "not a private key in PEM"],
   ])("with a broken %s (%j) says what and where", async (name, text, what) => {
     writeContext(folder, mesh, addresses);
     if (text === null) rmSync(join(folder, name));
@@ -60,10 +60,10 @@ describe("a context", () => {
   it("with the wrong key or an expired certificate is refused", async () => {
     writeContext(folder, mesh, addresses);
     writeFileSync(join(folder, "client.key"), mesh.daemon.key);
-    await expect(readContext(folder)).rejects.toThrow("client.key: it is not the key of");
+    await expect(readContext(folder)).rejects.toThrow("client.key is not the key of");
     // An expired context is compared with the mesh's clock, so its address must be one of this machine.
     writeContext(folder, await makeTestMesh(new Date(Date.now() - 1_000)), [await deadAddress()]);
-    await expect(readContext(folder)).rejects.toThrow(/client.pem: it expired on .*sudo gpumesh credentials/);
+    await expect(readContext(folder)).rejects.toThrow(/client.pem expired on .*sudo gpumesh credentials/);
   });
 
   it("is read from the replacement while a daemon moves that into place", async () => {

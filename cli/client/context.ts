@@ -50,7 +50,7 @@ export async function readContext(folder: string, now = new Date()): Promise<Cli
   );
   if (json === null && ca === null && certificate === null && key === null) {
     throw new ContextError(
-      `${folder} holds no context of a mesh; make a mesh with "gpumesh init", join one with "gpumesh join TOKEN", get credentials on one of its machines with "sudo gpumesh credentials", or name another folder with --context or GPUMESH_CONTEXT`,
+      `${folder} holds no context (a mesh's addresses and your credentials). Create a mesh with "gpumesh init", join a mesh with "gpumesh join TOKEN", get credentials on a node with "sudo gpumesh credentials", or name another folder with --context or GPUMESH_CONTEXT`,
     );
   }
   const parts = {
@@ -126,7 +126,7 @@ export function addressesOf(nodes: readonly KnownNode[]): readonly string[] {
     .map(({ address }) => address);
 }
 
-const GET_NEW = `for new ones, type on a machine of the mesh: sudo gpumesh credentials`;
+const GET_NEW = `To get new credentials, run on a node: sudo gpumesh credentials`;
 const FETCH_AGAIN = `fetch the context again with "gpumesh join TOKEN", or copy it from a machine of the mesh`;
 
 /** Checked by hand: to load zod would take a tenth of the time of a command. */
@@ -139,15 +139,17 @@ function parseContextFile(
   try {
     document = JSON.parse(text);
   } catch {
-    throw new ContextError(`${path}: it is not JSON; ${FETCH_AGAIN}`);
+    throw new ContextError(`${path}: not valid JSON; ${FETCH_AGAIN}`);
   }
   const { meshId, addresses, forwarded } = Object(document) as Record<string, unknown>;
   if (typeof meshId !== "string" || meshId.length === 0 || meshId.length > 63)
-    throw new ContextError(`${path}: meshId: it is a text of 1 to 63 characters; ${FETCH_AGAIN}`);
+    throw new ContextError(`${path}: meshId must be a string of 1 to 63 characters; ${FETCH_AGAIN}`);
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > ADDRESSES_MAX)
-    throw new ContextError(`${path}: addresses: it is a list of 1 to ${ADDRESSES_MAX}; ${FETCH_AGAIN}`);
+    throw new ContextError(
+      `${path}: addresses must be a list of 1 to ${ADDRESSES_MAX} entries; ${FETCH_AGAIN}`,
+    );
   const odd = addresses.findIndex((each) => typeof each !== "string" || parseAddress(each) === null);
-  if (odd >= 0) throw new ContextError(`${path}: addresses.${odd}: each is host:port; ${FETCH_AGAIN}`);
+  if (odd >= 0) throw new ContextError(`${path}: addresses.${odd} must be host:port; ${FETCH_AGAIN}`);
   return { meshId, addresses: addresses as string[], ...(forwarded === true && { forwarded }) };
 }
 
@@ -161,7 +163,7 @@ function checkCredentials(
   const keyPath = join(folder, "client.key");
   const key = parsedPem(keyPath, "private key", () => createPrivateKey(pems.key));
   if (!certificate.checkPrivateKey(key)) {
-    throw new ContextError(`${keyPath}: it is not the key of ${certificatePath}; ${FETCH_AGAIN}`);
+    throw new ContextError(`${keyPath} is not the key of ${certificatePath}; ${FETCH_AGAIN}`);
   }
   return certificate;
 }
@@ -175,21 +177,23 @@ async function whyEnded(path: string, context: ClientContext, end: Date, now: Da
   const clocks = await Promise.all(addresses.map((address) => clockOf(address, context.ca)));
   const theirs = clocks.find((clock) => clock !== null) ?? null;
   const advice = theirs === null || theirs >= end ? null : clockAdvice(now, theirs, "the mesh");
-  const ended = `${path}: it expired on ${end.toISOString()}`;
-  return advice === null ? `${ended}; ${GET_NEW}` : `${ended} only by a wrong clock: ${advice}`;
+  const ended = `the certificate ${path} expired on ${end.toISOString()}`;
+  return advice === null
+    ? `${ended}. ${GET_NEW}`
+    : `${ended}, but only according to a wrong clock: ${advice}`;
 }
 
 function parsedPem<T>(path: string, what: string, parse: () => T): T {
   try {
     return parse();
   } catch {
-    throw new ContextError(`${path}: it is not a ${what} in PEM; ${FETCH_AGAIN}`);
+    throw new ContextError(`${path}: not a ${what} in PEM format; ${FETCH_AGAIN}`);
   }
 }
 
 function present(folder: string, name: string, text: string | null | undefined): string {
   if (typeof text === "string") return text;
-  throw new ContextError(`${join(folder, name)}: it is missing; ${FETCH_AGAIN}`);
+  throw new ContextError(`${join(folder, name)}: the file is missing; ${FETCH_AGAIN}`);
 }
 
 /**
@@ -204,7 +208,7 @@ async function readIfThere(folder: string, name: string): Promise<string | null>
       const code = error instanceof Error && "code" in error ? error.code : "";
       if (code === "ENOENT" || code === "ENOTDIR") continue;
       throw new ContextError(
-        `${path}: it cannot be read (${String(code)}); run as the user it belongs to, or name another folder with --context`,
+        `${path} cannot be read (${String(code)}); run as the file's owner, or name another folder with --context`,
       );
     }
   }

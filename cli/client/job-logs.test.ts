@@ -302,10 +302,10 @@ describe("the logs of a job", () => {
     [
       { attempt: 3 },
       "FAILED_PRECONDITION",
-      "has no attempt 3 that started; these did: 1, 2; its state is succeeded",
+      "has not started attempt 3; started attempts: 1, 2; its state is succeeded",
     ],
-    [{ attempt: 3, follow: true }, "FAILED_PRECONDITION", "has no attempt 3 that started"],
-    [{ commands: ["task-9"] }, "NOT_FOUND", "has no command task-9; it has task-0, task-1"],
+    [{ attempt: 3, follow: true }, "FAILED_PRECONDITION", "has not started attempt 3"],
+    [{ commands: ["task-9"] }, "NOT_FOUND", "has no command task-9; its commands: task-0, task-1"],
   ])("that do not exist are refused: %j", async (options, code, message) => {
     const connected = await client([(await start(twoAttempts)).address]);
     await expect(collect(connected, options)).rejects.toMatchObject({
@@ -323,7 +323,7 @@ describe("the logs of a job", () => {
       ),
     );
     await expect(collect(await client([address]))).rejects.toThrow(
-      "job 7 has no attempt that started; its state is queued: needs 4 nodes, 2 are free",
+      "job 7 has not started; its state is queued: needs 4 nodes, 2 are free",
     );
   });
 

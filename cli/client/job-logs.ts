@@ -123,7 +123,7 @@ function targetsOf(job: Job, attempt: Attempt, options: LogsOptions): readonly L
     const listed = known.slice(0, 20).join(", ") + (known.length > 20 ? ", ..." : "");
     throw new ApiError(
       "NOT_FOUND",
-      `attempt ${attempt.number} of job ${job.id} has no command ${unknown}; it has ${listed || "none"}`,
+      `attempt ${attempt.number} of job ${job.id} has no command ${unknown}; its commands: ${listed || "none"}`,
     );
   }
   return all
@@ -144,9 +144,8 @@ function chosenAttempt(job: Job, { attempt: number, commands }: LogsOptions): At
       : job.attempts.find((candidate) => candidate.number === number);
   if (attempt !== undefined && hasOutput(attempt)) return attempt;
   const started = job.attempts.filter(hasStarted).map((candidate) => candidate.number);
-  const which =
-    number === undefined ? "has no attempt that started" : `has no attempt ${number} that started`;
-  const known = started.length === 0 ? "" : `; these did: ${started.join(", ")}`;
+  const which = number === undefined ? "has not started" : `has not started attempt ${number}`;
+  const known = started.length === 0 ? "" : `; started attempts: ${started.join(", ")}`;
   const why = job.reason === "" ? "" : `: ${job.reason}`;
   throw new ApiError(
     "FAILED_PRECONDITION",

@@ -24,7 +24,7 @@ function describe(meshId: string, tried: readonly TriedAddress[], forMs: number)
   const seconds = (forMs / 1_000).toFixed(1);
   const leaderless = tried.some(({ answered }) => answered);
   const what = leaderless
-    ? `mesh ${meshId} answers, but no daemon could carry out the call for ${seconds} s:`
+    ? `mesh ${meshId} answers, but no daemon could handle the request for ${seconds} s:`
     : `mesh ${meshId} could not be reached for ${seconds} s:`;
   const lines = tried.map(({ address, error }) => `  ${address}: ${error}`);
   return [what, ...lines, `${leaderless ? CHECK_LEADER : CHECK_NETWORK} ${CHECK_ADDRESSES}`].join("\n");
@@ -34,5 +34,5 @@ const CHECK_LEADER =
   "More than half of the mesh's voters must run and reach each other: start the daemons that do not answer (gpumeshd run). Meanwhile, a job pauses if its node does not reach more than half of the witnesses.";
 const CHECK_ADDRESSES = "If the machines have new addresses: gpumesh mesh find ADDRESS...";
 const CHECK_NETWORK =
-  "Start a daemon that is down on its own machine: gpumeshd run --data FOLDER, or gpumesh up --dev for a development mesh. " +
-  "If it runs, check that a firewall lets its port through, and that this is the mesh you mean (--context, GPUMESH_CONTEXT).";
+  "If a daemon is down, start it on its machine: gpumeshd run --data FOLDER, or gpumesh up --dev for a development mesh. " +
+  "If the daemon is running, check that no firewall blocks its port, and that this is the mesh you mean (--context, GPUMESH_CONTEXT).";

@@ -154,7 +154,7 @@ function unseen(chunk: LogChunk, offset: number, target: LogTarget): Uint8Array 
     const { command, stream, node } = target;
     throw new ApiError(
       "DATA_LOSS",
-      `node ${node} sent ${stream} of ${command} from byte ${chunk.offset} where ${offset} comes next; see its daemon's log`,
+      `node ${node} sent ${stream} of ${command} from byte ${chunk.offset}, but byte ${offset} was expected; see that node's daemon log`,
     );
   }
   return chunk.data.subarray(Math.max(0, offset - chunk.offset));

@@ -43,7 +43,7 @@ export function addApiTokenCommands(program: Command, bind: Bind): void {
       if (options.output === "table")
         note(
           cli,
-          `Valid until ${instant(kept?.expiresAtMs ?? 0)}. A script calls ${url}, trusts ${made.caFile}, and sends the header Authorization: Bearer TOKEN`,
+          `Valid until ${instant(kept?.expiresAtMs ?? 0)}. To use the token, call ${url} with the CA file ${made.caFile} and the header Authorization: Bearer TOKEN`,
         );
       return EXIT.ok;
     });

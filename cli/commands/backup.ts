@@ -58,8 +58,8 @@ function addBackupCommand(group: Command, bind: Bind): void {
         throw new CliError(`cannot write ${file}: ${errorMessage(error)}`, EXIT.failed);
       });
       const text =
-        `Saved the state of mesh ${mesh.meshId} in ${file}. Keep it and its passphrase away from the voters.\n` +
-        "It holds no logs, outputs, checkpoints, uploaded code or files of data sets.\n";
+        `Saved the state of mesh ${mesh.meshId} in ${file}. Do not store the backup or its passphrase on a voter node.\n` +
+        "The backup holds no logs, outputs, checkpoints, uploaded code or files of data sets.\n";
       await present(cli, options, { file, bytes: bytes.length }, () => text);
       return EXIT.ok;
     });
@@ -117,7 +117,7 @@ function describeSchedule({ folder, everyMs, keep, writtenAtMs, writtenOn, failu
     `The leader writes a backup to ${folder} every ${span(everyMs)}, and keeps ${keep}.`,
     writtenAtMs === 0
       ? "None is written yet."
-      : `The newest is from ${instant(writtenAtMs)}, on ${writtenOn}.`,
+      : `The newest was written at ${instant(writtenAtMs)}, on ${writtenOn}.`,
     ...(failure === "" ? [] : [`The last try failed on ${failure}. The leader tries again each minute.`]),
   ].join("\n");
 }

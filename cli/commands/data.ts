@@ -33,10 +33,13 @@ export function addDataCommands(program: Command, bind: Bind): void {
       const { workspace } = options;
       const invalid = [name, workspace].find((one) => one !== undefined && !NAME_PATTERN.test(one));
       if (invalid !== undefined)
-        throw new CliError(`${JSON.stringify(invalid)} cannot be the name: give ${NAME_ALLOWED}`, EXIT.usage);
+        throw new CliError(
+          `${JSON.stringify(invalid)} is not a valid name: give ${NAME_ALLOWED}`,
+          EXIT.usage,
+        );
       const folder = resolve(given);
       if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-        throw new CliError(`${folder} is not a folder of this machine`, EXIT.usage);
+        throw new CliError(`${folder} is not a folder on this machine`, EXIT.usage);
       return withMesh(cli, options, async (mesh) => {
         const { filesOfFolder } = await import("./submit/code/files-of-folder.ts");
         const { storeFolder, storeTree } = await import("./submit/code/store-folder.ts");
@@ -48,7 +51,7 @@ export function addDataCommands(program: Command, bind: Bind): void {
           : await storeFolder(cli, mesh, folder, listing, { readableByAll: true });
         await mesh.setDataSet(name, content, { files: fileCount, fileBytes: listing.bytes, workspace });
         note(cli, `${name} has ${amount}: ${sent ?? "nothing had changed"}`);
-        note(cli, `To read it, a job file has: data: [{ name: ${name}, path: /data }]`);
+        note(cli, `To read it, add to your job file: data: [{ name: ${name}, path: /data }]`);
         await present(cli, options, { name, ...content }, () => "");
         return EXIT.ok;
       });

@@ -31,7 +31,7 @@ export function addFileServerCommands(program: Command, bind: Bind): void {
       const { code, reason } = await exit;
       if (code !== 0)
         throw new CliError(`node ${node} cannot make the folder: ${said.trim() || reason}`, EXIT.failed);
-      note(cli, `To mount it, a job file has: volumes: { ${name}: fileserver://${name} }`);
+      note(cli, `To mount it, add to your job file: volumes: { ${name}: fileserver://${name} }`);
       await present(cli, options, { name, node, path }, () => "");
       return EXIT.ok;
     }),

@@ -38,8 +38,8 @@ export function addFindCommand(group: Command, bind: Bind): void {
       const lost = nodes.filter(({ state }) => state === "lost").map(({ name }) => name);
       await present(cli, options, { leader, lost }, () =>
         lost.length === 0
-          ? `${leader} leads, and no node is lost.\n`
-          : `${leader} leads. Still lost: ${lost.join(", ")}. If they run, name their addresses too.\n`,
+          ? `The leader is ${leader}, and no node is lost.\n`
+          : `The leader is ${leader}. Still lost: ${lost.join(", ")}. If those nodes are running, give their addresses too.\n`,
       );
       return EXIT.ok;
     });

@@ -95,7 +95,8 @@ function row({
 
 function usesOf(text: string | undefined): number | undefined {
   const uses = wholeNumber("--uses", text);
-  if (uses === 0) throw new CliError(`--uses 0: give 1 or more, or leave it out for any number`, EXIT.usage);
+  if (uses === 0)
+    throw new CliError(`--uses 0: give 1 or more, or leave out --uses for unlimited uses`, EXIT.usage);
   return uses;
 }
 

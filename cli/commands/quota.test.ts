@@ -23,7 +23,7 @@ it("gpumesh quota set sends the limits that the user gives, and prints those tha
     stderr: "",
   });
   const { stderr } = await gpumesh(...set, "--jobs", "3", "--pool", "a100");
-  expect(stderr).toBe("Note: pool a100 has no node yet; there are nodes in default\n");
+  expect(stderr).toBe("Note: pool a100 has no node yet; pools with nodes: default\n");
   expect(sent).toEqual([{ gpus: -1 }, { jobs: 3 }]);
   expect(await gpumesh(...set)).toMatchObject({ exitCode: 2 });
 });

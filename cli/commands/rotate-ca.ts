@@ -26,8 +26,7 @@ export function addRotateCaCommand(group: Command, bind: Bind): void {
     .option("--wait <duration>", "how long to wait for nodes that are up", "2m");
   bind<RotateOptions>(command, async (cli, options) => {
     const { status = false, force = false } = options;
-    if (status && force)
-      throw new CliError("--status changes nothing: give it or --force, not both", EXIT.usage);
+    if (status && force) throw new CliError("give --status or --force, not both", EXIT.usage);
     const waitMs = spanOf("--wait", options.wait);
     if (!status) requireOwnProcess(cli);
     return withMesh(cli, options, async (mesh) => {
@@ -36,13 +35,15 @@ export function addRotateCaCommand(group: Command, bind: Bind): void {
       if (status) return EXIT.ok;
       if (isUnderWay(rotation)) {
         const orForce =
-          rotation.stage === "rotating" && !force ? "; to lock these out instead, add --force" : "";
+          rotation.stage === "rotating" && !force
+            ? "; to lock out everything that is still pending instead, add --force"
+            : "";
         throw new CliError(
           `the rotation is not finished. After these steps, run "gpumesh mesh rotate-ca" again${orForce}`,
           EXIT.failed,
         );
       }
-      note(cli, "Older backups hold the old key; take a new one: gpumesh mesh backup FILE");
+      note(cli, "Older backups hold the old key; take a new backup: gpumesh mesh backup FILE");
       return EXIT.ok;
     });
   });
@@ -66,7 +67,7 @@ async function rotate(cli: Cli, mesh: Mesh, force: boolean, waitMs: number): Pro
   if (stage !== "rotating" || (pending.length > 0 && !force)) return rotation;
   if (!rotation.certifiedUsers.includes(mesh.user))
     throw new CliError(
-      "this would lock you out: your own certificate was not renewed. Run the command again with a context folder that you own and can write to",
+      "finishing the rotation would lock you out: your own certificate was not renewed. Run the command again with a context folder that you own and can write to",
       EXIT.failed,
     );
   await mesh.finishCaRotation(number, { force });
@@ -84,7 +85,7 @@ function isUnderWay(rotation: CaRotation): boolean {
 }
 
 function describe({ stage, sinceMs, pending, certifiedUsers }: CaRotation): string {
-  if (stage === "none") return "The mesh has its first CA key.\n";
+  if (stage === "none") return "The mesh's CA key has never been rotated.\n";
   const rows = pending.map(({ kind, name, advice }) => [kind, name, advice]);
   return [
     stage === "rotating"

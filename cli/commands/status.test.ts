@@ -10,7 +10,9 @@ afterEach(() => bench.end());
 it("gpumesh status says how to get a context if there is none", async () => {
   const ran = await bench.run(["status"]);
   expect(ran).toMatchObject({ exitCode: 1, stdout: "" });
-  expect(ran.stderr).toContain(`${bench.folder} holds no context of a mesh; `);
+  expect(ran.stderr).toContain(
+    `${bench.folder} holds no context (a mesh's addresses and your credentials). `,
+  );
   expect(ran.stderr).toContain('"gpumesh init"');
 });
 
@@ -21,7 +23,9 @@ it("gpumesh status soon says that no daemon runs, and how to start one", async (
   expect(ran).toMatchObject({ exitCode: 3, stdout: "" });
   // A command that keeps trying says so after 3 s.
   expect(ran.stderr).toMatch(/^gpumesh: mesh \S+ could not be reached for \d\.\d s:\n/);
-  expect(ran.stderr).toContain(`${address}: nothing listens there (connection refused)\nStart a daemon`);
+  expect(ran.stderr).toContain(
+    `${address}: nothing listens there (connection refused)\nIf a daemon is down, start it`,
+  );
   expect(ran.stderr).toContain("gpumeshd run --data");
 });
 
@@ -41,6 +45,6 @@ it("gpumesh status names who holds GPUs that do nothing", async () => {
     ListNodes: (_, reply) => reply(null, {}),
   });
   expect((await bench.run(["status"])).stdout).toMatch(
-    /^idle GPUs +8 held by job 12 \(train\) of alice, which has done nothing since 2026-05-01T03:04:05Z$/m,
+    /^idle GPUs +8 held by job 12 \(train\) of alice, idle since 2026-05-01T03:04:05Z$/m,
   );
 });

@@ -47,7 +47,7 @@ function describeMesh(mesh: MeshStatus, nodes: readonly Node[]): string {
   ]);
   const [worst] = [...lost, ...nodes.filter(({ state }) => state === "unhealthy")];
   if (worst === undefined) return summary;
-  return `${summary}\n${visible(`Next: gpumesh node show ${worst.name}   for why it is ${worst.state}`)}\n`;
+  return `${summary}\n${visible(`To see why ${worst.name} is ${worst.state}: gpumesh node show ${worst.name}`)}\n`;
 }
 
 function describeActivity({ gpuActivity }: MeshStatus): readonly [string, string][] {
@@ -62,10 +62,7 @@ function describeIdle({
   gpus,
   sinceMs,
 }: MeshStatus["idleJobs"][number]): [string, string] {
-  return [
-    "idle GPUs",
-    `${gpus} held by job ${jobId} (${name}) of ${user}, which has done nothing since ${instant(sinceMs)}`,
-  ];
+  return ["idle GPUs", `${gpus} held by job ${jobId} (${name}) of ${user}, idle since ${instant(sinceMs)}`];
 }
 
 function counts(byState: Readonly<Record<string, number>>): string {

@@ -27,7 +27,7 @@ export function beginOf(flag: string, text: string, now: number): number {
 /** As `instantOf`, but also takes a time span, which counts from `from` (Unix ms). */
 export function endOf(flag: string, text: string, from: number): number {
   const lastsMs = parseSpan(text);
-  const next = `${instantAllowed(text)}, or how long, such as 8h`;
+  const next = `${instantAllowed(text)}, or a duration such as 8h`;
   return lastsMs === null ? (parseInstant(text) ?? fault(flag, text, next)) : from + lastsMs;
 }
 

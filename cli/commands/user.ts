@@ -54,7 +54,7 @@ export function addUserCommands(program: Command, bind: Bind): void {
       if (options.output === "table")
         note(
           cli,
-          `${describe(made.person)}. The line works once, until ${instant(made.expiresAtMs)}, where gpumesh is installed.${installLine ? ` On a laptop with Node 24, this installs it and logs in:\n\n  ${installLine}\n` : ""}`,
+          `${describe(made.person)}. The login command works once, until ${instant(made.expiresAtMs)}, on any machine that has gpumesh.${installLine ? ` On a laptop with Node 24, this command installs gpumesh and logs in:\n\n  ${installLine}\n` : ""}`,
         );
       return EXIT.ok;
     });
@@ -81,7 +81,7 @@ export function addUserCommands(program: Command, bind: Bind): void {
       const { person: user } = await mesh.setPerson(name, change);
       if (change.account && user?.account === undefined)
         throw new CliError(
-          "the leader runs an older gpumesh, which ignored --account: gpumesh mesh upgrade",
+          "the leader runs an older gpumesh, which ignored --account. To upgrade: gpumesh mesh upgrade",
           EXIT.failed,
         );
       await present(cli, options, user, () => `${describe(user)}\n`);

@@ -41,7 +41,7 @@ export interface BatchScript {
 export function readBatchScript(path: string, saved: string, environment: Environment): BatchScript {
   if (saved.length > SCRIPT_LENGTH_MAX)
     throw new SlurmError(
-      `${path} has more than ${SCRIPT_LENGTH_MAX} characters: move a part into a file that it calls`,
+      `${path} has more than ${SCRIPT_LENGTH_MAX} characters: move part of the script into a separate file, and call that file`,
     );
   const text = saved
     .trimStart()
@@ -76,7 +76,7 @@ const DIRECTIVE_WORDS_MAX = 200;
 function readDirective(options: Options, line: string, place: string): void {
   let words = splitDirective(line, place);
   if (words.length > DIRECTIVE_WORDS_MAX)
-    throw new SlurmError(`${place}a line has at most ${DIRECTIVE_WORDS_MAX} words`);
+    throw new SlurmError(`${place}a line can have at most ${DIRECTIVE_WORDS_MAX} words`);
   while (words.length > 0) {
     const warnings = options.warnings.length;
     const [stray, ...rest] = options.read(words, place);
@@ -101,7 +101,9 @@ function splitDirective(line: string, place: string): readonly string[] {
     if (word === "#") {
       // Slurm would take the registry for the image.
       if (/--container-image[= ]+[^\s"'#\\]+#\w/.test(line.slice(0, line.indexOf("#") + 2).slice(-300)))
-        throw new SlurmError(`${place}# begins a comment here: write / for it in the image's name`);
+        throw new SlurmError(
+          `${place}# begins a comment in an #SBATCH line: write / instead of # in the image name`,
+        );
       break;
     }
     if (/^["']$/.test(word)) throw new SlurmError(`${place}the quote ${word} is not closed`);

@@ -45,7 +45,7 @@ describe("directives", () => {
   });
 
   it.each([
-    ["--nodes=$N", /--nodes=\$N: give a number .* no shell reads/],
+    ["--nodes=$N", /--nodes=\$N: give a number .* variables are not expanded/],
     ["--time=2h", /D-H:M:S/],
     ["--gres=fpga:1", /no other generic resources/],
     ["-d afterok:1?afterok:2", /give singleton/],

@@ -122,7 +122,7 @@ export function readDependencies(options: Options): readonly string[] {
     if (jobs === undefined)
       throw options.error(
         "dependency",
-        "give singleton, or after, afterany, afterok or afternotok with jobs: afterok:12:13",
+        "give singleton, or TYPE:JOB such as afterok:12:13, where TYPE is after, afterany, afterok or afternotok",
       );
     rule = own;
     return jobs.split(":").map((job) => `${NATIVE_RULES[own]}:${job}`);

@@ -24,7 +24,7 @@ const REFUSED: Readonly<Record<string, string>> = {
   "gid=": AS_SUBMITTER,
   "nodefile,F=": "choose the nodes by --partition, or in a step by --nodelist",
   "gpus-per-socket=": "write --gpus-per-node",
-  "container=": "give an image of a registry with --container-image",
+  "container=": "give an image from a registry with --container-image",
   "container-save=": "build the image beforehand, and push it to a registry",
   "export-file=": "export the variables, or name them in --export",
   "bb=": "copy the files in the script",
@@ -136,8 +136,7 @@ export class Options {
 
   error(name: string, why: string): SlurmError {
     const { place = "", value = "" } = this.#given.get(name) ?? {};
-    const hint =
-      place !== "" && value.includes("$") ? "; no shell reads #SBATCH lines, so variables stay as typed" : "";
+    const hint = place !== "" && value.includes("$") ? "; variables are not expanded in #SBATCH lines" : "";
     return new SlurmError(`${place}${this.words([name]).join("").slice(0, 200)}: ${why}${hint}`);
   }
 }

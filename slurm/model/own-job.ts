@@ -20,10 +20,10 @@ export async function answerInJob(
   own: OwnJob,
 ): Promise<string> {
   if (words.join(" ").length > WORDS_LENGTH_MAX)
-    throw new SlurmError(`inside a job, the arguments have at most ${WORDS_LENGTH_MAX} characters`);
+    throw new SlurmError(`inside a job, the arguments are limited to ${WORDS_LENGTH_MAX} characters`);
   const output = await QUERIES[command](words, ownCluster(own));
   if (output.length > OUTPUT_LENGTH_MAX)
-    throw new SlurmError(`inside a job, the output has at most ${OUTPUT_LENGTH_MAX} characters`);
+    throw new SlurmError(`inside a job, the output is limited to ${OUTPUT_LENGTH_MAX} characters`);
   return output;
 }
 
@@ -61,7 +61,7 @@ function withAddresses(job: Job, nodeList = ""): Job {
 
 function unreachable(): never {
   throw new SlurmError(
-    "only the job itself can be reached from inside a job: name it, as in squeue -j $SLURM_JOB_ID",
+    "inside a job, you can query only that job: give its id, as in squeue -j $SLURM_JOB_ID",
   );
 }
 

@@ -10,7 +10,7 @@ interface Gpus {
 /** The numbers that the options of a job or a step name. Throws a SlurmError. */
 export function readResources(options: Options) {
   const gpus = (name: string): Gpus | undefined =>
-    options.parsed(name, parseGpus, "a number of GPUs, or a type with it: a100:4");
+    options.parsed(name, parseGpus, "a number of GPUs, or TYPE:NUMBER such as a100:4");
   const memory = (name: string): number | undefined =>
     options.parsed(name, parseMemoryMiB, "a size such as 500M or 64G");
   const gres = options.parsed(

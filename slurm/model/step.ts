@@ -150,7 +150,7 @@ function tasksByNode(
   const total =
     taskCount(asked, most) ?? Math.min(ofJob("SLURM_NTASKS") ?? most, perNode ? perNode * most : Infinity);
   if (total > most * TASKS_OF_NODE_MAX)
-    throw new SlurmError(`a step has at most ${TASKS_OF_NODE_MAX} tasks on a node`);
+    throw new SlurmError(`a step can have at most ${TASKS_OF_NODE_MAX} tasks on a node`);
   return spreadTasks(total, Math.min(most, total));
 }
 

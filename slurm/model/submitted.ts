@@ -37,7 +37,9 @@ export function packSubmitted({ text, options, container }: PlannedScript, calle
     (piece, nth) => [`SBATCH_SCRIPT_${nth}`, piece] as const,
   );
   const refuse = (why: string): SlurmError =>
-    new SlurmError(`${why}: unset what the job does not need, or name its variables in --export`);
+    new SlurmError(
+      `${why}: unset the variables that the job does not need, or list the needed variables in --export`,
+    );
   for (const [name, value] of variables)
     if (value.length > TEXT_LENGTH_MAX)
       throw refuse(`your variable ${name} has more than ${TEXT_LENGTH_MAX} characters`);

@@ -148,6 +148,6 @@ async function readRequest(pipe: AsyncIterable<Buffer>): Promise<string> {
   let bytes = 0;
   for await (const piece of pipe) if ((bytes += piece.length) <= REQUEST_BYTES_MAX) pieces.push(piece);
   if (bytes > REQUEST_BYTES_MAX)
-    throw new SlurmError(`its arguments and variables have more than ${REQUEST_BYTES_MAX} bytes`);
+    throw new SlurmError(`the command's arguments and variables have more than ${REQUEST_BYTES_MAX} bytes`);
   return Buffer.concat(pieces).toString();
 }

@@ -37,7 +37,7 @@ export function srunCode(call: Call, step: PlacedStep): string {
   const tasks = tasksCode(call, step, container.code);
   if (Buffer.byteLength(tasks) > TASKS_CODE_BYTES_MAX)
     throw new SlurmError(
-      "the step's command and the variables that the script has set are too long: at most about 100 kB",
+      "the step's command and the variables that the script has set are too long: the limit is about 100 kB",
     );
   const hosts =
     distributionOf(options) === "cyclic"

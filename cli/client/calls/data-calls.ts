@@ -39,7 +39,7 @@ export function dataCalls(connection: Connection): DataCalls {
       if (workspace !== undefined && !(await list()).takesTrees)
         throw new ApiError(
           "FAILED_PRECONDITION",
-          "some nodes run an older gpumesh, which shares all data sets: upgrade them first",
+          "cannot limit a data set to a workspace: some nodes run an older gpumesh. Upgrade them first: gpumesh mesh upgrade",
         );
       const request = {
         requestId,

@@ -61,7 +61,7 @@ export function sweepCalls(connection: Connection): SweepCalls {
       // A daemon that does not know `ended` has dropped the uploads too.
       if ((attached.code ?? attached.uploadedEnvironment) && (await calls.sweep(jobId)).ended === undefined) {
         await calls.stopSweep(jobId);
-        const message = `sweep ${jobId} was stopped: an older gpumesh cannot give uploads to trials; upgrade the mesh, or give --no-upload`;
+        const message = `sweep ${jobId} was stopped: the mesh runs an older gpumesh, which cannot send uploads to trials. Upgrade the mesh, or add --no-upload`;
         throw new ApiError("FAILED_PRECONDITION", message);
       }
       return { kind: "submitted", jobId, wasThere };
@@ -81,7 +81,7 @@ export function sweepCalls(connection: Connection): SweepCalls {
     },
     async waitForSweep(id, options) {
       for await (const sweep of calls.watchSweep(id, options)) if (isOver(sweep)) return sweep;
-      throw new Error(`the watch of sweep ${id} ended before the sweep`);
+      throw new Error(`the status stream closed before sweep ${id} ended`);
     },
     async sweeps({ limit = Infinity } = {}) {
       const sweeps: Sweep[] = [];

@@ -25,7 +25,7 @@ export async function putTree(
   if (files.filter(({ type }) => type !== "directory").length > TREE_FILES_MAX)
     throw new ApiError(
       "INVALID_ARGUMENT",
-      `${folder} has more than ${TREE_FILES_MAX} files: pack them into fewer`,
+      `${folder} has more than ${TREE_FILES_MAX} files: pack them into archives, such as tar files`,
     );
   const { address, credentials } = connection;
   const signal = connection.signalWith(undefined);

@@ -32,7 +32,10 @@ export function addDashboardCommand(program: Command, bind: Bind): void {
           );
         });
         await print(cli, `${page.link}\n`);
-        note(cli, "Open this link in your browser. It acts in your name until you press Ctrl-C here.");
+        note(
+          cli,
+          "Open this link in your browser. The page uses your credentials until you press Ctrl-C in this terminal.",
+        );
         await stopped.promise;
         page.close();
         return EXIT.ok;

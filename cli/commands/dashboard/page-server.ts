@@ -63,7 +63,7 @@ async function answerTo(
   if (!/^(?:localhost|127\.0\.0\.1)(?::\d+)?$/.test(headers.host ?? ""))
     return text(403, "This page is only for localhost.");
   if (!url.startsWith(root))
-    return text(404, "This link is not valid any more. Take the one that gpumesh dashboard printed last.");
+    return text(404, "This link is not valid any more. Use the link that gpumesh dashboard printed last.");
   const name = url.slice(root.length);
   if (method === "POST" && name.startsWith(CALLS_PATH)) {
     const body = await bodyOf(question);

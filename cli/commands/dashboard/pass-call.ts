@@ -30,7 +30,10 @@ export async function passCall(
   signal: AbortSignal,
 ): Promise<Answer> {
   if (!isCallName(name) || declarationOf(name).dashboard !== true)
-    return json(404, { code: "unimplemented", message: `the page has no call ${name}` });
+    return json(404, {
+      code: "unimplemented",
+      message: `the dashboard does not support the API call ${name}`,
+    });
   const { requestType, responseType, responseStream = false }: Method = wire.services.Api.methods[name];
   const own = methodName(name);
   try {

@@ -53,8 +53,8 @@ async function pagesOfMesh(cli: Cli, options: GlobalOptions): Promise<readonly P
     return await withMesh(cli, options, askMesh, TIMEOUTS);
   } catch (error) {
     const why = errorMessage(error);
-    note(cli, `The file lacks the mesh's state: ${why}`);
-    return [{ name: "mesh-error.txt", about: "why the mesh could not be asked", text: `${why}\n` }];
+    note(cli, `The bundle does not include the mesh's state: ${why}`);
+    return [{ name: "mesh-error.txt", about: "why the query to the mesh failed", text: `${why}\n` }];
   }
 }
 

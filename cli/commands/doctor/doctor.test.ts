@@ -114,5 +114,5 @@ it("says where to look when no daemon answers", async () => {
 it("checks this machine without credentials", async () => {
   const ran = await bench.run(["doctor", "--data", bench.folder]);
   expect(ran.stderr).toBe("");
-  expect(ran.stdout).toMatch(/what to do: |Found no present fault in this machine/);
+  expect(ran.stdout).toMatch(/what to do: |Found no current problem in this machine/);
 });

@@ -65,7 +65,7 @@ async function meshFindings(cli: Cli, options: GlobalOptions): Promise<Diagnosis
   } catch (error) {
     if (!(error instanceof Error && error.name === "MeshUnreachable")) throw error;
     const [what = "", ...more] = error.message.split("\n");
-    const cure = `${more.at(-1) ?? ""} On a machine of the mesh, sudo gpumesh doctor --machine says more.`;
+    const cure = `${more.at(-1) ?? ""} For details, run on a node: sudo gpumesh doctor --machine`;
     const tried = more.slice(0, -1).map((line) => line.trim());
     const why = "you cannot submit or change anything from here";
     return { findings: [{ grade: "error", what: `${what} ${tried.join("; ")}`, why, cure }], checked: [] };
@@ -85,5 +85,5 @@ function describe({ findings, checked, more = 0 }: Diagnosis, subject: string): 
   );
   const isFine = findings.every(({ grade }) => grade === "note");
   if (more > 0) blocks.push(`${more} more findings are not shown.\n`);
-  return `${blocks.join("")}${isFine ? `Found no present fault in ${subject}. Checked: ${visible(checked.join(", "))}.\n` : ""}`;
+  return `${blocks.join("")}${isFine ? `Found no current problem in ${subject}. Checked: ${visible(checked.join(", "))}.\n` : ""}`;
 }

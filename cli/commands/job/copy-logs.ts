@@ -67,7 +67,7 @@ function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): 
     const { attempts } = await mesh.job(jobId);
     const why = attempts.findLast((one) => one.number < number)?.reason ?? "";
     if (attempt > 0)
-      note(cli, `attempt ${number} begins${why === "" ? "" : `; the one before has ended: ${why}`}`);
+      note(cli, `attempt ${number} begins${why === "" ? "" : `; the previous attempt ended: ${why}`}`);
     attempt = number;
     several = commandCount(attempts, number, options) > 1;
   };
@@ -99,5 +99,5 @@ export function describeLoss({
   node,
   reason,
 }: Extract<LogPiece, { kind: "lost" }>): string {
-  return `the rest of ${stream} of ${command} (attempt ${attempt}) is lost with node ${node}: ${reason}`;
+  return `the rest of ${stream} of ${command} (attempt ${attempt}) on node ${node} is lost: ${reason}`;
 }

@@ -24,7 +24,7 @@ export function checkpointFacts(job: Job, now: number): Readonly<Record<string, 
 function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number): string {
   const { directory, shared, savedAtMs, bytes, nodes, lostNodes } = checkpoint;
   const saved = `${directory}, saved ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
-  if (shared) return `${saved}, on a volume or a shared folder, so not copied`;
+  if (shared) return `${saved}, on a volume or a shared folder, so not replicated`;
   const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
   return `${saved}, ${formatBytes(bytes)}, replicated on ${listNodes(nodes)}${lost}`;
 }
@@ -52,5 +52,5 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
     return `${scratch}, unless the job saves to shared storage; to keep its progress, submit it with --checkpoint DIR`;
   // An attempt that ended before format 3 has no record of the checkpoint that it restored.
   const isKnown = endedAtMs === 0 || savedAtMs === 0;
-  return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before it` : "";
+  return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before the attempt started` : "";
 }

@@ -25,10 +25,10 @@ function describeDirectory(
   { command, workingDirectory, onCopy }: Invocation,
   { sharedWorkingDirectory }: JobSpec,
 ): string {
-  const where = sharedWorkingDirectory ? "on its first node, for all nodes" : "on each node";
+  const where = sharedWorkingDirectory ? "on the first node, shared by all nodes" : "on each node";
   if (onCopy) return `a copy of the uploaded folder ${where}`;
   const [, quoted] = OPTIONAL_DIRECTORY.exec(command) ?? [];
-  if (quoted !== undefined) return `${quoted}, in place on nodes that have it, else the job's own folder`;
+  if (quoted !== undefined) return `${quoted} on nodes that have that folder, otherwise the job's own folder`;
   return workingDirectory === ""
     ? `the job's own folder ${where}`
     : `${shownPath(workingDirectory)}, in place`;

@@ -41,6 +41,6 @@ it.each([
   ],
 ])("the advice goes by the pool %s", (_, own, evictions, every) => {
   const text = describeJob(job({ ...own, saveMs: 60_000, poolEvictions: 50, poolRanMs: 100 * HOUR }));
-  expect(text).toContain(`  ${evictions}; in its pool one every 2h\n`);
+  expect(text).toContain(`  ${evictions}; pool average: one every 2h\n`);
   expect(text).toContain(`  every ${every}, since a save takes 1m\n`);
 });

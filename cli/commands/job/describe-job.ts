@@ -70,7 +70,7 @@ function describeEvictions(job: Job): readonly (readonly [string, string])[] {
   if (evictions + poolEvictions === 0) return [];
   const lost = lostMs === 0 ? "no work lost" : `${span(lostMs)} of work lost`;
   const own = evictions === 0 ? "none yet" : `${evictions}, one every ${span(ranMs / evictions)}; ${lost}`;
-  const pool = poolEvictions === 0 ? "" : `; in its pool one every ${span(poolRanMs / poolEvictions)}`;
+  const pool = poolEvictions === 0 ? "" : `; pool average: one every ${span(poolRanMs / poolEvictions)}`;
   // A job that has lost no work with its nodes saves on notice, so more saves would only cost time.
   const advice = evictions > 0 && lostMs === 0 ? [] : [["best to save", adviceFor(job)] as const];
   return [["evictions", own + pool], ...advice];
@@ -97,8 +97,8 @@ function adviceFor({ evictions, ranMs, poolEvictions, poolRanMs, saveMs, saveGap
 export function describeWait(wait: NonNullable<Job["wait"]>, width = Infinity): string {
   const { nodesNeeded, nodesAvailable, nodes } = wait;
   const rows = nodes.map(({ node, fits, reason }) => [node, fits ? "yes" : "no", reason]);
-  const needs = `It needs ${nodesNeeded} ${nodesNeeded === 1 ? "node" : "nodes"}`;
-  const have = `${nodesAvailable} could take a part of it now`;
+  const needs = `The job needs ${nodesNeeded} ${nodesNeeded === 1 ? "node" : "nodes"}`;
+  const have = `${nodesAvailable} ${nodesAvailable === 1 ? "is" : "are"} available now`;
   return `${needs}; ${have}:\n${table(["NODE", "FITS", "WHY"], rows, width)}`;
 }
 

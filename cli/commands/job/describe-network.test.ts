@@ -31,7 +31,7 @@ describe("the network of a job", () => {
       n1    ib0        10.1.0.1  all
       n2    ib1        10.1.0.2  all
 
-      Over 10.0.0.0/24 some nodes do not reach others:
+      Some nodes cannot reach each other over 10.0.0.0/24:
       FROM  TO n1  TO n2
       n1    -      no
       n2    -      -
@@ -48,9 +48,11 @@ describe("the network of a job", () => {
   });
 
   it("does not exist for a job with one node", () => {
-    expect(describeNetwork(job({ attempts: [attempt()] }))).toBe("It has one node, and needs no network.\n");
+    expect(describeNetwork(job({ attempts: [attempt()] }))).toBe(
+      "The job has one node, and needs no network.\n",
+    );
     expect(describeNetwork(job({ attempts: [attemptOn([])] }))).toContain(
-      "at the addresses that the mesh uses",
+      "through the nodes' mesh addresses",
     );
   });
 
@@ -58,7 +60,7 @@ describe("the network of a job", () => {
     const text = describeJob(job({ attempts: [attemptOn([cut])] }));
     expect(text.split("\n").slice(2, 6)).toMatchInlineSnapshot(`
       [
-        "Over 10.0.0.0/24 some nodes do not reach others:",
+        "Some nodes cannot reach each other over 10.0.0.0/24:",
         "FROM  TO n1  TO n2",
         "n1    -      no",
         "n2    -      -",

@@ -8,7 +8,7 @@ import { RDMA_KINDS } from "../../../scheduler/model/node/rdma.ts";
  */
 export function describeNetwork(job: Job, width = Infinity): string {
   const attempt = job.attempts.at(-1);
-  if (attempt === undefined) return "It has no nodes yet.\n";
+  if (attempt === undefined) return "The job has no nodes yet.\n";
   const parts: string[] = [];
   const networks = attempt.networks.map(({ name, speedMbps, reason }) => [
     name,
@@ -17,7 +17,7 @@ export function describeNetwork(job: Job, width = Infinity): string {
     reason === "" ? "the fastest that connects all nodes" : reason,
   ]);
   if (networks.length === 0)
-    parts.push(attempt.parts.length === 1 ? "It has one node, and needs no network.\n" : NONE_TRIED);
+    parts.push(attempt.parts.length === 1 ? "The job has one node, and needs no network.\n" : NONE_TRIED);
   else parts.push(table(["NETWORK", "SPEED", "USED", "WHY"], networks, width));
   const interfaces = attempt.parts.filter((part) => part.address !== "");
   const hasTopology = interfaces.some(({ topologyFile }) => topologyFile !== "");
@@ -30,8 +30,8 @@ export function describeNetwork(job: Job, width = Infinity): string {
 }
 
 const NONE_TRIED =
-  "No network was tried: the job names one itself, its nodes are one machine, or one of them did not answer in time.\n" +
-  "Its ranks meet at the addresses that the mesh uses.\n";
+  "No network was tried: the job specifies its own network, its nodes are all on one machine, or a node did not answer in time.\n" +
+  "The ranks connect through the nodes' mesh addresses.\n";
 
 /**
  * The connections that the last attempt lacks: the RDMA that it cannot use, and, if no network connects all nodes, which
@@ -62,7 +62,7 @@ function matrices({ networks, parts }: Attempt): readonly string[] {
       cuts.some((cut) => cut.from === from && cut.to === to);
     const rows = shown.map((from) => [from, ...shown.map((to) => (isCut(from, to) ? "no" : ""))]);
     return [
-      `Over ${name} some nodes do not reach others:\n${table(["FROM", ...shown.map((node) => `TO ${node}`)], rows)}`,
+      `Some nodes cannot reach each other over ${name}:\n${table(["FROM", ...shown.map((node) => `TO ${node}`)], rows)}`,
     ];
   });
 }

@@ -52,7 +52,7 @@ function addPlanCommand(group: Command, bind: Bind): void {
     const { array } = options;
     const paths = filesOf(options, words);
     if (paths.length > 1) {
-      if (array !== undefined) throw new CliError("--array is for one job file", EXIT.usage);
+      if (array !== undefined) throw new CliError("--array works with only one job file", EXIT.usage);
       return planSeveral(cli, options, paths);
     }
     const text = await readJobFile(cli, fileOf(options, words));
@@ -108,7 +108,7 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
     case "getsRoom": {
       const until =
         preempts.length === 0
-          ? "the jobs that are being stopped there have left"
+          ? "the jobs that are being stopped there have exited"
           : describePreempted(preempts);
       return visible(`${who} would start on ${on} once ${until}`) + "\n";
     }
@@ -128,7 +128,7 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
 function describeStart(starts: NonNullable<Explanation["starts"]>): string {
   const between = (from: number, to: number): string => `between ${instant(from)} and ${instant(to)}`;
   const half = between(starts.halfFromMs, starts.halfToMs);
-  return `Half of such jobs start ${half},\nnine in ten ${between(starts.nineInTenFromMs, starts.nineInTenToMs)}.\n`;
+  return `Estimated start: 50% chance ${half},\n90% chance ${between(starts.nineInTenFromMs, starts.nineInTenToMs)}.\n`;
 }
 
 function describeChange({ kind, to, preempts, command }: Explanation["changes"][number]): string {

@@ -141,8 +141,8 @@ it("--merge makes one tree, takes the newest version and names each conflict", a
   const paths = ["rank0.pt", "rank1.pt", "restored.pt", "last.pt", "out/deep/file", "usage/n2/usage.csv"];
   expect(paths.map((path) => text(path))).toEqual(["0", "1", "same", "new", "deep", "idle"]);
   expect(stderr.match(/conflict: .*/g)).toEqual([
-    "conflict: code/last.pt: took the newest, of n2, not that of n1",
-    "conflict: code/out: took the folder, not the file of n1",
+    "conflict: code/last.pt: kept the newest version, from n2, and skipped the version from n1",
+    "conflict: code/out: kept the folder of that name, and skipped the file from n1",
   ]);
 });
 

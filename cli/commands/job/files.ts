@@ -148,7 +148,7 @@ function oneFile({ kind, id, list }: Listing, path: string): { readonly id: numb
   if (file === undefined || other !== undefined) {
     const places = [file, other].flatMap((one) => (one ? describe(one) : [])).join(" and ");
     throw new CliError(
-      `${path} means several files, such as ${places}: add --node or more of the path`,
+      `${path} matches several files, such as ${places}: add --node, or give a longer path`,
       EXIT.usage,
     );
   }
@@ -197,7 +197,7 @@ async function listed(cli: Cli, mesh: Mesh, word: string | undefined, options: F
     });
   if ("kind" in found) return { id, ...found };
   const { files, faults, inPlace } = found;
-  for (const fault of faults) note(cli, `the files on ${fault.node} are not listed: ${fault.reason}`);
+  for (const fault of faults) note(cli, `cannot list the files on ${fault.node}: ${fault.reason}`);
   if (inPlace !== undefined)
     note(
       cli,
@@ -229,7 +229,10 @@ function chosen<File extends JobFile>(
   });
   for (const { word, pattern } of patterns)
     if (!files.some(({ path }) => pattern.test(path)))
-      throw new CliError(`job ${id} has no file ${word}; to see them: gpumesh job files ${id}`, EXIT.failed);
+      throw new CliError(
+        `job ${id} has no file ${word}; to list its files: gpumesh job files ${id}`,
+        EXIT.failed,
+      );
   return words.length === 0
     ? files
     : files.filter(({ path }) => patterns.some(({ pattern }) => pattern.test(path)));

@@ -101,7 +101,7 @@ describe("gpumesh job logs", () => {
     expect(await gpumesh("job", "logs", "-f", "7")).toEqual({
       exitCode: 0,
       stdout: "x\nx\n",
-      stderr: "attempt 2 begins; the one before has ended: node b was lost: silent\n",
+      stderr: "attempt 2 begins; the previous attempt ended: node b was lost: silent\n",
     });
   });
 

@@ -68,8 +68,8 @@ async function open(
   const forward = await mesh.forward(id, { port, rank, localPort, onFailure }).catch((error: unknown) => {
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code !== "EADDRINUSE" && code !== "EACCES") throw error;
-    const why = code === "EACCES" ? "is for root alone" : "is taken, perhaps by another forward";
-    const cure = `choose another one, e.g. gpumesh job forward ${id} -L 0:${port} for any free port`;
+    const why = code === "EACCES" ? "requires root" : "is taken, perhaps by another forward";
+    const cure = `choose another port, e.g. gpumesh job forward ${id} -L 0:${port} for any free port`;
     throw new CliError(`port ${localPort} of this machine ${why}: ${cure}`, EXIT.failed);
   });
   await print(cli, `http://localhost:${forward.localPort} is port ${port} of job ${id}\n`);
@@ -96,7 +96,7 @@ function listenPair(text: string): PortPair {
 function checkedPair(text: string, port = "", local = ""): PortPair {
   const pair = { port: Number(port), localPort: Number(local) };
   if (pair.port >= 1 && pair.port <= PORT_MAX && pair.localPort <= PORT_MAX) return pair;
-  throw new CliError(`${JSON.stringify(text)} is no port from 1 to ${PORT_MAX}: ${USAGE}`, EXIT.usage);
+  throw new CliError(`${JSON.stringify(text)} is not a port from 1 to ${PORT_MAX}: ${USAGE}`, EXIT.usage);
 }
 
 const USAGE = "give 8888, or -L 9000:8888 to connect port 9000 here with port 8888 of the job";

@@ -27,7 +27,7 @@ describe("gpumesh job layout", () => {
     );
     expect(await layout("a:1,b:1,c:1")).toEqual({
       ...(await layout("a:1,b:1")),
-      stderr: "the job's nodeCount is 2, and --nodes has 3: the job gets the first 2\n",
+      stderr: "the job's nodeCount is 2, but --nodes lists 3: the job gets the first 2\n",
     });
     const asAsked = await bench.run(
       ["job", "layout", "-"],

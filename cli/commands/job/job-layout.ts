@@ -30,7 +30,7 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
     const fitting = preferred.alternatives?.findIndex(({ nodeCount }) => nodeCount <= nodes.length);
     const spec = specBy(preferred, fitting);
     const { nodeCount } = spec;
-    const counts = `the job's nodeCount is ${nodeCount}, and --nodes has ${nodes.length}`;
+    const counts = `the job's nodeCount is ${nodeCount}, but --nodes lists ${nodes.length}`;
     if (nodes.length < nodeCount) throw new CliError(`${counts}: give at least ${nodeCount}`, EXIT.usage);
     if (nodes.length > nodeCount) note(cli, `${counts}: the job gets the first ${nodeCount}`);
     const processes = dryRun(spec, nodes.slice(0, nodeCount));

@@ -93,7 +93,7 @@ async function checkRank({ id, specJson }: Job, rank: number): Promise<void> {
   const spec = parseJobSpec(specJson);
   if (spec.kind === "malformed" || !isUnderMpirun(spec.value)) return;
   throw new CliError(
-    `mpirun prints the output of all ranks of job ${id} together, so that of rank ${rank} cannot be told apart: leave out --rank`,
+    `cannot show only rank ${rank}: mpirun merges the output of all ranks of job ${id}. Leave out --rank`,
     EXIT.usage,
   );
 }
@@ -101,7 +101,7 @@ async function checkRank({ id, specJson }: Job, rank: number): Promise<void> {
 function logsOptions(flags: LogsFlags): Chosen {
   const attempt = flags.attempt === undefined ? undefined : Number(flags.attempt);
   if (attempt !== undefined && (!Number.isInteger(attempt) || attempt < 1)) {
-    throw new CliError(`--attempt ${JSON.stringify(flags.attempt)}: give its number, from 1 on`, EXIT.usage);
+    throw new CliError(`--attempt ${JSON.stringify(flags.attempt)}: give a number of 1 or more`, EXIT.usage);
   }
   const tail = wholeNumber("--tail", flags.tail);
   const sinceMs = flags.since === undefined ? undefined : beginOf("--since", flags.since, Date.now());

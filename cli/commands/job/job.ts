@@ -98,7 +98,7 @@ function addListCommand(group: Command, bind: Bind, name = "list"): void {
       const list = await read();
       await present(cli, options, list, (width) => jobTable(list.jobs, Date.now(), width));
       if (user === undefined) noteMore(cli, list.more);
-      else if (list.more > 0) note(cli, "older ones are not shown: add --limit all");
+      else if (list.more > 0) note(cli, "older jobs are not shown: add --limit all");
       return EXIT.ok;
     });
   });

@@ -14,10 +14,11 @@ export function jobsShown({ limit, output }: GlobalOptions & { readonly limit?: 
   if (limit === "all" || (limit === undefined && output === "json")) return Infinity;
   if (limit === undefined) return SHOWN_DEFAULT;
   if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);
-  throw new CliError(`--limit ${JSON.stringify(limit)}: give a number from 1 on, or all`, EXIT.usage);
+  throw new CliError(`--limit ${JSON.stringify(limit)}: give a number of 1 or more, or all`, EXIT.usage);
 }
 
 /** Says how many jobs were left out, and how to see them. */
 export function noteMore(cli: Cli, more: number): void {
-  if (more > 0) note(cli, `${more} older ${more === 1 ? "one is" : "ones are"} not shown: add --limit all`);
+  if (more > 0)
+    note(cli, `${more} older ${more === 1 ? "entry is" : "entries are"} not shown: add --limit all`);
 }

@@ -32,7 +32,7 @@ export function placeFiles(files: readonly JobFile[], folder: string, merge: boo
 export function pathBelow(folder: string, name: string): string {
   const root = resolve(folder);
   const path = join(root, name);
-  if (!path.startsWith(join(root, sep))) throw new CliError(`${name} is no name for a file`, EXIT.failed);
+  if (!path.startsWith(join(root, sep))) throw new CliError(`${name} is not a valid file name`, EXIT.failed);
   return path;
 }
 
@@ -56,13 +56,17 @@ export function resolveConflicts(all: readonly PlacedFile[]): {
     const newest = versions.reduce((a, b) => (b.file.changedAtMs > a.file.changedAtMs ? b : a));
     const { file } = newest;
     if (folders.has(path)) {
-      conflicts.push(`${file.path}: took the folder, not the file of ${nodeNames(versions)}`);
+      conflicts.push(
+        `${file.path}: kept the folder of that name, and skipped the file from ${nodeNames(versions)}`,
+      );
       continue;
     }
     placed.push(newest);
     const others = versions.filter((other) => version(other.file) !== version(file));
     if (others.length > 0)
-      conflicts.push(`${file.path}: took the newest, of ${file.node}, not that of ${nodeNames(others)}`);
+      conflicts.push(
+        `${file.path}: kept the newest version, from ${file.node}, and skipped the version from ${nodeNames(others)}`,
+      );
   }
   return { placed, conflicts };
 }

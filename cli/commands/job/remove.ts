@@ -47,7 +47,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       const jobs = await mesh.endedJobs({ ids, endedBeforeMs, states });
       if (jobs.length > 0 && options.yes !== true) await ask(cli, mesh, jobs);
       const freed = await mesh.removeJobs(jobs, { onProgress: progressOn(cli, "removed", jobs.length) });
-      noteAway(cli, freed, "will be deleted on reconnection");
+      noteAway(cli, freed, "will be deleted after reconnection");
       await present(cli, options, { jobIds: jobs, ...freed }, () =>
         jobs.length === 0
           ? "there is nothing to remove\n"
@@ -61,20 +61,20 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
 /** Throws unless the user agrees. Does not ask for jobs that have left no files. */
 async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[]): Promise<void> {
   const space = await mesh.roomOfJobs(jobs, { onProgress: progressOn(cli, "looked at", jobs.length) });
-  noteAway(cli, space, "are not in this total, and will be deleted on reconnection");
+  noteAway(cli, space, "are not in this total, and will be deleted after reconnection");
   if (space.bytes === 0 && space.away.length === 0) return;
   const [first] = jobs;
   note(
     cli,
-    `This removes ${jobsText(jobs.length)} and frees ${formatBytes(space.bytes)}. The mesh has no other copy of what ` +
-      `they wrote into their own folders; to fetch it first: gpumesh job files get ${first}`,
+    `This removes ${jobsText(jobs.length)} and frees ${formatBytes(space.bytes)}. The mesh has no other copy of the files ` +
+      `in the job folders; to fetch them first: gpumesh job files get ${first}`,
   );
   note(cli, "Remove? (y/N)");
   const lines = createInterface({ input: cli.stdin });
   const { value } = await lines[Symbol.asyncIterator]().next();
   lines.close();
   if (!/^y(?:es)?$/i.test(value?.trim() ?? ""))
-    throw new CliError("nothing was removed; to remove without a question: --yes", EXIT.failed);
+    throw new CliError("nothing was removed; to skip the confirmation, add --yes", EXIT.failed);
 }
 
 function jobsText(count: number): string {

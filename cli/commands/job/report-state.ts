@@ -47,7 +47,7 @@ export async function reportStateChanges(
         note(cli, `job ${jobId} waits: ${job.reason}`);
       }, WAIT_TOLD_AFTER_MS);
     }
-    if (newest === undefined) throw new Error(`the watch of job ${jobId} ended before the job`);
+    if (newest === undefined) throw new Error(`the status stream closed before job ${jobId} ended`);
     return newest;
   } finally {
     clearTimeout(timer);

@@ -202,7 +202,7 @@ async function fetchRelayed(
   if (refusal !== "") return refusal;
   if (left !== 0) {
     await rm(draft, { force: true });
-    return "the job has changed it meanwhile";
+    return "the job changed the file during the download";
   }
   complete({ file, path, to: draft });
   return null;
@@ -235,7 +235,7 @@ async function checkFreeSpace(to: string, needed: number): Promise<void> {
   if (needed <= bavail * bsize) return;
   const free = `${to} has space for ${formatBytes(bavail * bsize)}`;
   throw new CliError(
-    `the files need ${formatBytes(needed)}, and ${free}: name some of them, or another folder with --to`,
+    `the files need ${formatBytes(needed)}, but ${free}: fetch fewer files, or choose another folder with --to`,
     EXIT.failed,
   );
 }
@@ -246,7 +246,7 @@ function isFull(error: unknown): boolean {
 
 function full(to: string): CliError {
   return new CliError(
-    `the disk with ${to} is full: free some space, and type the same command again; it goes on where it stopped`,
+    `the disk with ${to} is full: free some space, and run the same command again to resume the download`,
     EXIT.failed,
   );
 }

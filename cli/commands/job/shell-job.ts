@@ -80,7 +80,7 @@ export async function openShell(
     if (options.detach) {
       note(
         cli,
-        `To connect: ssh ${document.name}.gpumesh, once ~/.ssh/config has the output of gpumesh ssh-config`,
+        `To connect: ssh ${document.name}.gpumesh (first add the output of gpumesh ssh-config to ~/.ssh/config)`,
       );
       return leaveRunning(cli, options, mesh, submitted.jobId);
     }

@@ -27,7 +27,7 @@ export function parseOver(over: string, folder: string, volumes: readonly string
   if (over.includes("://") || `${below}/`.startsWith("../"))
     throw refusal(
       over,
-      `is outside ${folder}; for a bucket or a folder of the nodes: --volume in=URL --over 'in:*.jpg'; for a data set: --over 'NAME:*.jpg'`,
+      `is outside ${folder}. For a bucket or a folder on the nodes, use --volume in=URL --over 'in:*.jpg'. For a data set, use --over 'NAME:*.jpg'`,
     );
   return { kind: "folder", name: folder, over, pattern: parsePattern(below), prefix: "" };
 }

@@ -14,7 +14,7 @@ import { describeItems } from "./describe-items.ts";
 const JOINED = new Map([
   [ITEMS_STDOUT_NAME, "the commands' stdout is"],
   [FAILED_ITEMS_NAME, "the failed items are"],
-  [LEFT_ITEMS_NAME, "the items that unfinished tasks left are"],
+  [LEFT_ITEMS_NAME, "the unprocessed items are"],
 ]);
 const ITEM_LISTS = new Set([`work/${FAILED_ITEMS_NAME}`, `work/${LEFT_ITEMS_NAME}`]);
 
@@ -50,7 +50,7 @@ export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<Ma
   await someAtOnce(tasks.entries(), async ([nth, task]) => {
     const { files, faults } = await mesh.jobFiles(task.id);
     for (const { node, reason } of faults)
-      note(cli, `the files of ${jobName(task)} on ${node} are not listed: ${reason}`);
+      note(cli, `cannot list the files of ${jobName(task)} on ${node}: ${reason}`);
     isWhole &&= faults.length === 0;
     const origin = { jobId: task.id, firstItem: (task.member?.index ?? 0) * items.batch };
     lists[nth] = files

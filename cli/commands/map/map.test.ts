@@ -55,6 +55,6 @@ it.each([
 
 it("refuses a command that would not get the items", () => {
   expect(() => fillPlaceholders(["python", "score.py"])).toThrow("has no {items}");
-  expect(() => fillPlaceholders(["score", "--files={items}"])).toThrow("a word of its own");
+  expect(() => fillPlaceholders(["score", "--files={items}"])).toThrow("must be a separate word");
   expect(() => fillPlaceholders(["sh", "-c", "cat {items}"])).toThrow("quote the whole command");
 });

@@ -18,7 +18,7 @@ export function fillPlaceholders(words: readonly string[]): string {
     if (/^(["']?)\{items\}\1$/.test(word)) return '"$@"';
     if (word.includes(ITEMS))
       throw new CliError(
-        `${word}: ${ITEMS} becomes many arguments, so it must be a word of its own; for a shell line, quote the whole command: -- 'cat ${ITEMS} | wc'`,
+        `${word}: ${ITEMS} becomes many arguments, so it must be a separate word; to use shell syntax, quote the whole command: -- 'cat ${ITEMS} | wc'`,
         EXIT.usage,
       );
     return word.replaceAll(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\\'"]+/gs, (piece) =>

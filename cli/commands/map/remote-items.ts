@@ -25,7 +25,7 @@ export async function* readListing(
   note(cli, `job ${id} lists the files`);
   const job = await reportStateChanges(cli, mesh, id, new AbortController().signal);
   if (job.state !== "succeeded")
-    throw new CliError(`the files were not listed: ${describeEnd(job)}`, EXIT.failed);
+    throw new CliError(`cannot list the files: ${describeEnd(job)}`, EXIT.failed);
   const node = job.attempts.at(-1)?.parts[0]?.node ?? "";
   const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   let rest = "";

@@ -24,11 +24,11 @@ export function addConfirmDeadCommand(group: Command, bind: Bind): void {
 async function ask(cli: Cli, node: string): Promise<void> {
   note(
     cli,
-    `Jobs of ${node} start again elsewhere. If it still runs, they run twice and may spoil each other's output.`,
+    `The jobs of ${node} will restart on other nodes. If ${node} is still running, they will run twice and may corrupt their output.`,
   );
   note(cli, `Make sure that the machine is off, then type its name:`);
   const lines = createInterface({ input: cli.stdin });
   const { value } = await lines[Symbol.asyncIterator]().next();
   lines.close();
-  if (value?.trim() !== node) throw new CliError("the name was not typed; nothing was changed", EXIT.failed);
+  if (value?.trim() !== node) throw new CliError("the name does not match; nothing was changed", EXIT.failed);
 }

@@ -67,8 +67,8 @@ function describeLeftovers(leftovers: Leftovers | null): string {
   const { jobs, bytes, outputBytes } = leftovers;
   const whose = jobs === 1 ? "1 job" : `${jobs} jobs`;
   return (
-    `${formatBytes(bytes)} on its disk, of ${whose}, ${formatBytes(outputBytes)} of it logs; ` +
-    "to free it: gpumesh job remove --ended-before 30d"
+    `${formatBytes(bytes)} on disk from ${whose}, including ${formatBytes(outputBytes)} of logs; ` +
+    "to free the space: gpumesh job remove --ended-before 30d"
   );
 }
 

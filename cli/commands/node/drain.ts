@@ -36,7 +36,9 @@ export function addDrainCommands(group: Command, bind: Bind): void {
     withMesh(cli, options, async (mesh) => {
       const nodes = await mesh.resume(names);
       await present(cli, options, { nodes }, () =>
-        nodes.map(({ name, state }) => visible(`${name} takes work again, and is ${state}`) + "\n").join(""),
+        nodes
+          .map(({ name, state }) => visible(`${name} accepts jobs again, and is ${state}`) + "\n")
+          .join(""),
       );
       return EXIT.ok;
     }),
@@ -77,7 +79,10 @@ export function addDrainFlags(command: Command): Command {
 
 export function drainOptions({ reason = "", deadline, move = false }: DrainFlags): DrainOptions {
   if (move && deadline !== undefined)
-    throw new CliError("--move acts now, and --deadline later: give one of them", EXIT.usage);
+    throw new CliError(
+      "cannot combine --move (requeue jobs now) with --deadline (requeue them later)",
+      EXIT.usage,
+    );
   if (move) return { reason, deadlineAfterMs: 1 };
   if (deadline === undefined) return { reason };
   const now = Date.now();
@@ -97,7 +102,7 @@ export function describeDrained(nodes: readonly Node[], { move = false }: DrainF
         ? "finishes there"
         : `may finish there until ${instant(deadlineMs)}, and then starts elsewhere`;
     const left = jobs.map((id) => `job ${id} ${future}`).join("; ");
-    return visible(`${name} takes nothing new; ${left === "" ? "nothing runs there" : left}`);
+    return visible(`${name} accepts no new jobs; ${left === "" ? "nothing runs there" : left}`);
   });
-  return [...lines, visible(`Once your work is done: gpumesh ${undo}`)].map((line) => `${line}\n`).join("");
+  return [...lines, visible(`To end the drain: gpumesh ${undo}`)].map((line) => `${line}\n`).join("");
 }

@@ -116,8 +116,8 @@ describe("gpumesh node drain and resume", () => {
       expect(ran).toMatchObject({
         exitCode: 0,
         stdout:
-          `a takes nothing new; ${future}\nb takes nothing new; nothing runs there\n` +
-          "Once your work is done: gpumesh node resume a b\n",
+          `a accepts no new jobs; ${future}\nb accepts no new jobs; nothing runs there\n` +
+          "To end the drain: gpumesh node resume a b\n",
       });
     },
   );
@@ -128,7 +128,7 @@ describe("gpumesh node drain and resume", () => {
         reply(null, { nodes: request.nodes.map((name) => node({ name })) }),
     });
     expect((await gpumesh("node", "resume", "a", "b")).stdout).toBe(
-      "a takes work again, and is idle\nb takes work again, and is idle\n",
+      "a accepts jobs again, and is idle\nb accepts jobs again, and is idle\n",
     );
   });
 

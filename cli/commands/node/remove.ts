@@ -34,11 +34,11 @@ function farewell(
     ...lost.map((title) => `Lost with it: ${visible(title)}.`),
     ...(holdsKey
       ? [
-          `Its disk holds the key of the mesh: wipe it, or whoever reads it can join and see all secrets.`,
-          "If you cannot wipe it, replace the key: gpumesh mesh rotate-ca",
+          `The node's disk holds the mesh's CA key. Wipe the disk: anyone who reads the key can join and see all secrets.`,
+          "If you cannot wipe the disk, replace the key: gpumesh mesh rotate-ca",
         ]
       : []),
-    `To clean up its machine, run there: sudo sh /opt/gpumesh/current/install.sh uninstall --purge`,
+    `To uninstall gpumesh, run on that machine: sudo sh /opt/gpumesh/current/install.sh uninstall --purge`,
     "",
   ].join("\n");
 }

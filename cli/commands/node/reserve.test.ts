@@ -48,7 +48,7 @@ describe("gpumesh node reserve and release", () => {
   it("says that a time lacks its time zone", async () => {
     const { stderr } = await gpumesh(...reserve, "--until", "2026-12-19 09:00");
     expect(stderr).toContain(
-      '--until "2026-12-19 09:00": give its time zone too: 2026-12-19 09:00Z or 2026-12-19 09:00+01:00, or how long',
+      '--until "2026-12-19 09:00": give its time zone too: 2026-12-19 09:00Z or 2026-12-19 09:00+01:00, or a duration',
     );
   });
 

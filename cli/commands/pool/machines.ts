@@ -97,7 +97,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
       await present(cli, options, { name: pool }, () => "");
       note(
         cli,
-        `Its machines will be deleted ${options.now === true ? "now" : "as soon as their jobs have ended"}: gpumesh pool show ${pool}`,
+        `Its machines will be deleted ${options.now === true ? "now" : "as soon as their jobs have ended"}. To check: gpumesh pool show ${pool}`,
       );
       return EXIT.ok;
     }),

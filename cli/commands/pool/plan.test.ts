@@ -27,7 +27,9 @@ it("gpumesh pool plan lists the machines with their price, and sends a job file 
   expect(planned.stdout).toMatch(/order +- +spot +job 7 needs it\n/);
   expect(planned.stdout).toMatch(/delete at 2027-\S+ +gpus-1f3c-2 +dedicated +no job needs it\n/);
   expect(planned.stdout).toContain("pool gpus has 2 machines, and would have 2, for 0.2 per hour\n");
-  expect(planned.stdout).toContain("job 9 gets no machine: gpumesh job why 9\nthis job gets no machine");
+  expect(planned.stdout).toContain(
+    "job 9 gets no machine. To see why: gpumesh job why 9\nthis job gets no machine",
+  );
   await bench.run(["pool", "plan", "gpus"]);
   expect(asked).toEqual(["pool: gpus\n", undefined]);
 });
@@ -45,7 +47,7 @@ it("gpumesh pool drain and resume concern all nodes of the pool", async () => {
     },
   });
   const drained = await bench.run(["pool", "drain", "gpus", "--move"]);
-  expect(drained.stdout).toBe("Once your work is done: gpumesh pool resume gpus\n");
+  expect(drained.stdout).toBe("To end the drain: gpumesh pool resume gpus\n");
   expect((await bench.run(["pool", "resume", "gpus"])).stdout).toBe("pool gpus takes jobs again\n");
   expect(asked).toMatchObject([
     { pool: "gpus", nodes: [], deadlineAfterMs: 1 },

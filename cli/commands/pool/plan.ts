@@ -80,7 +80,7 @@ function describeScalingPlan(pool: string, scalingPlan: PlanPoolReply__Output, w
     ...unserved.map((id) =>
       id === 0
         ? "this job gets no machine: to see what it waits for, run gpumesh job plan with its file"
-        : `job ${id} gets no machine: gpumesh job why ${id}`,
+        : `job ${id} gets no machine. To see why: gpumesh job why ${id}`,
     ),
   ];
   const list = rows.length === 0 ? "" : table(["ACTION", "MACHINE", "KIND", "WHY"], rows, width);

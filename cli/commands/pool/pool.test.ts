@@ -23,7 +23,7 @@ it("gpumesh pool set sends the file, and prints its faults", async () => {
   await writeFile(file, "setupTask: {commandLine: apt-get update}\n");
   expect(await bench.run(["pool", "set", "a100", "-f", file])).toMatchObject({ exitCode: 0, stdout: "" });
   expect((await bench.run(["pool", "set", "a10", "-f", file])).stderr).toBe(
-    "Note: pool a10 has no node yet; there are nodes in a100\n",
+    "Note: pool a10 has no node yet; pools with nodes: a100\n",
   );
   await writeFile(file, "healthChecks: [{name: disk}]\nsetupTsk: {}\n");
   const refused = await bench.run(["pool", "set", "a100", "-f", file]);

@@ -66,6 +66,6 @@ export function hasNodes(cli: Cli, pool: string, pools: Awaited<ReturnType<Mesh[
   if (pools.some(({ name, plan }) => name === pool && plan !== null)) return true;
   const known = pools.filter(({ nodes }) => nodes > 0).map(({ name }) => name);
   if (known.includes(pool)) return true;
-  note(cli, `Note: pool ${pool} has no node yet; there are nodes in ${known.join(", ")}`);
+  note(cli, `Note: pool ${pool} has no node yet; pools with nodes: ${known.join(", ")}`);
   return false;
 }

@@ -86,7 +86,7 @@ function seedsOf(text: string): readonly number[] {
       : [NaN];
   });
   if (!seeds.some(Number.isNaN) && seeds.length <= SEEDS_MAX) return seeds;
-  return refuse("--seeds", text, `numbers such as 42,43 or 42..51, at most ${SEEDS_MAX}`);
+  return refuse("--seeds", text, `numbers such as 42,43 or 42..51, at most ${SEEDS_MAX} seeds`);
 }
 
 function tuneOf(text: string): number {
@@ -103,7 +103,7 @@ function pointsOf(text: string, tune: number): readonly number[] {
     refuse(
       "--at",
       text,
-      `numbers up to ${most}, or a larger --tune: the pods ask for ${tune} times the GPUs`,
+      `numbers up to ${most}, or a larger --tune: the pods request only ${tune} times the cluster's GPUs`,
     );
   return points;
 }

@@ -44,7 +44,7 @@ describe("gpumesh simulate replay", () => {
     expect([exitCode, stderr]).toEqual([
       1,
       "entry 3 (cancelLate) or the one before it was changed after the recording\n" +
-        "entry 3: recorded was cancelLate; now it is nothing\n",
+        "entry 3: the recording has cancelLate; the replay gives nothing\n",
     ]);
     const { stdout } = await replay(lines.join(""), "--output", "json");
     expect(JSON.parse(stdout)).toMatchObject({ entries: 2, changed: [], others: [{ index: 3, now: null }] });

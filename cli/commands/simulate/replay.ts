@@ -42,12 +42,13 @@ export function addReplayVerb(group: Verb, bind: Bind): void {
       ),
       others.map(
         ({ index, recorded, now }) =>
-          `entry ${index}: recorded was ${brief(recorded)}; now it is ${now === null ? "nothing" : brief(now)}`,
+          `entry ${index}: the recording has ${brief(recorded)}; the replay gives ${now === null ? "nothing" : brief(now)}`,
       ),
     ];
     for (const lines of complaints) {
       for (const line of lines.slice(0, NAMED_MAX)) note(cli, visible(line));
-      if (lines.length > NAMED_MAX) note(cli, `and ${lines.length - NAMED_MAX} more: --output json has all`);
+      if (lines.length > NAMED_MAX)
+        note(cli, `and ${lines.length - NAMED_MAX} more; to see all, add --output json`);
     }
     return complaints.flat().length === 0 ? EXIT.ok : EXIT.failed;
   });

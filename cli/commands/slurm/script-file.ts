@@ -37,7 +37,7 @@ export function validateScriptFile(cli: Cli, path: string, text: string): Promis
       ...checked,
       notes: [
         ...warnings,
-        "a submit adds the working directory, and the script and your variables as secrets",
+        "submitting also adds the working directory, and stores the script and your environment variables as secrets",
       ],
     };
   });

@@ -55,7 +55,7 @@ async function isSharedFolder(mesh: Mesh, nodes: JobNodes, folder: string): Prom
   if (sharing === null) return false;
   if (sharing < Math.min(2, names.length))
     throw new SlurmError(
-      `too few nodes answered whether they share ${folder}: try again, or give --upload or --no-upload`,
+      `cannot tell whether the nodes share ${folder}: too few nodes answered. Try again, or give --upload or --no-upload`,
     );
   return sharing >= (unknown === null ? 1 : 2);
 }

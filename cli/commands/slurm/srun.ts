@@ -25,7 +25,9 @@ export async function srun(cli: Cli, global: GlobalOptions, words: readonly stri
   if (!options.has("job-name")) options.set("job-name", program);
   if (options.has("pty")) {
     if (!/^\w*sh(?: -[il]+| --login)*$/.test([program, ...command.slice(1)].join(" ")))
-      throw new SlurmError("--pty opens only a shell: give bash as the command, and start the program there");
+      throw new SlurmError(
+        "--pty opens only a shell: give bash as the command, and start the program in that shell",
+      );
     if (options.text("container-image"))
       throw options.error("container-image", "for a shell in a container: gpumesh shell --image IMAGE");
     const [pool = ""] = await withMesh(cli, global, (mesh) => choosePools(mesh, options));

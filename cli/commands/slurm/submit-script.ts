@@ -140,7 +140,7 @@ export function whereOutputIs(jobId: number, { options }: BatchScript): readonly
   const array = options.text("array");
   const job = array === undefined ? jobId : `${jobId}_${Number.parseInt(array, 10)}`;
   return [
-    "the job does not share this folder, so its output will not appear here",
+    "this folder is not shared with the job, so the job's output will not appear in it",
     `to follow the output: gpumesh job logs -f ${job}`,
     `to fetch its files:   gpumesh job files get ${job}`,
   ];

@@ -53,7 +53,7 @@ export async function attend(
     ]);
     note(cli, describeEnd(job));
     await noteLeftOut(cli, job, workdir);
-    if (lost > 0) note(cli, "Some of its output is lost, as said above.");
+    if (lost > 0) note(cli, "Some of the job's output is lost; see the messages above.");
     return exitCodeOfJob(job);
   } catch (error) {
     if (!signal.aborted) throw error;

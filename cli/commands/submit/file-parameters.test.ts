@@ -44,7 +44,7 @@ it("leaves the text as it is if it has no pattern, or if the mesh will refuse it
 
 it("refuses a pattern without matches, a broken link, and more files than the mesh can take", async () => {
   await expect(expand('{X: {files: "*.tar"}}')).rejects.toThrow(
-    `parameters.X.files: no file of this machine matches ${path("*.tar")}`,
+    `parameters.X.files: no file on this machine matches ${path("*.tar")}`,
   );
   symlinkSync("gone", path("dead.tar"));
   await expect(expand('{X: {files: "*.tar"}}')).rejects.toThrow(
@@ -55,6 +55,6 @@ it("refuses a pattern without matches, a broken link, and more files than the me
   mkdirSync(path(deep), { recursive: true });
   write(...Array.from({ length: 280 }, (_, nth) => `${deep}${nth}.txt`));
   await expect(expand('{X: {files: "**/*.txt"}}')).rejects.toThrow(
-    "the paths of 280 files are too much for one sweep",
+    "the list of 280 file paths is too large for one sweep",
   );
 });

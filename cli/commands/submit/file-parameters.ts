@@ -25,7 +25,7 @@ export async function expandFileParameters(text: string, folder: string): Promis
     const values = await matchingFiles(data.files, folder);
     if (values.length === 0) {
       const pattern = resolve(folder, data.files);
-      throw new CliError(`parameters.${name}.files: no file of this machine matches ${pattern}`, EXIT.usage);
+      throw new CliError(`parameters.${name}.files: no file on this machine matches ${pattern}`, EXIT.usage);
     }
     parameters[name] = data.literal === false ? { values } : literalParameter(values);
     found += values.length;
@@ -34,7 +34,7 @@ export async function expandFileParameters(text: string, folder: string): Promis
   const expanded = JSON.stringify({ ...sweep, parameters });
   if (isTooLarge(expanded)) {
     const next = "make several sweeps, with patterns that match fewer files";
-    throw new CliError(`the paths of ${found} files are too much for one sweep: ${next}`, EXIT.usage);
+    throw new CliError(`the list of ${found} file paths is too large for one sweep: ${next}`, EXIT.usage);
   }
   return expanded;
 }

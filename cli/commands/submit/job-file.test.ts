@@ -54,7 +54,7 @@ it.each([
 ])("notes a character that a shell treats as a letter: %s", async (line, odd) => {
   const file = `# “a\u00A0b”\ncustomToolkitSettings: {commandLine: ${line}}`;
   const { exitCode, stderr } = await new TestBench().run(["job", "validate", "-"], file);
-  const note = `stdin: line 2, column ${odd}, which a shell treats as a letter\n`;
+  const note = `stdin: line 2, column ${odd}, which a shell treats as an ordinary character\n`;
   expect([exitCode, stderr]).toEqual([0, odd === "" ? "" : note]);
 });
 

@@ -57,9 +57,9 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     const paths = filesOf(options, words);
     const [only, ...others] = paths;
     if (only === undefined)
-      throw new CliError("give the job file, or several: job submit a.yaml", EXIT.usage);
+      throw new CliError("give one or more job files: gpumesh job submit a.yaml", EXIT.usage);
     if (others.length === 0) return submitOne(cli, options, only);
-    if (options.array !== undefined) throw new CliError("--array is for one job file", EXIT.usage);
+    if (options.array !== undefined) throw new CliError("--array works with only one job file", EXIT.usage);
     return submitSeveral(cli, options, paths);
   });
 }

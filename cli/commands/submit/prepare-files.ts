@@ -58,7 +58,7 @@ export function filePreparer(
     if (file !== null && "command" in file.written && leavesNodesIdle(file.job))
       note(
         cli,
-        "its command runs only on the first node; to run it on each, write launch: {everyNode: {commandLine: ...}}",
+        "the job's command runs only on the first node; to run it on each node, write launch: {everyNode: {commandLine: ...}}",
       );
     const request = forPipeline(placeRequest(cli, file, flags), pipeline);
     const { place, attached } = await prepare({

@@ -38,6 +38,6 @@ export async function printFileFaults(
     }
   const files = jobs.filter(({ faults }) => faults.length > 0).length;
   const others = queued.length === 0 ? "no job was queued" : "only the jobs above were queued";
-  note(cli, `${files} of ${jobs.length} job files have faults; ${others}.`);
+  note(cli, `${files} of ${jobs.length} job files have errors; ${others}.`);
   return EXIT.usage;
 }

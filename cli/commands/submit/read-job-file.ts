@@ -28,14 +28,14 @@ export function addFiles(command: Command, help: string): Command {
 export function filesOf({ file }: FileOption, words: readonly string[]): readonly string[] {
   const paths = file === undefined ? words : [file, ...words];
   if (paths.filter((path) => path === "-").length > 1)
-    throw new CliError("- stands for stdin, which holds one job file: give it once", EXIT.usage);
+    throw new CliError("" - " (stdin) can be given only once", EXIT.usage);
   return paths;
 }
 
 /** The one file of a command with `addFile`. */
 export function fileOf(options: FileOption, words: readonly string[]): string {
   const [only, ...others] = filesOf(options, words);
-  if (only === undefined) throw new CliError("give the file; - stands for stdin", EXIT.usage);
+  if (only === undefined) throw new CliError("give a file, or - for stdin", EXIT.usage);
   if (others.length > 0) throw new CliError("give one file", EXIT.usage);
   return only;
 }
@@ -64,7 +64,7 @@ export async function readJobFile(cli: Cli, path: string): Promise<string> {
     // Only there does the error name the path as it was typed.
     requireOwnProcess(cli);
     const { code } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT") throw new CliError(`there is no file ${path} here`, EXIT.usage);
+    if (code === "ENOENT") throw new CliError(`there is no file ${path} on this machine`, EXIT.usage);
     if (code === "EISDIR") throw new CliError(`${path} is a folder: give a file in it`, EXIT.usage);
     if (error instanceof CliError) throw error;
     const why = errorMessage(error);
@@ -95,5 +95,5 @@ export async function readText(stream: Readable, name: string): Promise<string> 
 export function noteOddLetter(cli: Cli, path: string, file: string): void {
   const odd = oddLetter(file);
   if (odd !== null)
-    note(cli, `${nameOf(path)}: ${odd.place} has ${odd.name}, which a shell treats as a letter`);
+    note(cli, `${nameOf(path)}: ${odd.place} has ${odd.name}, which a shell treats as an ordinary character`);
 }

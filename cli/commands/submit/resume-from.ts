@@ -14,7 +14,7 @@ export async function resolveResumeFlags(
   const { directory = "", shared = false } = job.checkpoint ?? {};
   if (directory === "")
     throw new CliError(
-      `job ${job.id} has no checkpoint: ${job.checkpoint?.whyNone ?? "name a single job that is not removed"}`,
+      `job ${job.id} has no checkpoint: ${job.checkpoint?.whyNone ?? "give a single job that has not been removed"}`,
       EXIT.failed,
     );
   return {

@@ -171,7 +171,7 @@ describe("the job of a command line", () => {
   it("refuses fewer GPUs than deepspeed asks for, which would start fewer processes", () => {
     const onGpus = (gpus: string, count: number) => () =>
       jobDocument({ gpus }, [`deepspeed --num_gpus ${count} t.py`]);
-    expect(onGpus("2", 4)).toThrow("asks for 4 GPUs of each node, and --gpus gives it 2: type --gpus 4");
+    expect(onGpus("2", 4)).toThrow("asks for 4 GPUs per node, but --gpus is 2: type --gpus 4");
     for (const enough of [onGpus("4", 4), onGpus("0.5", 1), onGpus("0", 2)]) expect(enough).not.toThrow();
   });
 
@@ -205,7 +205,7 @@ describe("the job of a command line", () => {
   });
 
   it.each<[RunFlags, string]>([
-    [{ processes: "4" }, "--processes is for --mpi"],
+    [{ processes: "4" }, "--processes needs --mpi"],
     [{ everyNode: true, mpi: true }, "--every-node and --mpi: give one of the two"],
     [{ nodes: "two" }, '--nodes "two": give a whole number'],
     [{ nodes: "2-4" }, "a range such as 2:4"],

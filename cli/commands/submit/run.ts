@@ -142,7 +142,10 @@ async function runJob(
     return printFaults(cli, { output }, { jobId: 0, faults });
   }
   if (triesFolder)
-    note(cli, `it runs in place, in ${cli.cwd} if its node has that folder, and otherwise in an empty one`);
+    note(
+      cli,
+      `the job runs in place, in ${cli.cwd} if its node has that folder, and otherwise in an empty folder`,
+    );
   notePlace(cli, place);
   await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
   noteIdleNodes(cli, job);
@@ -153,13 +156,13 @@ async function runJob(
 
 function noteIdleNodes(cli: Cli, job: Entries): void {
   if (leavesNodesIdle(job))
-    note(cli, "it runs only on the first of its nodes; to run it on each node, add --every-node");
+    note(cli, "the command runs only on the job's first node; to run it on each node, add --every-node");
 }
 
 /** The native job file for a command line. Throws a usage error for options that cannot be written there. */
 export function jobDocument(flags: RunFlags, words: readonly string[]): Readonly<Record<string, unknown>> {
   if (flags.processes !== undefined && flags.mpi !== true && flags.launcher !== "horovod") {
-    throw new CliError("--processes is for --mpi: give both, or neither", EXIT.usage);
+    throw new CliError("--processes needs --mpi: give both, or neither", EXIT.usage);
   }
   if (flags.everyNode === true && flags.mpi === true) {
     throw new CliError("--every-node and --mpi: give one of the two", EXIT.usage);
@@ -168,7 +171,7 @@ export function jobDocument(flags: RunFlags, words: readonly string[]): Readonly
   // With `--gpus 0` the launcher still starts as many processes.
   const given = Math.ceil(Number(flags.gpus ?? 0));
   if (given > 0 && gpus > given) {
-    const lack = `the launcher asks for ${gpus} GPUs of each node, and --gpus gives it ${flags.gpus}`;
+    const lack = `the launcher asks for ${gpus} GPUs per node, but --gpus is ${flags.gpus}`;
     throw new CliError(`${lack}: type --gpus ${gpus}`, EXIT.usage);
   }
   if (nodes !== undefined && flags.nodes !== undefined && nodes.count !== flags.nodes) {

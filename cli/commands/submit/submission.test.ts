@@ -62,7 +62,7 @@ const sentFile = (): unknown => JSON.parse(sent.jobFile);
 
 describe("a shared folder", () => {
   it("is proven by a probe that leaves nothing behind", async () => {
-    expect(await run("--checkpoint out ls")).toContain("its nodes share out");
+    expect(await run("--checkpoint out ls")).toContain("the job's nodes share out");
     expect(sentFile()).toMatchObject({
       workingDirectory: project,
       checkpoint: { path: "out", shared: true },
@@ -111,7 +111,7 @@ describe("the active environment", () => {
     mesh.spec = { pythonEnvironment };
     await bench.run(["job", "submit", "-"], "command: python");
     expect(sent).toMatchObject({ pythonEnvironment });
-    expect(await run("python")).toContain(`it uses your conda environment ${project}`);
+    expect(await run("python")).toContain(`the job uses your conda environment ${project}`);
   });
 
   it.each(["--image i", "--setup make"])("is left out with %s", async (option) => {
@@ -243,23 +243,25 @@ describe("the working directory", () => {
   });
 
   it("stays here if it is no project, or the home folder", async () => {
-    expect(await submit("run -d hostname")).toContain("it runs in place");
+    expect(await submit("run -d hostname")).toContain("the job runs in place");
     touch("Makefile");
     vi.stubEnv("HOME", project);
-    expect(await submit("run -d hostname")).toContain("it runs in place");
+    expect(await submit("run -d hostname")).toContain("the job runs in place");
   });
 
   it("stops only a job that names its files if it is too large", async () => {
     touch("Makefile");
     truncateSync(join(project, "t.py"), 2 ** 31);
-    expect(await submit("run -d make")).toMatch(/warning: the job gets no copy.*t\.py.*it runs in place/s);
+    expect(await submit("run -d make")).toMatch(
+      /warning: the job gets no copy.*t\.py.*the job runs in place/s,
+    );
     expect(await bench.run(["run", "-d", "python3", "t.py"])).toMatchObject({ exitCode: 1 });
   });
 
   it("does not hold a script above it, which is named", async () => {
     touch("../up.py");
     expect(await submit("run -d python3 ../up.py")).toContain(
-      `names ../up.py, which is outside the copy; to include it, submit from ${bench.folder} and write up.py`,
+      `names ../up.py, which is outside the uploaded folder; to include it, submit from ${bench.folder} and write up.py`,
     );
   });
 });

@@ -43,7 +43,7 @@ function validateJob(text: string, { links = [], faults = [] }: Partial<Pipeline
   const linked = new Set(links.map(({ source }) => source));
   const notSupportedYet = parsed.notSupportedYet.filter(({ reason }) => !linked.has(reason));
   const notes = notSupportedYet.map(
-    ({ path, reason, instead }) => `before it can run, ${path} needs ${instead} (it has ${reason})`,
+    ({ path, reason, instead }) => `before the job can run, ${path} needs ${instead} (found ${reason})`,
   );
   return { kind: "valid", document: { job, notSupportedYet }, text: stringify(job), notes };
 }

@@ -29,7 +29,7 @@ export function describeSweep(sweep: Sweep, trials: readonly Job[]): string {
     metric: metric && `${metric.name} (${metric.goal})`,
     "early stopping":
       earlyStopping && `first rung at step ${earlyStopping.firstRung}, divisor ${earlyStopping.divisor}`,
-    "best trial": bestJobId && `job ${bestJobId}, of those that succeeded`,
+    "best trial": bestJobId && `job ${bestJobId} (among succeeded trials)`,
     held: heldBy && `by ${heldBy}; to release it: gpumesh job release ${id}`,
     stopped: sweep.stopped,
     warning: sweep.warning,

@@ -11,7 +11,9 @@ export async function sweepNamed(mesh: Mesh, word = ""): Promise<number> {
   const own = named.find(({ submittedBy }) => submittedBy === mesh.user);
   if (own !== undefined) return own.id;
   const [other] = named;
-  const next = other ? `${other.submittedBy} has one: ${other.id}` : "to see all: gpumesh sweep list";
+  const next = other
+    ? `sweep ${other.id} of ${other.submittedBy} has that name`
+    : "to see all: gpumesh sweep list";
   throw new CliError(`you have no sweep named ${word}; ${next}`, EXIT.failed);
 }
 

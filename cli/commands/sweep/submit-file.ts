@@ -39,8 +39,8 @@ export async function submitSweepFile(
     if (!submitted.wasThere) noteSweepEnvironment(cli, attached);
     else if (options.output === "table") {
       const { id, submittedAtMs } = await mesh.sweep(submitted.jobId);
-      const made = `Sweep ${id} was made from the same file at ${instant(submittedAtMs)}`;
-      note(cli, `${made}: nothing was submitted. For a new one add --again`);
+      const made = `Sweep ${id} was already created from the same file at ${instant(submittedAtMs)}`;
+      note(cli, `${made}, so nothing was submitted. To create another sweep, add --again`);
     }
     return leaveSweep(cli, options, submitted);
   });

@@ -15,5 +15,5 @@ export async function leaveSweep(
 
 export function noteSweepEnvironment(cli: Cli, { pythonEnvironment }: SweepOptions): void {
   if (pythonEnvironment !== undefined)
-    note(cli, `its trials use your environment ${pythonEnvironment.prefix}`);
+    note(cli, `the trials use your environment ${pythonEnvironment.prefix}`);
 }

@@ -45,7 +45,9 @@ describe("gpumesh sweep", () => {
       const { stdout, stderr } = await gpumesh("sweep", "create", "-f", file, ...again);
       expect(stdout).toBe("9\n");
       told.push(
-        stderr.startsWith("Sweep 9 was made from the same file at 2026-05-01T12:00:00Z: nothing was"),
+        stderr.startsWith(
+          "Sweep 9 was already created from the same file at 2026-05-01T12:00:00Z, so nothing was",
+        ),
       );
     }
     expect(told).toEqual([false, true, false]);
@@ -91,7 +93,7 @@ describe("gpumesh sweep", () => {
     });
     const { stdout, stderr } = await gpumesh("sweep", "list");
     expect(stdout).toMatch(/^ID +NAME .*\n250 +search +\S+ +alice +6, 3 succeeded, 2 running, 1 to come\n/);
-    expect(stderr).toBe("220 older ones are not shown: add --limit all\n");
+    expect(stderr).toBe("220 older entries are not shown: add --limit all\n");
     const all = JSON.parse((await gpumesh("sweep", "list", "--output", "json")).stdout);
     expect([all.sweeps.length, all.sweeps.at(-1).id, all.more]).toEqual([250, 1, 0]);
   });
@@ -133,7 +135,7 @@ describe("gpumesh sweep", () => {
       expect.stringMatching(/^0\.2 +11 +LR=0\.01$/),
       expect.stringMatching(/^0\.3 +10 +LR=0\.1$/),
     ]);
-    const lost = "the rest of stdout of task-0 (attempt 1) is lost with node node-a: its folder was removed";
+    const lost = "the rest of stdout of task-0 (attempt 1) on node node-a is lost: its folder was removed";
     expect(stderr).toBe(
       `1 of 4 trials left out: job 12: nothing in its stdout matches --metric\n1 of 4 trials left out: job 13: ${lost}\n`,
     );
@@ -178,7 +180,7 @@ describe("gpumesh sweep", () => {
       ListSweeps: (_, reply) => reply(null, { sweeps: [{ ...sweep, submittedBy: "bob" }] }),
     });
     expect((await gpumesh("sweep", "stop", "search")).stderr).toContain(
-      "no sweep named search; bob has one: 9",
+      "no sweep named search; sweep 9 of bob has that name",
     );
   });
 

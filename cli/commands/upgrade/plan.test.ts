@@ -57,7 +57,7 @@ it("takes a build for each kind of processor", () => {
   expect(planned(machines)).toEqual([
     "a runs 0.9.0",
     expect.stringMatching(
-      /^b left: no machine with its architecture .* gpumesh-0\.9\.0-linux-arm64\.tar\.gz$/,
+      /^b left: no machine with its architecture .* gpumesh-0\.9\.0-linux-arm64\.tar\.gz and run: sudo sh install\.sh upgrade$/,
     ),
   ]);
   expect(planned([...machines, machine("c", runs("0.9.0-333", arm))])).toContain("b gets 0.9.0 from c");
@@ -76,10 +76,10 @@ it("says what to do where it cannot upgrade a machine", () => {
     ]),
   ).toEqual([
     "a runs 0.9.0",
-    `b left: install.sh has not set it up. Type there: ${line}`,
-    `c left: its daemon is not root, and cannot install programs. Type there: ${line}`,
-    "d left: it is lost. When it is back, type this command again",
-    "e left: it does not report its version: no answer",
+    `b left: the node was not installed with install.sh. Run on that node: ${line}`,
+    `c left: its daemon does not run as root, so it cannot install programs. Run on that node: ${line}`,
+    "d left: the node is lost. When it is back, run this command again",
+    "e left: the node does not report its version: no answer",
   ]);
   expect(planned([machine("b", { kind: "by hand", arch: "x64" })])).toEqual([
     expect.stringContaining("Upgrade one machine first"),

@@ -94,31 +94,33 @@ function stepOf(
   origins: ReadonlyMap<string, Origin>,
 ): UpgradeAction {
   const left = (why: string): UpgradeAction => ({ kind: "left", name, why });
-  if (state === "lost") return left("it is lost. When it is back, type this command again");
-  if (look.kind === "unknown") return left(`it does not report its version: ${look.why}`);
+  if (state === "lost") return left("the node is lost. When it is back, run this command again");
+  if (look.kind === "unknown") return left(`the node does not report its version: ${look.why}`);
   const arch = look.kind === "installed" ? look.installed.arch : look.arch;
   const origin = origins.get(arch);
   if (origin === undefined)
     return left(
-      `no machine with its architecture (${arch}) runs ${version}. Type there: sudo sh install.sh upgrade, ` +
-        `from the archive gpumesh-${version}-linux-${arch}.tar.gz`,
+      `no machine with its architecture (${arch}) runs ${version}. On that node, unpack ` +
+        `gpumesh-${version}-linux-${arch}.tar.gz and run: sudo sh install.sh upgrade`,
     );
-  const byHand = `Type there: ${lineFor(origin.installer)}`;
-  if (look.kind === "by hand") return left(`install.sh has not set it up. ${byHand}`);
+  const byHand = `Run on that node: ${lineFor(origin.installer)}`;
+  if (look.kind === "by hand") return left(`the node was not installed with install.sh. ${byHand}`);
   if (look.installed.build === origin.build) return { kind: "runs it", name };
-  if (!look.installed.isRoot) return left(`its daemon is not root, and cannot install programs. ${byHand}`);
+  if (!look.installed.isRoot)
+    return left(`its daemon does not run as root, so it cannot install programs. ${byHand}`);
   return { kind: "upgrade", name, arch };
 }
 
 function whyNoOrigin(machines: readonly Machine[], name: string | null): string {
-  const upgradeOne = "Upgrade one machine first: sudo sh install.sh upgrade, from the new archive";
-  if (name === null) return `no machine of this mesh serves gpumesh to others. ${upgradeOne}`;
+  const upgradeOne =
+    "Upgrade one machine first: unpack the new archive on it and run: sudo sh install.sh upgrade";
+  if (name === null) return `no node can serve the gpumesh installer to the other nodes. ${upgradeOne}`;
   const look = machines.find((machine) => machine.name === name)?.look;
   if (look === undefined) return `there is no node ${name}`;
-  if (look.kind === "unknown") return `${name} does not say what it runs: ${look.why}`;
+  if (look.kind === "unknown") return `${name} does not report its version: ${look.why}`;
   return look.kind === "by hand"
-    ? `install.sh has not set up ${name}. ${upgradeOne}`
-    : `${name} is lost, or its daemon.json has no httpPort, so no machine can get gpumesh there`;
+    ? `${name} was not installed with install.sh. ${upgradeOne}`
+    : `${name} is lost, or its daemon.json has no httpPort, so other nodes cannot download gpumesh from it`;
 }
 
 /** Voters come after all others, and the leader last, because each change of leader takes a moment. */

@@ -36,7 +36,7 @@ export async function upgradeMesh(
   const wanted = archives.map(archiveOf);
   const from = options.from ?? [];
   if (from.length > 0 && wanted.length > 0)
-    throw new CliError("name archives or --from, not both", EXIT.usage);
+    throw new CliError("give archives or --from, not both", EXIT.usage);
   const machines = await withMesh(cli, options, (mesh) => lookAtAll(mesh));
   const names = machines.map(({ name }) => name);
   const unknown = options.except?.find((name) => !names.includes(name));
@@ -60,7 +60,7 @@ function archiveOf(path: string): Archive {
   const [, arch] = /-linux-(x64|arm64)\.tar\.gz$/.exec(basename(path)) ?? [];
   if (arch === undefined)
     throw new CliError(
-      `${path}: name an archive as it was made, e.g. gpumesh-0.3.0-linux-x64.tar.gz`,
+      `${path}: the archive must have its original file name, e.g. gpumesh-0.3.0-linux-x64.tar.gz`,
       EXIT.usage,
     );
   if (!existsSync(path)) throw new CliError(`there is no file ${path}`, EXIT.usage);
@@ -112,7 +112,10 @@ export class Upgrade {
     const release = this.#cli.onInterrupt(() => {
       if (this.#isStopping) process.exit(EXIT.interrupted);
       this.#isStopping = true;
-      note(this.#cli, "Stopping after this machine. Ctrl-C again leaves it as it is.");
+      note(
+        this.#cli,
+        "Stopping after this machine. Press Ctrl-C again to exit now and leave the machine as it is.",
+      );
     });
     try {
       const { except = [] } = this.#options;
@@ -146,7 +149,7 @@ export class Upgrade {
     const machine = machines.find((each) => fits(each) && !each.leader) ?? machines.find(fits);
     if (machine === undefined)
       throw new CliError(
-        `${path}: no machine of this mesh can get it from here. Unpack it on one with the architecture ${arch}, and type there: sudo sh install.sh upgrade`,
+        `cannot install ${path} from this machine: no ${arch} node was installed with install.sh and runs its daemon as root. Unpack the archive on an ${arch} node and run: sudo sh install.sh upgrade`,
         EXIT.failed,
       );
     const { name } = machine;
@@ -246,7 +249,7 @@ export class Upgrade {
       if (isHeard && node.version === version && (voter?.behind ?? 0) <= BEHIND_MAX) return;
       if (node === undefined || waited >= BACK_MS_MAX)
         throw new Error(
-          `it runs ${version}, but the leader does not hear it: ${node?.reason || "no reason is known"}`,
+          `the node runs ${version}, but the leader gets no heartbeat from it: ${node?.reason || "no reason is known"}`,
         );
       await sleep(LOOK_INTERVAL_MS);
     }

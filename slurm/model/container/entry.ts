@@ -82,12 +82,13 @@ export function enterStep(
 
 /** Throws a SlurmError unless an option of sbatch explains why the step's option does not hold. */
 function describeOverride({ image, overrides }: JobContainer, options: Options, name: string): string {
-  if (name === "no-container-entrypoint") return "the entry point has run for the whole job";
+  if (name === "no-container-entrypoint")
+    return "ignored; the entry point already ran when the job's container started";
   if (overrides[name] !== undefined) return `overridden by sbatch --${name}=${overrides[name]}`;
   if (overrides[`no-${name}`] !== undefined) return `overridden by sbatch --no-${name}`;
   throw options.error(
     name,
-    `the job's one container, of ${image}, was made without this: give the option to sbatch`,
+    `the job's container (${image}) was started without this option: give the option to sbatch`,
   );
 }
 

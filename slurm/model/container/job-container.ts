@@ -76,7 +76,7 @@ export function planContainer(
     if (namesPath(text, target) || !(source === start || workdirs.some((path) => isWithin(path, target))))
       throw refusal(
         use,
-        `a job mounts folders only at their own paths: write ${source} in place of ${target}. ${BY_POOL}`,
+        `a mount must have the same path in the container as on the host: write ${source} in place of ${target}. ${BY_POOL}`,
       );
 
   const mounts = asked.map(({ mount }) => mount);
@@ -116,7 +116,7 @@ const OVERRIDING = [
   "no-container-mount-home",
 ];
 const BY_POOL =
-  "Or have an operator add it to the pool's mounts, and give sbatch --container-mounts= with only the others";
+  "Or ask an operator to add this mount to the pool's mounts, and list only the other mounts in sbatch --container-mounts=";
 
 function firstVariables({ options, arguments: words }: BatchScript, caller: Environment): Environment {
   const { all, named } = parseExport(options.text("export") ?? "ALL", caller);
@@ -158,7 +158,7 @@ function chooseImage(uses: readonly Use[], own: string | undefined): string | un
     if (image !== chosen)
       throw refusal(
         use,
-        `a job has one image, and the script also names ${chosen}: split the job, or choose with ${advice}`,
+        `a job can have only one image, but the script also names ${chosen}: split the job, or choose with ${advice}`,
       );
   }
   return chosen;
@@ -185,7 +185,7 @@ function readMounts(uses: readonly Use[], start: string): readonly { mount: Moun
       if (!found.has(key)) found.set(key, { mount, use });
     }
     if (found.size > MOUNTS_MAX)
-      throw refusal(use, `a job has at most ${MOUNTS_MAX} mounts: name a folder above them`);
+      throw refusal(use, `a job can have at most ${MOUNTS_MAX} mounts: mount a common parent folder instead`);
   }
   return [...found.values()];
 }

@@ -26,12 +26,12 @@ const WIDTH_MAX = 4_096;
 
 export function parseWidth(digits: string): number {
   if (Math.abs(Number(digits)) > WIDTH_MAX)
-    throw new SlurmError(`a field is at most ${WIDTH_MAX} characters wide`);
+    throw new SlurmError(`a field can be at most ${WIDTH_MAX} characters wide`);
   return Number(digits);
 }
 
 export function checkColumns(count: number): void {
-  if (count > COLUMNS_MAX) throw new SlurmError(`a format has at most ${COLUMNS_MAX} fields`);
+  if (count > COLUMNS_MAX) throw new SlurmError(`a format can have at most ${COLUMNS_MAX} fields`);
 }
 
 /** `-o`: `%[.][width]letter` among other text. */

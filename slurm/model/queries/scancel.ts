@@ -69,7 +69,9 @@ async function sendSignal(given: Arguments, cluster: Cluster, signal: string): P
     running.map(({ number }) => number),
     (id) => {
       if (native.has(id))
-        throw new SlurmError(`job ${id} is not from sbatch; to reach its processes: gpumesh job exec ${id}`);
+        throw new SlurmError(
+          `job ${id} was not submitted with sbatch; to signal its processes, use: gpumesh job exec ${id}`,
+        );
       return cluster.signal(id, signal, target);
     },
   );

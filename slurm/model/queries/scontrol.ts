@@ -69,7 +69,7 @@ function parseSetting(word: string, now: number): readonly [keyof JobUpdate, str
     const limit = value.startsWith("-") ? null : parseTimeLimit(value.replace(/^\+/, ""));
     const sign = word.includes("+") ? "+" : "";
     if (limit === null || (sign && limit === Infinity))
-      refuse(`${TIME_FORMATS}, with + before it to extend the limit`);
+      refuse(`${TIME_FORMATS}; a leading + extends the limit`);
     return ["time", limit === Infinity ? "none" : `${sign}${limit}s`];
   }
   if (/^(?:job)?name$/i.test(key)) return ["name", nativeName(value)];

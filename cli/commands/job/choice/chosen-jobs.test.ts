@@ -77,7 +77,7 @@ describe("jobs on the command line", () => {
     const ran = await gpumesh("cancel", "train");
     expect(ran).toMatchObject({ exitCode: 2, stdout: "" });
     expect(ran.stderr).toMatch(/^gpumesh: 2 of your jobs named train have not ended:\nID .*\n24 .*\n22 .*\n/);
-    expect(ran.stderr).toContain("or of all: 24 22\n");
+    expect(ran.stderr).toContain("To select all of these jobs: 24 22\n");
     expect(cancelled).toEqual([]);
   });
 
@@ -87,7 +87,7 @@ describe("jobs on the command line", () => {
     expect(await gpumesh("wait", "3d")).toMatchObject({ exitCode: 3 });
     expect(await gpumesh("show", "eval")).toMatchObject({
       exitCode: 1,
-      stderr: "gpumesh: you have no job named eval; bob has one: 25\n",
+      stderr: "gpumesh: you have no job named eval; job 25 of bob has that name\n",
     });
   });
 
@@ -114,7 +114,10 @@ describe("jobs on the command line", () => {
   });
 
   it.each([
-    [["show", "12", "--state", "queued"], "leave out 12, or else --state and --user"],
+    [
+      ["show", "12", "--state", "queued"],
+      "cannot combine job 12 with --state or --user: give either jobs or filters",
+    ],
     [["cancel", "25-20"], "25-20: give the lower number first"],
     [["logs", "20-25"], "20-25 names several jobs, but this command takes one: give one number"],
   ])("are refused before anything is asked: %j", async (words, message) => {
@@ -125,6 +128,6 @@ describe("jobs on the command line", () => {
     await serveJobs();
     const { stdout, stderr } = await gpumesh("list", "--user", "me", "--limit", "2");
     expect(stdout.match(/^\d+/gm)).toEqual(["24", "23"]);
-    expect(stderr).toBe("older ones are not shown: add --limit all\n");
+    expect(stderr).toBe("older jobs are not shown: add --limit all\n");
   });
 });

@@ -109,7 +109,10 @@ function checkChoice(words: readonly string[], { state, user }: ChoiceFlags): vo
       EXIT.usage,
     );
   if (words.length > 0 && isByOption)
-    throw new CliError(`leave out ${words.join(" ")}, or else --state and --user`, EXIT.usage);
+    throw new CliError(
+      `cannot combine job ${words.join(" ")} with --state or --user: give either jobs or filters`,
+      EXIT.usage,
+    );
 }
 
 async function chosenJobs(
@@ -150,7 +153,7 @@ async function onlyUnended(mesh: Mesh, name: string): Promise<number | null> {
   const all = named.map(({ id }) => id).join(" ");
   throw new CliError(
     `${named.length} of your jobs named ${name} have not ended:\n${jobTable(named, Date.now(), Infinity)}` +
-      `Give the numbers of those that you mean, or of all: ${all}`,
+      `Give job numbers instead of the name. To select all of these jobs: ${all}`,
     EXIT.usage,
   );
 }

@@ -68,7 +68,8 @@ export async function newestNamed(mesh: Mesh, name: string): Promise<Job | Sweep
     (one) => one.name === name && one.submittedBy === mesh.user,
   );
   if (sweep !== undefined) return sweep;
-  const theirs = ofOthers === undefined ? "" : `; ${ofOthers.submittedBy} has one: ${ofOthers.id}`;
+  const theirs =
+    ofOthers === undefined ? "" : `; job ${ofOthers.id} of ${ofOthers.submittedBy} has that name`;
   throw new CliError(`you have no job named ${name}${theirs}`, EXIT.failed);
 }
 

@@ -54,7 +54,7 @@ export async function untilStarted(
     if (why !== "" && why !== shown) progress(`Job ${job.id} waits: ${why}`);
     shown = why;
   }
-  throw new Error("the watch of the job ended before the job");
+  throw new Error("the status stream closed before the test job ended");
 }
 
 /** A signal that is aborted, with the reason, when the job no longer runs. */

@@ -57,7 +57,7 @@ export function pairProblems(pairs: readonly Measurement[]): readonly Problem[] 
     .map(([node, best]): Problem => ({
       nodes: [node],
       step: "bandwidth",
-      message: `at most ${describeBandwidth(best)} with any partner; the median node reaches ${describeBandwidth(median)}`,
+      message: `at most ${describeBandwidth(best)} to any other node; the median node reaches ${describeBandwidth(median)}`,
     }));
   return [...failures.values(), ...slow];
 }

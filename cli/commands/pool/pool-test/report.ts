@@ -125,6 +125,6 @@ function describeGpus(checks: readonly GpuCheck[]): string {
   if (checks.length === 0) return "";
   const good = `${checks.filter(({ error }) => error === null).length} of ${checks.length}`;
   return checks[0]?.method === "nvidia-smi"
-    ? `${good} answered nvidia-smi; a computation needs Python`
+    ? `${good} answered nvidia-smi; the compute test was skipped because it needs Python`
     : `${good} computed correctly`;
 }

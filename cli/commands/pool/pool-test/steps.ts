@@ -36,7 +36,7 @@ export async function runSteps(
   );
   if (usesSockets && computing.every(({ software }) => software.rdma === true))
     report.notes.push(
-      "NCCL uses TCP although the nodes have RDMA ports. Its log says why: add --report FILE",
+      "NCCL uses TCP although the nodes have RDMA ports. To see why in NCCL's log, add --report FILE",
     );
 }
 
@@ -114,8 +114,8 @@ async function networkSteps(run: TestRun, backend: Backend, workers: readonly Wo
       report.problems.push({ nodes: one.nodes, step: "all-reduce", message: one.error });
 
   const names = remaining();
-  if (names.length === 1) report.notes.push("the network was not tested: that takes two nodes");
-  if (names.length === 2) report.notes.push("it takes three nodes to tell which one is slow");
+  if (names.length === 1) report.notes.push("the network was not tested: the test needs two nodes");
+  if (names.length === 2) report.notes.push("finding a slow node needs at least three nodes");
   const pairs: Measurement[] = [];
   const rounds = pairRounds(names);
   for (const [nth, round] of rounds.entries())
@@ -133,7 +133,7 @@ async function networkSteps(run: TestRun, backend: Backend, workers: readonly Wo
     );
     if (retried?.kind === "measured")
       report.notes.push(
-        `${retried.nodes.join(" and ")} work without RDMA. Until that is repaired, set ${WITHOUT_RDMA} in the pool file's env`,
+        `${retried.nodes.join(" and ")} work without RDMA. Until RDMA is repaired, set ${WITHOUT_RDMA} in the pool file's env`,
       );
   }
 
@@ -146,7 +146,7 @@ async function pauseStep(run: TestRun, backend: Backend, workers: readonly Worke
   const { notes, problems, confirmed } = run.report;
   const hasPeers = workers.length > 1 || (backend === "nccl" && workers.some(({ gpus }) => gpus.length > 1));
   if (backend === "tcp" || !hasPeers)
-    return void notes.push("a pause was not tested: that takes PyTorch and two ranks");
+    return void notes.push("pausing a rank was not tested: the test needs PyTorch and two ranks");
   const longer = { ...run, stepMsMax: run.stepMsMax + PAUSE_SECONDS * 1_000 };
   const [result] = await step(run, `All-reduce with a pause of ${PAUSE_SECONDS} s`, [workers], (all) =>
     allReduce(longer, backend, all, { pauseSeconds: PAUSE_SECONDS }),
@@ -164,7 +164,7 @@ export async function checkIsolation(
   const { problems, confirmed } = run.report;
   const found = await step(
     run,
-    `Checking which GPUs a job sees, by ${gpuIds}`,
+    `Checking which GPUs a job sees, with GPUs selected by ${gpuIds}`,
     parts,
     async (part): Promise<readonly Problem[]> => {
       try {
@@ -185,7 +185,7 @@ export async function checkIsolation(
     },
   );
   problems.push(...found.flat());
-  if (found.flat().length === 0) confirmed.push(`a job sees exactly its own GPU, by ${gpuIds}`);
+  if (found.flat().length === 0) confirmed.push(`a job sees exactly its own GPU, selected by ${gpuIds}`);
 }
 
 /** The workers that have failed no step. A slow one goes on, to show its effect on the whole pool. */
@@ -208,7 +208,7 @@ function whyUnable({ gpus, software }: Worker, backend: Backend): string | null 
   const advice = "activate an environment that has it, or name an image with --image";
   if (backend === "tcp")
     return software.nodeJs === undefined
-      ? "the job cannot run gpumesh's own Node, as in any container; use an image or environment with PyTorch"
+      ? "the job cannot run gpumesh's bundled Node.js, which containers never have; use an image or environment with PyTorch"
       : null;
   if (software.torch === undefined) return `no PyTorch; ${advice}`;
   if (backend === "gloo") return null;

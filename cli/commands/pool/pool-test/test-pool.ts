@@ -154,7 +154,7 @@ async function testNodes(test: PoolTest): Promise<readonly Node[]> {
   const nodes = await listNodes();
   const tested = new Set(report.tested.map(({ node }) => node));
   for (const node of nodes) {
-    const reason = obstacles.get(node.name) ?? obstacle(node) ?? "the test did not run there";
+    const reason = obstacles.get(node.name) ?? obstacle(node) ?? "the test did not run on this node";
     if (!tested.has(node.name)) report.skipped.push({ node: node.name, reason });
     if (isFaulty(node)) report.problems.push({ nodes: [node.name], step: "health", message: node.reason });
   }
@@ -216,7 +216,7 @@ async function submit(test: PoolTest, nodeCount: number, properties: object): Pr
   const submitted = await mesh.submit(jobFile, environment);
   if (submitted.kind === "submitted") return submitted.jobId;
   throw new CliError(
-    `the test's job is refused: ${submitted.faults.map(describeFaultForTerminal).join("; ")}`,
+    `the test job was refused: ${submitted.faults.map(describeFaultForTerminal).join("; ")}`,
     EXIT.usage,
   );
 }

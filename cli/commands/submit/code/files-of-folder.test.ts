@@ -64,8 +64,8 @@ describe("the files of a folder that are uploaded with a job", () => {
   });
 
   it.each([
-    ["/etc", "link cannot be uploaded: it leads to /etc, outside the folder"],
-    ["../x", "link cannot be uploaded: it leads to ../x, which is outside the folder"],
+    ["/etc", "link cannot be uploaded: it is a link to /etc, outside the folder"],
+    ["../x", "link cannot be uploaded: it is a link to ../x, which is outside the folder"],
   ])("cannot hold a link to %s", (target, message) => {
     symlinkSync(target, join(folder, "link"));
     expect(names).toThrow(message);

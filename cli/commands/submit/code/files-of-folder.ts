@@ -169,11 +169,11 @@ class FolderWalk {
       }
     }
     if (!exists)
-      throw this.#refusal(path, `leads to ${text}, which is outside the folder and does not exist`);
+      throw this.#refusal(path, `is a link to ${text}, which is outside the folder and does not exist`);
     if (!follows)
       throw this.#refusal(
         path,
-        `leads to ${text}, outside the folder`,
+        `is a link to ${text}, outside the folder`,
         "give --follow-links to copy its target, or ",
       );
     const found = statSync(path);
@@ -181,7 +181,7 @@ class FolderWalk {
       if (!mustSearch(rules, `${path}/`)) return;
       for (let above = dirname(path); above !== "/"; above = dirname(above))
         if (contains(real, resolveLinks(above)))
-          throw this.#refusal(path, `leads to ${text}, which contains the link itself`);
+          throw this.#refusal(path, `is a link to ${text}, which contains the link itself`);
     }
     this.#visit(path, found, rules);
   }
@@ -192,19 +192,19 @@ class FolderWalk {
     if (isDataSet || !existsSync(join(folder, FETCHED_MARK))) return false;
     if (named.some((word) => contains(folder, resolve(this.#root, word)))) return false;
     this.#warnings.add(
-      `the fetched folder ${this.#shown(folder)} is left out; to include it, remove its ${FETCHED_MARK}`,
+      `the folder ${this.#shown(folder)} is left out because it holds fetched job files; to include it, remove its ${FETCHED_MARK}`,
     );
     return true;
   }
 
   whyUnreachable(word: string): string | null {
     if (isAbsolute(word))
-      return `is a path of this machine; in the copy it is ${this.#shown(resolveLinks(word))}`;
+      return `is a path on this machine; in the uploaded copy, the path is ${this.#shown(resolveLinks(word))}`;
     const path = resolve(this.#root, word);
     if (contains(this.#root, path)) return this.#whyExcluded(path);
     let common = this.#root;
     while (!contains(common, path)) common = dirname(common);
-    return `is outside the copy; to include it, submit from ${common} and write ${relative(common, path) || "."}`;
+    return `is outside the uploaded folder; to include it, submit from ${common} and write ${relative(common, path) || "."}`;
   }
 
   #whyExcluded(path: string): string | null {

@@ -16,6 +16,6 @@ export async function noteLeftOut(cli: Cli, { state, reason, specJson }: Job, wo
   for (const path of new Set(paths)) {
     const why = whyLeftOut(folder, path);
     if (why !== null)
-      note(cli, `The upload left out ${path}, which ${why}. Large files belong in gpumesh data put`);
+      note(cli, `The upload left out ${path}, which ${why}. For large files, use gpumesh data put`);
   }
 }

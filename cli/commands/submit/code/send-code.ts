@@ -44,7 +44,7 @@ export async function sendCode(
   const { content, amount, sent } = await storeFolder(cli, mesh, folder, listing);
   note(
     cli,
-    `it runs on a copy of ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,
+    `the job runs on a copy of ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,
   );
   if (
     checkpoint !== undefined &&
@@ -63,7 +63,7 @@ function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
     .slice(0, LARGEST_NAMED)
     .map(({ path, size }) => `  ${formatBytes(size)}  ${path}`);
   const lines = [
-    `${folder} has more than ${GIB_MAX} GiB of files, the limit of an upload. The largest so far are`,
+    `${folder} has more than ${GIB_MAX} GiB of files, the limit of an upload. The largest files found so far:`,
     ...largest,
     "Leave them out with .gitignore or .gpumeshignore, or give --no-upload if the nodes have the folder.",
   ];

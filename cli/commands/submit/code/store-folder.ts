@@ -77,7 +77,7 @@ async function upload(
   if (content.nodes.length === 1 && (await mesh.nodes()).length > 1)
     note(
       cli,
-      `warning: only ${content.nodes[0]} has this upload; it is copied as soon as another node can take it`,
+      `warning: only ${content.nodes[0]} has this upload; it will be replicated as soon as another node can store it`,
     );
   const fileCount = files.filter(({ type }) => type !== "directory").length;
   return {

@@ -139,7 +139,7 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   } catch (error) {
     // A copy that is only a precaution must not keep the job from running.
     if (!(error instanceof CliError && (isGuess || isOnKnownNodes))) throw error;
-    note(cli, `warning: the job gets no copy: ${error.message}`);
+    note(cli, `warning: the job gets no copy of the working directory: ${error.message}`);
     return withoutCopy;
   }
 }
@@ -175,9 +175,9 @@ async function findJob(mesh: Mesh, id: number): Promise<Job | null> {
 
 /** Says that the job runs in place, and that its checkpoints stay where they are. `sendCode` speaks for a copy. */
 export function notePlace(cli: Cli, place: WorkingDirectory): void {
-  if (place.kind === "there") note(cli, `it runs in place, in ${shownPath(place.workdir)} on its nodes`);
+  if (place.kind === "there") note(cli, `the job runs in place, in ${shownPath(place.workdir)} on its nodes`);
   const { sharedCheckpoint: path } = place;
   if (path === undefined) return;
   const otherwise = locatePath(path) === "workingDirectory" ? "; to replicate them, add --upload" : "";
-  note(cli, `its nodes share ${path}, so its checkpoints are not replicated${otherwise}`);
+  note(cli, `the job's nodes share ${path}, so its checkpoints are not replicated${otherwise}`);
 }

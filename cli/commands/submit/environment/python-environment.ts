@@ -60,7 +60,9 @@ async function whyUnknown(mesh: Mesh, { pools }: JobNodes): Promise<string | nul
     ({ name, plan, machines }) =>
       pools.includes(name) && plan !== null && !machines.some((machine) => ready.has(machine.name)),
   );
-  return unknown === undefined ? null : `pool ${unknown.name} has no machine yet on which to look for it`;
+  return unknown === undefined
+    ? null
+    : `pool ${unknown.name} has no machine yet, so gpumesh cannot check that the environment exists on its nodes`;
 }
 
 /** Says whether a submitted job got the environment. A mesh with older daemons leaves it out. */
@@ -74,7 +76,8 @@ export async function noteEnvironment(
   // The job is queued, so the command must not fail for the sake of a note.
   const job = await mesh.job(jobId).catch(() => null);
   if (job === null) return;
-  if ("pythonEnvironment" in (JSON.parse(job.specJson) as JobSpec)) note(cli, `it uses ${describe(sent)}`);
+  if ("pythonEnvironment" in (JSON.parse(job.specJson) as JobSpec))
+    note(cli, `the job uses ${describe(sent)}`);
   else warn(cli, sent, "some nodes have an older gpumesh");
 }
 
@@ -82,7 +85,7 @@ function warn(cli: Cli, environment: PythonEnvironment, why: string): void {
   note(cli, `warning: the job does not use ${describe(environment)}: ${why}`);
   note(
     cli,
-    "To send it along: --upload-env. To install its packages on the nodes: --setup 'pip install -r requirements.txt', or setup in a job file",
+    "To upload the environment, add --upload-env. To install its packages on the nodes, add --setup 'pip install -r requirements.txt', or set setup in the job file",
   );
 }
 

@@ -19,7 +19,9 @@ export const UPLOAD_ENV_HELP = "give its nodes a copy of your active conda envir
 export function environmentToUpload(cli: Cli, takesEnvironment: boolean): PythonEnvironment {
   const refusal = (why: string): CliError => new CliError(`--upload-env: ${why}`, EXIT.usage);
   if (!takesEnvironment)
-    throw refusal("a job with --image or --setup has its own environment: give only one of them");
+    throw refusal(
+      "a job with --image or --setup has its own environment: leave out either that option or --upload-env",
+    );
   if (process.platform !== "linux")
     throw refusal("the nodes run Linux, and this machine does not: use --setup");
   const active = activeEnvironment(cli);
@@ -59,7 +61,10 @@ export async function uploadEnvironment(
     const { content, amount, sent } = await storeTree(cli, mesh, folder, listFolder(planned), {
       isPrivate: true,
     });
-    note(cli, `its nodes get ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`);
+    note(
+      cli,
+      `the job's nodes get ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,
+    );
     folders.push(...paths.map((path) => ({ path, content })));
   }
   const importPaths = [...plan.importPaths];
