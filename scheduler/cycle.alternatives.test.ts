@@ -127,7 +127,7 @@ describe("a job with alternatives", () => {
     cluster.skip(STARVATION_LIMIT_MS);
     const small = cluster.submit(on("A100", gpus(1)));
     expect(step(cluster)).toEqual([]);
-    expect(explainWait(cluster.state, small, cluster.now)?.summary).toMatch(/ is kept for job 2$/);
+    expect(explainWait(cluster.state, small, cluster.now)?.summary).toMatch(/ is reserved for job 2$/);
     cluster.cancel(job);
     expect(step(cluster)).toEqual([`placeGang ${small}`]);
   });
@@ -156,7 +156,9 @@ describe("a job with alternatives", () => {
     expect(plan(cluster)).toEqual([]);
     const reason = explainWait(cluster.state, job, cluster.now);
     expect(reason?.summary).toMatch(/^needs 1 node with 4 free A100 GPUs and .*; 0 of 3 nodes fit now: a1: /);
-    expect(reason?.summary).toMatch(/; or else 2 nodes with 4 free V100 GPUs and .* each \(1 there now\)$/);
+    expect(reason?.summary).toMatch(
+      /; or else 2 nodes with 4 free V100 GPUs and .* each \(1 available now\)$/,
+    );
   });
 
   it("is refused only if none of them could ever run", () => {

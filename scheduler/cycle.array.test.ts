@@ -94,7 +94,7 @@ describe("an array", () => {
     const again = { kind: "cancelJob", at: cluster.now, requestId: "again", job: array, by: "bob" } as const;
     expect(cluster.apply(again)).toMatchObject({
       kind: "refused",
-      reason: `job ${array} cannot be cancelled: all of its members have ended`,
+      reason: `job ${array} cannot be cancelled: all of its array tasks have ended`,
     });
   });
 

@@ -75,7 +75,7 @@ describe("an update", () => {
     const urgent = on.submit({ deadline: on.now + HOUR });
     expect(update(running, { maxRunSeconds: 60 })).toContain("has already run for");
     expect(update(running, { pool: poolId("other") })).toContain("gpumesh job requeue 1 --hold");
-    expect(update(urgent, { maxRunSeconds: 7_200 })).toContain("could not end by its deadline");
+    expect(update(urgent, { maxRunSeconds: 7_200 })).toContain("would not finish by its deadline");
   });
 
   it("of an array reaches all tasks, but running ones keep their pool", () => {
@@ -158,16 +158,16 @@ describe("a requeue", () => {
     on.run(job, "a");
     end(job, 0);
     expect(step(on)).toEqual(["placeGang 2"]);
-    expect(requeue(job)).toContain("job 2 takes its inputs from it");
+    expect(requeue(job)).toContain("job 2 needs this job's output as input");
   });
 
   it("of an ended job is for its user and operators, within its retention", () => {
     addUser("bob");
     const job = on.submit();
     on.cancel(job);
-    expect(requeue(job, "bob")).toContain("would run as alice");
+    expect(requeue(job, "bob")).toContain("would run it as alice");
     on.skip(8 * 24 * HOUR);
-    expect(requeue(job)).toContain("its retention ended");
+    expect(requeue(job)).toContain("its retention period ended");
   });
 });
 

@@ -47,7 +47,7 @@ describe("parts of a GPU", () => {
     for (const size of [400, 500]) cluster.submit(part(size));
     expect(given(cluster)).toEqual(["1: GPU-a-0", "2: GPU-a-0"]);
     expect(whyWaits(cluster, 3)).toMatch(
-      /^needs 1 node with 0.5 free GPUs; 0 of 1 node fit now: a: no GPU has 0.5 of it free: held by job 1 .*, job 2 /,
+      /^needs 1 node with 0.5 free GPUs; 0 of 1 node fit now: a: no GPU has a free share of 0.5: in use by job 1 .*, job 2 /,
     );
     const forecast = new Forecast(cluster.state, cluster.now, (view, now) => cycle(view, now, secrets()));
     expect(changesThatStart(forecast, cluster.job(3))).toContainEqual({ kind: "gpusPerNode", to: 0.1 });
@@ -96,7 +96,7 @@ describe("MIG devices", () => {
     for (let i = 0; i < 2; i++) cluster.submit(whole);
     cluster.submit(part(500));
     expect(given(cluster)).toEqual(["1: MIG-a-1", "2: MIG-a-2", "4: GPU-a-0"]);
-    expect(whyWaits(cluster, 3)).toContain("no MIG device 1g.10gb is free: held by job 1 ");
+    expect(whyWaits(cluster, 3)).toContain("no MIG device 1g.10gb is free: in use by job 1 ");
   });
 
   it("are refused if no node has their profile, and the message names the profiles that exist", () => {

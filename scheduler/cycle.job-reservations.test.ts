@@ -99,7 +99,7 @@ describe("what is kept for a job", () => {
     expect(step(cluster)).toEqual([`placeGang ${other}`]);
     expect(explainWait(cluster.state, waits, cluster.now)).toEqual({
       kind: "quota",
-      summary: `what is left of the quota of workspace vision in pool default is kept for job ${wide}`,
+      summary: `the rest of the quota of workspace vision in pool default is reserved for job ${wide}`,
     });
     end(cluster, next);
     expect(step(cluster)).toEqual([`placeGang ${wide}`]);

@@ -74,7 +74,7 @@ describe("a job that asks for a kind of nodes", () => {
     const job = cluster.submit({ ...a100, nodeLabels: ["zone=a"] });
     const reason = explainWait(cluster.state, job, cluster.now);
     expect(reason?.kind === "resources" && reason.nodes.find(({ node }) => node === "t1")?.reason).toBe(
-      "has Tesla T4 (15 GB), the job asks for A100; has no label zone=a",
+      "has Tesla T4 (15 GB), but the job asks for A100; has no label zone=a",
     );
     expect(reason?.summary).toMatch(
       /^needs 1 node labelled zone=a with 8 free A100 GPUs; 0 of 4 nodes fit now: /,

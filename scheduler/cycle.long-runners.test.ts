@@ -53,7 +53,9 @@ describe("a job without a time limit", () => {
     expect(on.job(long).history[0]?.outcome).toMatchObject({
       reason: `job ${small} (much smaller) takes its place`,
     });
-    expect(describeTurn(on.state, on.job(long), on.now)).toContain("4 GPUs for 2 h, as it has run so far");
+    expect(describeTurn(on.state, on.job(long), on.now)).toContain(
+      "4 GPUs for 2 h, based on its run time so far",
+    );
     finish(on, small);
     expect(settle(on)).toEqual([long]);
   });

@@ -209,9 +209,9 @@ describe("a pool", () => {
     cloud.provide();
     const job = cloud.gang(2);
     cloud.settle();
-    expect(cloud.why(job)).toMatch(/; 2 machines are on their way, 3 minutes at the pace of the last ones$/);
+    expect(cloud.why(job)).toMatch(/; 2 machines are on their way, expected in about 3 minutes$/);
     cloud.skip(240_000);
-    expect(cloud.why(job)).toMatch(/way, later than the last ones, which took 3 minutes$/);
+    expect(cloud.why(job)).toMatch(/way, taking longer than recent machines, which took 3 minutes$/);
   });
 
   it("replaces a machine that never joins", () => {
@@ -356,7 +356,7 @@ describe("a pool whose machines fail", () => {
     expect(
       ordered(cloud, (_, name) => cloud.register(name, { ...hardware, foreign: [0] })),
     ).toBeLessThanOrEqual(12);
-    expect(cloud.why(job)).toMatch(/could not start there.*pool resume/);
+    expect(cloud.why(job)).toMatch(/could not start on it.*pool resume/);
   });
 
   it("backs off after one machine without a driver, and forgets it once a job has run", () => {

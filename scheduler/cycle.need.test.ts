@@ -86,7 +86,9 @@ describe("a pool that serves its queue by need", () => {
     submit(on, "alice", limited("ten", 10));
     // 4 times 10 h x 4 GPUs.
     on.skip(4 * 40 * HOUR_MS);
-    expect(describeTurn(on.state, on.job(1), on.now)).toContain("submitted from now on goes first");
+    expect(describeTurn(on.state, on.job(1), on.now)).toContain(
+      "submits from now on cannot overtake this job",
+    );
     submit(on, "alice", limited("two", 2));
     expect(runAll(on)).toBe("ten two");
   });
@@ -95,11 +97,11 @@ describe("a pool that serves its queue by need", () => {
     const on = cluster();
     const free = (name: string): Partial<JobSpec> => ({ name, shape: { kind: "share", gpus: 4, slots: 1 } });
     submit(on, "alice", free("train-1"), free("train-2"));
-    expect(describeTurn(on.state, on.job(2), on.now)).toContain("no job like it has succeeded yet");
+    expect(describeTurn(on.state, on.job(2), on.now)).toContain("no similar job has succeeded yet");
     expect(runAll(on)).toBe("train-1 train-2");
     submit(on, "alice", limited("two", 2), free("new"), free("train-3"));
     expect(describeTurn(on.state, on.job(5), on.now)).toContain(
-      "4 GPUs for 60 min, as jobs like it took before",
+      "4 GPUs for 60 min, based on similar past jobs",
     );
     expect(runAll(on)).toBe("new train-3 two");
   });

@@ -81,7 +81,7 @@ describe("spot", () => {
     const second = mesh.submit(specOf({ spot: "prefer" }));
     expect(mesh.begin(second)).toBeUndefined();
     expect(explainWait(mesh.state, second, mesh.now)?.summary).toMatch(
-      /needs 1 spot node with 8 free GPUs; .*; from \S+ on, dedicated machines will do$/,
+      /needs 1 spot node with 8 free GPUs; .*; falls back to dedicated machines at \S+$/,
     );
     const due = nextDue(mesh.state, mesh.now) ?? 0;
     expect(due).toBe(mesh.job(second).queuedFrom + 30 * MINUTE);
@@ -155,7 +155,7 @@ describe("spot", () => {
     mesh.settle();
     expect(mesh.job(job).state).toMatchObject({
       kind: "terminating",
-      outcome: { reason: "it goes to dedicated machines to meet its deadline" },
+      outcome: { reason: "it falls back to dedicated machines to meet its deadline" },
     });
     mesh.stop(job);
     expect(mesh.begin(job)).toBe("dedicated");

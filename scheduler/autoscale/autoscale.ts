@@ -137,7 +137,7 @@ function commandsForKind(
     else if (plan.drained !== undefined && !isBusy && !holders.has(name)) retire("its pool is drained");
     else if (state.kind === "joined" && node === undefined) giveUp(machine, "its node has left the mesh");
     else if (state.kind === "made" && now - state.since >= JOIN_MS_MAX) {
-      const message = `machine ${name} was made, and did not join within ${JOIN_MS_MAX / 60_000} min`;
+      const message = `machine ${name} was created, but did not join within ${JOIN_MS_MAX / 60_000} min`;
       giveUp(
         machine,
         "it did not join",
@@ -145,7 +145,7 @@ function commandsForKind(
       );
     } else if (isBusy || needed.has(name) || holders.has(name)) {
       if (idleSince !== null || evacuatingSince !== undefined) note("needed");
-    } else if (left > most) retire("its pool may have fewer");
+    } else if (left > most) retire("its pool has more machines than its maximum");
     else if (idleSince === null) note("idle");
     else if (expiry !== null) retire(expiry.reason, expiry);
     else if (evacuatingSince !== undefined) note("needed");
@@ -169,7 +169,7 @@ function idleExpiry(
   const job = node !== undefined && isReady(node) ? unservedJob(view, machine) : null;
   return job === null
     ? { reason: `no job needed it for ${idleSeconds} s` }
-    : { reason: `it was ordered for job ${job}, which could not start there`, failed: true };
+    : { reason: `it was ordered for job ${job}, which could not start on it`, failed: true };
 }
 
 /** A machine stays until its last copies have moved. Before format 4, only results move, and for a limited time. */

@@ -48,9 +48,9 @@ const plans = (...supposed: readonly JobId[]): readonly string[] => {
 };
 
 it("a pool's plan is what the scheduler then does, with the reasons", () => {
-  expect(plans()).toEqual(["order dedicated: the pool keeps at least 1"]);
+  expect(plans()).toEqual(["order dedicated: the pool's minimum size is 1"]);
   settle();
-  expect(plans()).toEqual(["wait dedicated: the pool keeps at least 1"]);
+  expect(plans()).toEqual(["wait dedicated: the pool's minimum size is 1"]);
   const job = cluster.submit(gang);
   expect(plans()).toEqual([`order spot: job ${job} needs it`, `wait dedicated: job ${job} needs it`]);
   settle();
@@ -59,7 +59,7 @@ it("a pool's plan is what the scheduler then does, with the reasons", () => {
   settle();
   const { machines } = scalingPlan();
   expect(machines.map(({ action, reason }) => `${action}: ${reason}`)).toEqual([
-    "wait: the pool keeps at least 1",
+    "wait: the pool's minimum size is 1",
     "delete: no job needs it",
   ]);
   cluster.skip((machines[1]?.at ?? 0) - cluster.now);

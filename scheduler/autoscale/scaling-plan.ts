@@ -79,7 +79,7 @@ const rangeOf = ({ spot, dedicated }: PoolPlan, isSpot: boolean): PoolPlan["spot
   isSpot ? spot : dedicated;
 
 const keepsAtLeast = (plan: PoolPlan, spot: boolean): string =>
-  `the pool keeps at least ${rangeOf(plan, spot).least}`;
+  `the pool's minimum size is ${rangeOf(plan, spot).least}`;
 
 function unservedIn(view: PlanView, pool: PoolId, { needed }: Demand): readonly JobId[] {
   const served = new Set(needed.values());

@@ -7,12 +7,12 @@ import { checkpointStatus } from "./checkpoint-status.ts";
 const automatic = { path: "out", savedBy: "everyNode", automatic: true } as const;
 
 it.each<[string, Partial<JobSpec>]>([
-  ["no finished save in out yet", {}],
+  ["no complete checkpoint in out yet", {}],
   ["touch $GPUMESH_CHECKPOINT_MARK on its first node", { checkpoint: { path: "out", savedBy: "firstNode" } }],
   ["so it is not copied", { workingDirectory: "/home/ann" }],
   ["so it is not copied", { checkpoint: { ...automatic, path: "$GPUMESH_JOB_MOUNT_ROOT/nfs/out" } }],
   [
-    "no finished save",
+    "no complete checkpoint",
     { workingDirectory: "/home/ann", checkpoint: { ...automatic, path: "$GPUMESH_JOB_TEMP/out" } },
   ],
 ])("says why a job has no checkpoint: %s", (why, spec) => {

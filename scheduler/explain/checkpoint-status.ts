@@ -54,9 +54,9 @@ export function describeProblem(job: JobRecord): string {
   if (unused === undefined || unused.verdict === "noSave") return checkpointProblem;
   const cure =
     spec.resumeArgs === undefined
-      ? "if it must be told to resume, give --resume-args"
+      ? "if the program needs a flag to resume, pass it with --resume-args"
       : "check --resume-args";
-  const warning = `the program has not read the restored checkpoint: ${cure}. To go back to it: gpumesh run --resume-from ${id}@${attempts} -- COMMAND`;
+  const warning = `the program has not read the restored checkpoint: ${cure}. To resume from that checkpoint: gpumesh run --resume-from ${id}@${attempts} -- COMMAND`;
   return [warning, checkpointProblem].filter(Boolean).join("\n");
 }
 
@@ -65,8 +65,8 @@ function whyNone({ spec, state, checkpointProblem }: JobRecord): string {
   const { path, automatic, savedBy } = spec.checkpoint;
   if (isShared(spec)) return `${path} is on a volume or a shared folder, so it is not copied`;
   if (checkpointProblem !== undefined) return `no snapshot of ${path} could be taken`;
-  if (isTerminal(state)) return `the job ended before a save in ${path} was replicated`;
-  if (automatic === true) return `no finished save in ${path} yet`;
+  if (isTerminal(state)) return `the job ended before a checkpoint in ${path} was replicated`;
+  if (automatic === true) return `no complete checkpoint in ${path} yet`;
   const savers = savedBy === "firstNode" ? "its first node" : "every node";
   return `waiting for the job to save in ${path} and touch $GPUMESH_CHECKPOINT_MARK on ${savers}`;
 }

@@ -14,7 +14,7 @@ export function missingDataSets(
   const known = [...new Set(readable?.map(({ name }) => name))];
   return data.flatMap(({ name }, index) => {
     if (known.includes(name)) return [];
-    const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a new one: gpumesh data put ${name} FOLDER`;
+    const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a data set that you upload first: gpumesh data put ${name} FOLDER`;
     return [{ path: `data[${index}].name`, found: `no data set ${name}`, allowed }];
   });
 }

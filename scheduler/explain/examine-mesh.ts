@@ -81,7 +81,7 @@ function nodeFindings(node: Node): readonly Finding[] {
     case "busy":
       if (reason === "") return [];
       return [
-        { grade: "warning", what, why: "it does less than it could", cure: `gpumesh node show ${name}` },
+        { grade: "warning", what, why: "it runs at reduced capacity", cure: `gpumesh node show ${name}` },
       ];
     default:
       return [];
@@ -97,7 +97,7 @@ function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Find
       {
         grade: spare < 1 ? "error" : "warning",
         what: `voters are lost or unhealthy: ${lost.map(({ name }) => name).join(", ")} (${lost.length} of ${voters.length})`,
-        why: spare < 1 ? "the loss of one more may stop the mesh" : "the mesh may tolerate fewer failures",
+        why: spare < 1 ? "losing one more voter may stop the mesh" : "the mesh may tolerate fewer failures",
         cure: doing === "" ? "repair these nodes first" : `wait: ${doing}`,
       },
     ];
@@ -107,8 +107,8 @@ function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Find
     {
       grade: "note",
       what: `the mesh has ${voters.length === 1 ? "one voter" : "two voters"}`,
-      why: `it stops when one is lost${standby === undefined ? "" : `; gpumesh mesh recover then works on ${standby}`}`,
-      cure: "gpumesh join-token, and let machines join until there are three, two of them not spot",
+      why: `the mesh stops if a voter is lost${standby === undefined ? "" : `; in that case, run gpumesh mesh recover on ${standby}`}`,
+      cure: "add machines with gpumesh join-token until the mesh has three, at least two of them not spot",
     },
   ];
 }
@@ -121,7 +121,7 @@ function isolationFindings(
     return [
       {
         grade: confinedUsers > 1 ? "warning" : "note",
-        what: "user isolation is off: the jobs of contributors share one account, nobody or the node's --run-as",
+        what: "user isolation is off: all contributors' jobs run under one account (nobody, or the node's --run-as)",
         why: "a contributor can read others' secrets and files, change their setup caches, kill their jobs, remove their data sets and see names from other workspaces",
         cure: "gpumesh mesh set --user-isolation on",
       },
@@ -131,9 +131,9 @@ function isolationFindings(
   return [
     {
       grade: "warning",
-      what: `the daemon is not root, or may not mount, on ${first.name}${others.length === 0 ? "" : ` and ${others.length} more`}`,
-      why: "users are not fully isolated there: without root, contributors' jobs fail and all others share the daemon's account; without mounts, whoami fails and every job can read cached data sets",
-      cure: "run the daemon as root, and in a container with CAP_SYS_ADMIN",
+      what: `the daemon is not root, or lacks permission to mount, on ${first.name}${others.length === 0 ? "" : ` and ${others.length} more`}`,
+      why: "users are not fully isolated: without root, contributors' jobs fail and all other jobs share the daemon's account; without mounts, whoami fails and every job can read cached data sets",
+      cure: "run the daemon as root; if it runs in a container, add CAP_SYS_ADMIN",
     },
   ];
 }
@@ -161,9 +161,9 @@ function leaderClockFindings({ members }: MeshPicture["voters"], nodes: readonly
   return [
     {
       grade: "warning",
-      what: `the clock of the leader ${leader} differs from those of ${length} nodes`,
-      why: "it is probably the wrong one",
-      cure: `let chronyd or systemd-timesyncd set the clock of ${leader}`,
+      what: `the clock of the leader ${leader} differs from the clocks of ${length} nodes`,
+      why: "the leader's clock is probably wrong",
+      cure: `sync the clock of ${leader} with chronyd or systemd-timesyncd`,
     },
   ];
 }

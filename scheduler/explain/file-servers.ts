@@ -13,7 +13,7 @@ export function missingFileServers(
     const server = fileServerOf(volume);
     if (server === null || server.mayBeHost || known.includes(server.name)) return [];
     const others = known.length === 0 ? "" : `one of ${known.join(", ")}, or `;
-    const allowed = `${others}a new one: gpumesh fileserver create ${server.name} --node NODE --path FOLDER`;
+    const allowed = `${others}a file server that you create first: gpumesh fileserver create ${server.name} --node NODE --path FOLDER`;
     return [{ path: `volumes.${volume.path}`, found: `no file server ${server.name}`, allowed }];
   });
 }

@@ -10,7 +10,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["environments", "containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
     ["resume", "resumeArgs", spec.resumeArgs, "arguments for resuming"],
     ["pipelines", "after", spec.after?.find(({ rule }) => rule === "afterstart"), "afterstart"],
-    ["batchScripts", "resources.bestEffort", spec.limits?.bestEffort, "limits that a node may leave out"],
+    ["batchScripts", "resources.bestEffort", spec.limits?.bestEffort, "best-effort resource limits"],
     ["jobChanges", "begin", spec.begin, "a begin time"],
     ["hangs", "onHang", spec.onHang, "an action for hangs"],
     ["timeLimitRequeue", "onTimeLimit", spec.onTimeLimit, "requeue"],
@@ -23,8 +23,8 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
       spec.toolkit.kind === "everyNode" ? spec.toolkit.framework : undefined,
       "a launcher",
     ],
-    ["nodeNames", "nodeNames", spec.nodeNames, "a choice of nodes by name"],
-    ["heldSubmit", "hold", spec.hold, "a hold at submit"],
+    ["nodeNames", "nodeNames", spec.nodeNames, "node selection by name"],
+    ["heldSubmit", "hold", spec.hold, "a job submitted on hold"],
     [
       "literalValues",
       "environmentVariables",
@@ -32,7 +32,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
       "a literal $ in a value",
     ],
     ["pause", "nodeTimeout", spec.nodeTimeout, "a node timeout"],
-    ["snapshots", "checkpointExclude", spec.checkpointExclude, "patterns to leave out"],
+    ["snapshots", "checkpointExclude", spec.checkpointExclude, "exclude patterns"],
     ["snapshots", "resumeFrom", spec.resumes?.hasNewCode, "a resume with new code"],
   ];
   return fields
@@ -40,6 +40,6 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     .map(([, path, , what]) => ({
       path,
       found: `${what}, which the older gpumesh on some nodes does not support`,
-      allowed: "leave it out, or upgrade them first: gpumesh mesh upgrade",
+      allowed: "remove this setting, or upgrade those nodes first: gpumesh mesh upgrade",
     }));
 }

@@ -10,10 +10,10 @@ export function networkWarning(
   const chosen = chosenNetwork(survey);
   if (chosen?.name === NAT_ADDRESSES) return NAT_WARNING;
   const broken = chosen ? undefined : survey.find(({ cut }) => cut !== undefined);
-  if (broken) return `at its start, ${broken.reason}; if its ranks talk, ${FIREWALL_CURE}`;
+  if (broken) return `when the job started, ${broken.reason}; if its ranks communicate, ${FIREWALL_CURE}`;
   const [one, other] = Map.groupBy(parts, ({ node }) => nodes.get(node)?.facts?.site).values();
   return (
     other &&
-    `it spans sites: a round trip between ${one?.[0]?.node} and ${other[0]?.node} takes over 10 ms, which slows each all-reduce`
+    `the job spans sites: a round trip between ${one?.[0]?.node} and ${other[0]?.node} takes over 10 ms, which slows each all-reduce`
   );
 }

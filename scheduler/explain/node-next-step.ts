@@ -26,13 +26,13 @@ export function nextStep({ name, state, shares }: NodeStatus): {
           }
         : {
             command: `gpumesh node confirm-dead ${name}`,
-            purpose: "if the machine is gone for good; else start its daemon",
+            purpose: "if the machine is gone for good; otherwise start its daemon",
           };
     case "draining":
       return share === undefined
         ? {
             command: `gpumesh node resume ${name}`,
-            purpose: "once your work on it is done: nothing runs there",
+            purpose: "when maintenance is done; no jobs are running on the node",
           }
         : { command: `gpumesh node drain ${name} --move`, purpose: "to start its jobs elsewhere now" };
     case "preparing":
@@ -42,6 +42,6 @@ export function nextStep({ name, state, shares }: NodeStatus): {
     default:
       return share === undefined
         ? { command: `gpumesh node drain ${name} --reason TEXT`, purpose: "before maintenance" }
-        : { command: `gpumesh job show ${share.jobId}`, purpose: "for what runs there" };
+        : { command: `gpumesh job show ${share.jobId}`, purpose: "to see the job on this node" };
   }
 }

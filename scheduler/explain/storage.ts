@@ -96,26 +96,26 @@ function stateOf(
 const FINDINGS = {
   lost: {
     grade: "warning",
-    is: "lost",
-    why: "jobs that need it fail",
-    cure: "upload it again, or remove the job or data set",
+    is: "cannot be read: all copies are lost",
+    why: "jobs that need this data will fail",
+    cure: "upload the data again, or remove the job or data set",
   },
   unavailable: {
     grade: "error",
-    is: "only on nodes that do not answer",
-    why: "jobs that need it wait",
+    is: "cannot be read: all copies are on unreachable nodes",
+    why: "jobs that need this data must wait",
     cure: "start those nodes",
   },
   stuck: {
     grade: "error",
-    is: "not moved off an idle machine",
-    why: "its pool does not delete that machine",
-    cure: "free disk space on a node that stays, or fetch the files and run gpumesh job remove",
+    is: "could not be moved off an idle machine",
+    why: "the pool cannot delete that machine",
+    cure: "free disk space on a node that is neither spot nor autoscaled, or fetch the files and run gpumesh job remove",
   },
   degraded: {
     grade: "note",
-    is: "short of a copy",
-    why: "the loss of one more node may lose it",
+    is: "should have more copies",
+    why: "this data may be lost if one more node fails",
     cure: "wait for the copy, or start the lost nodes",
   },
 } as const;
@@ -128,8 +128,8 @@ export function storageFindings({
   const ofJobs = checkpointProblems.map(({ jobId, problem }): Finding => ({
     grade: "warning",
     what: `job ${jobId}: ${problem}`,
-    why: "a restart may lose its work",
-    cure: `tell its user; for details: gpumesh job show ${jobId}`,
+    why: "the job may lose its progress if it restarts",
+    cure: `tell the job's owner; for details: gpumesh job show ${jobId}`,
   }));
   return [...artifactFindings(atRisk), ...ofJobs];
 }
@@ -139,7 +139,7 @@ function artifactFindings(atRisk: StorageReport["atRisk"]): readonly Finding[] {
     const [first, ...others] = atRisk.filter((one) => one.state === state);
     if (first === undefined) return [];
     const { grade, is, why, cure } = FINDINGS[state];
-    const what = `${is}: ${first.title}${others.length === 0 ? "" : ", and more"}`;
+    const what = `${first.title}${others.length === 0 ? "" : " and more"} ${is}`;
     return [{ grade, what, why, cure: `${cure}; for the list: gpumesh mesh storage` }];
   });
 }

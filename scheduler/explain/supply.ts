@@ -12,7 +12,7 @@ import { count } from "./demand.ts";
 export function describeSupply(view: StateView, job: JobRecord, now: number): string {
   const until = waitsForSpotUntil(view, job);
   const parts = [
-    ...(until === null ? [] : [`from ${formatInstant(until)} on, dedicated machines will do`]),
+    ...(until === null ? [] : [`falls back to dedicated machines at ${formatInstant(until)}`]),
     ...partsOf(view, job.spec.pool, now),
   ];
   return parts.map((part) => `; ${part}`).join("");
@@ -48,8 +48,8 @@ function describeEta(plan: PoolPlan, coming: readonly Machine[], now: number): s
   if (usualMs === null) return "";
   const leftMs = Math.max(...coming.map(({ askedAt = now }) => askedAt + usualMs - now));
   return leftMs > 0
-    ? `, ${roughly(leftMs)} at the pace of the last ones`
-    : `, later than the last ones, which took ${roughly(usualMs)}`;
+    ? `, expected in about ${roughly(leftMs)}`
+    : `, taking longer than recent machines, which took ${roughly(usualMs)}`;
 }
 
 function roughly(ms: number): string {
@@ -60,10 +60,10 @@ function roughly(ms: number): string {
 export function describeTrouble(plan: PoolPlan, now: number): string {
   const { pool, provider, trouble, drained, dedicated, spot } = plan;
   if (plan.paused === true)
-    return `pool ${pool} buys and deletes nothing since the mesh was restored; to end that: gpumesh pool resume ${pool}`;
+    return `pool ${pool} has not added or deleted machines since the mesh was restored; to resume scaling: gpumesh pool resume ${pool}`;
   if (drained !== undefined) {
     const why = drained.reason === "" ? "" : `: ${drained.reason}`;
-    return `pool ${pool} was drained by ${drained.by}${why}; to end that: gpumesh pool resume ${pool}`;
+    return `pool ${pool} was drained by ${drained.by}${why}; to resume it: gpumesh pool resume ${pool}`;
   }
   const failures = describeFailures(plan, now);
   if (failures !== "" || trouble === undefined) return failures;

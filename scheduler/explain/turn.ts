@@ -5,9 +5,9 @@ import type { StateView } from "../state/state-view.ts";
 import { count } from "./demand.ts";
 
 const SOURCES = {
-  limit: "its time limit",
-  history: "as jobs like it took before",
-  run: "as it has run so far",
+  limit: "based on its time limit",
+  history: "based on similar past jobs",
+  run: "based on its run time so far",
 };
 
 /**
@@ -24,18 +24,18 @@ export function describeTurn(
   if (!letsSmallerGo(view, job)) return null;
   const need = needIn(view, job);
   const lent = lendsUntil(view, job) ?? 0;
-  const lending = `jobs of ${job.submittedBy} without a time limit may use its place if they are submitted before ${formatInstant(lent)}`;
+  const lending = `${job.submittedBy}'s jobs without a time limit may use this job's reservation if submitted before ${formatInstant(lent)}`;
   if (need === null) {
-    const why = "it has no time limit, and no job like it has succeeded yet";
+    const why = "it has no time limit, and no similar job has succeeded yet";
     const lends = lent > now ? `, and ${lending}` : "";
-    return `${why}: it waits for its turn in the order of arrival${lends}`;
+    return `${why}: it is scheduled in submission order${lends}`;
   }
   const size = `${describeSize(job.spec)} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
   const latest = ageingDeadline(job, need);
   if (latest <= now && lent > now) return `${lending} (it needs ${size})`;
   return latest <= now
-    ? `no job of ${job.submittedBy} that is submitted from now on goes first (it needs ${size})`
-    : `smaller jobs of ${job.submittedBy} go first if they are submitted before ${formatInstant(latest)} (it needs ${size})`;
+    ? `jobs that ${job.submittedBy} submits from now on cannot overtake this job (it needs ${size})`
+    : `${job.submittedBy}'s smaller jobs may overtake this job if submitted before ${formatInstant(latest)} (it needs ${size})`;
 }
 
 export function describeSize({ nodeCount, shape }: JobSpec): string {

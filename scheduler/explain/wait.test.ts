@@ -68,9 +68,13 @@ describe("a queued job", () => {
     [
       "a node in use",
       { shape: { kind: "wholeNode", gpusAtLeast: 0 } },
-      "not all of it is free: a part is held by job 1 (alice, normal)",
+      "part of the node is held by job 1 (alice, normal)",
     ],
-    ["another pool", { pool: "other" as JobSpec["pool"] }, "is in pool default, the job runs in pool other"],
+    [
+      "another pool",
+      { pool: "other" as JobSpec["pool"] },
+      "is in pool default, but the job asks for pool other",
+    ],
   ])("names the lack: %s", (_what, spec, reason) => {
     const c = new TestCluster();
     c.register("dev1", { sick: [7] });
@@ -141,7 +145,7 @@ describe("a queued job", () => {
     expect(explainWait(c.state, job, until - 1)).toEqual({
       kind: "rest",
       summary:
-        `next attempt at ${new Date(until).toISOString().slice(0, 19)}Z: 2 in a row were interrupted, ` +
+        `next attempt at ${new Date(until).toISOString().slice(0, 19)}Z: 2 attempts in a row were interrupted, ` +
         "the last one because node dev1 was lost: silent again",
       until,
     });
@@ -217,7 +221,7 @@ describe("a job in another state", () => {
     c.run(job, "dev1", "dev2");
     c.expire("dev2");
     const away =
-      "dev2 is out of touch, and the job may still run there: bring it back, or, if the machine is dead, run: " +
+      "dev2 is unreachable, and the job may still be running there: bring the machine back or, if it is dead, run: " +
       "gpumesh node confirm-dead dev2";
     expect(explainWait(c.state, job, c.now)).toEqual({ kind: "outOfTouch", summary: away, nodes: ["dev2"] });
     c.cancel(job);

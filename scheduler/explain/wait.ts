@@ -109,7 +109,7 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
   const others = alternativesOf(job).slice(1);
   const lacks = others.map((one) => {
     const lack = quotaInTheWay(view, one) ?? waitsForPlace(view, one);
-    const short = lack.kind === "resources" ? `${lack.available} there now` : "above the quota now";
+    const short = lack.kind === "resources" ? `${lack.available} available now` : "above the quota now";
     return `; or else ${describeDemand(one.spec)} (${short})`;
   });
   const supply = reason.kind === "resources" ? describeSupply(view, job, now) : "";
@@ -131,13 +131,13 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   const outage = outageOf(job.history.at(-1));
   const summary =
     outage === null
-      ? `${next}: ${job.interruptions} in a row were interrupted, the last one because ${state.because}`
+      ? `${next}: ${job.interruptions} attempts in a row were interrupted, the last one because ${state.because}`
       : `waits for ${AWAITED[outage.of]}, ${next}: ${state.because}`;
   return { kind: "rest", summary, until };
 }
 
 function waitsForRelease(job: JobRecord, { by, byOperator }: JobHold): WaitReason {
-  const why = by === RESTORE_HOLD.by ? ": it may have run since the backup" : "";
+  const why = by === RESTORE_HOLD.by ? ": the job may already have run after the backup was taken" : "";
   const who = byOperator === true ? "an operator can" : "to";
   return {
     kind: "held",
@@ -163,8 +163,8 @@ function isLost(view: StateView, node: NodeId): boolean {
 function outOfTouch(nodes: readonly NodeId[]): string {
   const [first] = nodes;
   return (
-    `${listed(nodes)} ${nodes.length === 1 ? "is" : "are"} out of touch, and the job may still run there: ` +
-    `bring it back, or, if the machine is dead, run: gpumesh node confirm-dead ${first}`
+    `${listed(nodes)} ${nodes.length === 1 ? "is" : "are"} unreachable, and the job may still be running there: ` +
+    `bring the machine back or, if it is dead, run: gpumesh node confirm-dead ${first}`
   );
 }
 
@@ -210,8 +210,8 @@ function quotaKept(view: StateView, job: JobRecord): WaitReason | null {
       .filter((other) => quotasOf(view.quotas, other).includes(quota))
       .filter((other) => hasReservation(other) || lackOf(view, other, quota) !== null)
       .toSorted((a, b) => standsSince(a) - standsSince(b));
-    const rest = `what is left of the quota of ${describeHolder(quota)} in pool ${quota.pool}`;
-    if (first !== undefined) return { kind: "quota", summary: `${rest} is kept for job ${first.id}` };
+    const rest = `the rest of the quota of ${describeHolder(quota)} in pool ${quota.pool}`;
+    if (first !== undefined) return { kind: "quota", summary: `${rest} is reserved for job ${first.id}` };
   }
   return null;
 }
@@ -239,7 +239,7 @@ function waitsForReservation(
   const names = [...new Set([...leaving].map(({ job }) => `job ${job}`))];
   const who =
     names.length === 0 ? "" : `, where ${listed(names)} ${names.length === 1 ? "is" : "are"} being stopped`;
-  const summary = `has a place on ${listed(nodes)}${who}; it starts once all of it is free${freeAt === undefined ? "" : `, by about ${formatInstant(freeAt)}`}`;
+  const summary = `has a reservation on ${listed(nodes)}${who}; it starts once the reserved resources are free${freeAt === undefined ? "" : `, by about ${formatInstant(freeAt)}`}`;
   return { kind: "room", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
 }
 

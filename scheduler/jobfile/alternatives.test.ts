@@ -131,7 +131,7 @@ describe("minNodeCount", () => {
     [
       { customMpiSettings: { commandLine: "./a.out", processCount: 6 } },
       [
-        "customMpiSettings.processCount: found 6; allowed: a multiple of nodeCount, 4: with minNodeCount, each node keeps its number of processes",
+        "customMpiSettings.processCount: found 6; allowed: a multiple of nodeCount (4), because with minNodeCount the number of processes per node is fixed",
       ],
     ],
     [
@@ -171,7 +171,7 @@ describe("totalGpus", () => {
       "nodeCount: found both nodeCount and totalGpus; allowed: one of the two: totalGpus chooses the nodes",
       "gpusPerNode: found both gpusPerNode and totalGpus; allowed: one of the two: totalGpus chooses the nodes",
       "alternatives: found both alternatives and totalGpus; allowed: one of the two: totalGpus chooses the nodes",
-      'gpu: found "A100:8"; allowed: a kind without a number, because totalGpus is the number',
+      'gpu: found "A100:8"; allowed: a GPU type without a count, because totalGpus sets the count',
     ]);
   });
 });

@@ -5,7 +5,7 @@ import type { ArrayShape } from "../model/job/job.ts";
 /** Slurm's syntax: indexes and ranges, optionally with a step, and after `%` how many run at the same time. */
 const ARRAY_PATTERN = /^\d+(?:-\d+(?::\d+)?)?(?:,\d+(?:-\d+(?::\d+)?)?)*(?:%\d+)?$/;
 export const ARRAY_TEXT_LENGTH_MAX = 4_096;
-const ALLOWED = `indexes from 0 to ${ARRAY_INDEX_MAX} such as 0-999, 0-90:10 or 1,4,7-9, and %50 after them to run at most 50 at the same time`;
+const ALLOWED = `indexes from 0 to ${ARRAY_INDEX_MAX} such as 0-999, 0-90:10 or 1,4,7-9; append %50 to run at most 50 at a time`;
 
 export type ParsedArray =
   | { readonly kind: "array"; readonly array: ArrayShape }

@@ -15,8 +15,11 @@ it.each([
   [`name: “a”\n${toolkit}`, 'name: found "“a”" with a typographic quotation mark (U+201C)'],
   [`{“name”: "a", ${toolkit}}`, "“name”: found an unknown property with a typographic quotation mark"],
   [`na\u200Bme: a\n${toolkit}`, "an unknown property with an invisible character (U+200B)"],
-  ["customToolkitSettings:\n\tcommandLine: x", "line 2, column 1: found a tab before it; allowed: spaces"],
-  [`nodeCount = 2\n${toolkit}`, "line 1, column 1: found a line without a name and its colon"],
+  [
+    "customToolkitSettings:\n\tcommandLine: x",
+    "line 2, column 1: found a tab in the indentation; allowed: spaces",
+  ],
+  [`nodeCount = 2\n${toolkit}`, "line 1, column 1: found a line that does not start with NAME:"],
   [`name: a: b\n${toolkit}`, "line 1, column 7: found a second colon"],
   ["", "job file: found an empty file"],
   ["# nothing yet\n", "job file: found no properties"],
@@ -26,17 +29,20 @@ it.each([
   ['customToolkitSettings: {commandLine: "a\\d"}', "found Invalid escape sequence \\d; allowed: \\\\ for a"],
   [`{"nodeCount": 2 "name": "a"}`, "line 1, column 15: found two properties without a comma"],
   [`{${toolkit}}}`, "line 2, column 2: found a closing bracket without an opening one"],
-  [`{name: a,, ${toolkit}}`, "column 10: found a comma too many"],
+  [`{name: a,, ${toolkit}}`, "column 10: found an extra comma"],
   [`{"name": -, ${toolkit}}`, "column 10: found a - that begins a list"],
   [`hangAfter: -\n${toolkit}`, "column 12: found a - that begins a list"],
-  ["customToolkitSettings: {commandLine: echo a[1]}", "found a bracket within a text; allowed: quotes"],
+  [
+    "customToolkitSettings: {commandLine: echo a[1]}",
+    "found a bracket inside an unquoted value; allowed: quotes",
+  ],
   ["customToolkitSettings:\n  commandLine: > a\n   b", "column 18: found text after | or >"],
   [
     "customToolkitSettings:\n  commandLine: |\n  a\n",
-    "line 3, column 3: found a line that does not continue",
+    "line 3, column 3: found a line that does not fit the structure",
   ],
   [`${JSON.stringify({ name: "a" })}\n{}`, "line 2, column 1: found more text after a closing"],
-  [`nodeCount: {{ nodes }}\n${toolkit}`, "line 1, column 13: found {{ of a template that was not filled in"],
+  [`nodeCount: {{ nodes }}\n${toolkit}`, "line 1, column 13: found an unfilled template placeholder, {{"],
   [`name: "a "\n${toolkit}`, 'name: found "a " with a space before or after it'],
   [`array: 0–9\n${toolkit}`, 'array: found "0–9" with a typographic dash (U+2013)'],
   [`${toolkit}---\n${toolkit}`, "job file: found 2 documents, with --- between them; allowed: one"],
@@ -44,17 +50,17 @@ it.each([
   [`\`\`\`yaml\n${toolkit}\`\`\`\n`, "job file: found a Markdown fence"],
   [`name: "${"a".repeat(80)}\\0"\n${toolkit}`, 'aaa..." with a NUL character (U+0000)'],
   ["{\\rtf1\\ansi\n{\\fonttbl}}", "job file: found rich text (RTF)"],
-  [
-    `name: Z\uFFFDrich\n${toolkit}`,
-    "line 1, column 8: found a character that was lost when the file was read",
-  ],
-  ["\uFFFD\uFFFDn\0a\0", "line 1, column 1: found a character that was lost"],
+  [`name: Z\uFFFDrich\n${toolkit}`, "line 1, column 8: found a character that could not be decoded"],
+  ["\uFFFD\uFFFDn\0a\0", "line 1, column 1: found a character that could not be decoded"],
   [`# \0\n${toolkit}`, "line 1, column 3: found a NUL character"],
   [
     `name: a\nparameters: {}\njob: {}`,
-    "job file: found a sweep file; allowed: a job file; gpumesh sweep create",
+    "job file: found a sweep file; allowed: a job file; for this file, use: gpumesh sweep create",
   ],
-  ["healthChecks: []", "job file: found a pool file; allowed: a job file; gpumesh pool set"],
+  [
+    "healthChecks: []",
+    "job file: found a pool file; allowed: a job file; for this file, use: gpumesh pool set",
+  ],
 ])("names the cause: %j", (text, fault) => {
   const parsed = parseJobFile(text);
   const [first = ""] = parsed.kind === "faults" ? parsed.faults.map(describeFault) : [];

@@ -22,10 +22,10 @@ it("accepts as many variables as a node can set", () => {
 const [half, whole] = ["x".repeat(VARIABLES_LENGTH_MAX / 20), "x".repeat(VARIABLES_LENGTH_MAX / 10)];
 it.each([
   [{ environmentVariables: many(VARIABLES_MAX + 1, "") }, "10001 variables; allowed: at most 10000"],
-  [{ environmentVariables: many(11, whole) }, "330000 characters; allowed: at most 300000 in all"],
+  [{ environmentVariables: many(11, whole) }, "330000 characters; allowed: at most 300000 in total"],
   [{ environmentVariables: { ...many(9, "$W$W"), W: half, X: half, Y: "$X" } }, "315000 characters; allowed"],
   [{ environmentVariables: { ...many(1, "$W$W"), W: whole } }, "V0 becomes longer than 40000 characters"],
-  [{ environmentVariables: { A: "$B", B: "$A" } }, "the variables A, B name each other"],
+  [{ environmentVariables: { A: "$B", B: "$A" } }, "the variables A, B refer to each other"],
 ])("refuses at submit what no node could start: %#", (lines, fault) => {
   const parsed = parseJobDocument({ ...toolkit, ...lines });
   expect(parsed.kind === "faults" && parsed.faults.map(describeFault)).toEqual([
@@ -45,7 +45,7 @@ it("counts the variables that a sweep adds", () => {
 it("refuses a chain of variables that would overflow the stack", () => {
   const chain = Array.from({ length: VARIABLES_MAX }, (_, nth) => [`V${nth}`, `$V${nth + 1}`] as const);
   expect(parseJobDocument({ ...toolkit, environmentVariables: Object.fromEntries(chain) })).toMatchObject({
-    faults: [{ found: "V1000 ends a chain of more than 1000 variables that each name the next" }],
+    faults: [{ found: "V1000 ends a chain of more than 1000 variables that each refer to the next" }],
   });
 });
 

@@ -96,8 +96,8 @@ describe("gpu in a job file", () => {
   });
 
   const allowed =
-    'a name such as "A100", several such as "A100|H100", or memory such as "80GB", "40GB.." or "24GB..80GB", and ":4" after it for 4 GPUs of each node, ":0.5" for half of one; or a MIG device such as "1g.10gb"';
-  const beside = "for a job with a part of a GPU";
+    'a GPU model ("A100", "A100|H100"), a memory size ("80GB", "40GB..", "24GB..80GB") or a MIG device ("1g.10gb"); after a model or size, add ":4" for 4 GPUs per node or ":0.5" for half a GPU';
+  const beside = "for a job that uses a fraction of a GPU";
   it.each([
     [{ gpu: 4 }, `gpu: found "4"; allowed: ${allowed}`],
     [{ gpu: "A100|" }, `gpu: found "A100|"; allowed: ${allowed}`],
@@ -117,7 +117,7 @@ describe("gpu in a job file", () => {
     ],
     [
       { gpu: "1g.10gb", gpuIds: "index" },
-      'gpuIds: found "index"; allowed: uuid for a MIG device, which has no number',
+      'gpuIds: found "index"; allowed: uuid for a MIG device, which has no index',
     ],
     [
       {
@@ -138,7 +138,7 @@ describe("gpu in a job file", () => {
     [{ gpu: "1g.10gb", wholeNodes: true }, `wholeNodes: found true; allowed: false ${beside}`],
     ...[1.5, 0.0005].map((gpusPerNode): [object, string] => [
       { gpusPerNode },
-      `gpusPerNode: found ${gpusPerNode}; allowed: a whole number from 0 to 1024, or a part of one GPU in thousandths, such as 0.5`,
+      `gpusPerNode: found ${gpusPerNode}; allowed: a whole number from 0 to 1024, or a fraction of one GPU with up to 3 decimals, such as 0.5`,
     ]),
     [
       { nodeLabels: { rack: "-7" } },

@@ -13,7 +13,7 @@ export const gpuPattern = new RegExp(
   String.raw`^(?:(?:${name}|${size}(?:\.\.(?:${size})?)?|\.\.${size})(?::(?:${amount}))?|${migDevice})$`,
 );
 export const GPU_ALLOWED =
-  'a name such as "A100", several such as "A100|H100", or memory such as "80GB", "40GB.." or "24GB..80GB", and ":4" after it for 4 GPUs of each node, ":0.5" for half of one; or a MIG device such as "1g.10gb"';
+  'a GPU model ("A100", "A100|H100"), a memory size ("80GB", "40GB..", "24GB..80GB") or a MIG device ("1g.10gb"); after a model or size, add ":4" for 4 GPUs per node or ":0.5" for half a GPU';
 
 export interface RequestedGpus {
   /** Absent for `any`. */

@@ -73,7 +73,7 @@ function onceMpirun(job: DocumentView, report: Report): void {
     report(
       "customMpiSettings.commandLine",
       program,
-      "the command of each rank, without mpirun; put a line with its own mpirun into customToolkitSettings",
+      "the command of each rank, without mpirun; to call mpirun yourself, use customToolkitSettings",
     );
 }
 
@@ -145,7 +145,7 @@ function tensorFlowCounts(job: DocumentView, report: Report): void {
     report(
       "tensorFlowSettings.workerCount",
       String(workers),
-      `at most one for each GPU, ${nodes * gpus} in all`,
+      `at most one per GPU, ${nodes * gpus} in total`,
     );
   }
 }
@@ -181,7 +181,7 @@ function totalGpus(job: DocumentView, report: Report): void {
       report(name, `both ${name} and totalGpus`, "one of the two: totalGpus chooses the nodes");
   const text = job.text("gpu");
   if (text !== undefined && gpuPattern.test(text) && parseGpus(text).perNode !== undefined)
-    report("gpu", JSON.stringify(text), "a kind without a number, because totalGpus is the number");
+    report("gpu", JSON.stringify(text), "a GPU type without a count, because totalGpus sets the count");
 }
 
 function fewerNodes(job: DocumentView, report: Report): void {
@@ -201,7 +201,7 @@ function fewerNodes(job: DocumentView, report: Report): void {
     for (const count of PROCESS_COUNTS) {
       const processes = job.object(name)?.number(count) ?? 0;
       if (processes % nodes === 0) continue;
-      const allowed = `a multiple of nodeCount, ${nodes}: with minNodeCount, each node keeps its number of processes`;
+      const allowed = `a multiple of nodeCount (${nodes}), because with minNodeCount the number of processes per node is fixed`;
       report(`${name}.${count}`, String(processes), allowed);
     }
   }
@@ -228,10 +228,10 @@ function partOfGpu(job: DocumentView, report: Report): void {
     text === undefined || !gpuPattern.test(text) ? {} : parseGpus(text);
   const amount = job.number("gpusPerNode") ?? perNode;
   if (mig === undefined && (amount <= 0 || amount >= 1)) return;
-  const because = "for a job with a part of a GPU";
+  const because = "for a job that uses a fraction of a GPU";
   if (job.boolean("wholeNodes") === true) report("wholeNodes", "true", `false ${because}`);
   if (mig !== undefined && job.text("gpuIds") === "index")
-    report("gpuIds", '"index"', "uuid for a MIG device, which has no number");
+    report("gpuIds", '"index"', "uuid for a MIG device, which has no index");
   const nodes = job.number("nodeCount") ?? 1;
   if (nodes > 1) report("nodeCount", String(nodes), `1 ${because}; for several jobs use array`);
   const blocks = [
@@ -254,7 +254,7 @@ function onePool(job: DocumentView, report: Report): void {
   if (id === undefined) return;
   const pool = poolOfCluster(id);
   if (!NAME_PATTERN.test(pool)) {
-    const allowed = `a pool's name or a path that ends in one: ${NAME_ALLOWED}`;
+    const allowed = `a pool name, or a path that ends in a pool name: ${NAME_ALLOWED}`;
     report("cluster.id", shownText(pool), allowed);
   }
 }
@@ -295,7 +295,7 @@ function uniqueNames(job: DocumentView, report: Report): void {
         report(
           `${name}[${index}].id`,
           "stdouterr",
-          "another id: stdouterr is the folder of the output files",
+          "another id: stdouterr is reserved for the job's output files",
         );
       }
     }
@@ -316,7 +316,11 @@ function uniqueNames(job: DocumentView, report: Report): void {
       once(variables, variable, variable, `${name}.${variable}`, report);
     // The schema's map would drop this name silently, because in JavaScript it means the prototype.
     if (byName?.has("__proto__") === true)
-      report(`${name}.__proto__`, "this name", "another name, or the list form");
+      report(
+        `${name}.__proto__`,
+        "this name",
+        "another name, or write the variables as a list of {name, value}",
+      );
   }
 }
 
@@ -330,7 +334,7 @@ function once(
   if (shown === undefined) return;
   const first = seen.get(key);
   if (first === undefined) seen.set(key, path);
-  else report(path, JSON.stringify(shown), `each one once; ${first} already has it`);
+  else report(path, JSON.stringify(shown), `a unique value; ${first} already uses this one`);
 }
 
 function wallClock(job: DocumentView, isBatchAi: boolean, report: Report): void {

@@ -172,7 +172,7 @@ describe("Batch AI's form", () => {
     const { stdOutErrPathPrefix: _, ...rest } = body.properties;
     const faults = faultsOf(JSON.stringify({ properties: { ...rest, gpusPerNode: 1 } }));
     expect(faults).toContain(
-      'properties.gpusPerNode: found an unknown property; allowed: gpusPerNode only in the form without "properties"',
+      'properties.gpusPerNode: found an unknown property; allowed: gpusPerNode only in a job file without the "properties" wrapper',
     );
     expect(
       faults.find((fault) => fault.startsWith("properties.stdOutErrPathPrefix: found nothing")),
@@ -198,10 +198,10 @@ describe("faults", () => {
         "customMpiSettings.commandLine: found ""; allowed: the command line of each rank, without mpirun: 1 to 32768 characters, not only spaces, without NUL",
         "customMpiSettings.processCount: found 1.5; allowed: a whole number from 1 to 100000",
         "outputDirectories[0].id: found "a b"; allowed: an id of letters, digits and _",
-        "outputDirectories[0].pathPrefix: found "out"; allowed: where the job's output folder is made: an absolute path, or one that starts with a $VARIABLE, of at most 4095 characters",
+        "outputDirectories[0].pathPrefix: found "out"; allowed: the parent folder of the job's output folder: an absolute path, or one that starts with a $VARIABLE, of at most 4095 characters",
         "outputDirectories[0].pathSuffix: found "../up"; allowed: folder inside the job's output folder: a relative path without "..", of at most 4095 characters",
         "nodeCount: found 0; allowed: a whole number from 1 to 10000",
-        "environmentVariables.GPUMESH_X: found this name; allowed: a variable name: letters, digits and _, not starting with a digit; GPUMESH_*, AZ_BATCH* and CUDA_VISIBLE_DEVICES are set by gpumesh alone",
+        "environmentVariables.GPUMESH_X: found this name; allowed: a variable name: letters, digits and _, not starting with a digit; GPUMESH_*, AZ_BATCH* and CUDA_VISIBLE_DEVICES are reserved for gpumesh",
         "environmentVariables.OK: found a list of 1; allowed: the variable's value, "" for an empty one, of at most 32768 characters, without NUL",
         "nodeCuont: found an unknown property; did you mean nodeCount?",
         "job file: found customMpiSettings, customToolkitSettings; allowed: exactly one of command, cntkSettings, caffeSettings, caffe2Settings, chainerSettings, pyTorchSettings, tensorFlowSettings, horovodSettings, customMpiSettings, customToolkitSettings, launch",
@@ -219,7 +219,7 @@ describe("faults", () => {
     ],
     [
       "#!/bin/bash\n#SBATCH --nodes=2\nsrun hostname",
-      "job file: found a script; allowed: YAML or JSON; submit a batch script by itself",
+      "job file: found a script; allowed: YAML or JSON; to submit a batch script, run",
     ],
     ["#!/bin/sh\nfor a in 1: do\n\t- b: [", "job file: found a script"],
     [

@@ -23,7 +23,7 @@ it("names the jobs of a cycle, without those that lead to it", () => {
 
 it("lets jobs share a name, unless another job waits for it", () => {
   expect(faultsOf("a", "b a", "b a")).toEqual([]);
-  expect(faultsOf("a", "a", "b a")).toEqual(["a, the name of 2 jobs of this submit"]);
+  expect(faultsOf("a", "a", "b a")).toEqual(["a, a name shared by 2 jobs in this submission"]);
 });
 
 it("leaves a job's own name for an earlier run", () => {

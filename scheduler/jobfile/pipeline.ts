@@ -81,8 +81,8 @@ export function resolvePipeline<Job>(
 function duplicateFault({ path, source }: Reference, jobs: number): Fault {
   return {
     path,
-    found: `${source}, the name of ${jobs} jobs of this submit`,
-    allowed: "the name of one job: give each its own",
+    found: `${source}, a name shared by ${jobs} jobs in this submission`,
+    allowed: "a name that matches one job; give each job a unique name",
   };
 }
 
@@ -91,6 +91,6 @@ function cycleFault({ path, source }: Reference, chain: readonly string[]): Faul
   return {
     path,
     found: `a cycle: ${chain.at(-1)} waits for ${cycle.join(", which waits for ")}`,
-    allowed: "jobs of which one can start: remove one of these dependencies",
+    allowed: "dependencies without a cycle; remove one of them",
   };
 }

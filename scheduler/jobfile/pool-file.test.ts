@@ -31,8 +31,8 @@ it.each([
   ["SOURCE[:TARGET]", "mounts: [opt/amazon]"],
   ["SOURCE[:TARGET]", "mounts: [/a:/b:readonly]"],
   ["a path in /dev", "devices: [fuse]"],
-  ["set by gpumesh alone", "env: { CUDA_VISIBLE_DEVICES: 0 }"],
-  ["name each other", "env: { A: $B, B: $A }"],
+  ["reserved for gpumesh", "env: { CUDA_VISIBLE_DEVICES: 0 }"],
+  ["refer to each other", "env: { A: $B, B: $A }"],
   ["at most 32000", `prolog: ${"x".repeat(16_000)}\nepilog: ${"x".repeat(16_000)}`],
 ])("refuses a wrong setting with the words %s", (words, text) => {
   expect(JSON.stringify(parsePoolFile(text))).toContain(words);

@@ -68,7 +68,7 @@ export const poolFile = record({
     .array(
       record({
         name: resourceName("the check's name"),
-        commandLine: filledText("a command line that ends with 0 on a healthy node").describe(
+        commandLine: filledText("a command line that exits with 0 on a healthy node").describe(
           "Exits with 0 on a healthy node.",
         ),
         intervalSeconds: wholeNumber(1, SECONDS_MAX)
@@ -147,7 +147,7 @@ export function parsePoolFile(text: string): ParsedPool {
   const shown = [...ofTask.map((name) => `setupTask.secrets.${name}`), ...passwords].map((path) => ({
     path,
     found: "a value (not shown)",
-    allowed: "only the secret's name; keep its value in the mesh: gpumesh secret set NAME",
+    allowed: "only the secret's name; store its value with: gpumesh secret set NAME",
   }));
   if (shown.length > 0) return refused(shown);
   const jobSettings = toJobSettings(checked.data);
@@ -215,5 +215,5 @@ function checkJobSettings(settings: JobSettings): Fault | null {
     new Map(env.map(({ name, value }) => [name, { template: value, as: "value" }])),
   );
   const refusal = env.map(({ name }) => expand.value(name)).find((result) => result?.kind === "refused");
-  return refusal ? { path: "env", found: refusal.reason, allowed: "values that the nodes can set" } : null;
+  return refusal ? { path: "env", found: refusal.reason, allowed: "variables that can be expanded" } : null;
 }

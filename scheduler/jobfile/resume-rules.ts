@@ -25,7 +25,7 @@ export function reportForeignFolders(
 ): void {
   const start = workingDirectory === undefined ? "ownFolder" : locatePath(workingDirectory);
   const inPlace = `a job that runs in place in ${workingDirectory}`;
-  const onCopy = "a job on a copy (--upload, or a job file that names no working directory)";
+  const onCopy = "a job that runs on an uploaded copy (--upload, or a job file without a working directory)";
   if (inputsFrom !== undefined && start !== "ownFolder")
     report(
       "inputsFrom",
@@ -33,10 +33,10 @@ export function reportForeignFolders(
       `${onCopy}, because inputs overwrite files; to wait for a job without its files, use --after`,
     );
   if (sharedWorkingDirectory && workingDirectory !== undefined)
-    report("sharedWorkingDirectory", inPlace, `${onCopy}, because gpumesh shares only its own copy`);
+    report("sharedWorkingDirectory", inPlace, `${onCopy}, because gpumesh can share only an uploaded copy`);
   if (typeof checkpoint !== "string") return;
   const place = locatePath(checkpoint);
-  const unproven = "not proven to be shared and writable on all nodes";
+  const unproven = "not known to be shared and writable on all nodes";
   const others =
     "a directory on a volume, or checkpoint: {path: ..., shared: true} in a job file if the nodes do share it";
   if (place === "elsewhere")

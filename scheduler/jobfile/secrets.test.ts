@@ -40,7 +40,7 @@ it("keeps the password of an image's registry out of the job too", () => {
 });
 
 it.each([
-  ["secrets: {A: b}\nenvironmentVariables: {A: c}", 'secrets.A: found "A"; allowed: each one once'],
+  ["secrets: {A: b}\nenvironmentVariables: {A: c}", 'secrets.A: found "A"; allowed: a unique value'],
   ["secrets: {GPUMESH_A: b}", "secrets.GPUMESH_A: found this name"],
   ['secrets: {A: "7331\\0"}', "secrets.A: found a value (not shown)"],
   [

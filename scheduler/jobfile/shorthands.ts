@@ -97,8 +97,8 @@ function expandCommand(
   const { gpusPerNode, nodeCount, minNodeCount } = document;
   if (typeof gpusPerNode === "number" && gpusPerNode > 0 && gpus > Math.ceil(gpusPerNode))
     return refuse(
-      `a launcher that asks for ${gpus} GPUs of each node`,
-      `as many as the job has: write gpus: ${gpus}`,
+      `a launcher that asks for ${gpus} GPUs per node`,
+      `no more GPUs than the job requests; set gpus: ${gpus}`,
     );
   if (nodes === undefined) return block;
   const range = parseNodeRange(nodes.count);
@@ -106,5 +106,5 @@ function expandCommand(
   if (range === null) return refuse(option, NODE_RANGE_ALLOWED);
   if (nodeCount === undefined) return { ...block, ...range };
   if (range.nodeCount === nodeCount && range.minNodeCount === minNodeCount) return block;
-  return refuse(`${option}, and another number of nodes in the file`, "one of the two");
+  return refuse(`${option}, but a different node count in the file`, "one of the two");
 }

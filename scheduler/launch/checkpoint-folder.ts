@@ -23,9 +23,9 @@ export function checkpointFolder(
     if (checkpoint.automatic === true || (volumes !== undefined && isWithin(path, volumes)))
       return { kind: "shared", path };
   }
-  const reason = `checkpoint.path becomes ${path}, which is not in the attempt's own folder`;
+  const reason = `checkpoint.path expands to ${path}, which is outside the attempt's own folder`;
   return {
     kind: "refused",
-    reason: `${reason}: write $GPUMESH_JOB_TEMP/checkpoints, and let the job save in $GPUMESH_CHECKPOINT_DIR`,
+    reason: `${reason}: set it to $GPUMESH_JOB_TEMP/checkpoints, and have the job save to $GPUMESH_CHECKPOINT_DIR`,
   };
 }

@@ -140,8 +140,8 @@ function assemble(
   const folders = { ...directories, ...previous };
   const length = Object.values({ ...user, ...folders }).reduce((sum, text) => sum + text.length, 0);
   if (length > VARIABLES_LENGTH_MAX) {
-    const reason = `environmentVariables and directories together become ${length} characters long`;
-    return { kind: "refused", reason: `${reason}: at most ${VARIABLES_LENGTH_MAX}` };
+    const reason = `environmentVariables and directories expand to ${length} characters in total`;
+    return { kind: "refused", reason: `${reason}: the limit is ${VARIABLES_LENGTH_MAX}` };
   }
   const both = Object.entries(folders).flatMap(([name, path]) => [
     [name, path],
@@ -283,7 +283,7 @@ function absolute(found: Expanded | null, what: string): Expanded {
   if (found === null) throw new Error(`The folder ${what} was defined`);
   if (found.kind === "refused") return found;
   if (!found.text.startsWith("/")) {
-    const reason = `${what} becomes ${JSON.stringify(found.text)}, which is not an absolute path: start it with "/"`;
+    const reason = `${what} expands to ${JSON.stringify(found.text)}, which is not an absolute path: start it with "/"`;
     return { kind: "refused", reason };
   }
   const segments = found.text.split("/").filter((segment) => segment !== "" && segment !== ".");

@@ -340,9 +340,12 @@ describe("folders and variables", () => {
   });
 
   it.each([
-    [{ workingDirectory: "$NOWHERE" }, "workingDirectory names $NOWHERE, which is not set"],
-    [{ inputDirectories: [{ id: "A", path: "$NOWHERE" }] }, "AZ_BATCHAI_INPUT_A names $NOWHERE"],
-    [{ stdOutErrPathPrefix: "$REL" }, 'AZ_BATCHAI_STDOUTERR_DIR becomes "here/vision/resnet/7/3/stdouterr"'],
+    [{ workingDirectory: "$NOWHERE" }, "workingDirectory uses $NOWHERE, which is not set"],
+    [{ inputDirectories: [{ id: "A", path: "$NOWHERE" }] }, "AZ_BATCHAI_INPUT_A uses $NOWHERE"],
+    [
+      { stdOutErrPathPrefix: "$REL" },
+      'AZ_BATCHAI_STDOUTERR_DIR expands to "here/vision/resnet/7/3/stdouterr"',
+    ],
   ])("are refused if they lead nowhere: %j", (change, reason) => {
     const environment = [{ name: "REL", value: "here" }];
     const result = launchPart(launchInput({ toolkit: custom, spec: { environment, ...change } }));
@@ -352,7 +355,7 @@ describe("folders and variables", () => {
   it("refuses a script whose path names an unknown variable", () => {
     expect(launchPart(launchInput({ toolkit: pyTorch(1) }))).toMatchObject({
       kind: "refused",
-      reason: expect.stringContaining("pythonScriptFilePath names $CODE"),
+      reason: expect.stringContaining("pythonScriptFilePath uses $CODE"),
     });
   });
 });

@@ -50,12 +50,12 @@ describe("the networks of a gang", () => {
     const networks = networksOf(machines);
     expect(networks.usable.map(({ name }) => name)).toEqual(["10.0.0.0/24"]);
     expect(networks.others.map(({ name, reason }) => [name, reason])).toEqual([
-      ["10.1.0.0/24", "n3 has no address there"],
-      ["172.17.0.0/24", "n1 and n2 have the same address there: 172.17.0.1"],
+      ["10.1.0.0/24", "n3 has no address on this network"],
+      ["172.17.0.0/24", "n1 and n2 have the same address on this network: 172.17.0.1"],
     ]);
   });
 
-  it("are those of the mesh for nodes on one machine, although all have the same address there", () => {
+  it("are those of the mesh for nodes on one machine, although all have the same address on this network", () => {
     const machines = nodes(["eth0 10.0.0.1", "b 10.2.0.1"], ["eth0 10.0.0.1", "b 10.2.0.1"]);
     expect(networksOf(machines).usable.map(({ name }) => name)).toEqual(["10.0.0.0/24"]);
   });
@@ -84,7 +84,7 @@ describe("the choice among them", () => {
       networks.usable.map((network) => ({ network, cut })),
     );
     expect(whyNoNetwork(survey)).toBe(
-      "no network connects all nodes of the job. 10.1.0.0/24: n2 does not reach n1 (no answer); 10.0.0.0/24: n2 does not reach n1 (no answer); a firewall must allow TCP ports 1024 to 65535 between them",
+      "no network connects all nodes of the job. 10.1.0.0/24: n2 does not reach n1 (no answer); 10.0.0.0/24: n2 does not reach n1 (no answer); a firewall must allow TCP ports 1024 to 65535 between the nodes",
     );
   });
 });
@@ -96,7 +96,7 @@ it("names and blames a node that nobody can ask as the reason why there is no ne
     { from: 1, to: 2 },
   ]);
   expect(whyNoNetwork(survey)).toBe(
-    "no network connects all nodes of the job. the addresses of the mesh: n1 does not reach n3 (no answer), and 1 other pair is not connected either; a firewall must allow TCP ports 1024 to 65535 between them",
+    "no network connects all nodes of the job. the addresses of the mesh: n1 does not reach n3 (no answer), and 1 other pair is not connected either; a firewall must allow TCP ports 1024 to 65535 between the nodes",
   );
   expect(cutOffPart(survey)).toBe(2);
   expect(cutOffPart(surveyWithoutAnswer(gang.slice(1), [{ from: 0, to: 1 }]))).toBe(1);

@@ -106,8 +106,8 @@ function absence(
   const [first, ...others] = absent;
   if (first === undefined) return null;
   return others.length === 0
-    ? `${first.name} has no address there`
-    : `${first.name} and ${others.length} other nodes have no address there`;
+    ? `${first.name} has no address on this network`
+    : `${first.name} and ${others.length} other nodes have no address on this network`;
 }
 
 /**
@@ -122,7 +122,7 @@ function sameAddress(
   for (const [index, { name }] of nodes.entries()) {
     const address = members[index]?.address ?? "";
     const other = holders.get(address);
-    if (other !== undefined) return `${other} and ${name} have the same address there: ${address}`;
+    if (other !== undefined) return `${other} and ${name} have the same address on this network: ${address}`;
     holders.set(address, name);
   }
   return null;

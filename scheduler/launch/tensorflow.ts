@@ -24,7 +24,7 @@ export function excessOfWorkers({ spec: { toolkit }, attempt }: LaunchInput): st
   const gpus = attempt.parts.reduce((sum, part) => sum + part.gpus.length, 0);
   return gpus === 0 || toolkit.workerCount <= gpus
     ? null
-    : `tensorFlowSettings.workerCount is ${toolkit.workerCount}, and the job has ${gpus} GPUs: at most one worker for each (Batch AI: "must be less than or equal to (nodeCount * numberOfGPUs per VM)")`;
+    : `tensorFlowSettings.workerCount is ${toolkit.workerCount}, but the job has ${gpus} GPUs: use at most one worker per GPU (Batch AI: "must be less than or equal to (nodeCount * numberOfGPUs per VM)")`;
 }
 
 /** Batch AI's first port: the processes of one host listen on it and on the following ones. */

@@ -32,7 +32,7 @@ describe("rendezvousPort", () => {
     const job = cluster.job(cluster.submit());
     const filter = firstObjection(head.traits, job);
     expect(filter?.explain(head, job, cluster.state)).toBe(
-      "all 600 rendezvous ports are used by jobs whose first node it is",
+      "all 600 rendezvous ports on this node are in use by other jobs",
     );
     expect(() => rendezvousPort(head, jobId(1), 1)).toThrow("no rendezvous port left");
   });

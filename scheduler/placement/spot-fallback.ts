@@ -38,7 +38,7 @@ export function spotFallbackAfterLosses(view: PlanView, now: number): readonly L
     const isLate = latest !== null && latest <= now;
     const isUnlucky = latest === null && job.state.kind === "queued" && evictionsOf(job) >= EVICTIONS_MAX;
     if (!(isLate || isUnlucky) || !canLeave(view, job)) continue;
-    const why = isLate ? "to meet its deadline" : `after it lost its nodes ${evictionsOf(job)} times`;
+    const why = isLate ? "to meet its deadline" : `after losing its spot nodes ${evictionsOf(job)} times`;
     commands.push(leave(job, now, why));
   }
   return commands;
@@ -69,7 +69,7 @@ export function* leavingSpotDue(view: PlanView): Generator<number> {
 }
 
 function leave({ id }: JobRecord, at: number, why: string): LeaveSpot {
-  return { kind: "leaveSpot", at, job: id, reason: `it goes to dedicated machines ${why}` };
+  return { kind: "leaveSpot", at, job: id, reason: `it falls back to dedicated machines ${why}` };
 }
 
 /** The queued jobs that look for spot machines, by the lines of the queue. */

@@ -60,11 +60,11 @@ export function brokenDependency(view: StateView, after: readonly Dependency[] =
   for (const dependency of after) {
     const { array, index } = dependency.member ?? {};
     if (array !== undefined && view.job(dependency.job)?.spec.member?.array !== array)
-      return `array ${array} has no member ${index}`;
+      return `array ${array} has no task ${index}`;
     if (view.sweeps.has(dependency.job) && !supports(view, "pipelines"))
-      return `the older gpumesh on some nodes cannot wait for sweep ${dependency.job}: gpumesh mesh upgrade`;
+      return `cannot wait for sweep ${dependency.job}: some nodes run an older gpumesh; upgrade them: gpumesh mesh upgrade`;
     if (view.sweeps.has(dependency.job) && dependency.rule === "afterstart")
-      return `afterstart takes a job or an array, and ${dependency.job} is a sweep`;
+      return `afterstart takes a job or an array, but ${dependency.job} is a sweep`;
     const end = endOf(view, dependency.job);
     if (end === undefined) return `there is no job ${dependency.job}`;
     if (end !== "open" && !holds(dependency, end)) return neverHolds(view, dependency, end);

@@ -37,7 +37,7 @@ it("refuses to resume a job that runs, or that ended with no checkpoint", () => 
 it("one job at a time continues a run, until the checkpoint expires", () => {
   const { cluster, job } = cancelledJob();
   const second = resume(cluster, job);
-  expect(() => resume(cluster, job)).toThrow("job 2 already continues this run");
+  expect(() => resume(cluster, job)).toThrow("job 2 is already continuing this run");
   cluster.cancel(second);
   cluster.cancel(resume(cluster, job));
   cluster.skip(RETENTION_MS);

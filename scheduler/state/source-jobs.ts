@@ -39,11 +39,11 @@ function whyNotResumable(
   if (job === undefined) return `there is no job ${id}`;
   if (job.removed !== undefined) return `job ${id} was removed, with its checkpoint: submit it again`;
   if (!isTerminal(job.state))
-    return `job ${id} is still ${job.state.kind}: wait for its end (gpumesh job wait ${id}), or cancel it first`;
+    return `job ${id} is still ${job.state.kind}: wait for it to end (gpumesh job wait ${id}), or cancel it first`;
   const fromScratch = `to start from scratch: gpumesh job rerun ${id}`;
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
   if (!job.steps.some((step) => isChosen(step, attempt)))
-    return `job ${id} keeps no checkpoint for attempt ${attempt}; for its newest: --resume-from ${id}`;
+    return `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
   if (at >= retainedUntil(job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(job))}; ${fromScratch}`;
   return whyRunIsTaken(view, first);
@@ -53,6 +53,6 @@ function whyNotResumable(
 export function whyRunIsTaken(view: StateView, first: JobRecord["id"]): string | null {
   for (const other of view.jobs.values())
     if (!isTerminal(other.state) && (other.spec.resumes?.first ?? other.id) === first)
-      return `job ${other.id} already continues this run, in the same paths; to end it: gpumesh job cancel ${other.id}`;
+      return `job ${other.id} is already continuing this run and uses the same paths; to cancel it: gpumesh job cancel ${other.id}`;
   return null;
 }

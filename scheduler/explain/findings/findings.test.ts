@@ -83,9 +83,11 @@ it("names work without a checkpoint, absent backups and the cost of losses", () 
   const { cluster, findings } = makeMesh({ a: {}, b: { spot: true } });
   cluster.run(cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true } }), "b");
   cluster.skip(3 * HOUR_MS);
-  expect(findings()).toMatch(/^warning: job 1 .* has no checkpoint after 3 h: no finished save in out yet/m);
+  expect(findings()).toMatch(
+    /^warning: job 1 .* has no checkpoint after 3 h: no complete checkpoint in out yet/m,
+  );
   expect(findings()).toContain("no backups are scheduled");
   expect(findings()).toMatch(
-    /losing a would stop the mesh.*losing all spot nodes would repeat up to 3 h of 1 job/,
+    /losing a would stop the mesh.*losing all spot nodes would cost up to 3 h of work in 1 job/,
   );
 });

@@ -100,7 +100,7 @@ function incidentFindings({ view, now }: Examined, incidents: readonly Incident[
     return {
       grade: isOdd ? "warning" : "note",
       what: `${RECENTLY}, jobs${node ? ` on ${node}` : ""} had ${kinds.join("; ")}`,
-      why: "they were delayed, or failed",
+      why: "these jobs were delayed or failed",
       cure: `gpumesh job show ${all[0]?.job}${isOdd ? `; after a repair: gpumesh node clear ${node} --reason TEXT` : ""}`,
     };
   });
@@ -123,7 +123,7 @@ function failingNodeFindings({ view, visibility }: Examined, jobs: readonly JobR
       return {
         grade: othersWork ? "warning" : "note",
         what: `the last ${failedJobs.length} jobs on ${id} failed${othersWork ? ", while jobs succeeded on other nodes" : ""}; job ${last.id}: ${last.state.reason}`,
-        why: "the node may be the cause, and is chosen last",
+        why: "the node may be faulty, and the scheduler now picks it last",
         cure: `gpumesh logs ${last.id}; after a repair: gpumesh node clear ${id} --reason TEXT`,
       };
     });
@@ -136,7 +136,7 @@ function networkFindings(view: StateView, job: JobRecord): readonly Finding[] {
     {
       grade: "warning",
       what: `job ${job.id}: ${warning}`,
-      why: "it may be slow, or hang",
+      why: "the job may run slowly or hang",
       cure: `gpumesh job show ${job.id} --network`,
     },
   ];

@@ -49,8 +49,8 @@ function checkpointFindings(unsaved: readonly Unsaved[]): readonly Finding[] {
       const { job, ms, whyNone } = longest;
       return {
         grade: wantsOne && ms > UNSAVED_MS_MAX ? "warning" : "note",
-        what: `job ${job.id} (${job.spec.name}) has no checkpoint after ${durationText(ms)}: ${whyNone}${others.length > 0 ? `; likewise ${count(others.length, "more job")}` : ""}`,
-        why: "the mesh has nothing to restore if it restarts",
+        what: `job ${job.id} (${job.spec.name}) has no checkpoint after ${durationText(ms)}: ${whyNone}${others.length > 0 ? `; the same applies to ${count(others.length, "more job")}` : ""}`,
+        why: "the mesh has nothing to restore if the job restarts",
         cure: wantsOne
           ? `check where the program saves: gpumesh job files ${job.id}`
           : "submit long jobs with --checkpoint DIRECTORY",
@@ -61,7 +61,7 @@ function checkpointFindings(unsaved: readonly Unsaved[]): readonly Finding[] {
 
 function backupFindings({ view }: Examined): readonly Finding[] {
   const { backups } = view.mesh ?? {};
-  const why = "the loss of all voters may lose the queue, users and secrets";
+  const why = "the queue, users and secrets may be lost if all voters are lost";
   const cure = "gpumesh mesh backup --help";
   if (backups === undefined) return [{ grade: "note", what: "no backups are scheduled", why, cure }];
   return backups.failure
@@ -103,9 +103,9 @@ function lossFindings(
     const ms = jobs.reduce((sum, one) => sum + one.ms, 0);
     const costs = [
       stops && "stop the mesh",
-      jobs.length > 0 && `repeat up to ${durationText(ms)} of ${count(jobs.length, "job")}`,
+      jobs.length > 0 && `cost up to ${durationText(ms)} of work in ${count(jobs.length, "job")}`,
       lost.length > 0 &&
-        `lose the only copy of ${nameLosses(lost.map(({ artifact }) => artifact))[0]}${lost.length > 1 ? ` and ${lost.length - 1} more` : ""}`,
+        `destroy the only copy of ${nameLosses(lost.map(({ artifact }) => artifact))[0]}${lost.length > 1 ? ` and ${lost.length - 1} more` : ""}`,
     ].filter((cost) => cost !== false);
     return costs.length === 0
       ? []
@@ -124,10 +124,10 @@ function lossFindings(
         {
           grade: "note",
           what: texts.join("; "),
-          why: "these machines matter most now",
+          why: "these machines are the biggest risk right now",
           cure: worst[0]?.stops
             ? "keep three voters running, and schedule backups"
-            : "save more often, and fetch results or keep them with outputs.keep",
+            : "checkpoint more often, and fetch results or keep them with outputs.keep",
         },
       ];
 }

@@ -42,7 +42,7 @@ function atMostOne(
   report: Report,
 ): void {
   const found = names.filter((name) => block?.has(name));
-  if (found.length > 1) report(path, found.join(" and "), "one of them, or none");
+  if (found.length > 1) report(path, found.join(" and "), "at most one of them");
 }
 
 /** @param rule the end of Batch AI's rule */

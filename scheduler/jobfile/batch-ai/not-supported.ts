@@ -25,7 +25,7 @@ export function notSupportedYet(job: NormalisedJob): readonly NotSupported[] {
       path: `volumes.${path}`,
       reason: ACCOUNT_PLACEHOLDER,
       instead:
-        "your storage account: put AZURE_BATCHAI_STORAGE_ACCOUNT into your environment, or its name into the file",
+        "your storage account: set AZURE_BATCHAI_STORAGE_ACCOUNT in your environment, or write the account name in the file",
     }));
   const all: NotSupported[] = [...named, ...open];
   reportForeignFolders(job, (path, reason, instead) => void all.push({ path, reason, instead }));
@@ -33,7 +33,8 @@ export function notSupportedYet(job: NormalisedJob): readonly NotSupported[] {
 }
 
 export function needsNumber({ path, source }: Reference): NotSupported {
-  const instead = "the number of that job, which gpumesh job submit finds, or that job in the same submit";
+  const instead =
+    "a job number (gpumesh job submit looks names up for you), or the name of a job submitted together with this one";
   return { path, reason: source, instead };
 }
 

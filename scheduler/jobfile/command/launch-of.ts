@@ -123,10 +123,10 @@ function deepspeed(
   if (choice !== null) return choice;
   const unknown = others.find(({ name }) => !DEEPSPEED_OWN.includes(name));
   if (unknown !== undefined) {
-    const instead = "leave it out, or run the unchanged line on the first node alone: gpumesh run -- sh -c";
+    const instead = "remove it, or run the command unchanged on the first node only: gpumesh run -- sh -c";
     return {
       refused: `deepspeed ${unknown.name}`,
-      cure: `it does not work on nodes of a mesh; ${instead} 'deepspeed ...'`,
+      cure: `this option does not work in a mesh; ${instead} 'deepspeed ...'`,
     };
   }
   const [processesPerNode] = counts;
@@ -179,7 +179,7 @@ function choiceOfNodes(tool: string, options: readonly LauncherOption[]): Refuse
   const choice = options.find(({ name }) => CHOICE_OF_NODES.includes(name));
   if (choice === undefined) return null;
   const cure =
-    "leave out which nodes and GPUs to use: the mesh chooses them; say how many with --nodes and --gpus, or nodes and gpus in a job file";
+    "remove this option, because the mesh chooses the nodes and GPUs; set how many with --nodes and --gpus (nodes and gpus in a job file)";
   return { refused: `${tool} ${choice.name}`, cure };
 }
 

@@ -59,7 +59,7 @@ import { NODE_TIMEOUT_SECONDS_MAX } from "../../model/job/pause.ts";
  */
 
 const nodeCount = wholeNumber(1, NODE_COUNT_MAX).describe("Nodes that the job runs on, all at once.");
-const stdOutErrPathPrefix = absolutePath("where the folder of the job's output files is made").describe(
+const stdOutErrPathPrefix = absolutePath("the parent folder of the job's output folder").describe(
   "An absolute path. Logs go to PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/stdouterr. Default: the attempt's own folder on each node.",
 );
 
@@ -157,7 +157,7 @@ const CHANGEABLE = [
 const alternative = record(Object.fromEntries(CHANGEABLE.map((name) => [name, z.unknown().optional()])));
 const ALTERNATIVES = `a list of at most ${ALTERNATIVES_MAX} alternatives`;
 
-const GPU_AMOUNT = `a whole number from 0 to ${GPUS_PER_NODE_MAX}, or a part of one GPU in thousandths, such as 0.5`;
+const GPU_AMOUNT = `a whole number from 0 to ${GPUS_PER_NODE_MAX}, or a fraction of one GPU with up to 3 decimals, such as 0.5`;
 
 /** Properties of gpumesh's own, which only the native form has. */
 const nativeOnlyShape = {
@@ -213,7 +213,7 @@ const nativeOnlyShape = {
     )
     .optional(),
   nodeLabels: z
-    .record(labelWord, labelWord, "a map of labels that each node has, such as {zone: a}")
+    .record(labelWord, labelWord, "a map of labels that each node must have, such as {zone: a}")
     .describe("Labels that each of the job's nodes must have, such as `{zone: a, disk: nvme}`.")
     .optional(),
   nodeNames: record({

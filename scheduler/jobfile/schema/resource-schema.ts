@@ -16,7 +16,7 @@ import {
 
 /** What a job needs from its nodes besides processes: folders, volumes, a container image, secrets. */
 
-const resourceId = record({ id: filledText("a resource id, or its last name") });
+const resourceId = record({ id: filledText("a resource id, or only its last segment") });
 
 const environmentName = z
   .string(environmentNameMessage())
@@ -26,7 +26,7 @@ const environmentName = z
 function environmentNameMessage(): string {
   return (
     "a variable name: letters, digits and _, not starting with a digit; GPUMESH_*, AZ_BATCH* and " +
-    "CUDA_VISIBLE_DEVICES are set by gpumesh alone"
+    "CUDA_VISIBLE_DEVICES are reserved for gpumesh"
   );
 }
 
@@ -86,7 +86,7 @@ export const dataSets = list(
 
 const outputDirectory = {
   id: directoryId,
-  pathPrefix: absolutePath("where the job's output folder is made"),
+  pathPrefix: absolutePath("the parent folder of the job's output folder"),
   pathSuffix: relativePath("folder inside the job's output folder").optional(),
   createNew: z
     .boolean("true or false")
@@ -101,7 +101,7 @@ export const typedOutputDirectories = list(
   record({ ...outputDirectory, type: text("the kind of output").optional() }),
 );
 
-const relativeMountPath = relativePath("where below the mount root it is mounted");
+const relativeMountPath = relativePath("the mount path under the mount root");
 const octalMode = z.string("an octal file mode").regex(/^0?[0-7]{3}$/, "an octal file mode such as 0777");
 
 const storageCredentials = record({

@@ -3,7 +3,7 @@ import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
 import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
 import { anyPath, filledText, list, record } from "./schema-parts.ts";
 
-const RESUME_ALLOWED = "a job's number, or JOB@ATTEMPT as gpumesh job show gives it";
+const RESUME_ALLOWED = "a job's number, or JOB@ATTEMPT as printed by gpumesh job show";
 
 const checkpointSettings = record({
   path: filledText("the checkpoint directory"),

@@ -82,7 +82,7 @@ function unknownProperty(name: string, path: Path, known: string): Fault {
   if (/^\/[/*]/.test(name))
     return { path: place, found: "a comment of JSON in YAML", allowed: "# before a comment" };
   if (NATIVE_ONLY_NAMES.includes(name) && path[0] === "properties") {
-    return { path: place, found, allowed: `${name} only in the form without "properties"` };
+    return { path: place, found, allowed: `${name} only in a job file without the "properties" wrapper` };
   }
   if (nearest !== null) return { path: place, found, allowed: `did you mean ${nearest}?` };
   return { path: place, found, allowed: `one of ${listedNames(names)}` };

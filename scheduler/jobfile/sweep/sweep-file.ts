@@ -252,7 +252,7 @@ export function parseSweepFile(
   });
   const values = valueCount(space);
   if (values > VALUES_MAX)
-    return tooMany(`${values} values`, `at most ${VALUES_MAX} of all parameters together`);
+    return tooMany(`${values} values`, `at most ${VALUES_MAX} values across all parameters`);
   const grids = gridsOf(space);
   const trials = trialCount(space, grids);
   if (trials > TRIALS_EVER) return tooMany(`${trials} trials`, `at most ${TRIALS_EVER} trials`);
@@ -362,7 +362,7 @@ function faultsOfJob({
     path: placeOfSecret(name),
     found: "a value (not shown)",
     allowed:
-      "a secret of the mesh, because the mesh keeps a sweep's file as written: gpumesh secret set NAME",
+      "only the name of a stored secret, because sweep files are saved as written; store the value with: gpumesh secret set NAME",
   }));
   return [...missing, ...shown];
 }
@@ -386,16 +386,20 @@ function faultsOfSweep({
   if (earlyStopping !== undefined && metric === undefined)
     report("metric", "nothing", "a metric for earlyStopping, such as {name: val_loss, goal: minimize}");
   if ("name" in job)
-    report("job.name", "a name", "nothing: trials are named after the sweep and their parameters");
+    report("job.name", "a name", "omit this field; trials are named after the sweep and their parameters");
   for (const name of ["after", "inputsFrom"])
     if (name in job)
-      report(`job.${name}`, "jobs to wait for", "nothing: create the sweep when they have ended");
+      report(
+        `job.${name}`,
+        "jobs to wait for",
+        "omit this field; create the sweep after those jobs have ended",
+      );
   if ("resumeFrom" in job)
-    report("job.resumeFrom", "a job to resume", "nothing: only one job at a time can continue a run");
-  if ("hold" in job) report("job.hold", "a hold", "nothing: hold the sweep with gpumesh job hold");
-  if ("array" in job) report("job.array", "an array", "nothing: each trial is one job");
+    report("job.resumeFrom", "a job to resume", "omit this field; only one job at a time can continue a run");
+  if ("hold" in job) report("job.hold", "a hold", "omit this field; hold the sweep with gpumesh job hold");
+  if ("array" in job) report("job.array", "an array", "omit this field; each trial is one job");
   if (search === "random" && trials === undefined)
-    report("trials", "nothing", "how many trials to draw at random");
+    report("trials", "nothing", "the number of trials to sample");
   if (search === "grid" && trials !== undefined)
     report("trials", "trials with a grid", "only with search: random");
   for (const [key, { values, files, sets, start, end, step, count, scale }] of Object.entries(parameters)) {
@@ -403,7 +407,7 @@ function faultsOfSweep({
     const kinds = [values, files, sets, start ?? end].filter((one) => one !== undefined).length;
     if (kinds !== 1) report(path, `${kinds} kinds of values`, "one of values, files, sets, or start and end");
     else if (files !== undefined)
-      report(`${path}.files`, files, "values; gpumesh sweep create makes them from the matching files");
+      report(`${path}.files`, files, "a list of values; only gpumesh sweep create expands files into values");
     if (kinds !== 1 || (start === undefined && end === undefined)) continue;
     if (start === undefined || end === undefined || start >= end) {
       report(path, `${start ?? "nothing"} to ${end ?? "nothing"}`, "a start below the end");
@@ -413,7 +417,7 @@ function faultsOfSweep({
     if (scale === "log" && step !== undefined) report(`${path}.step`, "step with scale: log", "count");
     const divided = [step, count].filter((one) => one !== undefined).length;
     if (search === "grid" && divided !== 1)
-      report(path, divided === 0 ? "neither" : "both", "one of step and count");
+      report(path, divided === 0 ? "neither" : "both", "either step or count");
   }
   return faults;
 }

@@ -3,14 +3,14 @@ import { TOOLKIT_NAMES } from "../schema/toolkit-schema.ts";
 
 /** The properties that only this kind of file has, and the command that takes the file. */
 const KINDS = {
-  sweep: { names: ["parameters", "job"], use: "gpumesh sweep create FILE submits it" },
+  sweep: { names: ["parameters", "job"], use: "for this file, use: gpumesh sweep create FILE" },
   pool: {
     names: ["setupTask", "healthChecks", "prolog", "epilog", "constrainGpus"],
-    use: "gpumesh pool set POOL -f FILE takes it",
+    use: "for this file, use: gpumesh pool set POOL -f FILE",
   },
   job: {
     names: [...TOOLKIT_NAMES, "launch", "command", "properties"],
-    use: "gpumesh job submit FILE submits it",
+    use: "for this file, use: gpumesh job submit FILE",
   },
 } as const;
 

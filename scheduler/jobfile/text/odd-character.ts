@@ -101,6 +101,6 @@ export function oddLetter(text: string): { readonly place: string; readonly name
   const place = placeIn(text, joined.index + joined[0].length - 1);
   return {
     place,
-    name: "a \\ at the end of a line that YAML joins with the next (below | it does not)",
+    name: "a \\ at the end of a line that YAML joins with the next line (a | block keeps line breaks)",
   };
 }

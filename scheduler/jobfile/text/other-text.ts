@@ -2,7 +2,7 @@ import type { Fault } from "../../model/fault.ts";
 
 /** Texts that users give in place of a job file, recognised by how they begin. */
 const KINDS: readonly (readonly [begin: RegExp, found: string, allowed: string])[] = [
-  [/^#!/, "a script", "YAML or JSON; submit a batch script by itself: gpumesh job submit SCRIPT"],
+  [/^#!/, "a script", "YAML or JSON; to submit a batch script, run: gpumesh job submit SCRIPT"],
   [/^\s*<(?:!doctype|html|\?xml)/i, "a web page", "the file itself; on GitHub, follow the Raw link"],
   [/^\s*```/, "a Markdown fence, ```", "only the text between the two fences"],
   [/^\{\\rtf/, "rich text (RTF)", "plain text"],

@@ -57,7 +57,11 @@ export function plainValue(
       const target = anchors.get(node.source);
       const known = target && done.get(target);
       if (known === undefined)
-        return report(node, `the alias *${node.source}`, `an alias whose &${node.source} stands before it`);
+        return report(
+          node,
+          `the alias *${node.source}`,
+          `an alias whose anchor &${node.source} is defined earlier in the file`,
+        );
       if (path.length + known.height > JOB_FILE_DEPTH_MAX)
         return report(node, "too many nested levels", LEVELS);
       repeated += known.size;
@@ -94,8 +98,8 @@ export function plainValue(
       const name = isScalar(key) && key.value !== null ? String(scalarValue(key, "typed")) : null;
       if (name === null) {
         const isTemplate = isMap(key) && map.flow === true;
-        const found = isAlias(key) ? "an alias as a name" : "a property name that is not text";
-        if (isTemplate) report(key, "{{ of a template that was not filled in", "the value");
+        const found = isAlias(key) ? "an alias used as a key" : "a property name that is not text";
+        if (isTemplate) report(key, "an unfilled template placeholder, {{", "the actual value");
         else report(key ?? map, found, "text as the name");
         continue;
       }

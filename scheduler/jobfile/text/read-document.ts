@@ -82,7 +82,7 @@ function* readYaml(text: string, reading: Reading): Pausable<ReadDocument> {
   if (document === undefined) return { kind: "document", value: null };
   if (documents.length > 1) {
     const found = `${documents.length} documents, with --- between them`;
-    return { kind: "faults", faults: [{ path: "", found, allowed: "one: put each into its own file" }] };
+    return { kind: "faults", faults: [{ path: "", found, allowed: "one document per file" }] };
   }
 
   const faults = faultsOfSyntax(text, document, lines);
@@ -115,8 +115,8 @@ function lostCharacter(text: string): Fault | null {
   const path = placeIn(text, index);
   if (text[index] === "\0")
     return { path, found: "a NUL character", allowed: "text; a UTF-16 file must be read as UTF-16" };
-  const allowed = "the file's text, read in the file's own encoding";
-  return { path, found: "a character that was lost when the file was read (U+FFFD)", allowed };
+  const allowed = "text decoded with the file's actual encoding";
+  return { path, found: "a character that could not be decoded (U+FFFD)", allowed };
 }
 
 /** UTF-8 has at least one byte for each UTF-16 unit. So a text with too many units needs no exact count. */

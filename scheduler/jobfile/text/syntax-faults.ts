@@ -12,8 +12,8 @@ const NAMED = "NAME: VALUE, with a space after the colon";
  * used.
  */
 const CAUSES: { readonly [Code in ErrorCode]?: Cause } = {
-  TAB_AS_INDENT: { found: "a tab before it", allowed: "spaces" },
-  MULTILINE_IMPLICIT_KEY: { found: "a line without a name and its colon", allowed: NAMED },
+  TAB_AS_INDENT: { found: "a tab in the indentation", allowed: "spaces" },
+  MULTILINE_IMPLICIT_KEY: { found: "a line that does not start with NAME:", allowed: NAMED },
   BLOCK_AS_IMPLICIT_KEY: {
     found: "a second colon, or a line that is indented further than the one before",
     allowed:
@@ -29,7 +29,7 @@ const CAUSES: { readonly [Code in ErrorCode]?: Cause } = {
 
 const NO_COMMA = { found: "two properties without a comma", allowed: "a comma between them" };
 const OTHER_LINE = {
-  found: "a line that does not continue the one before",
+  found: "a line that does not fit the structure above it",
   allowed: `${NAMED}, and the same indentation for properties that belong together`,
 };
 const WHOLE_QUOTED = "quotes around the whole value";
@@ -44,9 +44,9 @@ const BARE_DASH = {
 
 /** The package's messages about characters in places where they cannot stand. */
 const SIGNS: readonly (readonly [message: RegExp, cause: Cause])[] = [
-  [/^Unexpected , in/, { found: "a comma too many", allowed: "one comma between two values" }],
+  [/^Unexpected , in/, { found: "an extra comma", allowed: "one comma between two values" }],
   [/flow-\w+-end/, { found: "a closing bracket without an opening one", allowed: "none" }],
-  [/flow-\w+-start/, { found: "a bracket within a text", allowed: WHOLE_QUOTED }],
+  [/flow-\w+-start/, { found: "a bracket inside an unquoted value", allowed: WHOLE_QUOTED }],
   [/block-seq-ind/, BARE_DASH],
   [
     /YAML token|scalar header/,

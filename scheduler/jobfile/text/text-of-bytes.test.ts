@@ -18,11 +18,17 @@ it.each([
 
 const latin = Buffer.from("a: b\r\nCITY: Zürich, Größe\r\n", "latin1");
 it.each([
-  [latin, "is not UTF-8 in line 2, but probably Windows-1252 (Latin-1): save it as UTF-8"],
-  [Buffer.concat([Buffer.from(text), latin]), "is not UTF-8 in line 4, but"],
+  [latin, "is not UTF-8: line 2 uses another encoding, probably Windows-1252 (Latin-1); save it as UTF-8"],
+  [Buffer.concat([Buffer.from(text), latin]), "is not UTF-8: line 4 uses another encoding,"],
   // 名称 in GB18030, and Город in Windows-1251.
-  [Buffer.from("a: \xC3\xFB\xB3\xC6", "latin1"), "is not UTF-8 in line 1, but probably a code page"],
-  [Buffer.from("a: \xC3\xEE\xF0\xEE\xE4", "latin1"), "is not UTF-8 in line 1, but probably a code page"],
+  [
+    Buffer.from("a: \xC3\xFB\xB3\xC6", "latin1"),
+    "is not UTF-8: line 1 uses another encoding, probably a code page",
+  ],
+  [
+    Buffer.from("a: \xC3\xEE\xF0\xEE\xE4", "latin1"),
+    "is not UTF-8: line 1 uses another encoding, probably a code page",
+  ],
   [Buffer.from("\x7fELF\x02\x01\x01\0\0", "latin1"), "is a binary file"],
   [Buffer.from("PK\x03\x04\x14\0\x08\0", "latin1"), "is a binary file"],
   [Buffer.from("\xFF\xFE\0\0a\0\0\0", "latin1"), "is a binary file"],

@@ -39,7 +39,7 @@ function whereNoUtf8(bytes: Uint8Array): string {
     const end = bytes.indexOf(NEWLINE, start);
     const piece = bytes.subarray(start, end < 0 ? undefined : end);
     if (end < 0 || decoded(piece, "utf-8") === null)
-      return `is not UTF-8 in line ${line}, but ${likelyEncoding(piece)}: save it as UTF-8`;
+      return `is not UTF-8: line ${line} uses another encoding, ${likelyEncoding(piece)}; save it as UTF-8`;
     line++;
     start = end + 1;
   }

@@ -8,7 +8,7 @@ import { parseVolumeUrl, VOLUME_URL_ALLOWED } from "./volume-url.ts";
 const OPTIONS =
   /^(?:(?:vers|nfsvers|minorversion|proto|port|timeo|retrans|rsize|wsize|ac(?:reg|dir)(?:min|max)|actimeo|lookupcache|nconnect|sec|domain|cache|(?:file|dir)_mode)=[\w.:-]+|rw|ro|sync|tcp|udp|hard|soft|softerr|(?:no)?(?:lock|cto|ac|atime|diratime|relatime|resvport|serverino|sharesock|brl|perm|exec)|mfsymlinks|seal|nostrictsync)(?:,(?=.)|$)/;
 export const MOUNT_OPTIONS_ALLOWED =
-  'options of NFS or SMB, such as "vers=4.2,nconnect=8": vers, proto, port, timeo, retrans, rsize, wsize, actimeo, nconnect, sec, domain, cache, hard, soft, nolock, nobrl and the like';
+  'NFS or SMB mount options, such as "vers=4.2,nconnect=8": vers, proto, port, timeo, retrans, rsize, wsize, actimeo, nconnect, sec, domain, cache, hard, soft, nolock, nobrl and the like';
 
 const url = readable(parseVolumeUrl, () => VOLUME_URL_ALLOWED);
 const SECRET_NAME = "the name of a secret: 1 to 127 letters, digits, - and _";
@@ -18,7 +18,7 @@ export const volume = record({
   url: url
     .describe("Such as `s3://BUCKET/FOLDER` or `nfs://SERVER/EXPORT`, or an absolute path on the node.")
     .optional(),
-  rclone: filledText("a remote of rclone with its path, such as drive:datasets")
+  rclone: filledText("an rclone remote with its path, such as drive:datasets")
     .describe("In place of url: a remote of rclone with its path, such as `drive:datasets`.")
     .optional(),
   command: filledText("a mount command without its mount path")
@@ -59,9 +59,9 @@ export const volume = record({
 /** The volumes of gpumesh's own form, by the paths on which they are mounted. */
 export const volumes = z
   .record(
-    relativePath("where below the mount root it is mounted"),
+    relativePath("the mount path under the mount root"),
     z.union([url, volume], `a URL, or an object with url, rclone or command`),
-    "a map of folders to what is mounted there",
+    "a map of mount folders to volumes",
   )
   .refine((map) => Object.keys(map).length <= LIST_ENTRIES_MAX, `at most ${LIST_ENTRIES_MAX} volumes`);
 

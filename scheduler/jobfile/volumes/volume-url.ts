@@ -5,7 +5,7 @@ export type UrlVolume = Pick<Volume, "kind" | "source" | "endpoint" | "user">;
 
 export const VOLUME_URL_ALLOWED =
   "s3://BUCKET/FOLDER, azblob://ACCOUNT/CONTAINER, smb://SERVER/SHARE, nfs://SERVER/EXPORT, node://NODE/FOLDER, fileserver://NAME/FOLDER, the https:// URL of an Azure " +
-  "container or file share, or an absolute path of the node";
+  "container or file share, or an absolute path on the node";
 
 const PATTERNS: readonly (readonly [
   RegExp,

@@ -103,19 +103,22 @@ it("mounts the shares of a job as the service answered it, without their keys", 
 
 it.each([
   ["{a: ftp://x}", 'volumes.a: found "ftp://x"; allowed: s3://BUCKET'],
-  ["{../a: /x}", "volumes.../a: found this name; allowed: where below the mount root"],
+  ["{../a: /x}", "volumes.../a: found this name; allowed: the mount path under the mount root"],
   ["{a: {}}", "volumes.a: found nothing to mount; allowed: one of url, rclone and command"],
   ["{a: {url: /x, command: y}}", "volumes.a: found several; allowed: one of"],
-  ["{a: /x, a/b: /y}", "volumes.a/b: found a/b; allowed: a folder that neither contains a nor is in it"],
+  ["{a: /x, a/b: /y}", "volumes.a/b: found a/b; allowed: a folder that does not overlap a"],
   ["{a: /x, ./a: /y}", "volumes../a: found a; allowed"],
-  ["{.pool/a: /x}", "volumes..pool/a: found .pool/a; allowed: another folder: the volumes of the pool"],
+  [
+    "{.pool/a: /x}",
+    "volumes..pool/a: found .pool/a; allowed: another folder: this one is reserved for the pool's volumes",
+  ],
   ["{.: /x}", "volumes..: found no folder; allowed: a folder below"],
   ["{a: {url: 's3://b', user: u, password: [7331]}}", "volumes.a.password: found a list of 1"],
   ["{a: {url: 's3://b', password: p, secret: s}}", "volumes.a: found password and secret"],
   ["{a: {url: 's3://b', password: \"7331\\n\"}}", "volumes.a: found a password of several lines"],
   [
     "{a: {url: 'nfs://b/c', options: 'vers=4,suid'}}",
-    'volumes.a.options: found "vers=4,suid"; allowed: options of',
+    'volumes.a.options: found "vers=4,suid"; allowed: NFS or SMB',
   ],
 ])("refuses %s", (text, start) => {
   const found = parseJobFile(`${toolkit}\nvolumes: ${text}`);
@@ -136,6 +139,6 @@ volumes: {data: {url: "s3://b", user: KEY, secret: s3-key}}`;
   const refused = parsePoolFile(text.replace("secret: s3-key", "password: hunter2"));
   const faults = refused.kind === "faults" ? refused.faults.map(describeFault) : [];
   expect(faults).toEqual([
-    "volumes.data: found a value (not shown); allowed: only the secret's name; keep its value in the mesh: gpumesh secret set NAME",
+    "volumes.data: found a value (not shown); allowed: only the secret's name; store its value with: gpumesh secret set NAME",
   ]);
 });

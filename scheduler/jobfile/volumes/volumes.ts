@@ -85,7 +85,8 @@ export function faultsOfVolumes(file: GivenVolumes): readonly Fault[] {
       return fault(what === 0 ? "nothing to mount" : "several", "one of url, rclone and command");
     if (path === "") return fault("no folder", "a folder below the mount root, such as data");
     if (isWithin(path, FIRST_PART_FOLDER)) return fault(path, "another folder: gpumesh uses this name");
-    if (isWithin(path, POOL_FOLDER)) return fault(path, "another folder: the volumes of the pool are there");
+    if (isWithin(path, POOL_FOLDER))
+      return fault(path, "another folder: this one is reserved for the pool's volumes");
     if (password !== undefined && secret !== undefined) return fault("password and secret", "one of the two");
     if (password !== undefined && rclone === undefined && /[\r\n]/.test(password))
       return fault("a password of several lines", "one line");
@@ -94,10 +95,7 @@ export function faultsOfVolumes(file: GivenVolumes): readonly Fault[] {
     if (options !== undefined && !areMountOptions(options)) return fault(options, MOUNT_OPTIONS_ALLOWED);
     const other = given.slice(0, nth).find((each) => isWithin(each.path, path) || isWithin(path, each.path));
     if (other === undefined) return [];
-    return fault(
-      path,
-      `a folder that neither contains ${other.path} nor is in it: a volume is mounted there`,
-    );
+    return fault(path, `a folder that does not overlap ${other.path}, where another volume is mounted`);
   });
 }
 

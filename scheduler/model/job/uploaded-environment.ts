@@ -10,8 +10,8 @@ export function whyNotInEnvironment(
   if (uploaded === undefined) return null;
   // For an operator's job, a link stands in for the mount.
   if (canMount === false && (confined === true || !supports({ format }, "linkedEnvironments")))
-    return "cannot mount an environment, because its daemon is not root or may not mount";
+    return "cannot mount an environment, because its daemon is not root or lacks permission to mount";
   return architecture === undefined || architecture === uploaded.architecture
     ? null
-    : `has ${architecture} CPUs, and the environment is for ${uploaded.architecture}`;
+    : `has ${architecture} CPUs, but the environment was built for ${uploaded.architecture}`;
 }

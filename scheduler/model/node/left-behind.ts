@@ -4,7 +4,7 @@ import { formatInstant } from "../text/instant.ts";
 /** Tells the operator of a member that the mesh was recovered without it (at Unix ms). */
 export function whyLeftBehind(node: NodeId, recoveredAt: number): string {
   return (
-    `this mesh was recovered at ${formatInstant(recoveredAt)} without ${node}, whose data folder belongs to the mesh ` +
-    "before; remove the data folder and join again under another name"
+    `this mesh was recovered at ${formatInstant(recoveredAt)} without ${node}, whose data folder predates the ` +
+    "recovery; remove the data folder and join again under another name"
   );
 }

@@ -30,9 +30,9 @@ export const NAT_ADDRESSES = "the addresses behind NAT";
 
 /** These libraries tell each other their own addresses. */
 export const NAT_WARNING =
-  "its nodes reach each other only through NAT, which MPI, NCCL and Gloo cannot cross: connect them by a VPN (docs/operating/networks.md)";
+  "the job's nodes reach each other only through NAT, which MPI, NCCL and Gloo cannot cross: connect them by a VPN (docs/operating/networks.md)";
 
-export const FIREWALL_CURE = "a firewall must allow TCP ports 1024 to 65535 between them";
+export const FIREWALL_CURE = "a firewall must allow TCP ports 1024 to 65535 between the nodes";
 
 /** The network that the ranks use; undefined if none connects all nodes. */
 export function chosenNetwork(survey: NetworkSurvey): SurveyedNetwork | undefined {

@@ -14,7 +14,7 @@ const origin = text.regex(/^https:\/\/[^/\s]+$/, "must be https://HOST");
 const schema = z.object({
   subnet: text.regex(
     SUBNET_ID,
-    "must be the whole id of a subnet, as `az network vnet subnet show --query id` prints it",
+    "must be the full id of a subnet, as `az network vnet subnet show --query id` prints it",
   ),
   /** Where the machines are made; by default where the subnet is. */
   resourceGroup: word.optional(),
@@ -70,7 +70,8 @@ function findLoginFault({
   tenant,
   client,
 }: z.infer<typeof schema>): string | null {
-  if (managedIdentity === true) return tenant === "" ? null : "tenant: a managed identity needs none";
+  if (managedIdentity === true)
+    return tenant === "" ? null : "tenant: must not be set with a managed identity";
   if (metadataUrl !== undefined) return "metadataUrl: needs --managed-identity";
   return tenant === "" || client === "" ? "give --tenant and --client, or --managed-identity" : null;
 }

@@ -14,5 +14,5 @@ export function parseBeginTime(text: string, now: number): number | null {
 }
 
 export function beginTimeAllowed(text: string): string {
-  return `${instantAllowed(text)}, or how long from now, such as 2h`;
+  return `${instantAllowed(text)}, or a delay from now, such as 2h`;
 }

@@ -41,8 +41,9 @@ export function durationSeconds(text: string): number | null {
 /** What to write in place of a text that is no duration. For an ambiguous text it names both meanings. */
 export function durationAllowed(text: string): string {
   const [, first, second] = /^(\d+):(\d+)$/.exec(text.trim()) ?? [];
-  if (second !== undefined) return `${first}h${second}m or ${first}m${second}s, for it may mean both`;
-  if (/^\d+$/.test(text.trim())) return `its unit too, such as ${text.trim()}s or ${text.trim()}m`;
+  if (second !== undefined)
+    return `${first}h${second}m or ${first}m${second}s, because ${first}:${second} is ambiguous`;
+  if (/^\d+$/.test(text.trim())) return `a number with a unit, such as ${text.trim()}s or ${text.trim()}m`;
   return "a duration such as 90m, 12h, PT12H, 12:00:00 or 1.00:00:00";
 }
 

@@ -23,9 +23,12 @@ export function faultOfEnvironment(environment: readonly NamedValue[]): Fault | 
   let length = 0;
   for (const { name } of environment) {
     const value = expand.value(name);
-    if (value?.kind === "refused") return fault(value.reason, "values that the nodes can set");
+    if (value?.kind === "refused") return fault(value.reason, "variables that can be expanded");
     length += value?.text.length ?? 0;
   }
   if (length <= VARIABLES_LENGTH_MAX) return null;
-  return fault(`${length} characters`, `at most ${VARIABLES_LENGTH_MAX} in all; a file may hold more`);
+  return fault(
+    `${length} characters`,
+    `at most ${VARIABLES_LENGTH_MAX} in total; put large values in a file that the job reads`,
+  );
 }

@@ -32,7 +32,7 @@ describe("expander", () => {
     expect(withVariables({}).path("$NOWHERE/x", "workingDirectory")).toEqual({
       kind: "refused",
       reason:
-        "workingDirectory names $NOWHERE, which is not set: set it in environmentVariables or write the path out",
+        "workingDirectory uses $NOWHERE, which is not set: set it in environmentVariables or write the full path",
     });
     expect(withVariables({}).path("${HOME:-/x}", "p")).toMatchObject({ kind: "refused" });
     expect(withVariables({}).path("$toString", "p")).toMatchObject({ kind: "refused" });
@@ -53,7 +53,9 @@ describe("expander", () => {
 
   it("refuses a circle", () => {
     const expand = withVariables({ A: "$B", B: "$C", C: "$A" });
-    expect(expand.value("B")).toMatchObject({ reason: expect.stringContaining("B, C, A name each other") });
+    expect(expand.value("B")).toMatchObject({
+      reason: expect.stringContaining("B, C, A refer to each other"),
+    });
     expect(expand.path("$A", "p")).toMatchObject({ kind: "refused" });
   });
 

@@ -53,11 +53,13 @@ export function expander(
     const known = done.get(name);
     if (known !== undefined) return known;
     if (open.has(name)) {
-      return refused(`the variables ${[...open].join(", ")} name each other: give one of them a fixed value`);
+      return refused(
+        `the variables ${[...open].join(", ")} refer to each other: give one of them a fixed value`,
+      );
     }
     if (open.size >= CHAIN_LENGTH_MAX)
       return refused(
-        `${name} ends a chain of more than ${CHAIN_LENGTH_MAX} variables that each name the next`,
+        `${name} ends a chain of more than ${CHAIN_LENGTH_MAX} variables that each refer to the next`,
       );
     open.add(name);
     const result = expand(definition, name, (other) => (other === name ? fact(name) : value(other)));
@@ -91,7 +93,7 @@ function expand(
       return refused(
         name === undefined
           ? `${what} has "\${" in ${JSON.stringify(template)}: only $NAME and \${NAME} are understood`
-          : `${what} names $${name}, which is not set: set it in environmentVariables or write the path out`,
+          : `${what} uses $${name}, which is not set: set it in environmentVariables or write the full path`,
       );
     }
     text += template.slice(end, match.index) + (found?.text ?? match[0]);

@@ -37,7 +37,7 @@ it.each([
 });
 
 it.each([
-  ["2026-12-24 18:00", "its time zone too: 2026-12-24 18:00Z or 2026-12-24 18:00+01:00"],
+  ["2026-12-24 18:00", "a time with a time zone, such as 2026-12-24 18:00Z or 2026-12-24 18:00+01:00"],
   ["2026-12-24", "a date and time"],
   ["2026-02-30T18:00Z", "a date and time"],
   ["2026-12-24T24:01Z", "a date and time"],

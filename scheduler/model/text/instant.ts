@@ -42,7 +42,7 @@ export function parseInstant(text: string): number | null {
 /** What to write in place of a text that is no instant. */
 export function instantAllowed(text: string): string {
   const word = text.trim();
-  if (parseInstant(`${word}Z`) !== null) return `its time zone too: ${word}Z or ${word}+01:00`;
+  if (parseInstant(`${word}Z`) !== null) return `a time with a time zone, such as ${word}Z or ${word}+01:00`;
   return "a date and time with its zone, such as 2026-12-24T18:00:00Z or 2026-12-24 19:00+01:00";
 }
 

@@ -48,7 +48,7 @@ export function whyNotForLogin(
   at: number,
 ): string | null {
   if (user === undefined)
-    return `token ${id} is for machines: join with it, or ask an owner of the mesh for a login token`;
+    return `token ${id} is a join token for machines: use it with gpumesh join, or ask an owner of the mesh for a login token`;
   const more = `ask an owner of the mesh: gpumesh user create ${user.name}`;
   if (revoked !== undefined)
     return `this token was revoked by ${revoked.by} at ${formatInstant(revoked.at)}; ${more}`;
@@ -59,7 +59,7 @@ export function whyNotForLogin(
 export function whyUsedUp({ id, uses, used = 0, person: user }: JoinToken): string | null {
   if (uses === undefined || used < uses) return null;
   if (user !== undefined)
-    return `${user.name} has logged in with this token, which works once; for another machine, ask an owner: gpumesh user create ${user.name}`;
-  const machines = uses === 1 ? "one machine, which has" : `${uses} machines, and all have`;
-  return `join token ${id} was for ${machines} joined; ${NEXT}`;
+    return `${user.name} has already used this single-use token; for another machine, ask an owner: gpumesh user create ${user.name}`;
+  const machines = uses === 1 ? "one machine" : `${uses} machines`;
+  return `join token ${id} is used up: it was valid for ${machines}; ${NEXT}`;
 }

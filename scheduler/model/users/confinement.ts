@@ -86,5 +86,5 @@ export function whyNotAs(
   const isTaken = account?.kind !== "node" && mesh?.people?.some((one) => one.account?.name === own) === true;
   if (runAs === own)
     return isTaken ? `runAs ${runAs}: another user is mapped to that account; leave out runAs` : null;
-  return `runAs ${runAs}: ${name} may run jobs as the user ${own}, or without runAs; others need the role operator`;
+  return `runAs ${runAs}: ${name} may run jobs as the user ${own} or without runAs; other accounts require the operator role`;
 }

@@ -19,7 +19,7 @@ export const kind: Filter = {
     return [
       ...(hasKind(gpus, spec)
         ? []
-        : [`has ${describeGpus(gpus)}, the job asks for ${describeRequestedKind(spec)}`]),
+        : [`has ${describeGpus(gpus)}, but the job asks for ${describeRequestedKind(spec)}`]),
       ...(spot === undefined || (spot === "only") === found.spot
         ? []
         : [found.spot ? "is a spot machine" : "is not a spot machine"]),

@@ -8,5 +8,5 @@ export const pool: Filter = {
   name: "pool",
   check: (node, { spec }) => node.pool === null || node.pool === spec.pool,
   explain: ({ traits }, { spec }) =>
-    `is in pool ${traits.pool ?? "unknown"}, the job runs in pool ${spec.pool}`,
+    `is in pool ${traits.pool ?? "unknown"}, but the job asks for pool ${spec.pool}`,
 };

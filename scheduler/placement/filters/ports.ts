@@ -5,5 +5,5 @@ import { RENDEZVOUS_PORTS_MAX } from "../../state/planning/free-capacity.ts";
 export const ports: Filter = {
   name: "ports",
   check: ({ canBeHead }) => canBeHead,
-  explain: () => `all ${RENDEZVOUS_PORTS_MAX} rendezvous ports are used by jobs whose first node it is`,
+  explain: () => `all ${RENDEZVOUS_PORTS_MAX} rendezvous ports on this node are in use by other jobs`,
 };

@@ -18,7 +18,7 @@ export const ready: Filter = {
         if (state.silence !== null)
           return `silent since ${formatInstant(state.silence.since)}: ${state.silence.reason}`;
         if (illness !== null) return `unhealthy since ${formatInstant(illness.since)}: ${illness.reason}`;
-        if (awaitsSetup === true) return "being prepared: its pool's set-up task has not ended";
+        if (awaitsSetup === true) return "being prepared: its pool's setup task has not finished";
         return lacksVolumes ?? "ready";
       }
     }

@@ -30,9 +30,7 @@ function lacks(node: FreeCapacity, { shape: wanted }: ResourceRequest, view: Sta
 
   const isWhole = wanted.kind === "wholeNode";
   const inUse = (): string[] =>
-    node.holders.length === 0
-      ? []
-      : [`not all of it is free: a part is held by ${holders(node.holders, view)}`];
+    node.holders.length === 0 ? [] : [`part of the node is held by ${holders(node.holders, view)}`];
   if (isWhole && !node.isIntact) return [...whyIncomplete(node), ...inUse()];
   const part = gpuPartOf(wanted);
   const reasons =
@@ -50,7 +48,7 @@ function whyIncomplete({ record: { id, facts, missingGpus = [] } }: FreeCapacity
   return [
     ...notOffered(facts?.inventory.gpus ?? []),
     ...(gone === 0 ? [] : [`${gone} ${gpus(gone)} ${are(gone)} missing (${accept})`]),
-    "a whole node needs all of its GPUs (ask for a part with --gpus or --slots)",
+    "a whole-node job needs all of the node's GPUs (to use part of the node, pass --gpus or --slots)",
   ];
 }
 
@@ -79,8 +77,8 @@ function partLack(node: FreeCapacity, part: GpuPart, view: StateView): string[] 
       : uuids.length > 0 && held?.kind !== "mig",
   );
   if (isHeld.length === 0) return notOffered(node.record.facts?.inventory.gpus ?? []);
-  const what = part.kind === "mig" ? `no MIG device ${size} is free` : `no GPU has ${size} of it free`;
-  return [`${what}: held by ${holders(isHeld, view)}`];
+  const what = part.kind === "mig" ? `no MIG device ${size} is free` : `no GPU has a free share of ${size}`;
+  return [`${what}: in use by ${holders(isHeld, view)}`];
 }
 
 /** `1 of 8 GPUs is not healthy`, then the GPUs that others use, those in quarantine, and those that MIG splits. */
@@ -127,7 +125,7 @@ function holders(allocations: readonly Allocation[], view: StateView): string {
     const until = runsUntil(job);
     const notes = [job.submittedBy, String(job.spec.priority)];
     if (until !== null) notes.push(`until ${formatInstant(until)} at the latest`);
-    if (job.state.kind === "queued") notes.push("which waits for more");
+    if (job.state.kind === "queued") notes.push("queued with a reservation");
     return `job ${id} (${notes.join(", ")})`;
   });
   const more = allocations.length - names.length;

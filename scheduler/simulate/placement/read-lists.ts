@@ -90,7 +90,7 @@ function namesIn(rows: readonly Row[], column: string): readonly string[] {
     const before = lines.get(text);
     lines.set(text, line);
     if (text !== "" && before === undefined) return text;
-    const expected = text === "" ? "a name" : `a name of its own: line ${before} has the same`;
+    const expected = text === "" ? "a name" : `a unique name; line ${before} already uses this one`;
     throw new TraceFault(line, place, `${column} is ${JSON.stringify(text)}: expected ${expected}`);
   });
 }

@@ -46,7 +46,11 @@ function entryOf(line: string, number: number): CommittedCommand & { readonly su
   const { index, command, sum } = read;
   if (typeof index === "number" && typeof command?.kind === "string" && typeof sum === "string")
     return { index, command, sum };
-  throw new TraceFault(number, 1, "this is no entry of a run: expected a line of gpumesh mesh record");
+  throw new TraceFault(
+    number,
+    1,
+    "this line is not a recorded entry: expected the output of gpumesh mesh record",
+  );
 }
 
 function withoutSecrets(command: Command): Command {

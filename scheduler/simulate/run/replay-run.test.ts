@@ -87,5 +87,5 @@ describe("a recorded run in which one entry is changed", () => {
 });
 
 it("says which line is no entry of a run", () => {
-  expect(() => readRun('{"index":1}\n')).toThrow("expected a line of gpumesh mesh record");
+  expect(() => readRun('{"index":1}\n')).toThrow("expected the output of gpumesh mesh record");
 });

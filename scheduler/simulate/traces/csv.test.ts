@@ -14,9 +14,9 @@ it.each([
 
 it.each([
   ["name,gpu\na,2\nTotal,6\n", "looks like a total"],
-  ["name;gpu\na;1.000\n", "may separate thousands"],
+  ["name;gpu\na;1.000\n", "could be a thousands separator"],
   ["gpu,GPU\n1,2\n", "two columns are named gpu"],
-  ["memory,gpu\n1,024,8\n", "more values than the header's 2"],
+  ["memory,gpu\n1,024,8\n", "has 3 values, but the header has 2"],
 ])("does not guess at %j", (text, cause) => {
   expect(() => readCluster(text)).toThrow(cause);
 });

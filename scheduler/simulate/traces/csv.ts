@@ -58,7 +58,7 @@ export function readCsv(text: string, needed: readonly string[]): readonly Row[]
       throw new TraceFault(
         row.line,
         extra.column,
-        `the line has more values than the header's ${names.length}: expected quotes around a value with ${JSON.stringify(separator)}`,
+        `this line has ${values.length} values, but the header has ${names.length}; quote any value that contains ${JSON.stringify(separator)}`,
       );
     if (TOTAL_LABEL.test(first.text)) {
       if (needed.some((name) => Number(row.text(name)) === sums.get(name))) continue;
@@ -84,7 +84,7 @@ function refuseAmbiguousPoints(rows: readonly Row[], name: string): void {
   throw new TraceFault(
     line,
     column,
-    `${name} is "${text}", whose point may separate thousands: expected ${text.replaceAll(".", "")}, or ${text}0 for a fraction`,
+    `${name} is "${text}", where the dot could be a thousands separator: write ${text.replaceAll(".", "")}, or ${text}0 for a fraction`,
   );
 }
 

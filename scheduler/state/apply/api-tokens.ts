@@ -19,12 +19,15 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
     if (valid.some((one) => one.name === name))
       return refused(
         "already-exists",
-        `there is a token ${name}; choose another name, or end it: gpumesh api-token revoke ${name}`,
+        `token ${name} already exists; choose another name, or revoke it: gpumesh api-token revoke ${name}`,
       );
     if (mesh.people?.some((user) => user.name === name) === true)
       return refused("already-exists", `${name} is a user of this mesh; choose another name for the token`);
     if (valid.length >= API_TOKENS_MAX)
-      return refused("impossible", `${API_TOKENS_MAX} tokens are valid, which is the limit: revoke one`);
+      return refused(
+        "impossible",
+        `the limit of ${API_TOKENS_MAX} valid tokens is reached: revoke one first`,
+      );
     const apiTokens = [...valid, { ...token, at }].toSorted((a, b) => (a.name < b.name ? -1 : 1));
     state.setMesh(withUids({ ...mesh, apiTokens }, at));
     return APPLIED;
@@ -47,7 +50,7 @@ export function revokeApiToken(state: State, { requestId, name }: RevokeApiToken
     const before = mesh?.apiTokens ?? [];
     const apiTokens = before.filter((one) => one.name !== name);
     if (mesh === null || apiTokens.length === before.length)
-      return refused("not-found", `there is no token ${name}: gpumesh api-token list`);
+      return refused("not-found", `there is no token ${name}; see gpumesh api-token list`);
     state.setMesh({ ...mesh, apiTokens });
     return APPLIED;
   });

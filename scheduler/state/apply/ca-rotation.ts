@@ -44,7 +44,7 @@ function begin(state: State, mesh: Mesh, { at, number, authority }: BeginCaRotat
 function noteCertified(state: State, mesh: Mesh, command: NoteCertified): ApplyResult {
   const { rotation } = mesh;
   if (rotation?.number !== command.number || rotation.stage.kind !== command.stage)
-    return stale("the rotation of the CA key has moved on; try again");
+    return stale("the CA key rotation has moved to another stage; try again");
   const { stage } = rotation;
   const byDigest = new Map(
     [...rotation.certified, ...command.holders].map((holder) => [holder.digest, holder]),
@@ -94,7 +94,7 @@ function retire(state: State, mesh: Mesh, { at, number, by, force }: RetireCa): 
   if (first !== undefined)
     return refused(
       "impossible",
-      `${first.kind} ${first.name} still depends on the old key; to go on: gpumesh mesh rotate-ca`,
+      `${first.kind} ${first.name} still depends on the old key; to continue: gpumesh mesh rotate-ca`,
     );
   const { oldTokens } = rotation.stage;
   for (const id of oldTokens) revokeJoinToken(state, { kind: "revokeJoinToken", at, id, by });

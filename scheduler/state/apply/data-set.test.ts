@@ -23,7 +23,7 @@ it("a job keeps the version that was there at submit, and the data set from bein
     [{ name: "digits", path: "/data", content: second }],
   ]);
   expect(set(cluster, "digits", undefined)).toMatchObject({
-    reason: "jobs 1, 2 have not ended and read the data set digits",
+    reason: "cannot remove the data set digits: jobs 1, 2 read it and have not ended",
   });
   for (const id of jobs) cluster.cancel(id);
   expect(set(cluster, "digits", undefined).kind).toBe("applied");

@@ -26,7 +26,8 @@ export function setDataSet(
     if (content === null) {
       if (known === undefined) return refused("not-found", `the mesh has no data set ${name}`);
       const users = readersOfData(state).get(known) ?? [];
-      if (users.length > 0) return refused("impossible", `${describe(users)} the data set ${name}`);
+      if (users.length > 0)
+        return refused("impossible", `cannot remove the data set ${name}: ${describe(users)}`);
       state.setMesh({ ...mesh, dataSets: others });
       return APPLIED;
     }
@@ -63,6 +64,6 @@ function describe(jobs: readonly JobId[]): string {
   const named = jobs.slice(0, JOBS_NAMED_MAX).join(", ");
   const rest = jobs.length > JOBS_NAMED_MAX ? ` and ${jobs.length - JOBS_NAMED_MAX} more` : "";
   return jobs.length === 1
-    ? `job ${named} has not ended and reads`
-    : `jobs ${named}${rest} have not ended and read`;
+    ? `job ${named} reads it and has not ended`
+    : `jobs ${named}${rest} read it and have not ended`;
 }

@@ -111,11 +111,11 @@ export function changeAll(
     if (node.leftBehindAt !== null) {
       return refused(
         "impossible",
-        `node ${id} was left behind when the mesh was recovered: it takes no work`,
+        `node ${id} was left behind when the mesh was recovered: it cannot run jobs`,
       );
     }
     if (node.leaving !== undefined)
-      return refused("impossible", `node ${id} is leaving the mesh for good: it takes no more work`);
+      return refused("impossible", `node ${id} is leaving the mesh for good: it cannot run jobs any more`);
     nodes.push(node);
   }
   for (const node of nodes) state.putNode(change(node));

@@ -91,7 +91,7 @@ describe("a hold", () => {
     cluster.run(running, "a");
     cluster.cancel(ended);
     expect([running, ended, jobId(9)].map((job) => change("hold", job))).toMatchObject([
-      { reason: "job 1 is already running; to end it: gpumesh job cancel 1" },
+      { reason: "job 1 is already running; to cancel it: gpumesh job cancel 1" },
       { reason: "job 2 has ended" },
       { reason: "there is no job 9" },
     ]);

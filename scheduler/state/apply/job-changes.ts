@@ -51,7 +51,7 @@ function hold(state: State, command: ChangeJob, target: Target): ApplyResult {
   const { job: id, by } = command;
   const kind = state.job(id)?.state.kind;
   if (kind === "starting" || kind === "running")
-    return refused("impossible", `job ${id} is already ${kind}; to end it: gpumesh job cancel ${id}`);
+    return refused("impossible", `job ${id} is already ${kind}; to cancel it: gpumesh job cancel ${id}`);
   return replaceHolds(state, command, target, holdBy(state, by, target));
 }
 

@@ -36,7 +36,7 @@ export function whyNotRemovable(
   const [array, sweep, job] = [view.array(id), view.sweeps.get(id), view.job(id)];
   if (array !== undefined) {
     const hasEnded = [...view.memberCounts(array).keys()].every((kind) => isTerminal({ kind }));
-    return hasEnded ? null : stillRuns(`members of array ${id} have not ended`, `job cancel ${id}`);
+    return hasEnded ? null : stillRuns(`some tasks of array ${id} have not ended`, `job cancel ${id}`);
   }
   if (sweep !== undefined)
     return isOver(view, sweep) ? null : stillRuns(`sweep ${id} has not ended`, `sweep stop ${id}`);

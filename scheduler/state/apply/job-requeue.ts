@@ -55,9 +55,9 @@ function isRequeueable(job: JobRecord): job is JobRecord & { readonly state: Act
 
 function whyNothingRuns(state: State, { job: id }: ChangeJob): string {
   if (state.sweeps.has(id))
-    return `no trial of sweep ${id} is running; to repeat failed ones: gpumesh sweep resubmit-failed ${id}`;
+    return `no trial of sweep ${id} is running; to rerun failed trials: gpumesh sweep resubmit-failed ${id}`;
   if (state.array(id) !== undefined)
-    return `no task of array ${id} is running; to repeat failed ones: gpumesh job rerun ${id} --failed`;
+    return `no task of array ${id} is running; to rerun failed tasks: gpumesh job rerun ${id} --failed`;
   return state.job(id)?.state.kind === "queued"
     ? `job ${id} is already queued`
     : `job ${id} is being cancelled; requeue it once it has ended`;
@@ -68,7 +68,7 @@ function reopen(state: State, { at, by }: ChangeJob, job: JobRecord): ApplyResul
   if (by !== submittedBy && isConfined(state.mesh, by))
     return refused(
       "not-permitted",
-      `job ${id} has ended, and would run as ${submittedBy}; to run it as yourself: gpumesh job rerun ${id}`,
+      `job ${id} has ended, and requeueing would run it as ${submittedBy}; to run it as yourself: gpumesh job rerun ${id}`,
     );
   const refuse = (why: string): ApplyResult => refused("impossible", `job ${id} cannot be requeued: ${why}`);
   const spec = brokenDependency(state, job.spec.after) ?? pinBestTrials(state, job.spec);
@@ -101,13 +101,13 @@ function whyClosed(state: State, job: JobRecord, at: number): string | null {
   const array = spec.member && state.array(spec.member.array);
   if ((job.removed ?? array?.removed) !== undefined) return "it was removed; submit it again";
   if (at >= retainedUntil(job))
-    return `its retention ended at ${formatInstant(retainedUntil(job))}; submit it again`;
+    return `its retention period ended at ${formatInstant(retainedUntil(job))}; submit it again`;
   if (spec.trial !== undefined)
-    return `it is an ended trial; to repeat failed ones: gpumesh sweep resubmit-failed ${spec.trial.sweep}`;
+    return `it is a sweep trial that has ended; to rerun failed trials: gpumesh sweep resubmit-failed ${spec.trial.sweep}`;
   if (array !== undefined && state.placesLeft(array) <= 0)
-    return `its array is at its limit on running tasks; to repeat failed ones: gpumesh job rerun ${array.id} --failed`;
+    return `its array is at its limit on running tasks; to rerun failed tasks: gpumesh job rerun ${array.id} --failed`;
   if ((startsBefore(job) ?? Infinity) <= at)
-    return "it could not end by its deadline; submit it with a later one";
+    return "it could not finish by its deadline; submit it again with a later deadline";
   return missingSource(state, spec, at);
 }
 
@@ -115,6 +115,6 @@ function whyClosed(state: State, job: JobRecord, at: number): string | null {
 function whyInUse(state: State, { id, spec }: JobRecord): string | null {
   const reader = neededInputs(state).get(id);
   if (reader !== undefined && state.job(id)?.state.kind === "succeeded")
-    return `job ${reader} takes its inputs from it; wait for that job, or cancel it`;
+    return `job ${reader} needs this job's output as input; wait for job ${reader}, or cancel it`;
   return whyRunIsTaken(state, spec.resumes?.first ?? id);
 }

@@ -67,7 +67,7 @@ function whyFixed(
     return `job ${id} is ending; to run it again afterwards: gpumesh job requeue ${id}`;
   // A record of its own would exceed the array's limit.
   return job !== undefined && isHeldBack(state, job)
-    ? `job ${id} waits for its array's limit on running tasks; update the whole array: gpumesh job update ${job.spec.member?.array}`
+    ? `job ${id} cannot be updated alone while it waits for its array's limit on running tasks; update the whole array: gpumesh job update ${job.spec.member?.array}`
     : null;
 }
 
@@ -81,7 +81,7 @@ function whyOutOfTime(one: JobRecord | JobArray, at: number): string | null {
   if (startedAt !== null && (spec.maxRunSeconds ?? Infinity) * 1_000 <= ranMs)
     return `job ${id} has already run for ${Math.floor(ranMs / 1_000)} s; give a longer time limit, or end it: gpumesh job cancel ${id}`;
   return (startsBefore(one) ?? Infinity) <= (startedAt ?? Math.max(at, spec.begin ?? 0))
-    ? `job ${id} could not end by its deadline, ${formatInstant(spec.deadline ?? 0)}; give a shorter time limit or an earlier begin time`
+    ? `job ${id} would not finish by its deadline, ${formatInstant(spec.deadline ?? 0)}; give a shorter time limit or an earlier begin time`
     : null;
 }
 
@@ -100,7 +100,7 @@ function whyDelaysOthers(state: State, updated: readonly JobRecord[], by: string
     if (other?.state.kind !== "queued" || other.submittedBy === by) continue;
     const { room: reserved = [], roomFreeAt = Infinity } = other.state;
     if (reserved.some(({ node }) => (ends.get(node) ?? 0) > roomFreeAt))
-      return "the longer time limit would delay another user's job, which has a reservation on the same nodes; ask an operator to extend it";
+      return "the longer time limit would delay another user's job, which has a reservation on the same nodes; ask an operator to extend the limit";
   }
   return null;
 }

@@ -83,7 +83,7 @@ function cancelArray(state: State, command: CancelJob, array: JobArray): ApplyRe
     .flatMap((index) => state.jobs.get(memberId(array.id, index)) ?? [])
     .filter((job) => !isTerminal(job.state));
   if (!isWaiting && apart.length === 0)
-    return refused("impossible", `job ${array.id} cannot be cancelled: all of its members have ended`);
+    return refused("impossible", `job ${array.id} cannot be cancelled: all of its array tasks have ended`);
   if (isWaiting) cancelRest(state, array, at, `cancelled by ${by}`);
   // A member that is already ending keeps its outcome.
   for (const job of apart) cancel(state, command, job.id);
@@ -149,7 +149,7 @@ export function cancel(
 ): ApplyResult {
   const job = state.job(id);
   if (job === undefined && state.sweeps.has(id))
-    return refused("not-found", `${id} is a sweep, not a job: gpumesh sweep stop ${id}`);
+    return refused("not-found", `${id} is a sweep, not a job; to stop it: gpumesh sweep stop ${id}`);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
 
   const reason = `cancelled by ${by}`;

@@ -129,7 +129,7 @@ describe("a join token with terms", () => {
     expect(cluster.apply(admitAs("b"))).toMatchObject({ number: 3 });
     expect(cluster.apply(admitAs("c"))).toMatchObject({
       code: "not-permitted",
-      reason: expect.stringContaining("was for 2 machines, and all have joined; make a new one"),
+      reason: expect.stringContaining("is used up: it was valid for 2 machines; make a new one"),
     });
     expect(cluster.apply(admitAs("a"))).toMatchObject({ number: 2 });
   });

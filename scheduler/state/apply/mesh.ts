@@ -49,7 +49,7 @@ export function addJoinToken(state: State, command: AddJoinToken): ApplyResult {
     if (expired.length === 0) {
       return refused(
         "impossible",
-        `${JOIN_TOKENS_MAX} join tokens are valid, which is the limit; use one of them`,
+        `the limit of ${JOIN_TOKENS_MAX} valid join tokens is reached; use an existing token`,
       );
     }
     for (const token of expired) state.removeToken(token.id);
@@ -80,10 +80,10 @@ export function admitNode(state: State, command: AdmitNode): ApplyResult {
   if (fault !== null) return forbidden(fault);
 
   if (state.cloud.machines.get(node)?.state.kind === "unwanted")
-    return forbidden("its pool no longer needs this machine, which will be deleted");
+    return forbidden("this machine is no longer needed by its pool, and will be deleted");
   const known = state.nodes.get(node);
   if (known?.leaving !== undefined)
-    return refused("already-exists", `node ${node} is just leaving the mesh; try again in a minute`);
+    return refused("already-exists", `node ${node} is still leaving the mesh; try again in a minute`);
   if (known !== undefined && state.admissions.get(node) === requestId) return nodeResult(known);
   if (known !== undefined)
     return refused(

@@ -87,7 +87,7 @@ describe("removing a node", () => {
     cluster.expire("n2");
     expect(remove(cluster, "n1")).toMatchObject({
       code: "impossible",
-      reason: expect.stringContaining("without n1 no node of the mesh is ready"),
+      reason: expect.stringContaining("cannot remove n1: no other node is ready"),
     });
     expect(remove(cluster, "n9")).toMatchObject({ code: "not-found" });
     expect(forget(cluster, "n2")).toMatchObject({ code: "stale" });

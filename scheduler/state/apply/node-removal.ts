@@ -24,7 +24,7 @@ export function removeNode(state: State, { node: id, requestId, by, at, atOnce }
     if (![...state.nodes.values()].some(stays))
       return refused(
         "impossible",
-        `without ${id} no node of the mesh is ready: join or start another one first; to end the mesh, stop its daemons and remove their data folders`,
+        `cannot remove ${id}: no other node is ready. Join or start another node first; to shut down the whole mesh, stop its daemons and remove their data folders`,
       );
     beginLeaving(state, node, { at, by, atOnce, holdsArtifacts: supports(state, "artifacts") });
     return APPLIED;

@@ -130,7 +130,7 @@ export function confirmDead(state: State, command: ConfirmDead): ApplyResult {
     const node = state.nodes.get(id);
     if (node === undefined) return refused("not-found", `no node is named ${id}`);
     if (node.state.kind === "joining") {
-      return refused("impossible", `node ${id} has never registered, so nothing runs there`);
+      return refused("impossible", `node ${id} has never registered, so it has no jobs`);
     }
     if (node.state.kind === "ready" && node.state.silence === null) {
       const next = "stop its daemon, or drain it; a machine that is off is declared lost within 10 s";

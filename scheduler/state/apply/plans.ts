@@ -101,7 +101,10 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
     const kept = new Set(state.mesh?.secrets?.map((secret) => secret.name));
     const missing = provider?.secrets.find((secret) => !kept.has(secret.kept))?.kept;
     if (missing !== undefined)
-      return refused("not-found", `the mesh has no secret ${missing}: gpumesh secret set ${missing}`);
+      return refused(
+        "not-found",
+        `the mesh has no secret ${missing}; to create it: gpumesh secret set ${missing}`,
+      );
     if (provider !== null) {
       state.cloud.put({ kind: "provider", provider });
       for (const plan of plans.values()) if (plan.provider === name) forgetFailures(state, plan.pool);
@@ -112,7 +115,7 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
     if (user !== undefined)
       return refused(
         "impossible",
-        `pool ${user} gets its machines from ${name}: gpumesh pool delete ${user}`,
+        `cannot remove provider ${name}: pool ${user} gets its machines from it; delete the pool first: gpumesh pool delete ${user}`,
       );
     state.cloud.removeProvider(name);
     return APPLIED;
@@ -120,5 +123,8 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
 }
 
 function noPlan(pool: PoolId): ApplyResult {
-  return refused("not-found", `pool ${pool} is not autoscaled: gpumesh pool create ${pool}`);
+  return refused(
+    "not-found",
+    `pool ${pool} is not autoscaled; to create an autoscaled pool: gpumesh pool create ${pool}`,
+  );
 }

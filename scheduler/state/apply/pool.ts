@@ -19,7 +19,10 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
     const kept = new Set(mesh.secrets?.map(({ name }) => name));
     const missing = secretsOfPool(command).find((name) => !kept.has(name));
     if (missing !== undefined)
-      return refused("not-found", `the mesh has no secret ${missing}: gpumesh secret set ${missing}`);
+      return refused(
+        "not-found",
+        `the mesh has no secret ${missing}; to create it: gpumesh secret set ${missing}`,
+      );
     const before = mesh.pools?.[pool]?.setupTask ?? null;
     const setupTask = command.setupTask === null ? null : versioned(command.setupTask, before, index);
     const placed = volumes && { volumes: onFileServers(volumes, mesh.fileServers) };

@@ -21,7 +21,7 @@ export function setQuota(state: State, command: SetQuota): ApplyResult {
       const has = `${describeHolder(quota)} has ${used[what]} ${word} in pool ${pool} now`;
       return refused(
         "impossible",
-        `${has}, more than ${limit}: set at least that, or end some of its jobs first`,
+        `${has}, more than the new quota of ${limit}: set at least ${used[what]}, or cancel some of its jobs first`,
       );
     }
     if (gpus === null && jobs === null) state.removeQuota(key);

@@ -24,7 +24,7 @@ describe("a reservation", () => {
     expect(cluster.apply(reserve("second", other))).toMatchObject({
       code: "already-exists",
       reason:
-        "node dev1 is reserved from 2026-05-01T12:00:00Z until 2026-05-01T13:00:00Z for alice: paper; gpumesh node release dev1 ends that",
+        "node dev1 is reserved from 2026-05-01T12:00:00Z until 2026-05-01T13:00:00Z for alice: paper; to release it: gpumesh node release dev1",
     });
     cluster.must(reserve("third", { until: NOON + 60_000 }));
     expect(cluster.node("dev1").reservation?.until).toBe(NOON + 60_000);

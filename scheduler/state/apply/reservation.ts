@@ -16,7 +16,7 @@ export function reserveNodes(state: State, command: ReserveNodes): ApplyResult {
       const { reservation } = state.nodes.get(id) ?? {};
       if (reservation === undefined || reservation.until <= at) continue;
       if (reservation.forWhom.join() === forWhom.join()) continue;
-      const next = `gpumesh node release ${id} ends that`;
+      const next = `to release it: gpumesh node release ${id}`;
       return refused("already-exists", `node ${id} is reserved ${describeReservation(reservation)}; ${next}`);
     }
     const reservation = { forWhom, from, until, hasBegun: false, by, reason };

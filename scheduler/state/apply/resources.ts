@@ -17,7 +17,7 @@ export function putResource(state: State, { requestId, resource, plan, at }: Put
     if (fault !== null) return fault;
     const before = state.resources.get(resource.key);
     if (before !== undefined && before.pool !== resource.pool)
-      return refused("already-exists", `${resource.id} was made by somebody else at the same time`);
+      return refused("already-exists", `${resource.id} was just created by another request`);
     if (plan !== undefined) {
       const { dedicated, spot } = plan;
       const known = withoutTrouble(state.cloud.plans.get(plan.pool) ?? plan);

@@ -36,7 +36,9 @@ it("a pool's set-up task needs its secrets, and runs again when one of them chan
     return cluster.apply({ kind: "setPool", ...asked, setupTask, healthChecks: [] });
   };
   const version = () => cluster.state.mesh?.pools?.[DEFAULT_POOL]?.setupTask?.version;
-  expect(setPool()).toMatchObject({ reason: "the mesh has no secret key: gpumesh secret set key" });
+  expect(setPool()).toMatchObject({
+    reason: "the mesh has no secret key; to create it: gpumesh secret set key",
+  });
   set(cluster, "key", "1");
   setPool();
   const first = version();

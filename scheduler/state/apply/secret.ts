@@ -24,14 +24,14 @@ export function setSecret(state: State, command: SetSecret, index: number): Appl
       if (pool !== undefined)
         return refused(
           "impossible",
-          `the settings of pool ${pool} need the secret ${name}: change them first`,
+          `cannot remove the secret ${name}: pool ${pool} uses it; change the pool's settings first`,
         );
       state.setMesh({ ...mesh, secrets: others });
       return APPLIED;
     }
     const secrets = [...others, { name, sealed, ...(workspace && { workspace }), setBy, setAt }];
     if (secrets.reduce((length, secret) => length + secret.sealed.length, 0) > KEPT_LENGTH_MAX)
-      return refused("impossible", "the mesh has as many secrets as it can keep: remove one first");
+      return refused("impossible", "the mesh's secret storage is full: remove a secret first");
     const pools = Object.entries(mesh.pools ?? {}).map(([pool, settings]) => [
       pool,
       settings && renewed(settings, name, index),

@@ -53,16 +53,16 @@ it("users keep their number and role until they are removed, and never get an ea
   });
 });
 
-it("a user's token works once, for that user alone, and no longer than the access", () => {
+it("a user's token single-use token, for that user alone, and no longer than the access", () => {
   set("cleo", { token: token("t1") });
   expect(logIn("t1", "first").kind).toBe("applied");
   expect(logIn("t1", "first").kind).toBe("applied");
   expect(logIn("t1", "second")).toMatchObject({
     code: "not-permitted",
-    reason: expect.stringContaining("works once"),
+    reason: expect.stringContaining("single-use token"),
   });
   set("cleo", { token: token("t2") });
   remove("cleo");
   set("cleo");
-  expect(logIn("t2", "third")).toMatchObject({ reason: "the access of cleo to this mesh has ended" });
+  expect(logIn("t2", "third")).toMatchObject({ reason: "cleo no longer has access to this mesh" });
 });

@@ -16,12 +16,12 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
     const known = users.find((user) => user.name === name);
     const isNew = known === undefined || known.removed !== undefined;
     if (known === undefined && users.length >= USERS_MAX)
-      return refused(
-        "impossible",
-        `the mesh keeps ${USERS_MAX} users at most, those that were removed included`,
-      );
+      return refused("impossible", `the limit of ${USERS_MAX} users is reached (removed users count too)`);
     if (isNew && state.mesh.apiTokens?.some((one) => one.name === name && one.expiresAt > at) === true)
-      return refused("already-exists", `${name} is the name of a token: gpumesh api-token revoke ${name}`);
+      return refused(
+        "already-exists",
+        `${name} is already the name of an API token; choose another name, or revoke the token: gpumesh api-token revoke ${name}`,
+      );
     const number = isNew
       ? Math.max(state.mesh.restoreEpoch ?? 0, ...users.map((user) => user.number)) + 1
       : known.number;
@@ -53,7 +53,7 @@ export function logIn(state: State, { requestId, tokenId, secretHash, at }: LogI
       return refused("not-permitted", "the mesh does not know this token");
     const known = state.mesh?.people?.find((user) => user.number === token.person?.number);
     const hasAccess = known !== undefined && known.removed === undefined;
-    const ended = hasAccess ? null : `the access of ${token.person?.name} to this mesh has ended`;
+    const ended = hasAccess ? null : `${token.person?.name} no longer has access to this mesh`;
     const fault = whyNotForLogin(token, at) ?? whyUsedUp(token) ?? ended;
     if (fault !== null) return refused("not-permitted", fault);
     state.putToken({ ...token, used: (token.used ?? 0) + 1 });

@@ -91,7 +91,7 @@ describe("recoverMesh", () => {
     const mesh = cluster("n1", "n2", "n3");
     mesh.must(recover);
     expect(() => mesh.register("n1")).toThrow(
-      "this mesh was recovered at 1970-01-02T00:00:00Z without n1, whose data folder belongs to the mesh before; " +
+      "this mesh was recovered at 1970-01-02T00:00:00Z without n1, whose data folder predates the recovery; " +
         "remove the data folder and join again under another name",
     );
     expect(mesh.apply({ ...bar, vote: "preferred" })).toMatchObject({ kind: "refused", code: "impossible" });
