@@ -69,7 +69,8 @@ export function checkName(name: string): void {
 
 export function storeOf(context: Pick<ApiContext, "store">): Store {
   const store = context.store();
-  if (store === null) throw new CallError(status.UNAVAILABLE, "this daemon holds no state; ask another");
+  if (store === null)
+    throw new CallError(status.UNAVAILABLE, "this daemon has no copy of the mesh state; try another daemon");
   return store;
 }
 

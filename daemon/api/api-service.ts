@@ -127,7 +127,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
         callback(
           new CallError(
             status.PERMISSION_DENIED,
-            "only a job's nodes know which of its checkpoints are replicated",
+            "only the nodes that run a job may report its checkpoints as replicated",
           ),
         );
     },
@@ -239,5 +239,5 @@ function userOf(call: IncomingCall, store: ApiContext["store"]): string {
     if (leftBehindAt === null) return forwarded;
     throw new CallError(status.PERMISSION_DENIED, whyLeftBehind(node, leftBehindAt));
   }
-  throw new CallError(status.PERMISSION_DENIED, "only a daemon may call for another user");
+  throw new CallError(status.PERMISSION_DENIED, "only a daemon may make a call on behalf of another user");
 }

@@ -54,13 +54,15 @@ export async function* decryptBackup(
   passphrase: () => Promise<string>,
 ): AsyncGenerator<string> {
   const bytes = await readBackup(path);
-  const damaged = new BackupError(`${path} is cut off or damaged: copy it again, or take another backup`);
+  const damaged = new BackupError(`${path} is truncated or damaged: copy it again, or take another backup`);
   const [header, salt = "", ephemeral = "", expected] =
     HEADER.exec(bytes.toString("latin1", 0, HEADER_BYTES_MAX)) ?? [];
   if (header === undefined || bytes.length < header.length + TAG_BYTES) throw damaged;
   const { key, nonce, check } = agree(await derivePrivateKey(await passphrase(), salt), ephemeral);
   if (check !== expected)
-    throw new BackupError(`wrong passphrase for ${path}: give the one with which it was taken`);
+    throw new BackupError(
+      `wrong passphrase for ${path}: enter the passphrase that the backup was created with`,
+    );
   const decipher = createDecipheriv("aes-256-gcm", key, nonce)
     .setAAD(Buffer.from(header))
     .setAuthTag(bytes.subarray(-TAG_BYTES));
@@ -89,12 +91,12 @@ async function readBackup(path: string): Promise<Buffer> {
     if (chunks.push(chunk) > 1) continue;
     if (!MAGIC.startsWith(chunk.toString("latin1", 0, MAGIC.length)))
       throw new BackupError(
-        `${path} is not a backup: give a file from gpumesh mesh backup, unpacked if it was compressed`,
+        `${path} is not a backup: give a file written by gpumesh mesh backup (decompress it first, if needed)`,
       );
     const format = Number.parseInt(chunk.toString("latin1", MAGIC.length, HEADER_BYTES_MAX), 10);
     if (format > FORMAT)
       throw new BackupError(
-        `${path} is from a newer gpumesh (format ${format}; this one reads ${FORMAT}): upgrade this machine first`,
+        `${path} is from a newer gpumesh (format ${format}; this version reads format ${FORMAT}): upgrade this machine first`,
       );
   }
   return Buffer.concat(chunks);

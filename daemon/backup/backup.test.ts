@@ -37,10 +37,10 @@ it("a backup has the state of its start, and opens with either Unicode form of t
 
 it.each([
   ["wrong passphrase", bytes, "another one"],
-  ["cut off or damaged", bytes.subarray(0, -1), PASSPHRASE],
-  ["cut off or damaged", bytes.subarray(0, 40), PASSPHRASE],
-  ["cut off or damaged", Buffer.alloc(0), PASSPHRASE],
-  ["cut off or damaged", Buffer.from(bytes).fill(0, 200, 216), PASSPHRASE],
+  ["truncated or damaged", bytes.subarray(0, -1), PASSPHRASE],
+  ["truncated or damaged", bytes.subarray(0, 40), PASSPHRASE],
+  ["truncated or damaged", Buffer.alloc(0), PASSPHRASE],
+  ["truncated or damaged", Buffer.from(bytes).fill(0, 200, 216), PASSPHRASE],
   ["from a newer gpumesh", Buffer.from("gpumesh-backup 999 any layout"), PASSPHRASE],
   ["is not a backup", Buffer.from("name: train"), PASSPHRASE],
 ])("a refusal names its cause: %s (%#)", async (cause, content, passphrase) => {

@@ -47,7 +47,7 @@ export async function openBackup(path: string, passphrase: () => Promise<string>
   for (const { key, value } of records) restoration.put(key, value);
   restoration.finish();
   const { view } = state;
-  if (view.mesh === null) throw new BackupError(`${path} holds no mesh: take another backup`);
+  if (view.mesh === null) throw new BackupError(`${path} contains no mesh state: take another backup`);
   return { ...manifest, view, mesh: view.mesh, records };
 }
 

@@ -32,7 +32,7 @@ export function credentialsCommand(): Command {
       const day = made.endsAt.toISOString().slice(0, 10);
       const what = made.isNew ? "has the new credentials" : "already has valid credentials";
       process.stdout.write(
-        `${contextDir} ${what} of ${made.user}. They renew when used, and otherwise expire on ${day}.\n`,
+        `${contextDir} ${what} for ${made.user}. They renew when used, and otherwise expire on ${day}.\n`,
       );
     });
 }

@@ -85,12 +85,12 @@ async function nodeFindings(folder: DataFolder, isService: boolean): Promise<rea
 
 /** A machine without a node needs a free port for one. */
 async function portFindings(): Promise<readonly Finding[]> {
-  const next = "give another one with --advertise HOST:PORT when this machine joins";
+  const next = "give another port with --advertise HOST:PORT when this machine joins";
   return checkAddress(`0.0.0.0:${DEFAULT_PORT}`, next).then(
     () => [],
     (error: unknown) => {
       const [what = "", cure = next] = errorMessage(error).split("; ");
-      return [{ grade: "warning", what, why: "a node could not listen there", cure }];
+      return [{ grade: "warning", what, why: "a daemon on this machine could not use that port", cure }];
     },
   );
 }
@@ -130,13 +130,13 @@ function lacks(): readonly Finding[] {
     const which = kinds.map(({ kind }) => kind).join(", ");
     return {
       grade: "note",
-      what: `volumes of these kinds cannot be mounted here: ${which}`,
+      what: `this machine cannot mount these volume types: ${which}`,
       why: "jobs that use them go to other nodes",
       cure,
     };
   });
   if (findProgram("mpirun") !== null) return findings;
   const what = "there is no mpirun";
-  const why = "MPI jobs without a container fail here";
+  const why = "MPI jobs without a container will fail on this machine";
   return [...findings, { grade: "note", what, why, cure: "apt-get install openmpi-bin" }];
 }

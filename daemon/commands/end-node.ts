@@ -27,7 +27,7 @@ export async function endNode(folder: DataFolder): Promise<void> {
   for (const pid of findProcesses(`worker-main.js\0sftp\0${folder.path}\0`)) sendSignal(pid, "SIGKILL");
   for (let waited = 0; processesIn(folder).length > 0; waited += LOOK_INTERVAL_MS) {
     if (waited >= END_MS_MAX)
-      throw new SetupError(`processes of jobs do not end: ${processesIn(folder).join(", ")}`);
+      throw new SetupError(`these job processes did not exit: ${processesIn(folder).join(", ")}`);
     await sleep(LOOK_INTERVAL_MS);
   }
   for (const group of groups) await removeCgroup(group);

@@ -30,7 +30,7 @@ export function loginCommand(): Command {
         const name = await logIn(token, contextDir, address && withPort(address));
         const where = contextDir === defaultContextDir() ? "" : ` --context ${shellWord(contextDir)}`;
         process.stdout.write(
-          `You are ${name}; ${contextDir} has your credentials. To see the mesh: gpumesh status${where}\n`,
+          `Logged in as ${name}. Your credentials are in ${contextDir}. To see the mesh: gpumesh status${where}\n`,
         );
       },
     );
@@ -46,12 +46,13 @@ async function logIn(text: string, contextDir: string, through: string | undefin
   const address = through ?? parsed.token.address;
   await mustBeWritable(contextDir);
   const authorityPem = await fetchAuthority(address, digest).catch((error: unknown) => {
-    const hint = through === undefined ? "\nThrough a forwarded port, add --address 127.0.0.1:PORT" : "";
+    const hint =
+      through === undefined ? "\nIf you connect through a forwarded port, add --address 127.0.0.1:PORT" : "";
     throw error instanceof ChannelError ? new SetupError(error.message + hint) : error;
   });
   if (!(await wantsContext(contextDir, digest, authorityPem)))
     throw new SetupError(
-      `${contextDir} already has valid credentials of this mesh, and nothing was changed; for others, give another --context-dir`,
+      `${contextDir} already has valid credentials for this mesh, so nothing was changed. To log in as another user, give another --context-dir`,
     );
   const { requestPem: certificateRequest, privateKeyPem } = await createKeyAndRequest("person");
   const channel = openJoiningChannel(address, authorityPem);

@@ -158,7 +158,7 @@ export async function configOf(
   const listen = options.listen ?? (options.advertise && (await findListenAddress(withPort(advertise))));
   if (listen && options.listen === undefined)
     process.stderr.write(
-      `Note: this machine does not have the address ${advertise}. It listens on ${listen}, and NAT must lead there.\n`,
+      `Note: this machine does not have the address ${advertise}. The daemon listens on ${listen}, so NAT must forward ${advertise} to this machine.\n`,
     );
   const config = {
     ...(listen && { listen: withPort(listen) }),

@@ -23,7 +23,8 @@ export function overSshCommand(): Command {
     .allowUnknownOption()
     .action(async (_: string, options: readonly string[], { ssh: path }: { readonly ssh: string }) => {
       const archive = installedFolder();
-      if (archive === null) throw new SetupError("run install.sh from an archive or a checkout");
+      if (archive === null)
+        throw new SetupError("gpumesh is not installed. Run install.sh from an archive or a checkout");
       const hosts = parseHosts(readFileSync(path, "utf8"), path);
       const names = hosts.map(({ target }) => target);
       const table = new ProgressTable(names, process.stdout);
@@ -32,8 +33,8 @@ export function overSshCommand(): Command {
       const areReady = await setUpOverSsh({ hosts, options, archive, onStep });
       if (!areReady)
         throw new SetupError(
-          "not all machines are ready. Type the same line again: those that are ready stay as they are",
+          "not all machines are ready. Run the same command again; it does not change machines that are ready",
         );
-      process.stdout.write(`\nAll are ready. Try: ssh ${names[0]} gpumesh node list\n`);
+      process.stdout.write(`\nAll machines are ready. Try: ssh ${names[0]} gpumesh node list\n`);
     });
 }

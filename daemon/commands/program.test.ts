@@ -37,7 +37,7 @@ it.each([
   ["10.0.0.4", "10.0.0.4:7480", "Note: this machine does not have the address"],
   ["fd00::5", "[fd00::5]:7480", "Note: this machine does not have the address"],
   ["[fd00::5]:7000", "[fd00::5]:7000", "Note: this machine does not have the address"],
-  ["0.0.0.0", "0.0.0.0:7480", "Note: no other machine reaches this one at 0.0.0.0:7480. "],
+  ["0.0.0.0", "0.0.0.0:7480", "Note: other machines cannot reach this machine at 0.0.0.0:7480. "],
 ])("can be reached at %s, with the default port if none is given", (typed, advertise, remark) => {
   const dir = mkdtempSync(join(tmpdir(), "gm-address-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));

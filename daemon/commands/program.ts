@@ -62,7 +62,7 @@ async function started(options: Started, folder: DataFolder): Promise<void> {
   await loadLateModules();
   if (options.start) {
     const pid = await startInBackground(PROGRAM, folder);
-    process.stdout.write(`The daemon runs (pid ${pid}); its log is ${folder.logFile}.\n`);
+    process.stdout.write(`The daemon is running (pid ${pid}); its log is ${folder.logFile}.\n`);
     warnIfUnreachable(folder);
   } else {
     process.stdout.write(`To start the daemon: gpumeshd run --data ${shellWord(folder.path)}\n`);
@@ -74,7 +74,7 @@ async function checkStart({ start }: Started, folder: DataFolder, config: NodeSe
   const { advertise } = config;
   if (/^(?:0\.0\.0\.0|\[::\]):/.test(advertise))
     process.stderr.write(
-      `Note: no other machine reaches this one at ${advertise}. To have others join, give its own address with --advertise\n`,
+      `Note: other machines cannot reach this machine at ${advertise}. To let them join, give this machine's network address with --advertise\n`,
     );
   if (start && daemonOf(folder) === null)
     await checkAddress(listenAddress(config), "nothing was set up. Give another HOST:PORT with --advertise");
@@ -86,13 +86,13 @@ async function init(options: Started, command: Command): Promise<void> {
   const config = await configOf(command, null, null);
   await checkStart(options, folder, config);
   const { meshId, token } = await initMesh({ folder, contextDir, now: () => Date.now(), ...config });
-  const made = token === null ? "was made before" : "is made";
+  const made = token === null ? "already exists" : "was created";
   process.stdout.write(`Mesh ${meshId} ${made}; this node is ${options.name}.\n`);
   await started(options, folder);
   if (token === null && !options.start) return;
   const word = token ?? (await newJoinToken(folder));
   const line = await adviceToJoin(folder, word);
-  process.stdout.write(`\nOn each further machine, within the hour:\n\n  ${line}\n\n`);
+  process.stdout.write(`\nTo add machines, run this on each within 1 hour:\n\n  ${line}\n\n`);
 }
 
 async function joinExisting(token: string, options: Started, command: Command): Promise<void> {
@@ -116,11 +116,7 @@ async function run(options: { readonly data: string }): Promise<void> {
   // Node would exit with 0 here, which supervisors and operators take for an orderly stop.
   process.once("beforeExit", () => {
     if (process.exitCode === undefined)
-      onFatal(
-        new Error(
-          "the daemon has nothing left to wait for, though nobody told it to stop; please report this",
-        ),
-      );
+      onFatal(new Error("the daemon's event loop ended although no stop was requested; please report this"));
   });
   // The log may be on a full disk. Then lines are lost, but the daemon goes on.
   process.stdout.on("error", () => undefined);

@@ -13,7 +13,7 @@ export function recordRun(folder: DataFolder): Promise<Iterable<string>> {
     const { start, entries, hardState, applied } = recovered;
     if (start.index > 0)
       throw new SetupError(
-        `the log of ${name} begins with entry ${start.index + 1}, because a voter deletes old entries: only a whole run can be replayed. ` +
+        `cannot record this run: a replay needs the whole Raft log, but ${name} has deleted the entries before ${start.index + 1}. ` +
           "A mesh keeps at least its first 10,000 entries, about 1,000 jobs",
       );
     const committed = Math.max(hardState.commit, applied.index);

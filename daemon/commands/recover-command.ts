@@ -19,7 +19,7 @@ export async function recover(options: RecoverOptions, now: () => number): Promi
   return [
     `${held.name} is now the only voter of mesh ${held.meshId}, in recovery epoch ${held.recoveryEpoch + 1}.`,
     ...exclusion(held.others),
-    `To start this one: gpumeshd run --data ${shellWord(folder.path)}`,
+    `To start this node: gpumeshd run --data ${shellWord(folder.path)}`,
     "Then join new nodes. With three nodes, the mesh has three voters again: gpumesh mesh voters",
     "",
   ].join("\n");
@@ -29,7 +29,7 @@ function exclusion(others: readonly string[]): readonly string[] {
   if (others.length === 0) return [];
   const [are, them] = others.length === 1 ? ["is", "it"] : ["are", "them"];
   return [
-    `${others.join(", ")} ${are} excluded for good. Never start ${them} on the old data folders: remove those, and join again under other names.`,
+    `${others.join(", ")} ${are} permanently excluded. Never start ${them} with the old data: delete each data folder, then join under a new name.`,
   ];
 }
 
@@ -37,19 +37,19 @@ function describe(held: Holding, path: string): string {
   return [
     `${held.name} (member ${held.number}) of mesh ${held.meshId} holds:`,
     `  last entry   term ${held.lastTerm}, index ${held.lastIndex}`,
-    `  committed    index ${held.commit}, as far as it knows; applied ${held.applied}`,
+    `  committed    index ${held.commit}, as far as this node knows; applied ${held.applied}`,
     `  newest term  ${held.term}; recovery epoch ${held.recoveryEpoch}`,
     `  jobs         ${held.jobs}`,
     `  voters       ${held.voters.join(", ")}`,
     "",
     "Nothing was changed. Run this command on every voter and learner whose data folder still exists.",
     "If a majority of the voters can still be started, start those instead: then nothing is lost.",
-    "Otherwise choose the node whose last entry has the highest term. If terms are equal, the highest index counts.",
-    "Entries that only the other voters have are lost. Run this on the chosen node only:",
+    "Otherwise choose the node whose last entry has the highest term. If terms are equal, choose the highest index.",
+    "Entries that exist only on the other voters will be lost. Run this on the chosen node only:",
     "",
     `  gpumesh mesh recover --data ${shellWord(path)} --yes`,
     "",
-    `This excludes for good: ${held.others.length === 0 ? "nobody" : held.others.join(", ")}.`,
+    `Recovery permanently excludes: ${held.others.length === 0 ? "nobody" : held.others.join(", ")}.`,
     "",
   ].join("\n");
 }

@@ -72,7 +72,7 @@ export async function withLog<T>(
   if (config === null) throw new SetupError(`${folder.path} is not the data folder of a daemon`);
   if (!existsSync(folder.raft))
     throw new SetupError(
-      `${folder.path} holds no replicated state, because ${config.name} was neither a voter nor a learner. Recover on a node that was one`,
+      `${folder.path} holds no replicated state, because ${config.name} was neither a voter nor a learner. Recover on a node that was a voter or a learner`,
     );
   const unlock = await lockDataFolder(folder);
   try {
@@ -107,7 +107,9 @@ function holdingOf(
   const { view } = state;
   const number = view.nodes.get(nodeId(name))?.number;
   if (number === undefined)
-    throw new SetupError(`the state on ${name} does not contain ${name} itself: recover on another survivor`);
+    throw new SetupError(
+      `cannot recover on ${name}: its copy of the mesh state does not list it as a node. Recover on another surviving node`,
+    );
   const nameOf = (member: number): string => view.nodeByNumber(member)?.id ?? `member ${member}`;
   return {
     meshId,

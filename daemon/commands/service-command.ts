@@ -135,10 +135,10 @@ async function setUp(command: Command, token: string | null, user: User): Promis
   say(summary(done, config.name, config.advertise, service));
   warnIfUnreachable(folder);
   if (token !== null && !givesCredentials)
-    say("To type gpumesh commands on this machine too: sudo gpumesh credentials");
+    say("To run gpumesh commands on this machine too: sudo gpumesh credentials");
   if (token !== null) return;
   const line = await adviceToJoin(folder, await newJoinToken(folder));
-  say(`\nOn each further machine, within the hour:\n\n  ${line}\n`);
+  say(`\nTo add machines, run this on each within 1 hour:\n\n  ${line}\n`);
 }
 
 async function upgrade({ data }: { readonly data?: string }, contextDir: string): Promise<void> {
@@ -148,7 +148,7 @@ async function upgrade({ data }: { readonly data?: string }, contextDir: string)
   const config = folder.readConfig();
   if (config === null)
     throw new SetupError(
-      `${folder.path} holds no node. Make one with init or join, or name its folder with --data`,
+      `${folder.path} contains no node. Create a node with init or join, or give an existing data folder with --data`,
     );
   const service = serviceFor(installation, folder);
   // A node that was set up by hand becomes like all others.
@@ -267,7 +267,7 @@ function installedNode(): {
 } {
   const { installation } = installed();
   const node = installation.readNode();
-  if (node === null) throw new SetupError("no node is set up here. Run install.sh init or join");
+  if (node === null) throw new SetupError("no node is set up on this machine. Run install.sh init or join");
   const folder = new DataFolder(node.data);
   return { installation, service: serviceFor(installation, folder), folder, contextDir: node.contextDir };
 }

@@ -41,7 +41,7 @@ export class ArchiveSender {
     void this.#pack(response)
       .catch((error: unknown) => {
         response.destroy();
-        this.#log(`an archive was not sent whole: ${errorMessage(error)}`, "warn");
+        this.#log(`sending the install archive failed: ${errorMessage(error)}`, "warn");
       })
       .finally(() => {
         this.#running -= 1;

@@ -128,7 +128,7 @@ describe("the HTTPS port", () => {
   it.each([
     [["/install", "-d", "x"], "/install can only be read with GET\n"],
     [["/archive?arch=mips"], `this machine has gpumesh-1.2.3 for ${process.arch}, not for "mips"`],
-    [["/install", "-H", `x: ${"x".repeat(9_000)}`], "the request's head is longer than 8192 bytes\n"],
+    [["/install", "-H", `x: ${"x".repeat(9_000)}`], "the request headers are longer than 8192 bytes\n"],
   ])("answers %j with one line", async ([path = "", ...options], said) => {
     const { url } = await served();
     expect(await curl(`${url}${path}`, ...options)).toMatch(new RegExp(`^${RegExp.escape(said)}.*\n?$`));
@@ -162,7 +162,7 @@ describe("the HTTPS port", () => {
     expect(await curl(`${url}/a`, "--pinnedpubkey", pin)).toBe("answered\n");
 
     await open({ operatorFiles: { cert: file, key: caFile } });
-    expect(logged).toEqual([expect.stringContaining("are not a certificate and its key")]);
+    expect(logged).toEqual([expect.stringContaining("must be a certificate and its key")]);
   });
 
   it("shows the signed certificate from its start on when it opens again", async () => {

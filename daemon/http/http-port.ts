@@ -155,7 +155,7 @@ export class HttpPort {
     return new Promise((resolve) => {
       let told = false;
       this.#server.on("error", (error) => {
-        if (!told) log(`cannot serve on ${this.#place.url}, and goes on trying: ${error.message}`, "warn");
+        if (!told) log(`cannot serve on ${this.#place.url} (will keep trying): ${error.message}`, "warn");
         told = true;
         this.#retry = setTimeout(() => this.#server.listen({ host, port }), RETRY_MS).unref();
         resolve();
@@ -218,7 +218,7 @@ export class HttpPort {
       (request.socket as TLSSocket).servername === "client.gpumesh" &&
       !LAPTOP_PATHS.includes(url?.pathname ?? "")
     )
-      return sendLine(response, 404, `this name has only ${LAPTOP_PATHS.join(" and ")}`);
+      return sendLine(response, 404, `this host name serves only ${LAPTOP_PATHS.join(" and ")}`);
     const answer = url === null ? undefined : (routes.get(url.pathname) ?? pageAt(url.pathname));
     if (url === null || answer === undefined)
       return this.#desk.serve(request, response, originOf(request, this.#place.url));
@@ -253,7 +253,10 @@ function refuse(error: Error & { readonly code?: string }, socket: Duplex): void
   if (!socket.writable) return void socket.destroy();
   const [status, line] =
     error.code === "HPE_HEADER_OVERFLOW"
-      ? ["431 Request Header Fields Too Large", `the request's head is longer than ${HEADER_BYTES_MAX} bytes`]
+      ? [
+          "431 Request Header Fields Too Large",
+          `the request headers are longer than ${HEADER_BYTES_MAX} bytes`,
+        ]
       : error.code === "ERR_HTTP_REQUEST_TIMEOUT"
         ? ["408 Request Timeout", `the request took longer than ${REQUEST_TIMEOUT_MS / 1_000} s`]
         : ["400 Bad Request", "this is not a valid HTTP request"];

@@ -89,7 +89,7 @@ export class HttpService {
     return {
       AnswerHttp: (call) => {
         const send = async (): Promise<void> => {
-          if (!this.#leads()) throw new CallError(status.UNAVAILABLE, "this daemon does not lead");
+          if (!this.#leads()) throw new CallError(status.UNAVAILABLE, "this daemon is not the leader");
           const { status: code, headers, body } = await this.#answer(call.request, abortedBy(call));
           call.write({ status: code, headers: { ...headers } });
           for await (const data of piecesOf(body)) {
@@ -190,7 +190,7 @@ export async function openHttp(
       log,
     });
   } catch (error) {
-    log(`the HTTPS port does not open: ${errorMessage(error)}`, "error");
+    log(`cannot open the HTTPS port: ${errorMessage(error)}`, "error");
     return null;
   }
 }

@@ -22,7 +22,7 @@ export function installerRoutes(
       sendLine(
         response,
         404,
-        "this daemon runs from a checkout or an npm package, so it has no archive. Run install.sh from an archive",
+        "this daemon runs from a checkout or an npm package, so it has no install archive to serve. Run install.sh from a release archive",
       );
     return new Map([
       ["/install", answer],
@@ -46,7 +46,7 @@ export function installerRoutes(
         const arch = query.get("arch") ?? process.arch;
         if (arch === process.arch) return archives.send(response);
         const have = `this machine has ${basename(folder)} for ${process.arch}, not for ${JSON.stringify(arch.slice(0, 20))}`;
-        return sendLine(response, 404, `${have}. Run install.sh from the archive for that machine`);
+        return sendLine(response, 404, `${have}. Run install.sh from the archive for that architecture`);
       },
     ],
   ]);

@@ -24,8 +24,11 @@ export async function readOperatorCertificate(files: CertificateFiles): Promise<
     return { context, isFor: (serverName) => certificate.checkHost(serverName) !== undefined };
   } catch (error) {
     const why = errorMessage(error);
-    throw new Error(`${files.cert} and ${files.key} are not a certificate and its key in PEM: ${why}`, {
-      cause: error,
-    });
+    throw new Error(
+      `${files.cert} and ${files.key} must be a certificate and its key in PEM format: ${why}`,
+      {
+        cause: error,
+      },
+    );
   }
 }

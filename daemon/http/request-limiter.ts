@@ -57,7 +57,7 @@ export class RequestLimiter {
     held: { bytes: number },
   ): Promise<PortResponse> {
     if (!this.#rate.permits(request.socket.remoteAddress ?? ""))
-      return textResponse(429, "too many requests; wait some seconds");
+      return textResponse(429, "too many requests; wait a few seconds");
     const parts: Buffer[] = [];
     const tooLong = textResponse(413, `a body may have at most ${BODY_BYTES_MAX} bytes`);
     if (Number(request.headers["content-length"] ?? 0) > BODY_BYTES_MAX) return tooLong;
@@ -66,7 +66,7 @@ export class RequestLimiter {
       this.#bytes += part.length;
       if (held.bytes > BODY_BYTES_MAX) return tooLong;
       if (this.#bytes > ALL_BYTES_MAX)
-        return textResponse(429, "this daemon has too many requests at a time; try again");
+        return textResponse(429, "this daemon has too many concurrent requests; try again");
       parts.push(part);
     }
     const { method = "GET", url: path = "/", headers } = request;

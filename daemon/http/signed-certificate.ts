@@ -50,7 +50,8 @@ export async function signedCertificate(
   if (kept !== null) return kept;
   const publicKey = createPublicKey(wish.keyPem).export({ type: "spki", format: "der" });
   const made = await certify(publicKey, wish.hosts);
-  if (!leadsTo(made, certificatesIn(wish.authorityPem))) throw new Error("a retired key has signed it");
+  if (!leadsTo(made, certificatesIn(wish.authorityPem)))
+    throw new Error("the certificate was signed by a retired CA key");
   await replaceFiles(folder, { [SIGNED_FILE]: made });
   return made;
 }

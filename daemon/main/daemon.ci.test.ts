@@ -115,7 +115,7 @@ describe("a daemon", () => {
   it("does not start in a folder that was never set up", async () => {
     folder = new DataFolder(join(dir, "empty"));
     await expect(start()).rejects.toThrow(
-      /is not the data folder of a daemon\. Make a mesh with init, or join one$/,
+      /is not the data folder of a daemon\. Create a mesh with gpumesh init, or join one with gpumesh join$/,
     );
     expect(existsSync(folder.path)).toBe(false);
   });
@@ -125,7 +125,9 @@ describe("a daemon", () => {
     await until(() => folder.readBootstrap() === null);
     await daemon.stop();
     rmSync(folder.raft, { recursive: true });
-    await expect(start()).rejects.toThrow(`${folder.raft} is gone, and this daemon cannot vote without it`);
+    await expect(start()).rejects.toThrow(
+      `${folder.raft} is missing, and this daemon cannot vote without it`,
+    );
     expect(daemonOf(folder)).toBeNull();
   });
 

@@ -167,7 +167,7 @@ export class Daemon {
     const stored = folder.readConfig();
     if (stored === null)
       throw new SetupError(
-        `${folder.path} is not the data folder of a daemon. Make a mesh with init, or join one`,
+        `${folder.path} is not the data folder of a daemon. Create a mesh with gpumesh init, or join one with gpumesh join`,
       );
     let daemon: Daemon | null = null;
     const watches: DiskWatch[] = [];
@@ -279,15 +279,13 @@ export class Daemon {
     const ending = this.#ending.signal;
     const restartOnChange = (): void => {
       if (scratch.hasChanged)
-        onFatal(
-          new SetupError("the scratch disk was mounted, unmounted or wiped: the daemon must start again"),
-        );
+        onFatal(new SetupError("the scratch disk was mounted, unmounted or wiped: the daemon must restart"));
     };
     if (this.#config.scratch !== undefined)
       every(1_000, restartOnChange, { signal: ending, onError: () => undefined });
     const restartAtNewAddress = async (): Promise<void> => {
       if (await followInterface(folder, this.#config, this.#facts.current().network?.name ?? ""))
-        onFatal(new SetupError("this machine has a new address: the daemon must start again"));
+        onFatal(new SetupError("this machine has a new address: the daemon must restart"));
     };
     if (this.#config.followsAddress)
       every(2_000, restartAtNewAddress, { signal: ending, onError: () => undefined });

@@ -87,7 +87,7 @@ export class RaftMember {
   #replicaFailed(failure: Error): void {
     const { log, onFatal } = this.#options;
     if (!(failure instanceof LogSuperseded)) return onFatal(failure);
-    log(`${failure.message}; this node goes on without that log`, "warn");
+    log(`${failure.message}; this node continues without that log`, "warn");
     this.#startingReplica = this.#retireReplica(this.#startingReplica).catch(onFatal);
   }
 
@@ -103,7 +103,7 @@ export class RaftMember {
     // With an empty log, this voter could vote against entries that it has acknowledged.
     if (role === "voter" && meshBootstrap === null && !existsSync(folder.raft))
       throw new SetupError(
-        `${folder.raft} is gone, and this daemon cannot vote without it. ` +
+        `${folder.raft} is missing, and this daemon cannot vote without it. ` +
           `Restore it, or remove ${folder.path} and join again under another name`,
       );
     refuseOtherVersion();

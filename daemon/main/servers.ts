@@ -195,7 +195,7 @@ function peerService(options: ServersOptions): PeerHandlers {
       return void options.retention.clear(call.request).then(
         (reply) => callback(null, reply),
         (error: unknown) => {
-          options.log(`the files of removed jobs are still here: ${String(error)}`, "warn");
+          options.log(`cannot delete the files of removed jobs: ${String(error)}`, "warn");
           callback(callErrorOf(error));
         },
       );

@@ -20,7 +20,7 @@ export const deliver: Deliver = async (way, place, message) => {
   if (way === "command") return run(place, `${JSON.stringify(documentOf(message))}\n`);
   const sendmail = findProgram("sendmail");
   if (sendmail === null)
-    throw new Error("the leader's machine has no sendmail: apt-get install msmtp-mta on all voters");
+    throw new Error("the leader's machine has no sendmail. On every voter, run: apt-get install msmtp-mta");
   return run(`${sendmail} -t -i`, mailOf(place, message));
 };
 
@@ -89,7 +89,7 @@ export function mailOf(to: string, message: Told): string {
 }
 
 function textOf({ events, more }: Told): string {
-  const older = more === 0 ? [] : [`${more} older events are left out: gpumesh events`];
+  const older = more === 0 ? [] : [`${more} older events are left out; to see them: gpumesh events`];
   return [...older, ...events.map(lineOf)].join("\n");
 }
 

@@ -46,7 +46,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
     );
     const told = message.events.at(-1)?.id ?? "";
     if (failure === null) sentAt.set(name, now());
-    else log(`${name} was not told of events: ${failure}`, "warn");
+    else log(`cannot send notification ${name}: ${failure}`, "warn");
     const result = failure === null ? { told } : { failure: failure.slice(0, FAILURE_LENGTH_MAX) };
     await store.propose({ kind: "noteTold", at: now(), name, result });
   };
@@ -59,7 +59,7 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
       if (message === null) continue;
       busy.add(name);
       send(subscription, message)
-        .catch((error: unknown) => log(`events may be told twice: ${String(error)}`, "warn"))
+        .catch((error: unknown) => log(`notifications may be sent twice: ${String(error)}`, "warn"))
         .finally(() => busy.delete(name));
     }
   };

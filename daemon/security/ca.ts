@@ -146,7 +146,7 @@ export async function issueCertificate(
   const named = nodeNameSchema.safeParse(options.name);
   if (!named.success)
     return fault(
-      `no certificate for ${JSON.stringify(options.name)}: ${named.error.issues[0]?.message ?? "it is not a name"}`,
+      `no certificate for ${JSON.stringify(options.name)}: ${named.error.issues[0]?.message ?? "the name is not valid"}`,
     );
   const request = await verifiedRequest(options.requestPem);
   return request.kind === "fault" ? request : certifyKey(authority, request.publicKey, options);
@@ -184,13 +184,14 @@ export async function certifyServer(
   publicKey: Uint8Array,
   { hosts, days, now }: { readonly hosts: readonly string[]; readonly days: number; readonly now: Date },
 ): Promise<IssueResult> {
-  if (!Buffer.from(publicKey).includes(p256Algorithm)) return fault("the key of the port is no P-256 key");
+  if (!Buffer.from(publicKey).includes(p256Algorithm))
+    return fault("the key of the HTTPS port must be a P-256 key");
   const odd = hosts.find(
     (host) => isIP(host) === 0 && !(HOST_PATTERN.test(host) && !host.endsWith(".gpumesh")),
   );
   if (odd !== undefined || hosts.length === 0 || hosts.length > HOSTS_MAX)
     return fault(
-      `${JSON.stringify(odd?.slice(0, 70) ?? hosts.length)} cannot be in the certificate of a port`,
+      `${JSON.stringify(odd?.slice(0, 70) ?? hosts.length)} is not a valid host or number of hosts for an HTTPS certificate`,
     );
   const names = hosts.map((value) => ({ type: isIP(value) === 0 ? "dns" : "ip", value }) as const);
   return sign(authority, publicKey, { name: "gpumesh", names, usages: ["serverAuth"], days, now });

@@ -111,13 +111,13 @@ describe("a daemon's identity folder", () => {
     ],
     ["a damaged key", "daemon.key", () => "x", "it is not a private key in PEM"],
     ["another key", "daemon.key", () => renewed.privateKeyPem, "it is not the key of"],
-    ["another authority", "ca.pem", () => foreign.authorityPem, "did not sign it"],
+    ["another authority", "ca.pem", () => foreign.authorityPem, "is not signed by the CA"],
   ])("names the file and the next step for %s", async (_name, file, text, why) => {
     await writeDaemonCredentials(folder, alpha);
     if (text === null) await rm(join(folder, file));
     else await writeFile(join(folder, file), text());
     const result = await readDaemonCredentials(folder);
-    const blamed = why === "did not sign it" ? "daemon.pem" : file;
+    const blamed = why === "is not signed by the CA" ? "daemon.pem" : file;
     expect(result).toEqual({ kind: "fault", message: expect.stringContaining(`${join(folder, blamed)}: `) });
     expect(result).toEqual({ kind: "fault", message: expect.stringContaining(why) });
     expect(result).toEqual({ kind: "fault", message: expect.stringContaining("join the mesh again") });
@@ -129,7 +129,7 @@ describe("a daemon's identity folder", () => {
     await chmod(key, 0o640);
     expect(await readDaemonCredentials(folder)).toEqual({
       kind: "fault",
-      message: `${key}: others may read it (mode 640); run: chmod 600 ${key}`,
+      message: `${key}: other users can read it (mode 640); run: chmod 600 ${key}`,
     });
   });
 
@@ -169,7 +169,7 @@ describe("a client's context folder", () => {
     [
       "another mesh",
       '{"meshId": "mesh-2", "addresses": ["a:1"]}',
-      "it is for mesh mesh-2, client.pem for mesh-1",
+      "it is for mesh mesh-2, but client.pem is for mesh-1",
     ],
   ])("names context.json for %s", async (_name, text, why) => {
     await writeClientContext(folder, { credentials: alice, meshId: "mesh-1", addresses });

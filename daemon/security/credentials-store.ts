@@ -103,7 +103,7 @@ export async function readClientContext(folder: string): Promise<ClientContextRe
   if (parsed.data.meshId !== found.identity.meshId) {
     return storeFault(
       path,
-      `it is for mesh ${parsed.data.meshId}, client.pem for ${found.identity.meshId}`,
+      `it is for mesh ${parsed.data.meshId}, but client.pem is for ${found.identity.meshId}`,
       ADVICE.client,
     );
   }
@@ -113,7 +113,7 @@ export async function readClientContext(folder: string): Promise<ClientContextRe
 
 const ADVICE: Readonly<Record<Role, string>> = {
   daemon: "restore it from a backup, or empty the folder and join the mesh again with a new token",
-  client: "fetch the context again from a daemon of the mesh",
+  client: "get new credentials from a node of the mesh",
 };
 
 function credentialFiles(role: Role, credentials: Credentials): Record<string, string> {
@@ -148,12 +148,16 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
 
   const mode = (await stat(keyPath)).mode & 0o777;
   if ((mode & 0o077) !== 0) {
-    return storeFault(keyPath, `others may read it (mode ${mode.toString(8)})`, `run: chmod 600 ${keyPath}`);
+    return storeFault(
+      keyPath,
+      `other users can read it (mode ${mode.toString(8)})`,
+      `run: chmod 600 ${keyPath}`,
+    );
   }
   if (!leaf.checkPrivateKey(key))
     return storeFault(keyPath, `it is not the key of ${certificatePath}`, ADVICE[role]);
   if (parseOrNull(() => leadsTo(certificatePem, certificatesIn(authorityPem))) !== true) {
-    return storeFault(certificatePath, `the authority in ${authorityPath} did not sign it`, ADVICE[role]);
+    return storeFault(certificatePath, `it is not signed by the CA in ${authorityPath}`, ADVICE[role]);
   }
   const identity = identityOf(leaf);
   if (identity?.role !== role)

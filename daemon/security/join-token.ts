@@ -46,7 +46,7 @@ export function parseJoinToken(text: string): JoinTokenResult {
     secret === undefined ||
     rest.length > 0
   ) {
-    return fault("it does not have five parts between slashes, so it was cut or joined with other text");
+    return fault("it does not have five parts between slashes, so it was truncated or has extra text");
   }
   if (!isAddress(address)) return fault(`its address ${JSON.stringify(address)} is not host:port`);
   if (!DIGEST_PATTERN.test(digest)) return fault("its third part is not a digest of 43 characters");
@@ -103,6 +103,6 @@ function isAddress(address: string): boolean {
 function fault(why: string): JoinTokenResult {
   return {
     kind: "fault",
-    message: `this is not a join token: ${why}; copy the whole token again, or make a new one on a daemon of the mesh`,
+    message: `this is not a join token: ${why}; copy the whole token again, or create a new token on a node of the mesh`,
   };
 }

@@ -10,7 +10,7 @@ function label(what: string) {
     .max(LABEL_CHARACTERS_MAX, `${what} has at most ${LABEL_CHARACTERS_MAX} characters`)
     .regex(
       LABEL_PATTERN,
-      `${what} may have only lower-case letters, digits and inner hyphens, for example "gpu-01"; give one of that shape`,
+      `${what} may have only lower-case letters, digits and inner hyphens, for example "gpu-01"`,
     );
 }
 

@@ -19,12 +19,12 @@ export function whyRetired(retired: readonly X509Certificate[], certificate: X50
   const identity = isIssuedBy(certificate, retired) ? identityOf(certificate) : null;
   if (identity === null) return null;
   const { role, name } = identity;
-  const what = `${RETIRED_KEY}, and certificate ${certificate.serialNumber} of ${name} is from the old one`;
+  const what = `${RETIRED_KEY}, and certificate ${certificate.serialNumber} of ${name} was signed by the old key`;
   if (role === "daemon")
-    return `${what}. Run "gpumesh node remove ${name}", then on its machine "sudo sh /opt/gpumesh/current/install.sh uninstall --purge", and join it with a new token`;
+    return `${what}. Run "gpumesh node remove ${name}", then run "sudo sh /opt/gpumesh/current/install.sh uninstall --purge" on that machine, and join it with a new token`;
   return identity.person === undefined
-    ? `${what}. For new credentials, type on a machine of the mesh: sudo gpumesh credentials`
-    : `${what}. Log in again with the line that an owner gets from: gpumesh user create ${name}`;
+    ? `${what}. For new credentials, run this on a node of the mesh: sudo gpumesh credentials`
+    : `${what}. To log in again, ask an owner for the login command printed by: gpumesh user create ${name}`;
 }
 
 /** Whether this text of `whyRetired` is about a certificate that its holder has replaced since it connected. */

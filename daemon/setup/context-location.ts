@@ -35,8 +35,8 @@ export async function wantsContext(
   const path = resolve(folder);
   const mesh = found.kind === "found" ? `mesh ${found.identity.meshId}` : "another mesh";
   throw new SetupError(
-    `${path} holds the credentials of ${mesh}, and nothing was changed. To keep them, give another folder with ` +
-      `--context-dir, or for a development mesh with --data; if that mesh is gone: mv ${shellWord(path)} ${shellWord(`${path}.old`)}`,
+    `${path} holds the credentials of ${mesh}, so nothing was changed. To keep them, give another folder with ` +
+      `--context-dir (--data for a development mesh). If that mesh no longer exists: mv ${shellWord(path)} ${shellWord(`${path}.old`)}`,
   );
 }
 

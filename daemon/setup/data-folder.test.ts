@@ -103,7 +103,10 @@ describe("a configuration", () => {
     [{ advertise: "host" }, 'advertise "host" cannot be used: is not host:port'],
     [{ advertise: "host:0" }, "is not host:port"],
     [{ pool: "my pool" }, 'pool "my pool" cannot be used: has 1 to 64'],
-    [{ labels: ["zone"] }, '--label ["zone"] cannot be used: give KEY=VALUE, each key once'],
+    [
+      { labels: ["zone"] },
+      '--label ["zone"] cannot be used: give at most 32 labels as KEY=VALUE, each key once',
+    ],
     [{ labels: ["zone=a", "zone=b"] }, "each key once"],
     [{ slots: 0 }, "slots 0 cannot be used"],
     [{ slots: 1e6 }, "slots 1000000 cannot be used"],

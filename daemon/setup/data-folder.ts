@@ -86,13 +86,13 @@ const configSchema = z.object({
   spot: z.boolean(),
   failureDomain: z
     .string()
-    .regex(/^[-.\w]{1,64}$/, "has 1 to 64 letters, digits, '-', '_' and '.'")
+    .regex(/^[-.\w]{1,64}$/, "must be 1 to 64 letters, digits, '-', '_' and '.'")
     .nullable(),
   labels: z
     .array(z.string())
     .refine(
       areLabels,
-      `give KEY=VALUE, each key once, at most ${LABELS_MAX}; key and value are ${LABEL_ALLOWED}`,
+      `give at most ${LABELS_MAX} labels as KEY=VALUE, each key once; key and value are ${LABEL_ALLOWED}`,
     )
     .exactOptional(),
   slots: z.int().min(1).max(100_000).nullable(),
@@ -111,7 +111,7 @@ const configSchema = z.object({
   httpCert: z.string().exactOptional(),
   httpKey: z.string().exactOptional(),
   machines: z.string().exactOptional(),
-  cloud: z.enum(CLOUDS, `is none of ${CLOUDS.join(", ")}`).exactOptional(),
+  cloud: z.enum(CLOUDS, `must be one of ${CLOUDS.join(", ")}`).exactOptional(),
   evictionNoticeMs: z.number().positive().exactOptional(),
   metadataUrl: z.url({ protocol: /^https?$/, error: "is not such as http://127.0.0.1:8080" }).exactOptional(),
 });

@@ -110,7 +110,7 @@ function chooseFakeGpus(dir: string, wanted: number | null): number {
   if (wanted === null || wanted === count) return count;
   const how = count === 0 ? "without --fake-gpus" : `with --fake-gpus ${count}`;
   throw new SetupError(
-    `the mesh in ${dir} was made ${how}; leave the option out, or make another mesh with --data`,
+    `the mesh in ${dir} was created ${how}; leave out --fake-gpus, or create another mesh with --data`,
   );
 }
 

@@ -4,9 +4,9 @@ import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { SetupError } from "./data-folder.ts";
 
 const WHY: Readonly<Record<string, string>> = {
-  EADDRINUSE: "another program listens there",
+  EADDRINUSE: "another program is using that port",
   EADDRNOTAVAIL: "this machine does not have that address",
-  ENOTFOUND: "this machine does not know that host name",
+  ENOTFOUND: "that host name cannot be resolved",
   EACCES: "this user may not use that port",
 };
 

@@ -56,7 +56,7 @@ export class KeptDirectory {
       this.witnessGeneration = this.#directory.witnesses().generation;
       return true;
     } catch (error) {
-      this.#log(`the directory of the mesh could not be written to disk: ${String(error)}`, "error");
+      this.#log(`cannot write the mesh's node directory to disk: ${String(error)}`, "error");
       return false;
     }
   }

@@ -22,7 +22,7 @@ export async function lockDataFolder(folder: DataFolder): Promise<() => Promise<
       if (pid !== null) {
         throw new SetupError(
           `the data folder ${folder.path} is in use by the daemon with pid ${pid}. ` +
-            `Stop that daemon first, or give this one another folder with --data`,
+            `Stop that daemon first, or give another folder with --data`,
         );
       }
       removeStale(lockFile);
@@ -31,7 +31,7 @@ export async function lockDataFolder(folder: DataFolder): Promise<() => Promise<
     rmSync(own, { force: true });
   }
   throw new SetupError(
-    `the data folder ${folder.path} cannot be locked: other processes take ${lockFile} at the same time. Try again`,
+    `the data folder ${folder.path} cannot be locked: other processes are competing for ${lockFile}. Try again`,
   );
 }
 

@@ -38,8 +38,8 @@ export function ownAddress(): string {
   if (found.length === 1 && found[0] !== undefined) return found[0];
   throw new SetupError(
     found.length === 0
-      ? "this machine has no address where others reach it: connect it to a network, or give one with --advertise"
-      : `this machine has several addresses: ${found.join(", ")}. Give the one where the other machines reach it with --advertise`,
+      ? "this machine has no address that other machines can reach: connect it to a network, or give an address with --advertise"
+      : `this machine has several addresses: ${found.join(", ")}. Use --advertise to choose the address that the other machines can reach`,
   );
 }
 

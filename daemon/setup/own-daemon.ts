@@ -14,7 +14,9 @@ export async function readOwnDaemon(folder: DataFolder): Promise<OwnDaemon> {
   const config = folder.readConfig();
   const found = await readDaemonCredentials(folder.identity);
   if (config === null || found.kind === "absent")
-    throw new SetupError(`${folder.path} is not the data folder of a daemon; name it with --data`);
+    throw new SetupError(
+      `${folder.path} is not the data folder of a daemon; give the right folder with --data`,
+    );
   if (found.kind === "fault") throw new SetupError(found.message);
   return { config, credentials: found.credentials };
 }

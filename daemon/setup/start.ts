@@ -25,7 +25,7 @@ export async function startInBackground(program: string, folder: DataFolder): Pr
     await sleep(LOOK_INTERVAL_MS);
   }
   throw new SetupError(
-    `the daemon still does not serve after ${START_TIMEOUT_MS / 1_000} s; its log is ${folder.logFile}\n${logTail(folder)}`,
+    `the daemon is still not ready after ${START_TIMEOUT_MS / 1_000} s; its log is ${folder.logFile}\n${logTail(folder)}`,
   );
 }
 

@@ -24,5 +24,5 @@ export async function stopDaemon(folder: DataFolder, graceMs = STOP_TIMEOUT_MS):
     return true;
   };
   if ((await endsAt("SIGTERM", graceMs)) || (await endsAt("SIGKILL", STOP_TIMEOUT_MS))) return true;
-  throw new SetupError(`the daemon of ${folder.path} (pid ${pid}) does not stop`);
+  throw new SetupError(`the daemon of ${folder.path} (pid ${pid}) did not stop`);
 }

@@ -65,7 +65,7 @@ export function nextStep(at: VotersAtHand, wanted: readonly number[]): VoterStep
   // No remaining voter can lead yet, so the new voters join first and the old ones stay for now.
   const beside = [...voters, ...incoming];
   if (incoming.length > 0) return checked(at, incoming.map(change("addVoter")), beside, isHere);
-  return { kind: "wait", reason: `no remaining voter can take the lead from ${nameOf(at, leader)}` };
+  return { kind: "wait", reason: `no remaining voter can take over as leader from ${nameOf(at, leader)}` };
 }
 
 function checked(
@@ -88,7 +88,7 @@ function whyBehind(at: VotersAtHand, member: number): string {
   if (match === 0 || !answers(at.progress.get(member))) {
     return `${nameOf(at, member)} becomes a voter once it answers`;
   }
-  return `${nameOf(at, member)} becomes a voter once it has ${at.lastIndex - match} more entries of the log`;
+  return `${nameOf(at, member)} becomes a voter once it catches up (${at.lastIndex - match} Raft log entries behind)`;
 }
 
 function matchOf({ progress }: VotersAtHand, member: number): number {

@@ -35,5 +35,5 @@ export function describeQuorumFault(fault: QuorumFault, nameOf: (member: number)
     answering.length === 0
       ? "none answers"
       : `only ${names(answering)} ${answering.length === 1 ? "answers" : "answer"}`;
-  return `of the voters ${names(voters)} ${those}: ${needed} ${needed === 1 ? "is" : "are"} needed`;
+  return `a quorum needs ${needed} of the voters (${names(voters)}), but ${those}`;
 }

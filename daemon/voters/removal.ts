@@ -31,11 +31,11 @@ export function whyNotRemoved(at: VotersAtHand, node: NodeRecord, now: number): 
   const { view, members, leader } = at;
   const after = wantedVoters({ view, members, leader, now, leaves: (other) => other === node });
   if (after.length === 0)
-    return `without ${node.id} no node could vote: join another one, or promote one that you have demoted`;
+    return `cannot remove ${node.id}: no voter would remain. Join another node, or promote a demoted node`;
   const isHere = hereBy(at);
   const fault = faultOfChange(members.voters, after, isHere);
   if (fault === null || !members.voters.includes(node.number)) return null;
   const silent = fault.voters.filter((member) => !isHere(member)).map((member) => nameOf(at, member));
   const text = describeQuorumFault(fault, (member) => nameOf(at, member));
-  return `${node.id} votes, and cannot be replaced now: ${text}; start ${silent.join(" or ")} first`;
+  return `${node.id} is a voter and cannot be replaced now: ${text}; start ${silent.join(" or ")} first`;
 }

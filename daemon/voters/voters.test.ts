@@ -109,7 +109,7 @@ describe("the voters of a mesh", () => {
       of: "a majority lost",
       nodes: [ready, dead, dead, ready],
       members: three,
-      steps: ["wait: of the voters n1, n2, n3 only n1 answers: 2 are needed"],
+      steps: ["wait: a quorum needs 2 of the voters (n1, n2, n3), but only n1 answers"],
     },
     {
       of: "five voters of which two are lost",
@@ -326,7 +326,7 @@ describe("from any state, the voters", () => {
         const last = mesh.settle().at(-1) ?? "";
         if (last === "done") return;
         expect(last).toMatch(
-          /^wait: (of the voters .* needed|.* becomes a voter once it answers|no remaining voter .*)$/,
+          /^wait: (a quorum needs \d+ of the voters .*|.* becomes a voter once it answers|no remaining voter .*)$/,
         );
         const { voters } = mesh.members;
         const all = [...voters, ...mesh.wanted()];

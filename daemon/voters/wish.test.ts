@@ -34,8 +34,8 @@ const cases: readonly {
     node: "n3",
     wish: "barred",
     refusal:
-      "demoting n3 leaves 2 voters, n1, n2, of which 1 answers: 2 are needed; " +
-      "start n2 first, or join another node",
+      "cannot demote n3: only 2 voters (n1, n2) would remain, of which 1 answers, but a quorum needs 2. " +
+      "Start n2 first, or join another node",
   },
   {
     what: "demoting one of three voters",
@@ -44,14 +44,14 @@ const cases: readonly {
     node: "n3",
     wish: "barred",
     refusal:
-      "demoting n3 leaves 2 voters, n1, n2, but a mesh with 3 voters keeps 3 so that it can lose one: join another node first",
+      "cannot demote n3: only 2 voters (n1, n2) would remain, and the mesh needs 3 to tolerate a voter failure. Join another node first",
   },
   {
     what: "demoting the only voter",
     nodes: [ready],
     node: "n1",
     wish: "barred",
-    refusal: "n1 is the only voter, and no other node can vote: join another one first",
+    refusal: "cannot demote n1: it is the only voter, and no other node can vote. Join another node first",
   },
   {
     what: "demoting one of five voters when two others do not answer",
@@ -83,7 +83,8 @@ const cases: readonly {
     members: three,
     node: "n4",
     wish: "preferred",
-    refusal: "n1, n2, n3 are promoted already, and the mesh has 3 voters: demote one of them first",
+    refusal:
+      "cannot promote n4: the mesh has 3 voters, and n1, n2, n3 are promoted already. Demote one of them first",
   },
   {
     what: "promoting a voter that does not answer",
@@ -100,7 +101,7 @@ const cases: readonly {
     node: "n4",
     wish: "preferred",
     refusal:
-      "n4 cannot be preferred now: of the voters n1, n2, n3 only n1 answers: 2 are needed; start n2 or n3 first",
+      "cannot change the voter status of n4 now: a quorum needs 2 of the voters (n1, n2, n3), but only n1 answers; start n2 or n3 first",
   },
   { what: "an unknown node", nodes: [ready], node: "n9", wish: "barred", refusal: null },
 ];

@@ -23,7 +23,7 @@ export function whyNotWished(at: VotersAtHand, id: NodeId, wish: VoteWish, now: 
   if (fault === null) return null;
   const silent = fault.voters.filter((member) => !isHere(member)).map((member) => nameOf(at, member));
   const text = describeQuorumFault(fault, (member) => nameOf(at, member));
-  return `${id} cannot be ${wish} now: ${text}; start ${silent.join(" or ")} first`;
+  return `cannot change the voter status of ${id} now: ${text}; start ${silent.join(" or ")} first`;
 }
 
 function whyNotPreferred(at: VotersAtHand, node: NodeRecord, seats: number): string {
@@ -32,7 +32,7 @@ function whyNotPreferred(at: VotersAtHand, node: NodeRecord, seats: number): str
   const preferred = [...at.view.nodes.values()]
     .filter(({ vote }) => vote === "preferred")
     .map(({ id }) => id);
-  return `${preferred.join(", ")} are promoted already, and the mesh has ${seats} voters: demote one of them first`;
+  return `cannot promote ${node.id}: the mesh has ${seats} voters, and ${preferred.join(", ")} are promoted already. Demote one of them first`;
 }
 
 /** The node keeps its seat because no other node can take it. */
@@ -40,17 +40,17 @@ function whyNotExcluded(at: VotersAtHand, node: NodeRecord): string {
   const left = at.members.voters.filter((member) => member !== node.number);
   const names = left.map((member) => nameOf(at, member));
   if (left.length === 0)
-    return `${node.id} is the only voter, and no other node can vote: join another one first`;
+    return `cannot demote ${node.id}: it is the only voter, and no other node can vote. Join another node first`;
   const isHere = hereBy(at);
   const fault = quorumFault(left, isHere);
-  const leaves = `demoting ${node.id} leaves ${left.length} voters, ${names.join(", ")}`;
+  const leaves = `cannot demote ${node.id}: only ${left.length} voters (${names.join(", ")}) would remain`;
   if (fault === null)
-    return `${leaves}, but a mesh with ${left.length + 1} voters keeps ${left.length + 1} so that it can lose one: join another node first`;
+    return `${leaves}, and the mesh needs ${left.length + 1} to tolerate a voter failure. Join another node first`;
   const silent = left.filter((member) => !isHere(member)).map((member) => nameOf(at, member));
   const { answering, needed } = fault;
   return (
-    `${leaves}, of which ${answering.length} ${answering.length === 1 ? "answers" : "answer"}: ` +
-    `${needed} are needed; start ${silent.join(" or ")} first, or join another node`
+    `${leaves}, of which ${answering.length} ${answering.length === 1 ? "answers" : "answer"}, but ` +
+    `a quorum needs ${needed}. Start ${silent.join(" or ")} first, or join another node`
   );
 }
 

@@ -67,5 +67,7 @@ it("says once that it cannot write, and goes on", async () => {
     noted(at);
     await trail.flush();
   }
-  expect(logged).toEqual([expect.stringMatching(/^the audit lacks what happens now: .*ENOENT/)]);
+  expect(logged).toEqual([
+    expect.stringMatching(/^cannot write to the audit log, so new entries are lost: .*ENOENT/),
+  ]);
 });

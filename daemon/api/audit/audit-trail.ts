@@ -32,7 +32,8 @@ export class AuditTrail {
   readonly #strangers = new Map<string, number>();
 
   constructor(path: string, log: Logger, bytesMax = FILE_BYTES_MAX) {
-    const lost = (error: unknown): void => log(`the audit lacks what happens now: ${String(error)}`, "error");
+    const lost = (error: unknown): void =>
+      log(`cannot write to the audit log, so new entries are lost: ${String(error)}`, "error");
     this.#file = new LineFile(path, bytesMax, lost);
     this.#log = log;
   }

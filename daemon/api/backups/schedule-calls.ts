@@ -55,9 +55,9 @@ function parseSchedule({
   const invalid = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
   if (!folder.startsWith("/") || folder.length > FOLDER_LENGTH_MAX)
     throw invalid(
-      `the folder is on the voters: give an absolute path of at most ${FOLDER_LENGTH_MAX} characters`,
+      `the backup folder must be an absolute path on the voter nodes, at most ${FOLDER_LENGTH_MAX} characters long`,
     );
-  if (everyMs < EVERY_MS_MIN) throw invalid("the time between backups must be at least 1m");
+  if (everyMs < EVERY_MS_MIN) throw invalid("the time between backups must be at least 1 minute");
   if (keep < 1) throw invalid("keep at least 1 backup");
   return { folder, everyMs, keep, key: parseBackupKey(key) };
 }

@@ -28,6 +28,6 @@ export function parseBackupKey(key: PassphraseKey | null): PassphraseKey {
   if (/^[-\w]{22}$/.test(salt) && /^[-\w]{43}$/.test(publicKey)) return { salt, publicKey };
   throw new CallError(
     status.INVALID_ARGUMENT,
-    "key needs a salt of 16 bytes and a public_key of 32, in base64url",
+    "key needs a salt of 16 bytes and a public_key of 32 bytes, both in base64url",
   );
 }

@@ -36,7 +36,7 @@ export async function authorizeUploads(
     throw receipt === null
       ? new CallError(
           status.UNAVAILABLE,
-          `node ${node} took the upload and does not answer: upload the files again`,
+          `node ${node} received the upload but no longer answers: upload the files again`,
         )
       : new CallError(
           status.PERMISSION_DENIED,

@@ -38,22 +38,22 @@ export async function setDataSet(
   if (asked && code === undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      "the content of the data set is not what PutContent returned",
+      "the data set's content must be the value that PutContent returned",
     );
   const view = (await freshStore(context)).view();
   if (!supports(view, "uploads"))
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "some nodes run an older gpumesh, which has no data sets: upgrade them first",
+      "some nodes run an older gpumesh, which does not support data sets: upgrade them first",
     );
   if (tree && !supports(view, "trees"))
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "some nodes run an older gpumesh, which reads no trees: upgrade them first",
+      "some nodes run an older gpumesh, which cannot read this data set format: upgrade them first",
     );
   const workspace = chooseWorkspace(view, request, by);
   await authorizeUploads(context, by, [code]);
-  if (workspace !== undefined) needSupport(context, "userIsolation", "keep a data set for one workspace");
+  if (workspace !== undefined) needSupport(context, "userIsolation", "restrict a data set to one workspace");
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && supports(view, "trees") && { fileBytes };
   const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
@@ -119,7 +119,7 @@ function checkRemoval(view: StateView, name: string, workspace: string | undefin
       status.NOT_FOUND,
       found.workspace === undefined
         ? `data set ${name} is shared by all workspaces: leave out --workspace`
-        : `data set ${name} belongs to a workspace: gpumesh data remove ${name} --workspace ${found.workspace}`,
+        : `data set ${name} belongs to a workspace; to remove it: gpumesh data remove ${name} --workspace ${found.workspace}`,
     );
   if (workspace === undefined && found.putBy !== user && !Visibility.forUser(view, user).showsAll)
     throw new CallError(

@@ -27,7 +27,7 @@ export const historyCalls = (trail: Pick<EventTrail, "all">) => {
       if (nodes.length > NODES_MAX)
         throw new CallError(
           status.INVALID_ARGUMENT,
-          `${nodes.length} nodes are too many: ask for at most ${NODES_MAX} at a time`,
+          `too many nodes (${nodes.length}): ask for at most ${NODES_MAX} at a time`,
         );
       const view = (await freshStore(context)).view();
       const query = { nodes: new Set(nodes.map(nodeId)), isSeen: seenBy(view, user) };

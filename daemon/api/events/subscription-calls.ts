@@ -69,9 +69,9 @@ function wishOf(
   if (way === undefined) throw unfit(unknownName("way", asked, SUBSCRIPTION_WAYS));
   const unknown = on.find((topic) => !SUBSCRIPTION_TOPICS.includes(topic));
   if (unknown !== undefined) throw unfit(unknownName("kind of event", unknown, SUBSCRIPTION_TOPICS));
-  if (on.length === 0) throw unfit("name the events, such as job.failed or node");
+  if (on.length === 0) throw unfit("give the events to subscribe to, such as job.failed or node");
   if (place.length > PLACE_LENGTH_MAX || /[\0\r\n]/.test(place))
-    throw unfit(`give one line of at most ${PLACE_LENGTH_MAX} characters`);
+    throw unfit(`the destination must be one line of at most ${PLACE_LENGTH_MAX} characters`);
   const shown = shownOf(way, place);
   const sealed = seal(authorityKey, { owner: SUBSCRIPTION_OWNER, name }, place);
   return { on: [...new Set(on)], ...(user === "" ? {} : { user }), way, sealed, shown };
@@ -83,12 +83,14 @@ function shownOf(way: SubscriptionWay, place: string): string {
     case "webhook": {
       const url = URL.parse(place);
       if (url === null || !/^https?:$/.test(url.protocol) || url.username !== "")
-        throw unfit("give the whole URL, such as https://hooks.example.com/services/T0/B0/X, without a user");
+        throw unfit(
+          "the webhook must be a full URL without a user name, such as https://hooks.example.com/services/T0/B0/X",
+        );
       return url.host;
     }
     case "mail":
       if (/^[^\s<>,;:"@]+@[\w.-]+$/.test(place)) return place;
-      throw unfit(`${JSON.stringify(place)} is not an address: give one such as ops@example.com`);
+      throw unfit(`${JSON.stringify(place)} is not an email address such as ops@example.com`);
     case "command":
       if (place.trim() !== "") return "";
       throw unfit("give a command line, such as /usr/local/bin/page-me");

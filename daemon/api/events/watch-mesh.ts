@@ -24,7 +24,7 @@ export async function watchMesh(
   };
   const deposed = (): void => {
     stop();
-    call.emit("error", new CallError(status.UNAVAILABLE, "the leader changed; ask again"));
+    call.emit("error", new CallError(status.UNAVAILABLE, "the leader changed; try again"));
   };
   const unwatch = store.watch(() => (pause === undefined ? tell() : undefined));
   const unfollow = store.onLeadership(({ leads }) => (leads ? undefined : deposed()));

@@ -117,7 +117,9 @@ it.each([
 it("never leaves out an uploaded environment that it cannot use", async () => {
   const [old, mesh] = [await meshOfFormat(2), await meshOfFormat(3)];
   await expect(old.submit("", uploaded())).rejects.toThrow("upload an environment");
-  await expect(mesh.submit("setup: make\n", uploaded())).rejects.toThrow("without a container or setup");
+  await expect(mesh.submit("setup: make\n", uploaded())).rejects.toThrow(
+    "cannot be used with a container or setup",
+  );
   for (const path of ["/", "env", "/opt/../env", "/opt//env"])
     await expect(mesh.submit("", uploaded(path))).rejects.toThrow("give a normalized absolute path");
 });

@@ -30,7 +30,7 @@ it.each([
   [{ name: "my job" }, 'name "my job": give 1 to 64'],
   [{ begin: "2030-01-01 10:00" }, "its time zone too"],
   [{ pool: "nowhere", priority: "high" }, "could never start: pool"],
-  [{ action: "hold", time: "1h" }, "need the action update"],
+  [{ action: "hold", time: "1h" }, "action must be update"],
   [{ jobId: 9, time: "1h" }, "there is no job 9"],
 ])("refuses %j with the cause, and changes nothing", async (values, cause) => {
   const { update, spec } = await queuedJob();

@@ -40,7 +40,7 @@ async function admitChange(context: ApiContext, request: Request): Promise<JobCh
   if ((priority ?? time ?? name ?? pool ?? begin) !== undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      "priority, time, name, pool and begin need the action update",
+      "to set priority, time, name, pool or begin, action must be update",
     );
   if (action === "hold" || action === "release") return { kind: action };
   if (action === "requeue" || action === "requeueHold") return admitRequeue(context, request);
@@ -111,6 +111,6 @@ async function checkPlaceable(
   const causes = refusal.faults.map(describeFault).join("; ");
   throw new CallError(
     status.FAILED_PRECONDITION,
-    `job ${request.jobId} is unchanged, because it could never start: ${causes}`,
+    `job ${request.jobId} was not updated, because with this change it could never start: ${causes}`,
   );
 }

@@ -44,7 +44,7 @@ async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<
   if (source.removed !== undefined)
     return {
       found: `job ${id}, which was removed with its files`,
-      allowed: "a job that is not removed: submit that one again",
+      allowed: "a job that still has its files; submit job ${id} again",
     };
   if ("together" in source) return filesFault(id, { spec: source.spec, array: source });
   return filesFault(id, { spec: (await store.wholeJob(source)).spec, array: null });
@@ -53,7 +53,7 @@ async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<
 async function sweepFault(store: Store, sweep: Sweep, user: string): Promise<Omit<Fault, "path"> | null> {
   const { id, metric, stopped } = sweep;
   const view = store.view();
-  const allowed = `the job of one of its trials: gpumesh sweep show ${id}`;
+  const allowed = `the job ID of one of its trials; to list them: gpumesh sweep show ${id}`;
   if (metric === undefined)
     return { found: `sweep ${id}, which has no metric to rank its trials by`, allowed };
   const trials = [...view.trialsOf(id).values()];
@@ -71,7 +71,7 @@ async function sweepFault(store: Store, sweep: Sweep, user: string): Promise<Omi
   if (!fault) return null;
   return {
     found: `sweep ${id} with ${fault.found}`,
-    allowed: `a sweep whose trials have their own files (--upload), or --after ${id} to wait for this one`,
+    allowed: `a sweep submitted with --upload; to only wait for sweep ${id}, use --after ${id}`,
   };
 }
 
@@ -84,6 +84,6 @@ function filesFault(id: JobId | string, { spec, array }: Source): Omit<Fault, "p
   if (spec.code !== undefined || spec.workingDirectory === null) return null;
   return {
     found: `job ${id}, which runs in place, so its files are in ${spec.workingDirectory}`,
-    allowed: `a job that runs on a copy (--upload), or --after ${id} to wait for this one`,
+    allowed: `a job submitted with --upload; to only wait for job ${id}, use --after ${id}`,
   };
 }

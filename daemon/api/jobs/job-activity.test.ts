@@ -61,7 +61,9 @@ it("calls a running job idle once all its nodes are idle, and until then names t
   said.set("n2", still("no output from rank 1", 20));
   // This node has no ranks.
   said.set("n3", still("", 10));
-  expect(shown().reason).toBe("no output from rank 1 on node n2; others go on; see gpumesh job stacks 7");
+  expect(shown().reason).toBe(
+    "no output from rank 1 on node n2; other nodes are still active; see gpumesh job stacks 7",
+  );
   expect(shown().attempts).toEqual([
     { number: 1, outcome: "retried", parts: [{ node: "n9" }] },
     {
@@ -75,7 +77,9 @@ it("calls a running job idle once all its nodes are idle, and until then names t
   ]);
   // One rank of this node is idle, and another one is not.
   said.set("n1", still("no output from task-0", 0));
-  expect(shown().reason).toBe("no output from rank 1 on node n2; others go on; see gpumesh job stacks 7");
+  expect(shown().reason).toBe(
+    "no output from rank 1 on node n2; other nodes are still active; see gpumesh job stacks 7",
+  );
   said.set("n1", still("no output from rank 0", 5));
   expect(shown().reason).toBe(
     "has done nothing since 1970-01-01T00:00:20Z: no output, checkpoint or computation; see gpumesh job stacks 7",

@@ -79,5 +79,7 @@ function hangingReason({ id }: Job, parts: readonly SaidPart[]): string {
   const still = parts.find(
     ({ activity }) => activity !== null && activity.stillSinceMs > 0 && activity.text !== "",
   );
-  return still === undefined ? "" : `${still.activity?.text} on node ${still.node}; others go on; ${stacks}`;
+  return still === undefined
+    ? ""
+    : `${still.activity?.text} on node ${still.node}; other nodes are still active; ${stacks}`;
 }

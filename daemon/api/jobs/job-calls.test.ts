@@ -158,7 +158,7 @@ describe("an array", () => {
     expect((await list()).ids).toEqual([array, first]);
     const members = Array.from({ length: 10 }, (_, index) => array + 10 - index);
     expect((await list({ arrayId: array })).ids).toEqual(members);
-    await expect(list({ arrayId: first })).rejects.toThrow(`job ${first} is not an array`);
+    await expect(list({ arrayId: first })).rejects.toThrow(`job ${first} is not a job array`);
     expect(await getJob(context, { jobId: array })).toMatchObject({
       state: "queued",
       reason: expect.stringMatching(/^10 queued; next task: needs 1 node/) as string,

@@ -49,7 +49,7 @@ export async function cancelJob(
   if (request.now === true && !supports(store.view(), "gracePeriod"))
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `job ${job} cannot be ended at once until all nodes are upgraded: leave out --now`,
+      `job ${job} cannot be cancelled immediately until all nodes are upgraded: leave out --now`,
     );
   await resultOf(store.propose(request.now === true ? { ...command, now: true } : command));
   return {};
@@ -62,7 +62,7 @@ export async function noteCheckpoint(
   const command = { kind: "noteCheckpoint", at: context.now(), job: jobId(request.jobId) } as const;
   const step = request.stepJson === "" ? null : parseCheckpointRecord(request.stepJson);
   if (step?.kind === "malformed")
-    throw new CallError(status.INVALID_ARGUMENT, `the checkpoint does not parse: ${step.reason}`);
+    throw new CallError(status.INVALID_ARGUMENT, `cannot parse the checkpoint record: ${step.reason}`);
   await resultOf(storeOf(context).propose(step === null ? command : { ...command, step: step.value }));
   return {};
 }
@@ -232,6 +232,6 @@ function countDown(highest: number, lowest: number): ListRange["placesBelow"] {
 
 export function findArray(view: StateView, id: number): JobArray {
   const array = view.array(jobId(id));
-  if (array === undefined) throw new CallError(status.NOT_FOUND, `job ${id} is not an array of jobs`);
+  if (array === undefined) throw new CallError(status.NOT_FOUND, `job ${id} is not a job array`);
   return array;
 }

@@ -153,7 +153,7 @@ function attemptOf(
     const example = `${jobId}_${Number.parseInt(job.array.indexes ?? "", 10)}`;
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `job ${jobId} is an array: name a member, e.g. ${example}`,
+      `job ${jobId} is an array: specify one task, e.g. ${example}`,
     );
   }
   if (found?.number === undefined) {

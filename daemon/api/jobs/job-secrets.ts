@@ -50,7 +50,7 @@ export function missingSecrets({ mesh }: ReturnType<Store["view"]>, spec: JobSpe
   return secretsIn(spec).flatMap((secret) => {
     if (!("kept" in secret) || known.has(secret.kept)) return [];
     const { name, kept } = secret;
-    const allowed = `${kept} in your environment, or in the mesh: gpumesh secret set ${kept}`;
+    const allowed = `a secret that is set. Export ${kept} in your shell, or store it in the mesh: gpumesh secret set ${kept}`;
     return [{ path: placeOfSecret(name), found: `no secret ${kept}`, allowed }];
   });
 }

@@ -34,7 +34,9 @@ export function requestedItems(
   );
   // Bisecting empties the working directory, which must therefore be the task's own.
   if (!isPlain || spec.workingDirectory !== null || spec.checkpoint !== undefined)
-    throw refusal("give a job with one node and a plain command, without workingDirectory and checkpoint");
+    throw refusal(
+      "a map job must run a plain command on one node, and cannot set workingDirectory or checkpoint",
+    );
   return { items: parsed.data };
 }
 

@@ -39,7 +39,7 @@ it.each([
     exit(255);
     expect(job()).toMatchObject({ state, failures: 0 });
     expect(job().held?.by).toBe(holder);
-    await expect(call(action)).rejects.toThrow("is over");
+    await expect(call(action)).rejects.toThrow("has ended");
   },
 );
 
@@ -61,8 +61,8 @@ it("a requeue does not undo a cancel", async () => {
 });
 
 it.each([
-  [{ attempt: 2 }, "n1", "is over"],
-  [{}, "n2", "is over"],
+  [{ attempt: 2 }, "n1", "has ended"],
+  [{}, "n2", "has ended"],
   [{ token: "another" }, "n1", "wrong token"],
   [{ action: "release" }, "n1", "action must be"],
   [{ action: "requeue" }, "n1", "upgrade them first"],

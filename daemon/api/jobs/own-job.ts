@@ -42,7 +42,7 @@ export function findOwnAttempt(
     return { job, attempt };
   throw new CallError(
     status.FAILED_PRECONDITION,
-    `attempt ${request.attempt} of job ${request.jobId} is over`,
+    `attempt ${request.attempt} of job ${request.jobId} has ended`,
   );
 }
 

@@ -74,6 +74,6 @@ function parseTimeLimit(text: string, specs: readonly JobSpec[], refuse: Refuse)
 /** 0 without jobs: `apply` then says that they have ended. */
 function commonLimit(specs: readonly JobSpec[], refuse: Refuse): number {
   const [limit = 0, ...others] = new Set(specs.map(({ maxRunSeconds }) => maxRunSeconds ?? null));
-  if (others.length > 0) return refuse('it without "+": the jobs have different time limits');
-  return limit ?? refuse('it without "+": the job has no time limit to extend');
+  if (others.length > 0) return refuse('a time without "+", because the jobs have different time limits');
+  return limit ?? refuse('a time without "+", because the job has no time limit to extend');
 }

@@ -98,7 +98,7 @@ function presentLosses(
   const single = files.copied.get(id)?.parts.find(({ notCopied }) => notCopied !== undefined);
   return {
     ...(parts.length > 0 && { lostFiles: parts.slice(-LOSSES_SHOWN_MAX).map(describeLostFiles).join("\n") }),
-    ...(single && { filesAtRisk: `the results on ${single.node} have no copy: ${single.notCopied}` }),
+    ...(single && { filesAtRisk: `the results on ${single.node} are not replicated: ${single.notCopied}` }),
   };
 }
 
@@ -153,7 +153,9 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
       return [
         describeReplication(checkpoint),
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
-        up === null ? "" : `moves up from ${formatInstant(up)} on, once an earlier alternative has capacity`,
+        up === null
+          ? ""
+          : `after ${formatInstant(up)}, moves to a preferred alternative when one has capacity`,
       ]
         .filter((text) => text !== "")
         .join("; ");

@@ -73,7 +73,7 @@ export async function readLog(source: LogSource, job: Job, call: LogCall): Promi
   if (attempt.outcome || (!request.follow && job.pause?.nodes?.includes(node))) return fromAnyHolder();
   const line = source.peers.connection(part.node);
   if (line === null)
-    throw new CallError(status.UNAVAILABLE, `the address of node ${part.node} is not known here`);
+    throw new CallError(status.UNAVAILABLE, `this daemon does not know the address of node ${part.node}`);
   relay(line.peer.readHeldLog(held), call);
 }
 
@@ -81,7 +81,7 @@ export async function readLog(source: LogSource, job: Job, call: LogCall): Promi
 export function refuseRemoved({ id, state, removedAtMs = 0, removedBy }: Job): void {
   if (removedAtMs === 0) return;
   const what = `the output and files of job ${Number(id)} were removed at ${formatInstant(Number(removedAtMs))} by ${removedBy}`;
-  throw new CallError(status.FAILED_PRECONDITION, `${what}; its outcome stays: it has ${state}`);
+  throw new CallError(status.FAILED_PRECONDITION, `${what}; its final state (${state}) is still on record`);
 }
 
 async function copy(heldLogs: HeldLogs, request: ReadHeldLogRequest, call: LogCall): Promise<void> {

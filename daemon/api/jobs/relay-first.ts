@@ -34,7 +34,8 @@ export async function relayFirst<Request, Reply>(
     const hangUp = (): void => source?.cancel();
     call.once("cancelled", hangUp);
     try {
-      if (source === undefined) throw new CallError(status.NOT_FOUND, "its node is not in the mesh");
+      if (source === undefined)
+        throw new CallError(status.NOT_FOUND, "the node that holds the files is not in the mesh");
       for await (const message of source as AsyncIterable<Reply>) {
         hasBegun = true;
         if (!call.write({ ...message, ...extra })) await waitForDrain(call);

@@ -44,7 +44,7 @@ export async function removeJobs(
   if (jobIds.length > REMOVED_AT_ONCE_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `${jobIds.length} jobs: remove at most ${REMOVED_AT_ONCE_MAX} at once`,
+      `too many jobs (${jobIds.length}): remove at most ${REMOVED_AT_ONCE_MAX} at once`,
     );
   const { jobs: known } = store.view();
   const found = jobIds.flatMap((id) => known.get(jobId(id)) ?? []);
@@ -81,9 +81,10 @@ export async function settledJobs(
 
 export function getLeftovers({ peers }: ApiContext, { node }: LeftoversRequest__Output): Promise<Leftovers> {
   const line = peers.connection(node);
-  const late = `node ${node} did not measure the files of ended jobs in time`;
+  const late = `node ${node} timed out while measuring the disk usage of ended jobs`;
   return new Promise((resolve, reject) => {
-    if (line === null) return reject(new CallError(status.NOT_FOUND, `no address of node ${node} is known`));
+    if (line === null)
+      return reject(new CallError(status.NOT_FOUND, `the address of node ${node} is not known`));
     return line.peer.countLeftovers({ node }, { deadline: Date.now() + NODE_MS_MAX }, (error, reply) => {
       if (error === null && reply !== undefined) resolve(reply);
       else reject(new CallError(status.FAILED_PRECONDITION, late));

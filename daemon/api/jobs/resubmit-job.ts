@@ -152,7 +152,10 @@ function checkRetention(store: Store, job: JobRecord, now: number): void {
     (uploadedEnvironment && "its environment") ??
     (replaced && `its version of data set ${replaced.name}`);
   if (lost !== undefined)
-    throw refusal(job.id, `is past its retention: ${lost} expired at ${formatInstant(retainedUntil(job))}`);
+    throw refusal(
+      job.id,
+      `is past its retention period: ${lost} expired at ${formatInstant(retainedUntil(job))}`,
+    );
 }
 
 /** The job by its preferred alternative, with no tie to other jobs except those that it takes inputs from. */
@@ -179,5 +182,8 @@ function reseal(store: Store, earlier: JobRecord, requestId: string): JobSpec {
 }
 
 function refusal(id: number, why: string, code = status.FAILED_PRECONDITION): CallError {
-  return new CallError(code, `job ${id} ${why}; submit it anew with gpumesh run or gpumesh job submit`);
+  return new CallError(
+    code,
+    `job ${id} ${why}; submit it as a new job with gpumesh run or gpumesh job submit`,
+  );
 }

@@ -15,12 +15,15 @@ export async function resolveResumeFrom(
   const store = await freshStore(context);
   const found = store.view().job(resumes.job);
   if (found === undefined)
-    throw new CallError(status.NOT_FOUND, `resumeFrom: there is no single job ${resumes.job}`);
+    throw new CallError(
+      status.NOT_FOUND,
+      `resumeFrom: job ${resumes.job} does not exist, or is an array or a sweep`,
+    );
   mustBeOwn(store.view(), user, [[`job ${found.id}`, found.spec.workspace]]);
   if (isArray)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      "resumeFrom: only one job at a time can continue a run, so leave out the array",
+      "resumeFrom: an array cannot resume from another job; submit a single job",
     );
   const { spec } = await store.wholeJob(found);
   return { resumes: { ...resumes, first: spec.resumes?.first ?? found.id } };

@@ -50,7 +50,7 @@ it("counts the states that the filter leaves out", async () => {
 
 it.each([
   [{ sort: "colour" }, "sort by one of id, name"],
-  [{ offset: 10_001 }, "narrow it"],
+  [{ offset: 10_001 }, "narrow the search"],
   [{ text: "x".repeat(201) }, "at most 200 characters"],
 ])("refuses bad request %#", async (request, message) => {
   await expect(search(request)).rejects.toThrow(message);

@@ -71,9 +71,12 @@ export async function searchJobs(
 }
 
 function checkLimits({ text, offset }: Search): void {
-  if (text.length > TEXT_CHARACTERS_MAX) refuse(`search for at most ${TEXT_CHARACTERS_MAX} characters`);
+  if (text.length > TEXT_CHARACTERS_MAX)
+    refuse(`the search text can have at most ${TEXT_CHARACTERS_MAX} characters`);
   if (offset < 0 || offset > OFFSET_MAX)
-    refuse(`a search can skip 0 to ${OFFSET_MAX} jobs, not ${offset}: narrow it, or reverse its order`);
+    refuse(
+      `a search can skip 0 to ${OFFSET_MAX} jobs, not ${offset}: narrow the search, or reverse the sort order`,
+    );
 }
 
 function refuse(reason: string): never {

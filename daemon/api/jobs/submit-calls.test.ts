@@ -217,7 +217,8 @@ describe("a job's secrets", () => {
         {
           path: "secrets.HF_TOKEN",
           found: "no secret HF_TOKEN",
-          allowed: "HF_TOKEN in your environment, or in the mesh: gpumesh secret set HF_TOKEN",
+          allowed:
+            "a secret that is set. Export HF_TOKEN in your shell, or store it in the mesh: gpumesh secret set HF_TOKEN",
         },
       ],
       [

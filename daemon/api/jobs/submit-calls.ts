@@ -136,15 +136,15 @@ type Verdict = ParsedJob | { readonly kind: "faults"; readonly faults: readonly 
 
 function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
-  if (jobs.length === 0) throw refused("the call names no job; give 1 or more");
+  if (jobs.length === 0) throw refused("the request has no jobs; give at least 1");
   if (jobs.length > BATCH_JOBS_MAX)
-    throw refused(`${jobs.length} jobs are too many for one call; give at most ${BATCH_JOBS_MAX}`);
+    throw refused(`too many jobs (${jobs.length}) for one call; give at most ${BATCH_JOBS_MAX}`);
   const bytes = jobs.reduce((sum, { jobFile }) => sum + Buffer.byteLength(jobFile), 0);
   if (bytes > BATCH_BYTES_MAX)
-    throw refused(`the job files take ${bytes} bytes; give at most ${BATCH_BYTES_MAX} in one call`);
+    throw refused(`the job files total ${bytes} bytes; give at most ${BATCH_BYTES_MAX} in one call`);
   for (const { requestId } of jobs) checkRequestId(requestId);
   if (new Set(jobs.map(({ requestId }) => requestId)).size < jobs.length)
-    throw refused("two jobs of the call have the same request_id; give each its own");
+    throw refused("two jobs in the call have the same request_id; each must be unique");
 }
 
 /** The job as it would be queued, or all its faults. This queues nothing. */
@@ -206,14 +206,14 @@ async function parse(
     const spec = withSecrets(context, toJobSpec(placed(job)), secretValues, ofUser, requestId);
     if ("length" in spec) return { kind: "faults", faults: spec };
     const code = codeOf(context, request);
-    if (spec.setup !== undefined) needSupport(context, "uploads", "set up what the code needs");
+    if (spec.setup !== undefined) needSupport(context, "uploads", "run a job's setup");
     if (spec.volumes !== undefined) needSupport(context, "volumes", "mount volumes");
     if (
       [spec, ...(spec.alternatives ?? [])].some(({ shape }) => shape.kind === "share" && shape.slots % 1 > 0)
     )
-      needSupport(context, "slotShares", "give parts of slots");
+      needSupport(context, "slotShares", "allocate fractional slots");
     if (spec.spot !== undefined)
-      needSupport(context, "autoscaling", "choose between spot machines and others");
+      needSupport(context, "autoscaling", "choose between spot and dedicated machines");
     const map = requestedItems(context, request, spec);
     await authorizeUploads(context, user, [code.code, map.items?.content]);
     const resumes = await resolveResumeFrom(context, spec, user, array !== null);
@@ -237,8 +237,8 @@ export function codeOf(
   if (!code) return {};
   const parsed = jobSpec.shape.code.safeParse(code);
   if (!parsed.success || parsed.data === undefined)
-    throw new CallError(status.INVALID_ARGUMENT, "the job's code is not what PutContent returned");
-  needSupport(context, "uploads", "take a folder along");
+    throw new CallError(status.INVALID_ARGUMENT, "the job's code must be the value that PutContent returned");
+  needSupport(context, "uploads", "upload a folder with a job");
   return { code: parsed.data };
 }
 
@@ -270,7 +270,7 @@ function linkJobs(context: ApiContext, verdicts: readonly Verdict[]): readonly V
     const all = [...faults, ...(knowsAllNames ? unknown.map(needsNumber).map(faultOfUnsupported) : [])];
     if (all.length > 0) return { kind: "faults", faults: all };
     if (links.length === 0) return job;
-    needSupport(context, "pipelines", "let the jobs of one submit name each other");
+    needSupport(context, "pipelines", "resolve dependencies between jobs submitted together");
     return { ...job, links };
   });
 }

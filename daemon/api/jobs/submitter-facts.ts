@@ -43,7 +43,7 @@ export function submitterFacts(
     if (!pythonEnvironment || hasOwnEnvironment)
       throw new CallError(
         status.INVALID_ARGUMENT,
-        "uploadedEnvironment: give it with pythonEnvironment, for a job without a container or setup",
+        "uploadedEnvironment requires pythonEnvironment, and cannot be used with a container or setup",
       );
   }
   if (!supports(storeOf(context).view(), "environments")) return {};

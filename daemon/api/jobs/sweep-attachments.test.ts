@@ -16,7 +16,7 @@ async function storeWithSweep(format: number) {
 }
 
 it("refuses code while an older leader would submit trials without it", async () => {
-  await expect(storeWithSweep(2)).rejects.toThrow("cannot give trials a copy of a folder");
+  await expect(storeWithSweep(2)).rejects.toThrow("cannot upload a folder with a sweep");
 });
 
 it("keeps the code while trials are left, and continues no sweep without it", async () => {
@@ -28,5 +28,5 @@ it("keeps the code while trials are left, and continues no sweep without it", as
   expect(isKept()).toBe(false);
   await expect(
     resubmitSweep(contextOf(store), { requestId: "request-3", sweepId: 1 }, "ann"),
-  ).rejects.toThrow("no longer keeps the uploads of sweep 1");
+  ).rejects.toThrow("the uploaded files of sweep 1 have expired");
 });

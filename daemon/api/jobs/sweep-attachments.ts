@@ -21,7 +21,7 @@ export function sweepAttachments(
 ): Sweep["attached"] {
   const first = sweep.trial(0);
   if (first.kind === "faults") return undefined;
-  if (request.code) needSupport(context, "sweepRules", "give trials a copy of a folder");
+  if (request.code) needSupport(context, "sweepRules", "upload a folder with a sweep");
   const attached = { ...codeOf(context, request), ...submitterFacts(context, request, first.spec, user) };
   return Object.keys(attached).length > 0 ? attached : undefined;
 }
@@ -48,6 +48,6 @@ export function checkUploadsKept(context: ApiContext, sweep: Sweep): void {
   if (trials.some((job) => retainedUntil(job) > context.now())) return;
   throw new CallError(
     status.FAILED_PRECONDITION,
-    `the mesh no longer keeps the uploads of sweep ${sweep.id}: submit it again, with gpumesh sweep create --again`,
+    `the uploaded files of sweep ${sweep.id} have expired: submit the sweep again with gpumesh sweep create --again`,
   );
 }

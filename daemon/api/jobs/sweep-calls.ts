@@ -102,7 +102,7 @@ async function faultsOfJobs(
     if (sweep.hasShorthands)
       needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
     if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
-      needSupport(context, "sweepRules", "give trials more than 7 days");
+      needSupport(context, "sweepRules", "give trials a time limit above 7 days");
     checkRights(context, spec, submittedBy);
     const [verdict] = await checkFeasibility(
       context,

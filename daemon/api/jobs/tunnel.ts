@@ -41,7 +41,8 @@ export function openTunnel(
   if (open.port !== undefined && (open.port < 1 || open.port > 65_535))
     throw new CallError(status.INVALID_ARGUMENT, `port is ${open.port}; give one from 1 to 65535`);
   const line = peers.connection(node);
-  if (line === null) throw new CallError(status.UNAVAILABLE, `the address of node ${node} is not known here`);
+  if (line === null)
+    throw new CallError(status.UNAVAILABLE, `this daemon does not know the address of node ${node}`);
   const far = line.peer.tunnel(forwardedFor(user));
   far.write({ open: { ...open, attempt } });
   relayBoth(far, call, (error) => {
@@ -66,10 +67,10 @@ export function authorizeCommand({ id, specJson = "", submittedBy, isolated }: J
   const why =
     confined === true
       ? `job ${Number(id)} belongs to ${submittedBy}`
-      : `job ${Number(id)} of ${submittedBy} may have root rights`;
+      : `job ${Number(id)} of ${submittedBy} may have root privileges`;
   throw new CallError(
     status.PERMISSION_DENIED,
-    `${why}, so a command in it needs the role operator for the whole mesh`,
+    `${why}, so running a command in the job needs the role operator for the whole mesh`,
   );
 }
 
@@ -84,7 +85,7 @@ export function placeOf(
     const example = `${jobId}_${Number.parseInt(job.array.indexes ?? "", 10)}`;
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `job ${jobId} is an array: name a member, e.g. ${example}`,
+      `job ${jobId} is an array: specify one task, e.g. ${example}`,
     );
   }
   const newest = job.attempts?.at(-1);
@@ -92,18 +93,18 @@ export function placeOf(
     const why = job.reason ? `: ${job.reason}` : "";
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `job ${jobId} does not run; its state is ${job.state}${why}`,
+      `job ${jobId} is not running; its state is ${job.state}${why}`,
     );
   }
   if (attempt !== 0 && attempt !== newest.number)
-    throw new CallError(status.FAILED_PRECONDITION, `attempt ${attempt} of job ${jobId} is over`);
+    throw new CallError(status.FAILED_PRECONDITION, `attempt ${attempt} of job ${jobId} has ended`);
   if (partNode !== "") {
     if (newest.parts?.some(({ node }) => node === partNode) === true)
       return { node: partNode, attempt: newest.number };
-    throw new CallError(status.NOT_FOUND, `job ${jobId} does not run on node ${partNode}`);
+    throw new CallError(status.NOT_FOUND, `job ${jobId} is not running on node ${partNode}`);
   }
   const spec = parseJobSpec(job.specJson ?? "");
-  if (spec.kind === "malformed") throw new Error(`the spec of job ${jobId} does not parse: ${spec.reason}`);
+  if (spec.kind === "malformed") throw new Error(`cannot parse the spec of job ${jobId}: ${spec.reason}`);
   const part = newest.parts?.find((_, index) => {
     const { first, count } = ranksOfPart(spec.value, index);
     return rank >= first && rank < first + count;

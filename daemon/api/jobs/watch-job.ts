@@ -52,7 +52,7 @@ export async function watchJob(
     stop();
     call.emit("error", callErrorOf(error));
   };
-  const deposed = (): void => fail(new CallError(status.UNAVAILABLE, "the leader changed; ask again"));
+  const deposed = (): void => fail(new CallError(status.UNAVAILABLE, "the leader changed; try again"));
   const unwatch = store.watch(lookOrFail);
   const unfollow = store.onLeadership(({ leads }) => (leads ? undefined : deposed()));
   const stop = (): void => {

@@ -59,7 +59,7 @@ export class Forwarder {
     const leader = name === null ? null : this.#peers.connection(name);
     if (leader === null) {
       const why =
-        "this daemon does not lead and knows no leader at the moment; try again shortly, or another daemon";
+        "this daemon is not the leader and knows no leader at the moment; try again shortly, or try another daemon";
       throw new CallError(status.UNAVAILABLE, why);
     }
     return leader.api;

@@ -25,9 +25,9 @@ export const COMMAND_ON_NODE: Need = { role: "operator", wholeMesh: true };
 
 /** Why the role is not enough, to follow the name of the user or token; null if it is. */
 export function whyNotEnough({ role, workspace }: Access, need: Need): string | null {
-  if (!mayDo(role, need.role)) return `has the role ${role}, and this needs ${need.role}`;
+  if (!mayDo(role, need.role)) return `has the role ${role}, but this action needs the role ${need.role}`;
   if (workspace === undefined || !need.wholeMesh) return null;
-  return `has the role ${role} for workspace ${workspace}, and this needs it for the whole mesh`;
+  return `has the role ${role} only in workspace ${workspace}, but this action needs a role for the whole mesh`;
 }
 
 /** Throws a CallError unless the caller has the role or a higher one. */
@@ -38,7 +38,7 @@ export function needRole(directory: Directory, call: IncomingCall, need: Need): 
   if (access === undefined)
     throw new CallError(
       status.UNAVAILABLE,
-      `this daemon has not heard of ${caller.name} yet; try again shortly`,
+      `this daemon does not know user ${caller.name} yet; try again shortly`,
     );
   const why = access === null ? "has no access to this mesh any more" : whyNotEnough(access, need);
   if (why === null) return;

@@ -48,7 +48,7 @@ export function mustBeOwn(view: StateView, user: string, things: Iterable<Thing>
     if (isSeen(workspace)) continue;
     const only = workspaceOf(view.mesh, user);
     const other = Visibility.forUser(view, user).showsAll ? `workspace ${workspace}` : "another workspace";
-    const why = `${user} has a role for workspace ${only}, and ${name} belongs to ${other}`;
+    const why = `${user} has access only to workspace ${only}, but ${name} belongs to ${other}`;
     throw new CallError(status.PERMISSION_DENIED, why);
   }
 }

@@ -26,7 +26,7 @@ export async function drainNodes(
   const { requestId, reason, deadlineAfterMs } = request;
   checkRequestId(requestId);
   if (reason.length > REASON_LENGTH_MAX)
-    throw invalid(`reason has ${reason.length} characters; at most ${REASON_LENGTH_MAX} are kept`);
+    throw invalid(`reason has ${reason.length} characters; the limit is ${REASON_LENGTH_MAX}`);
   if (deadlineAfterMs < 0 || deadlineAfterMs > DEADLINE_AFTER_MAX_MS)
     throw invalid(`deadline_after_ms is ${deadlineAfterMs} ms; it must be 0 to 30 days`);
   const store = await freshStore(context);
@@ -58,7 +58,9 @@ export async function clearNodes(
   const { requestId, reason } = request;
   checkRequestId(requestId);
   if (reason.trim() === "" || reason.length > REASON_LENGTH_MAX)
-    throw invalid(`say in 1 to ${REASON_LENGTH_MAX} characters what was done: reason has ${reason.length}`);
+    throw invalid(
+      `reason must say what was done, in 1 to ${REASON_LENGTH_MAX} characters (got ${reason.length})`,
+    );
   const store = await freshStore(context);
   const nodes = knownNodes(store, request.nodes);
   await resultOf(store.propose({ kind: "clearNodes", at: context.now(), requestId, nodes, by, reason }));

@@ -104,7 +104,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
 function checkToken(view: StateView, request: JoinRequest__Output, node: NodeId, now: number): void {
   const token = view.tokens.get(request.tokenId);
   const forbidden = (why: string): CallError => new CallError(status.PERMISSION_DENIED, why);
-  const next = "make a new one on a machine of the mesh: gpumesh join-token";
+  const next = "create a new token on a node of the mesh: gpumesh join-token";
   if (token === undefined) throw forbidden(`the mesh does not know this join token; ${next}`);
   if (!secretMatches(request.tokenSecret, token.secretHash))
     throw forbidden(`the secret in this join token is wrong; copy the whole token again, or ${next}`);
@@ -112,7 +112,10 @@ function checkToken(view: StateView, request: JoinRequest__Output, node: NodeId,
   const fault = whyNotValid(token, node, now) ?? (isRepeat ? null : whyUsedUp(token));
   if (fault !== null) throw forbidden(fault);
   if (view.nodes.get(node)?.leaving !== undefined)
-    throw new CallError(status.UNAVAILABLE, `node ${node} is just leaving the mesh; try again in a minute`);
+    throw new CallError(
+      status.UNAVAILABLE,
+      `node ${node} is still being removed from the mesh; try again in a minute`,
+    );
 }
 
 async function keyOf(requestPem: string): Promise<Uint8Array> {

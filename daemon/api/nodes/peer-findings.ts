@@ -32,7 +32,7 @@ export async function peerFindings(peers: Peers, all: readonly NodeRecord[]): Pr
         clones.push({
           grade: "note",
           what: `${RECENTLY}, the machine at ${cloneAddress} started with a copy of the data folder of ${caller.id}, as a cloned VM does`,
-          why: "it was refused",
+          why: "the mesh refused that machine",
           cure: "delete the data folder on that machine, then run there: gpumesh join TOKEN --name NAME",
         });
       return others.flatMap((to, nth) => (faults[nth] ? { from: caller.id, to, fault: faults[nth] } : []));
@@ -47,8 +47,8 @@ export async function peerFindings(peers: Peers, all: readonly NodeRecord[]): Pr
       return {
         grade: "warning",
         what: `${names}${failed.length > NAMED_MAX ? " and more" : ""} cannot connect to ${id} at ${address} (${failed[0]?.fault})`,
-        why: "gangs and copies between them may fail",
-        cure: `check the daemon of ${id}, and the routes and firewalls between them`,
+        why: "multi-node jobs and replication between these nodes may fail",
+        cure: `check the daemon of ${id}, and the routes and firewalls between these nodes`,
       };
     },
   );

@@ -47,7 +47,7 @@ export async function removeNode(
     const needed = mustMove(at.view, lost, known);
     if (!atOnce && needed.length > 0 && supports(at.view, "artifacts"))
       throw refused(
-        `${id} does not answer, and has the last copy of ${summarize(needed)}: start the node, or add --now to accept the loss`,
+        `cannot remove ${id}: it does not answer, and has the last copy of ${summarize(needed)}. Start the node, or add --now to accept the loss`,
       );
     const command = { kind: "removeNode", at: context.now(), requestId, node: id, by } as const;
     await resultOf(storeOf(context).propose(atOnce ? { ...command, atOnce } : command));
@@ -77,7 +77,7 @@ function whatMoves(
   const left = mustMove(view, artifacts(), node);
   if (left.length === 0) return null;
   const how = node.state.kind === "ready" ? "copying from" : "waiting for";
-  return `${how} ${node.id}: ${summarize(left)}; --now would lose that`;
+  return `${how} ${node.id}: ${summarize(left)}; --now would lose this data`;
 }
 
 function summarize([first, ...others]: readonly Artifact[]): string {
@@ -96,7 +96,7 @@ function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string
   }
   if (members.voters.includes(number) || members.learners.includes(number)) {
     const step = describeStep(at, nextStep(at, wantedVoters({ view, members, leader, now })));
-    return `${id} gives up its vote${step === "" ? "" : `: ${step}`}`;
+    return `${id} is being demoted from voter${step === "" ? "" : `: ${step}`}`;
   }
-  return members.joint ? "the voters change" : `${id} no longer counts as holding copies`;
+  return members.joint ? "the set of voters is changing" : `${id} is being removed from the replica lists`;
 }

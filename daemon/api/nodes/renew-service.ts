@@ -102,7 +102,7 @@ function issuedCertificate(view: StateView, certificatePem: string) {
 /** A forgotten copy of a context, such as one in a backup, is worth nothing after a year. */
 function refusalOfClient(endedAt: Date, now: number): string | null {
   if (now < endedAt.getTime()) return null;
-  return `these credentials ended at ${endedAt.toISOString()}; the mesh's clock shows ${new Date(now).toISOString()}`;
+  return `these credentials expired at ${endedAt.toISOString()}; the mesh's clock shows ${new Date(now).toISOString()}`;
 }
 
 function refusalOfNode(view: StateView, { name }: Identity): string | null {

@@ -52,22 +52,22 @@ it("reserves nodes from now on and returns their new state; releasing them undoe
 
 it("remarks that a reservation leaves no node for others, and for whom it is", async () => {
   expect((await reserve({ forWhom: ["alcie"] })).remarks).toEqual([
-    "no job of alcie was ever submitted: check the names",
-    "no node of the mesh is left for the jobs of others",
+    "no job has ever been submitted by alcie: check the spelling",
+    "no unreserved node is left for other users' jobs",
   ]);
 });
 
 it("remarks which names are unknown: those that neither ask now nor have submitted a job", async () => {
   await submitJob(contextOf(store), jobRequest("request-j", JOB_FILE), "alice");
   const known = { forWhom: ["ada", "alice", "workspace:default"] };
-  const none = "no node of the mesh is left for the jobs of others";
+  const none = "no unreserved node is left for other users' jobs";
   expect((await reserve(known)).remarks).toEqual([none]);
   await releaseNodes(contextOf(store), { requestId: "request-r", nodes: ["one"] });
   await propose(store, { kind: "admitNode", at: NOW, requestId: "admit-two", node: nodeId("two"), ...TOKEN });
   await propose(store, { kind: "registerNode", at: NOW, facts: machine("two") });
   const some = { requestId: "request-2", forWhom: ["workspace:nlp"] };
   expect((await reserve(some)).remarks).toEqual([
-    "no job of workspace nlp was ever submitted: check the names",
+    "no job has ever been submitted by workspace nlp: check the spelling",
   ]);
 });
 

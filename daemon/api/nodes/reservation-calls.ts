@@ -25,7 +25,7 @@ export async function reserveNodes(
   const from = fromMs === 0 ? at : fromMs;
   checkRequestId(requestId);
   if (reason.length > REASON_LENGTH_MAX)
-    throw invalid(`reason has ${reason.length} characters; at most ${REASON_LENGTH_MAX} are kept`);
+    throw invalid(`reason has ${reason.length} characters; the limit is ${REASON_LENGTH_MAX}`);
   const forWhom = [...new Set(request.forWhom)].toSorted();
   if (forWhom.length === 0 || forWhom.length > NAMES_MAX)
     throw invalid(`for_whom has ${forWhom.length} names; it must have 1 to ${NAMES_MAX}`);
@@ -35,7 +35,7 @@ export async function reserveNodes(
   if (until <= Math.max(at, from) || until > at + AHEAD_MAX_MS)
     throw invalid(
       `a reservation from ${formatInstant(from)} until ${formatInstant(until)} is not possible; ` +
-        "it must end after it begins, in the future, and within 366 days",
+        "its end must be after its start, in the future, and at most 366 days from now",
     );
   const store = await freshStore(context);
   const nodes = knownNodes(store, request.nodes);
@@ -46,7 +46,7 @@ export async function reserveNodes(
   await resultOf(store.propose({ kind: "reserveNodes", at, requestId, nodes, ...reservation }));
   const remarks = [
     ...(strangers.length === 0 ? [] : [neverSubmitted(strangers)]),
-    ...(leavesNone ? ["no node of the mesh is left for the jobs of others"] : []),
+    ...(leavesNone ? ["no unreserved node is left for other users' jobs"] : []),
   ];
   return { nodes: asTheyAre(context, store, nodes), remarks };
 }
@@ -75,7 +75,7 @@ function hasOpenNode(view: StateView, taken: ReadonlySet<NodeId>): boolean {
 
 function neverSubmitted(names: readonly string[]): string {
   const whom = names.map((name) => name.replace(":", " ")).join(", ");
-  return `no job of ${whom} was ever submitted: check the names`;
+  return `no job has ever been submitted by ${whom}: check the spelling`;
 }
 
 export async function releaseNodes(

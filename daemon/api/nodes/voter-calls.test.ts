@@ -31,7 +31,7 @@ describe("the voters", () => {
         { name: "two", number: 2, role: "voter", leader: false },
       ],
       wanted: ["one", "two", "three"],
-      doing: "three gets the log",
+      doing: "three receives the Raft log",
       voterReplaceAfterMs: 300_000,
       votersMax: 5,
       leftBehind: [],
@@ -57,7 +57,9 @@ describe("a wish for a node", () => {
   it("is refused with the numbers if it would cost the majority", async () => {
     await expect(vote("two", "barred")).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
-      details: expect.stringContaining("demoting two leaves 2 voters, one, three") as string,
+      details: expect.stringContaining(
+        "cannot demote two: only 2 voters (one, three) would remain",
+      ) as string,
     });
     expect(store.view().nodes.get(nodeId("two"))?.vote).toBe("automatic");
   });

@@ -113,15 +113,15 @@ export async function transferLeader(
   });
   if (to !== null && !able.includes(to))
     throw refused(
-      `${request.node} does not answer, or is far behind in the log: start it, or name another voter`,
+      `${request.node} does not answer, or is far behind in the Raft log: start its daemon, or choose another voter`,
     );
   if (able.length === 0)
     throw refused(
-      `only ${nameOf(at, leader)} of the voters ${names} can lead now: start another voter first`,
+      `cannot transfer leadership: of the voters (${names}), only ${nameOf(at, leader)} can lead now. Start another voter first`,
     );
   const store = await freshStore(context);
   if (!(await store.transferLeader(to ?? undefined)))
-    throw new CallError(status.UNAVAILABLE, `no other voter has taken the lead; try again`);
+    throw new CallError(status.UNAVAILABLE, `no other voter took over as leader; try again`);
   return { leader: nameOf(at, store.leadership().leader ?? to ?? 0) };
 }
 
@@ -149,7 +149,7 @@ function settingsOf(
   const { userIsolation, nodeTimeoutMs } = request;
   if ((voterReplaceAfterMs ?? votersMax ?? userIsolation ?? nodeTimeoutMs) === undefined)
     throw refused(
-      "the call names no setting; give voter_replace_after_ms, voters_max, user_isolation or node_timeout_ms",
+      "the request has no setting; give voter_replace_after_ms, voters_max, user_isolation or node_timeout_ms",
     );
   if (nodeTimeoutMs !== undefined && (nodeTimeoutMs < -1 || nodeTimeoutMs > NODE_TIMEOUT_SECONDS_MAX * 1_000))
     throw refused(`node_timeout_ms is ${nodeTimeoutMs} ms; it must be 0 to 1 h`);
@@ -188,11 +188,11 @@ export async function votersAtHand(context: ApiContext): Promise<VotersAtHand & 
 export function describeStep(at: VotersAtHand, step: VoterStep): string {
   switch (step.kind) {
     case "change": {
-      const words = { addLearner: "gets the log", addVoter: "becomes a voter", remove: "leaves" };
+      const words = { addLearner: "receives the Raft log", addVoter: "becomes a voter", remove: "leaves" };
       return step.changes.map(({ kind, member }) => `${nameOf(at, member)} ${words[kind]}`).join(", ");
     }
     case "transferLeader":
-      return `${nameOf(at, step.to)} takes the lead`;
+      return `${nameOf(at, step.to)} takes over as leader`;
     case "wait":
       return step.reason;
     case "done":

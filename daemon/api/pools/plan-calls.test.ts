@@ -70,7 +70,9 @@ it("names what is missing or wrong in a plan", async () => {
   await expect(create({ ...shape, dedicatedLeast: 3 })).rejects.toThrow(
     "--dedicated 3-2: the minimum is above",
   );
-  await expect(create({ ...shape, dedicatedMost: 0 })).rejects.toThrow("say how many machines");
+  await expect(create({ ...shape, dedicatedMost: 0 })).rejects.toThrow(
+    "minimum and maximum number of machines",
+  );
   await expect(create({ ...shape, provider: "locl" })).rejects.toThrow("local");
   const program = "#!/bin/sh\n";
   const provider = {
@@ -114,7 +116,9 @@ it("asks what the pool would make for a job file, and whether the job runs there
   expect(await plan({ ...job, pool: "cloud" })).toMatchObject({ machines: [order], unserved: [999, 0] });
   expect(await plan({ ...job, pool: "cloud" }, "0-9%2")).toMatchObject({ machines: [order, order] });
   expect((await plan({ pool: "cloud" })).faults).toHaveLength(1);
-  await expect(plan(job)).rejects.toThrow("the job runs in pool default: write pool: cloud into its file");
+  await expect(plan(job)).rejects.toThrow(
+    'the job is for pool default, not cloud: set "pool: cloud" in the job file',
+  );
 });
 
 it("drains a pool that has no nodes yet, and says so until users resume it", async () => {

@@ -58,7 +58,7 @@ export async function createPool(
   const provider = providerOf(context, store, said.provider);
   const { cpus, memoryMib: memoryMiB } = said;
   if (cpus === undefined || memoryMiB === undefined)
-    throw invalid("say what one machine has: --cpus and --memory, and --gpus if it has any");
+    throw invalid("give the resources of one machine: --cpus and --memory, and --gpus if it has any");
   const { size = "", gpus = 0, gpuName = "", pricePerHour = null, idleSeconds = 300, workspace } = said;
   const made: Plan = {
     pool: poolId(pool),
@@ -72,7 +72,9 @@ export async function createPool(
   };
   checkRanges(made);
   if (made.dedicated.most + made.spot.most === 0)
-    throw invalid("say how many machines there may be, such as --dedicated 0-4 or --spot 0-8");
+    throw invalid(
+      "give the pool's minimum and maximum number of machines, such as --dedicated 0-4 or --spot 0-8",
+    );
   await resultOf(store.propose({ kind: "createPool", at: context.now(), requestId, plan: made }));
   return {};
 }
@@ -107,7 +109,7 @@ export async function changePool(
   if (made.provider !== undefined && made.provider !== known.provider && own)
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `pool ${pool} still has machines of ${known.provider}: first run gpumesh pool resize ${pool} --dedicated 0 --spot 0`,
+      `pool ${pool} still has machines from provider ${known.provider}: first run gpumesh pool resize ${pool} --dedicated 0 --spot 0`,
     );
   const command = {
     kind: "changePool",
@@ -187,7 +189,7 @@ export async function storeWithPlans(context: ApiContext): Promise<Store> {
   if (supports(store.view(), "autoscaling")) return store;
   throw new CallError(
     status.FAILED_PRECONDITION,
-    "the mesh cannot make machines until all nodes have this version of gpumesh (see gpumesh node list)",
+    "the mesh cannot create machines until all nodes have this version of gpumesh (see gpumesh node list)",
   );
 }
 
@@ -199,8 +201,8 @@ export function planNamed(store: Store, pool: string, visibility = new Visibilit
   throw new CallError(
     status.NOT_FOUND,
     known.length === 0
-      ? `pool ${pool} is not autoscaled: gpumesh pool create ${pool}`
-      : unknownName("pool that was created", pool, known.toSorted()),
+      ? `pool ${pool} is not autoscaled; to create an autoscaled pool: gpumesh pool create ${pool}`
+      : unknownName("autoscaled pool", pool, known.toSorted()),
   );
 }
 
@@ -211,10 +213,10 @@ function providerOf({ ownProviders }: ApiContext, store: Store, named: string | 
   if (only === undefined)
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "this mesh has no provider of machines yet: gpumesh provider set NAME FOLDER, see docs/operating/providers.md",
+      "this mesh has no machine provider yet. To add one: gpumesh provider set NAME FOLDER (see docs/operating/providers.md)",
     );
   if (named === undefined && known.length > 1)
-    throw invalid(`say who makes the machines: --provider ${known.join(" or ")}`);
+    throw invalid(`the mesh has several providers; choose one: --provider ${known.join(" or ")}`);
   if (named !== undefined && !known.includes(named))
     throw new CallError(status.NOT_FOUND, unknownName("provider", named, known));
   return named ?? only;
@@ -240,7 +242,7 @@ function mergeVmOptions(
   if (vm.availabilitySet !== undefined)
     needSupport(context, "availabilitySets", "give a pool an availability set");
   if (vm.availabilitySet !== undefined && vm.scaleSet !== undefined)
-    throw invalid("availabilitySet: a VM cannot also be in a scale set");
+    throw invalid("availabilitySet: a VM cannot be in both an availability set and a scale set");
   const record = store.view().cloud.providers.get(before.provider);
   const fault = record !== undefined && "azure" in record ? findImageFault({ ...record.azure, ...vm }) : null;
   if (fault !== null) throw invalid(fault);

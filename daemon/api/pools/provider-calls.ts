@@ -27,7 +27,7 @@ export async function setProvider(
   if (name === LOCAL_PROVIDER)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `${name} is the provider of development meshes: give another name`,
+      `the provider name ${name} is reserved for development meshes: choose another name`,
     );
   const store = await storeWithPlans(context);
   const provider = given === null ? null : recordOf(name, given);
@@ -44,11 +44,14 @@ function recordOf(name: string, given: Provider__Output): ProviderRecord {
     const azure = azureAccountOf(given.azure);
     if ("fault" in azure) throw new CallError(status.INVALID_ARGUMENT, azure.fault);
     if (azure.managedIdentity === true && secrets.length > 0)
-      throw new CallError(status.INVALID_ARGUMENT, "secret: a managed identity needs none");
+      throw new CallError(
+        status.INVALID_ARGUMENT,
+        "secret: a managed identity does not use a secret; leave it out",
+      );
     if (azure.managedIdentity !== true && !(AZURE_SECRET in given.secrets))
       throw new CallError(
         status.INVALID_ARGUMENT,
-        `name the secret of the service principal as ${AZURE_SECRET}`,
+        `the service principal's secret is missing: give it as a secret named ${AZURE_SECRET}`,
       );
     return { name, azure, secrets };
   }
@@ -59,7 +62,7 @@ function recordOf(name: string, given: Provider__Output): ProviderRecord {
     if (!programs[task].startsWith("#!") || length > PROGRAM_LENGTH_MAX)
       throw new CallError(
         status.INVALID_ARGUMENT,
-        `program ${task} must be a script of at most ${PROGRAM_LENGTH_MAX} characters whose first line is such as #!/bin/sh`,
+        `program ${task} must be a script of at most ${PROGRAM_LENGTH_MAX} characters that starts with a shebang line, such as #!/bin/sh`,
       );
   }
   return { name, programs, secrets };

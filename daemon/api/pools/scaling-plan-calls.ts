@@ -32,7 +32,7 @@ export const planPoolBy =
       if (!alternativesOf(first).some((job) => job.spec.pool === plan.pool))
         throw new CallError(
           status.INVALID_ARGUMENT,
-          `the job runs in pool ${spec.pool}: write pool: ${plan.pool} into its file, or run gpumesh pool plan ${spec.pool}`,
+          `the job is for pool ${spec.pool}, not ${plan.pool}: set "pool: ${plan.pool}" in the job file, or run gpumesh pool plan ${spec.pool}`,
         );
       const count =
         array === null ? 1 : Math.min(countIndexes(array.indexes), array.atOnce ?? Infinity, MEMBERS_MAX);

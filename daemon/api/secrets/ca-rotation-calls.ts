@@ -75,7 +75,8 @@ export async function finishCaRotation(
     for (const node of pendingNodes(view)) {
       if (members.voters.includes(node.number))
         throw refusal(node.id, "is a voter and has no new certificate yet");
-      if (node.state.kind === "ready") throw refusal(node.id, "may run jobs and has no new certificate yet");
+      if (node.state.kind === "ready")
+        throw refusal(node.id, "may be running jobs and has no new certificate yet");
     }
     await resealSecrets(context);
   }
@@ -86,17 +87,17 @@ export async function finishCaRotation(
 function adviceFor(situation: Pending["kind"] | "ready" | "locked-out", name: string): string {
   switch (situation) {
     case "ready":
-      return "wait; if this lasts, the leader's log says why";
+      return "wait; if this takes long, see the leader's log";
     case "node":
       return `start its daemon, or: gpumesh node remove ${name}`;
     case "locked-out":
-      return `it is locked out; join it again after: gpumesh node remove ${name}`;
+      return `the node is locked out; run gpumesh node remove ${name}, then join it again`;
     case "machine":
       return "wait until it has joined its pool";
     case "user":
       return `have ${name} run a command, such as: gpumesh status`;
     case "api-token":
-      return `create another one, then: gpumesh api-token revoke ${name}`;
+      return `create a new token, then: gpumesh api-token revoke ${name}`;
   }
 }
 

@@ -36,6 +36,6 @@ it("refuses a name or value that no job could use", async () => {
   const context = contextOf(store);
   const refused = (name: string, value: string) =>
     expect(setSecret(context, { requestId: "secret-set", name, value, workspace: "" }, "ann")).rejects;
-  await refused("a b", "hunter2").toThrow("give 1 to 127 letters");
+  await refused("a b", "hunter2").toThrow("give a secret name of 1 to 127 letters");
   await refused("a", "hunter2\0").toThrow("give a value of at most 32768 characters, without NUL");
 });

@@ -29,7 +29,7 @@ export async function setSecret(
   const issue = secretValueSchema.safeParse(value ?? "").error?.issues[0];
   const allowed = SECRET_NAME_PATTERN.test(name)
     ? issue?.message
-    : "1 to 127 letters, digits, - and _ as the name of a secret";
+    : "a secret name of 1 to 127 letters, digits, - and _";
   if (allowed !== undefined) throw new CallError(status.INVALID_ARGUMENT, `give ${allowed}`);
   if (given !== "") checkName(given);
   const store = storeOf(context);
@@ -40,10 +40,10 @@ export async function setSecret(
   if (only !== null && isOthers)
     throw new CallError(
       status.PERMISSION_DENIED,
-      `${by} has a role for workspace ${only}, and secret ${name} does not belong to it`,
+      `${by} has access only to workspace ${only}, but secret ${name} does not belong to that workspace`,
     );
   const workspace = given || (only ?? "");
-  if (workspace !== "") needSupport(context, "users", "keep secrets for one workspace");
+  if (workspace !== "") needSupport(context, "users", "restrict a secret to one workspace");
   const label = { owner: KEPT_OWNER, name };
   const sealed = value === undefined ? null : seal(authorityKeyOf(store), label, value);
   const command = {

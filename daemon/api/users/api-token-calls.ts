@@ -48,14 +48,14 @@ export async function createApiToken(
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (366 days)`);
   const role = roleNamed(request.role);
-  if (role === undefined) throw invalid(`say what the token may do: ${USER_ROLES.join(", ")}`);
+  if (role === undefined) throw invalid(`give the token a role, one of: ${USER_ROLES.join(", ")}`);
   const store = storeOf(context);
   requireUserSupport(store);
   const url = await context.httpUrl();
   if (url === null)
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "the leader of this mesh has no HTTPS port that scripts could call: set it up again with --http-port 7481",
+      "API tokens need an HTTPS port, but the leader has none: set up the leader node again with --http-port 7481",
     );
   const purpose = `api token ${requestId}`;
   const { id, secret } = tokenOfRequest(authorityKeyOf(store), { user: by, requestId: purpose });
@@ -83,7 +83,7 @@ export async function openLink(
   const at = context.now();
   const { id = "", name = "", linkUntil = 0 } = tokenWith(store, linkToken) ?? {};
   if (at >= linkUntil)
-    throw unknown("this link was used, or has expired; ask for another one, or log in with a token");
+    throw unknown("this link was used, or has expired; ask for a new link, or log in with a token");
   const { secret } = tokenOfRequest(authorityKeyOf(store), { user: name, requestId: randomUUID() });
   await resultOf(store.propose({ kind: "openLink", at, id, secretHash: hashSecret(secret) }));
   return { token: `gmt_${id}_${secret}` };
@@ -130,7 +130,7 @@ export function holderOf(store: Store, authorization: string | undefined, now: n
     throw unknown(`the mesh does not know this token: ${how}`);
   const { name, role, expiresAt, by } = token;
   const { mesh } = store.view();
-  const renew = "make another one: gpumesh api-token create";
+  const renew = "create a new token: gpumesh api-token create";
   if (now >= expiresAt)
     throw unknown(`token ${name} has expired (${formatInstant(expiresAt)}); ${renew} ${name}`);
   const users = (mesh?.people ?? []).map((user) => ({
@@ -140,7 +140,9 @@ export function holderOf(store: Store, authorization: string | undefined, now: n
   // A token never allows more than the user who made it may do today.
   const maker = accessOf(users, { name: by }) ?? null;
   if (maker === null)
-    throw unknown(`the access of ${by}, who made token ${name}, has ended; ${renew} ${name}`);
+    throw unknown(
+      `token ${name} is no longer valid, because its creator ${by} has lost access; ${renew} ${name}`,
+    );
   const lesser = mayDo(maker.role, role) ? role : maker.role;
   const workspace = workspaceOf(mesh, name);
   return { name, role: lesser, ...(workspace !== null && { workspace }) };

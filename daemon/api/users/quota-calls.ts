@@ -26,13 +26,13 @@ export async function setQuota(
   if (user !== "" && workspace !== "")
     throw new CallError(
       status.INVALID_ARGUMENT,
-      "a quota is for a workspace or for a user; give one of them",
+      "a quota applies to a workspace or a user; give one, not both",
     );
   checkName(user || workspace);
   if (user !== "") requireUserSupport(storeOf(context));
   checkName(pool);
   if (gpus === undefined && jobs === undefined)
-    throw new CallError(status.INVALID_ARGUMENT, "the call names no limit; give gpus, jobs or both");
+    throw new CallError(status.INVALID_ARGUMENT, "the request has no limit; give gpus, jobs or both");
   const quota = {
     workspace,
     ...(user !== "" && { user }),

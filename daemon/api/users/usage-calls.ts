@@ -31,7 +31,7 @@ export async function getUsage(
   if (lines.length > LINES_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      `${lines.length} rows exceed the limit of ${LINES_MAX}: ask for a shorter time, or group by fewer fields`,
+      `${lines.length} rows exceed the limit of ${LINES_MAX}: ask for a shorter time range, or group by fewer fields`,
     );
   return {
     lines: lines.map(({ gpuSeconds, slotSeconds, gpuTime, by: values, ...counts }) => ({

@@ -114,14 +114,14 @@ function parseAccount({
   if (name === "") return null;
   if (!/^(?!\d+$)\w[-\w.@]{0,63}$/.test(name))
     throw invalid(
-      `${JSON.stringify(name.slice(0, 70))} is not the name of an account: give one as id -un prints it`,
+      `${JSON.stringify(name.slice(0, 70))} is not a valid Unix account name: give the name that "id -un" prints`,
     );
   if (name === "root")
     throw invalid("no user can be mapped to the system account root: give the role operator instead");
   if (allowSystemAccount === true) return { kind: "node", name, system: true };
   if (isSystemAccount(name))
     throw invalid(
-      `${name} is a system account, which services may use: give another, or add --allow-system-account`,
+      `${name} is a system account, which services may use: give another account, or add --allow-system-account`,
     );
   return { kind: "node", name };
 }
@@ -140,7 +140,8 @@ export function roleNamed(text: string): UserRole | undefined {
 
 export function requireUserSupport(store: Store): void {
   if (supports(store.view(), "users")) return;
-  const why = "users can get roles once all nodes have this version of gpumesh (see gpumesh node list)";
+  const why =
+    "users cannot be given roles until all nodes have this version of gpumesh (see gpumesh node list)";
   throw new CallError(status.FAILED_PRECONDITION, why);
 }
 

@@ -46,8 +46,8 @@ export function restoreCommand(
       const settings = await configOf(command, null, null);
       await restoreMesh({ backup, self, folder, settings, now: () => Date.now() });
       process.stdout.write(
-        `${report}\nThe mesh is restored; workers return by themselves once this daemon runs.\n` +
-          `To point a client here: gpumesh mesh find ${settings.advertise}. For new credentials: gpumesh credentials\n`,
+        `${report}\nThe mesh is restored; workers reconnect automatically once this daemon is running.\n` +
+          `To point a client at this machine: gpumesh mesh find ${settings.advertise}. For new credentials: gpumesh credentials\n`,
       );
       await start(options, folder);
     });

@@ -34,7 +34,7 @@ export function mustBeUnused(folder: DataFolder): void {
   if (folder.readConfig() === null && !existsSync(folder.raft)) return;
   const path = shellWord(folder.path);
   throw new SetupError(
-    `${folder.path} already holds a node, and nothing was changed. A voter's own state is newer than a backup: gpumesh mesh recover --data ${path}. ` +
+    `${folder.path} already holds a node, so nothing was changed. If that node is a voter, its state is newer than a backup; to use that state: gpumesh mesh recover --data ${path}. ` +
       `To restore anyway, stop its daemon and move the folder away`,
   );
 }
@@ -91,7 +91,7 @@ export async function restoreMesh({ backup, self, folder, settings, now }: Resto
   const restoreEpoch = restoreEpochAt(at);
   if (at < takenAt || restoreEpoch <= mesh.recoveryEpoch)
     throw new SetupError(
-      `this machine's clock (${formatInstant(at)}) is behind the backup's (${formatInstant(takenAt)}), and new job numbers follow from it: set the clock, then try again`,
+      `cannot restore: this machine's clock (${formatInstant(at)}) is behind the backup's (${formatInstant(takenAt)}), and new job IDs are derived from the clock. Set the clock, then try again`,
     );
   await checkAddress(listenAddress(config), "nothing was changed. Give another HOST:PORT with --advertise");
 

@@ -37,16 +37,16 @@ export function whyNotRestore(survivors: readonly Survivor[], replaced: readonly
   const members = survivors.filter((one) => one.kind === "member");
   const led = members.find(({ hasLeader }) => hasLeader);
   if (led !== undefined)
-    return `the mesh is running: ${led.name} (${led.address}) has a leader. To go back to the backup, first stop the daemons of all voters`;
+    return `the mesh is running: ${led.name} (${led.address}) reports a leader. To restore the backup, first stop the daemons of all voters`;
   const voter = members.find(({ name }) => replaced.includes(name));
   if (voter !== undefined)
-    return `${voter.name} (${voter.address}) still runs, and may have a newer state than the backup. Stop it, and try there first: gpumesh mesh recover`;
+    return `${voter.name} (${voter.address}) is still running, and may have a newer state than the backup. Stop its daemon, and first try this on that node: gpumesh mesh recover`;
   // Beside members, a foreign daemon has only inherited an address.
   const stranger = survivors.find(({ kind }) => kind === "refusing" || members.length === 0);
   if (stranger === undefined) return null;
   return (
-    `the daemon at ${stranger.address} refuses a certificate from this backup, which is older than a gpumesh mesh rotate-ca or the removal of this voter. ` +
-    "Restore a newer one; or stop all daemons, restore this one, and join every node again"
+    `the daemon at ${stranger.address} refuses a certificate from this backup: since the backup, the CA key was rotated (gpumesh mesh rotate-ca) or this voter was removed. ` +
+    "Restore a newer backup; or stop all daemons, restore this backup, and join every node again"
   );
 }
 

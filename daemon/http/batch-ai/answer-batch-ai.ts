@@ -52,7 +52,7 @@ export async function answerBatchAi(
   if (found === null && !/\/providers\/Microsoft\.BatchAI(?:\/|$)/i.test(path))
     return textResponse(
       404,
-      `there is no ${path.slice(0, PATH_QUOTED_MAX)} here, only /install, /archive, /gpumesh.py, /metrics, /gpumesh.v1.Api and Batch AI's API`,
+      `${path.slice(0, PATH_QUOTED_MAX)} was not found; this port serves /install, /archive, /gpumesh.py, /metrics, /gpumesh.v1.Api and Batch AI's API`,
     );
   try {
     const store = await freshStore(context);
@@ -93,7 +93,7 @@ export async function answerBatchAi(
 
 function whyNotThere({ workspace: only }: TokenHolder, workspace = only): string | null {
   if (only === undefined || only.toLowerCase() === workspace?.toLowerCase()) return null;
-  return `has a role for workspace ${only}, and this belongs to workspace ${workspace}`;
+  return `has access only to workspace ${only}, but this resource belongs to workspace ${workspace}`;
 }
 
 /** The client repeats a request with the same id, for example when it heard nothing. */

@@ -2,11 +2,11 @@ import { z } from "zod";
 import { MACHINES_MAX } from "../../../scheduler/model/pool/machine.ts";
 import { mountVolumes } from "./mount-volumes.ts";
 
-export const text = z.string("is no text").min(1, "is empty").max(4_096);
+export const text = z.string("must be a string").min(1, "is empty").max(4_096);
 const nodes = z
-  .int("is no whole number")
-  .min(0, "is less than 0")
-  .max(MACHINES_MAX, `is more than ${MACHINES_MAX}`);
+  .int("must be a whole number")
+  .min(0, "must be at least 0")
+  .max(MACHINES_MAX, `must be at most ${MACHINES_MAX}`);
 export const resourceReference = z.object({ id: text });
 
 const scaleSettings = z
@@ -17,7 +17,7 @@ const scaleSettings = z
         nodeDeallocationOption: z
           .enum(
             ["requeue", "terminate", "waitforjobcompletion"],
-            "is none of requeue, terminate and waitforjobcompletion",
+            "must be requeue, terminate or waitforjobcompletion",
           )
           .default("requeue"),
       })
@@ -32,7 +32,7 @@ const scaleSettings = z
   })
   .refine(
     ({ manual, autoScale }) => (manual === undefined) !== (autoScale === undefined),
-    "give one of manual and autoScale",
+    "must have either manual or autoScale, not both",
   );
 export type ScaleSettings = z.infer<typeof scaleSettings>;
 
@@ -42,11 +42,11 @@ export const userAccountSettings = z.object({
   adminUserPassword: text.optional(),
 });
 
-const secret = z.looseObject({ name: text, value: z.string("is no text").optional() });
+const secret = z.looseObject({ name: text, value: z.string("must be a string").optional() });
 export const nodeSetup = z.object({
   setupTask: z
     .looseObject({
-      commandLine: z.string("is no text"),
+      commandLine: z.string("must be a string"),
       secrets: z.array(secret).optional(),
       stdOutErrPathPrefix: text,
       stdOutErrPathSuffix: text.optional(),
@@ -62,9 +62,7 @@ export type NodeSetup = z.infer<typeof nodeSetup>;
 export const clusterBody = z.object({
   properties: z.object({
     vmSize: text,
-    vmPriority: z
-      .enum(["dedicated", "lowpriority"], "is neither dedicated nor lowpriority")
-      .default("dedicated"),
+    vmPriority: z.enum(["dedicated", "lowpriority"], "must be dedicated or lowpriority").default("dedicated"),
     scaleSettings: scaleSettings.default({
       manual: { targetNodeCount: 0, nodeDeallocationOption: "requeue" },
     }),

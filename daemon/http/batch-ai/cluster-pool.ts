@@ -24,7 +24,7 @@ export function poolFor(
   const [provider] = [...context.ownProviders, ...cloud.providers.keys()].toSorted();
   if (provider === undefined) {
     const known = [...pools].toSorted().join(", ");
-    const message = `this mesh has no provider of machines, so name the cluster after one of its pools: ${known}`;
+    const message = `this mesh has no machine provider, so the cluster name must be the name of an existing pool: ${known}`;
     throw new RequestFault(409, "NoMachineProvider", message, { target: "clusterName" });
   }
   const pool = poolId(`${name.slice(0, NAME_LENGTH_MAX)}-${uid.slice(-MARK_LENGTH)}`);

@@ -54,7 +54,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
       throw new RequestFault(
         409,
         "ClusterQuotaReached",
-        `There may be ${CLUSTERS_MAX} clusters: delete one first`,
+        `The limit of ${CLUSTERS_MAX} clusters is reached: delete a cluster first`,
       );
     const pool = poolFor(asked, { name, uid: requestId }, properties);
     if (pool.plan !== undefined) await setUp(asked, pool.plan.pool, properties);
@@ -120,7 +120,7 @@ function remove(asked: AuthorizedRequest): Promise<Reply> {
   const jobs = pool === undefined ? [] : [...jobsOn(asked, pool)];
   if (jobs.length === 0) return endHeld(asked, { key });
   const named = jobs.slice(0, JOBS_NAMED_MAX).map(({ id, spec }) => `${spec.name} (${id})`);
-  const message = `Jobs run on the cluster '${name}' or wait for it, ${jobs.length} in all: terminate them first, such as ${named.join(", ")}`;
+  const message = `The cluster '${name}' has running or queued jobs (${jobs.length} in all), such as ${named.join(", ")}: terminate them first`;
   throw new RequestFault(409, "ClusterInUse", message);
 }
 

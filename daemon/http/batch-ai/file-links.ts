@@ -59,7 +59,7 @@ export async function answerLink(
   try {
     const first = await pieces.next();
     if (first.done === true && from !== "")
-      return textResponse(416, `the file has no byte ${offset}, at least not yet`);
+      return textResponse(416, `offset ${offset} is past the current end of the file`);
     const size = first.done === true ? 0 : first.value.size;
     const end = to === "" ? size : Math.min(size, Number(to) + 1);
     const whole = {

@@ -31,7 +31,7 @@ export const fileServerRoutes: readonly Route[] = [
   { method: "DELETE", path: `${PATH}/:server`, action: `${ACTION}/delete`, answer: remove },
 ];
 
-const count = z.int("is no whole number").min(1, "is less than 1");
+const count = z.int("must be a whole number").min(1, "must be at least 1");
 const fileServer = z.object({
   properties: z.object({
     vmSize: text,
@@ -39,10 +39,10 @@ const fileServer = z.object({
     dataDisks: z.object({
       diskSizeInGB: count,
       cachingType: z
-        .enum(["none", "readonly", "readwrite"], "is none of none, readonly and readwrite")
+        .enum(["none", "readonly", "readwrite"], "must be none, readonly or readwrite")
         .default("none"),
       diskCount: count,
-      storageAccountType: z.enum(["Standard_LRS", "Premium_LRS"], "is neither Standard_LRS nor Premium_LRS"),
+      storageAccountType: z.enum(["Standard_LRS", "Premium_LRS"], "must be Standard_LRS or Premium_LRS"),
     }),
     subnet: resourceReference.optional(),
   }),
@@ -57,7 +57,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
   const body = JSON.stringify(withoutSecrets(bodyOf(fileServer, asked.body)));
   const known = view.resources.get(key);
   if (known !== undefined && known.body !== body) {
-    const message = `The file server '${id}' exists, and cannot change: delete it first`;
+    const message = `The file server '${id}' already exists and cannot be changed: delete it first`;
     throw new RequestFault(409, "PropertyChangeNotAllowed", message);
   }
   const isMade = (node: NodeRecord): boolean => view.cloud.machines.has(node.id);
@@ -65,7 +65,11 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
     known?.node ??
     view.nodes.values().find((one) => isReady(one) && !isMade(one) && one.facts?.spot === false)?.id;
   if (node === undefined)
-    throw new RequestFault(409, "AllocationFailed", "no permanent node can serve files at the moment");
+    throw new RequestFault(
+      409,
+      "AllocationFailed",
+      "no node can host the file server: it needs a ready node that is neither spot nor autoscaled",
+    );
   const path = known?.path ?? (await makeFolder(asked, node, `${name}-${requestId.slice(-MARK_LENGTH)}`));
   const resource = { id, key, uid: requestId, body, node, path };
   await resultOf(store.propose({ kind: "putResource", at: context.now(), requestId, resource }));

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { folderIn } from "./server-folder.ts";
 import type { StateView } from "./resource-id.ts";
 
-const text = z.string("is no text");
+const text = z.string("must be a string");
 const share = z.looseObject({ credentials: z.looseObject({ accountKey: text.optional() }).optional() });
 const server = z.looseObject({ fileServer: z.looseObject({ id: text }), sourceDirectory: text.optional() });
 

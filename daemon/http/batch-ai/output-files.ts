@@ -67,9 +67,14 @@ function folderOf(id: string | null, directory: string, body: string): string {
   }
   const parts = directory.split("/").filter((part) => part !== "" && part !== ".");
   if (parts.includes(".."))
-    throw new RequestFault(400, "InvalidQueryParameterValue", "directory leads out of the output directory", {
-      target: "directory",
-    });
+    throw new RequestFault(
+      400,
+      "InvalidQueryParameterValue",
+      "directory must be inside the output directory",
+      {
+        target: "directory",
+      },
+    );
   return [id === LOGS_ID ? "logs" : `outputs/${id}`, ...parts, ""].join("/");
 }
 

@@ -9,7 +9,7 @@ type NodeCount = "idle" | "running" | "preparing" | "unusable" | "leaving";
 /** The cluster as it was put, with the nodes of its pool. */
 export function presentCluster({ store }: Pick<AuthorizedRequest, "store">, resource: Resource): object {
   const { id, body, madeAt, changedAt, pool } = resource;
-  if (pool === undefined) throw new Error(`${id} is no cluster`);
+  if (pool === undefined) throw new Error(`${id} is not a cluster`);
   const view = store.view();
   const machines = view.cloud.machines
     .values()

@@ -8,8 +8,8 @@ import { page, placeOfPage } from "./page.ts";
 import { idOf, IN_GROUP, instant, presentName, resourceOf } from "./resource-id.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 
-const tags = z.record(z.string().max(512), z.string("is no text").max(256)).optional();
-const workspace = z.object({ location: z.string("is no text").min(1, "is empty").max(90), tags });
+const tags = z.record(z.string().max(512), z.string("must be a string").max(256)).optional();
+const workspace = z.object({ location: z.string("must be a string").min(1, "is empty").max(90), tags });
 const change = z.object({ tags });
 type Body = z.infer<typeof workspace>;
 
@@ -48,7 +48,11 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
   const before = asked.store.view().resources.get(key);
   const { location = body.location } = before === undefined ? {} : read(before);
   if (location.toLowerCase() !== body.location.toLowerCase())
-    throw new RequestFault(409, "InvalidResourceLocation", `'${id}' is in ${location}, and stays there`);
+    throw new RequestFault(
+      409,
+      "InvalidResourceLocation",
+      `'${id}' is in ${location}, and its location cannot be changed`,
+    );
   return keep(asked, body);
 }
 

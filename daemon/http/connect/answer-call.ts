@@ -109,7 +109,10 @@ function methodOf({ method: verb }: PortRequest, name: string): Method {
     declarationOf(known.name).tokens === false
   ) {
     const why = known === undefined ? "there is no such call" : "a token cannot make this call";
-    throw new CallError(status.UNIMPLEMENTED, `${name.slice(0, 80)}: ${why}; api.proto has the calls`);
+    throw new CallError(
+      status.UNIMPLEMENTED,
+      `${name.slice(0, 80)}: ${why}; see api.proto for the available calls`,
+    );
   }
   if (verb !== "POST") throw new CallError(status.UNIMPLEMENTED, `${name} is called with POST, not ${verb}`);
   return known;
@@ -156,7 +159,7 @@ async function reply(
   { name: user, ...access }: TokenHolder,
 ): Promise<object> {
   const own = calls();
-  if (own === null) throw new CallError(status.UNAVAILABLE, "this daemon leads no more");
+  if (own === null) throw new CallError(status.UNAVAILABLE, "this daemon is no longer the leader");
   type Unary = (context: ApiContext, request: object, user: string) => Promise<object>;
   const known = own as unknown as Readonly<Record<string, Unary | undefined>>;
   const call = known[methodName(name)];

@@ -17,6 +17,6 @@ export function bodyOf(body: Uint8Array): Uint8Array {
     return bytes.subarray(HEAD_BYTES);
   throw new CallError(
     status.INVALID_ARGUMENT,
-    "the body is neither JSON nor one whole message in an envelope",
+    "the body must be JSON, or one complete message in a Connect envelope",
   );
 }

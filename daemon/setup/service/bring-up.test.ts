@@ -86,14 +86,14 @@ it("starts a version once, puts in the next one, and removes the old", async () 
 it("goes back to the version before if the new one does not come up", async () => {
   await bringUp(to("1"));
   await expect(bringUp(to("broken"))).rejects.toThrow(
-    /broken did not come up, so 1 runs again(.*\n)+it fell over/,
+    /broken did not start, so the node was rolled back to 1(.*\n)+it fell over/,
   );
   expect(installation.version()).toBe("1");
   expect(await service.state()).toEqual({ kind: "running", restarts: 0 });
 });
 
 it("leaves no service and no link when the first version does not come up", async () => {
-  await expect(bringUp(to("broken"))).rejects.toThrow("the daemon does not start");
+  await expect(bringUp(to("broken"))).rejects.toThrow("the daemon did not start");
   expect(await service.state()).toEqual({ kind: "absent" });
   expect(installation.version()).toBeNull();
   expect(readdirSync(join(dir, "bin"))).toEqual([]);

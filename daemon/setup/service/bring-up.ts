@@ -47,7 +47,7 @@ export async function bringUp(options: BringUpOptions): Promise<BroughtUp> {
     }
     await switchTo(before, options);
     const why = errorMessage(error);
-    throw new SetupError(`${version} did not come up, so ${before} runs again: ${why}`);
+    throw new SetupError(`${version} did not start, so the node was rolled back to ${before}: ${why}`);
   }
   installation.removeOtherVersions();
   return before === null ? "started" : "upgraded";
@@ -71,10 +71,10 @@ async function untilServing({ service, folder }: BringUpOptions): Promise<void> 
     const state = await service.state();
     // The first failure counts, because jobs pause after 6 s without a daemon.
     if (state.kind !== "running" || state.restarts > 0)
-      throw new SetupError(`the daemon does not start. The end of its log:\n${await service.endOfLog()}`);
+      throw new SetupError(`the daemon did not start. The end of its log:\n${await service.endOfLog()}`);
     await sleep(LOOK_INTERVAL_MS);
   }
   throw new SetupError(
-    `the daemon does not serve after ${SERVE_MS_MAX / 1_000} s. Its log: ${service.logCommand}`,
+    `the daemon is not ready after ${SERVE_MS_MAX / 1_000} s. Its log: ${service.logCommand}`,
   );
 }

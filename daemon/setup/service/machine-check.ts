@@ -36,28 +36,28 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
     findings.push({
       grade: "error",
       what: `the disk of ${data.path} has ${data.freeMiB} MiB free, and a node needs ${DATA_MIB_MIN} MiB`,
-      why: "jobs could not write there",
-      cure: "remove files there, or name a folder on another disk with --data",
+      why: "jobs would fail to write to that disk",
+      cure: "free up space, or give a folder on another disk with --data",
     });
   if (nowMs < EARLIEST_MS)
     findings.push({
       grade: "error",
       what: `the clock says ${new Date(nowMs).toISOString()}`,
-      why: "no certificate is valid yet",
+      why: "with this date, certificates are rejected as not yet valid",
       cure: "apt-get install chrony, or systemctl start systemd-timesyncd",
     });
   else if (isClockKept === false)
     findings.push({
       grade: "warning",
-      what: "no time service keeps the clock right",
-      why: "certificates and the times of jobs go wrong as it drifts",
+      what: "the clock is not synchronized by a time service (NTP)",
+      why: "clock drift breaks certificate checks and job timestamps",
       cure: "apt-get install chrony, or timedatectl set-ntp true",
     });
   if (isOlder(kernel))
     findings.push({
       grade: "warning",
       what: `the kernel ${kernel} is older than ${KERNEL_MIN.join(".")}`,
-      why: "the daemon may fail in strange ways",
+      why: "the daemon may fail unpredictably",
       cure: "upgrade the system, and reboot",
     });
   if (hasNvidiaGpu)
@@ -66,8 +66,8 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
       findings.push({
         grade: "warning",
         what: `the driver reports problems with this machine's NVIDIA GPUs: ${what}`,
-        why: "jobs do not get them",
-        cure: next.join("; ") || "gpumesh node probe says more",
+        why: "jobs cannot use these GPUs",
+        cure: next.join("; ") || "for details: gpumesh node probe",
       });
     }
   if (hasNvidiaGpu && facts.hasUnattendedUpgrades)
@@ -80,8 +80,8 @@ export function problemsOf(facts: MachineFacts): readonly Finding[] {
   if (facts.controlGroups === "none")
     findings.push({
       grade: "warning",
-      what: "no control groups are mounted",
-      why: "jobs have no limits of memory",
+      what: "no cgroups are mounted",
+      why: "memory limits of jobs are not enforced",
       cure: "mount -t cgroup2 cgroup2 /sys/fs/cgroup",
     });
   if (facts.largerDisk !== undefined) {

@@ -35,7 +35,7 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
   if (!isRunning)
     findings.push({
       grade: "error",
-      what: `the daemon of ${name} does not run`,
+      what: `the daemon of ${name} is not running`,
       why: "the mesh cannot use this machine",
       cure: node.startCommand,
     });
@@ -43,8 +43,8 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
     findings.push({
       grade: "error",
       what: `the daemon does not answer at its own address, ${advertise}`,
-      why: "no other machine reaches it either",
-      cure: "write this machine's present address into daemon.json (advertise), and start the daemon again",
+      why: "other machines cannot reach it either",
+      cure: "set advertise in daemon.json to this machine's current address, and restart the daemon",
     });
   const silent = others.filter((other) => !other.answers);
   if (silent.length > 0) {
@@ -53,8 +53,8 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
     findings.push({
       grade: isAll ? "error" : "warning",
       what: `from here, ${isAll ? "no other node answers" : "some nodes do not answer"}: ${which}`,
-      why: "jobs on several nodes may fail to connect",
-      cure: "start their daemons, and let firewalls pass these ports in both directions",
+      why: "multi-node jobs may fail to connect",
+      cure: "start their daemons, and open these ports in the firewalls, in both directions",
     });
   }
   // All nodes of a development mesh are on one machine.
@@ -62,15 +62,15 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
     findings.push({
       grade: "error",
       what: `the address of this node, ${advertise}, is not reachable from other machines`,
-      why: "no other machine reaches it",
-      cure: "write this machine's address into daemon.json (advertise), and start the daemon again",
+      why: "other nodes cannot connect to this node",
+      cure: "set advertise in daemon.json to this machine's network address, and restart the daemon",
     });
   for (const { name: other, clockAdvice } of others)
     if (clockAdvice !== null) {
       findings.push({
         grade: "warning",
         what: `the clocks of ${name} and ${other} differ`,
-        why: "certificates may seem to have ended",
+        why: "valid certificates may be rejected as expired",
         cure: clockAdvice,
       });
       break;
@@ -78,9 +78,9 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
   if (now > certificate.dueAt + LATE_MS)
     findings.push({
       grade: now > certificate.endsAt ? "error" : "warning",
-      what: `the certificate of this node ${now > certificate.endsAt ? "ended" : "ends"} on ${new Date(certificate.endsAt).toISOString()}, and was not renewed`,
-      why: "the others will refuse this machine",
-      cure: "start the daemon while a voter is on; its log says why it could not renew",
+      what: `the certificate of this node ${now > certificate.endsAt ? "expired" : "expires"} on ${new Date(certificate.endsAt).toISOString()}, and was not renewed`,
+      why: "the other nodes will refuse this machine",
+      cure: "start the daemon while a voter is running; the daemon's log says why the renewal failed",
     });
   return findings;
 }

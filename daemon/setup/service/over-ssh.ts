@@ -38,12 +38,12 @@ export async function setUpOverSsh({ hosts, options, archive, onStep }: OverSsh)
   };
   for (const { target } of others) onStep(target, { kind: "waits", text: `for ${first.target}` });
   const unpack = 'folder=$(mktemp -d) && trap \'rm -rf "$folder"\' EXIT && tar -xz -C "$folder"';
-  onStep(first.target, { kind: "works", text: "copying gpumesh there" });
+  onStep(first.target, { kind: "works", text: "copying gpumesh" });
   const told = await run(first, `${unpack} && sudo -n sh "$folder/install.sh" init ${words(first)}`, archive);
   if (told === null) return false;
   const [, fetch, join] = JOIN_LINE.exec(told) ?? [];
   if (fetch === undefined || join === undefined)
-    throw new SetupError(`${first.target} is ready, but does not say how others join:\n${told}`);
+    throw new SetupError(`${first.target} is ready, but did not print a join command:\n${told}`);
   // In a pipe, nobody would notice that curl failed.
   const piped = `script=$(${fetch}) && printf '%s\\n' "$script" | sudo -n sh -s -- ${join}`;
   const joined = await Promise.all(others.map((host) => run(host, `${piped} ${words(host)}`, null)));

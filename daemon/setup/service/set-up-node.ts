@@ -74,8 +74,8 @@ async function untilWelcomed({ folder, service }: NodeSetUp): Promise<void> {
   for (let waited = 0; folder.readWelcomedBoot() === null; waited += LOOK_INTERVAL_MS) {
     if (waited >= WELCOME_MS_MAX)
       throw new SetupError(
-        "the daemon runs, but no leader has accepted it yet. Are more than half of the mesh's voters on, and do they reach " +
-          `this machine? gpumesh status says more, and the daemon's log: ${service.logCommand}`,
+        "the daemon is running, but no leader has accepted it yet. Check that more than half of the voters are up and can reach " +
+          `this machine. For details, see gpumesh status and the daemon's log: ${service.logCommand}`,
       );
     await sleep(LOOK_INTERVAL_MS);
   }

@@ -10,9 +10,9 @@ it("reads machines with their options", () => {
 });
 
 it.each([
-  ["", "hosts.txt names no machine"],
-  ["gpu-1\ngpu-1 --spot", "hosts.txt, line 2: gpu-1 is there twice"],
-  ["-oProxyCommand=x", "hosts.txt, line 1: -oProxyCommand=x is no machine for ssh"],
+  ["", "hosts.txt lists no hosts"],
+  ["gpu-1\ngpu-1 --spot", "hosts.txt, line 2: gpu-1 is listed twice"],
+  ["-oProxyCommand=x", "hosts.txt, line 1: -oProxyCommand=x is not a valid SSH host"],
   [
     "gpu-1 gpu-2",
     "hosts.txt, line 1: after the machine's name, give only options such as --pool h100, not gpu-2",

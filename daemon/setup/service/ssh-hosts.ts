@@ -17,9 +17,9 @@ export function parseHosts(text: string, path: string): readonly SshHost[] {
     const [target, ...options] = line.replace(/#.*/, "").trim().split(/\s+/);
     if (target === undefined || target === "") continue;
     const where = `${path}, line ${index + 1}`;
-    if (!/^[\w[]\S*$/.test(target)) throw new SetupError(`${where}: ${target} is no machine for ssh`);
+    if (!/^[\w[]\S*$/.test(target)) throw new SetupError(`${where}: ${target} is not a valid SSH host`);
     if (hosts.some((host) => host.target === target))
-      throw new SetupError(`${where}: ${target} is there twice`);
+      throw new SetupError(`${where}: ${target} is listed twice`);
     if (options[0]?.startsWith("-") === false)
       throw new SetupError(
         `${where}: after the machine's name, give only options such as --pool h100, not ${options[0]}`,
@@ -27,6 +27,6 @@ export function parseHosts(text: string, path: string): readonly SshHost[] {
     hosts.push({ target, options });
   }
   if (hosts.length === 0)
-    throw new SetupError(`${path} names no machine. Give one a line, as you would give it to ssh`);
+    throw new SetupError(`${path} lists no hosts. Write one host per line, as you would pass it to ssh`);
   return hosts;
 }

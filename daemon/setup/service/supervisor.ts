@@ -90,7 +90,7 @@ export class Supervisor implements Service {
   }
 
   async #untilDaemonEnded(hasEnded: () => boolean, pid: number): Promise<void> {
-    const what = `the daemon's supervisor (pid ${pid}) does not stop its daemon`;
+    const what = `the daemon's supervisor (pid ${pid}) did not stop the daemon`;
     await until(hasEnded, STOP_MS_MAX, what).catch(async () => {
       const daemon = daemonOf(new DataFolder(this.#settings.data));
       if (daemon !== null) process.kill(daemon, "SIGKILL");
